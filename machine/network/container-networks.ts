@@ -7,7 +7,7 @@ import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
-import { interfaceNameAt, isOnLan } from './attachment/container-networking.ts';
+import { isOnLan } from './attachment/container-networking.ts';
 import { type StoppingTask, waitForDrain } from './attachment/draining.ts';
 import type {
   ContainerNetworksDeps,
@@ -15,9 +15,10 @@ import type {
 } from './attachment/networks-deps.ts';
 import { TablePace } from './attachment/table-pace.ts';
 import { bareAttachment, type TaskAttachment } from './attachment/task-attachment.ts';
+import { attachLinks } from './attachment/task-links.ts';
+import { EdgePaths } from './edge/paths.ts';
 import { NetworkExecutor } from './executor.ts';
 import type { PortRequest } from './host-ports.ts';
-import type { LanLink } from './lan/desired.ts';
 import { ContainerLans } from './lan/lans.ts';
 import { NodeMesh } from './mesh/mesh.ts';
 import { NodeProbes } from './mesh/node-probes.ts';
@@ -30,7 +31,7 @@ import { IsolatedNamespaces } from './sandbox/isolated.ts';
 import { describeVerification } from './sandbox/reconciler.ts';
 import type { ContainerLink, NetworkReport } from './table-source.ts';
 import { tryEach } from './try-each.ts';
-import type { AddressPair, PublishedPort, Reach } from './types.ts';
+import type { PublishedPort, Reach } from './types.ts';
 import { ChangeMonitor, checkPeriodMs } from './verify/change-monitor.ts';
 import { type Findings, Verifier } from './verify/verifier.ts';
 import { NodeWireguard } from './wireguard/wireguard.ts';
@@ -39,6 +40,7 @@ import { NodeWireguard } from './wireguard/wireguard.ts';
 const reconcilePeriodMs = 30_000;
 
 export class ContainerNetworks {
+  readonly edge: EdgePaths;
   readonly #options: ContainerNetworksOptions;
   readonly #deps: ContainerNetworksDeps;
   readonly #gateway: NodeNetwork;
@@ -99,6 +101,12 @@ export class ContainerNetworks {
       onSilentChange: () => this.#silentNodesChanged(),
       onPathsChange: () => deps.tables.reportChanged(),
     });
+    this.edge = new EdgePaths(options.nodeId, {
+      silentNodes,
+      newest: () => this.#mesh.table,
+      applied: () => this.#mesh.applied,
+      encryptedSource: () => ({ reason: 'the edge has no path through WireGuard' }),
+    });
     this.#pace = new TablePace(deps.clock);
     const round = (signal: AbortSignal): Promise<number> => this.#reconcile(signal);
     this.#reconcileLoop = new ReconcileLoop({ ...deps, round });
@@ -132,11 +140,13 @@ export class ContainerNetworks {
     await this.#overlays.recover();
     this.#stopWatching = this.#deps.tables.onChange((ids) => this.#tablesChanged(ids));
     // The mesh goes first, or the node's rules would omit the published ports for a moment.
-    await tryEach(this.#deps.log, 'networks of an earlier run could not be updated yet', [
+    const steps = [
       () => this.#mesh.reconciler.change(),
       () => this.#wireguard.change(),
       () => this.#overlays.start(),
-    ]);
+    ];
+    const failure = 'networks of an earlier run could not be updated yet';
+    await this.edge.follow(() => tryEach(this.#deps.log, failure, steps));
     this.#routing = this.#repairs.add({ run: () => this.#gateway.ensureSandbox() });
     this.#probes.setTables(this.#deps.tables.tables());
     this.#probes.start();
@@ -413,30 +423,14 @@ export class ContainerNetworks {
           source,
           this.#mesh.addressOf(taskId),
         );
-        await this.#attachNetworks(containerId, networking, attachment.address);
+        const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
+        const container = { containerId, namespace, address: attachment.address };
+        const deps = { overlays: this.#overlays, lans: this.#lans };
+        await attachLinks(container, networking.networks, deps);
         await this.#overlays.joined(containerId);
         return attachment;
       }
     }
-  }
-
-  async #attachNetworks(
-    containerId: string,
-    { networks }: ContainerNetworking,
-    address: AddressPair,
-  ): Promise<void> {
-    const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
-    const links: LanLink[] = [];
-    for (const [index, network] of networks.entries()) {
-      const device = interfaceNameAt(index);
-      if (network.lan === undefined) {
-        await this.#overlays.attach({ ...network, containerId, namespace, device });
-      } else {
-        const { networkId, networkName, lan } = network;
-        links.push({ ...lan, networkId, networkName, device });
-      }
-    }
-    if (links.length > 0) await this.#lans.attach({ containerId, namespace, address, links });
   }
 
   /** The node's hostname; its id until the managers have sent the hostname. */
@@ -464,13 +458,14 @@ export class ContainerNetworks {
     this.#overlays.changed('all');
     this.#mesh.reconciler.isDirty = true;
     this.#pace.hurry();
+    this.edge.changed();
     this.#reconcileLoop.wake();
     this.#deps.tables.reportChanged();
   }
 
   async #reconcile(signal: AbortSignal): Promise<number> {
     try {
-      await this.#pace.run(() => this.#writeChanges(), signal);
+      await this.#pace.run(() => this.edge.follow(() => this.#writeChanges()), signal);
     } finally {
       this.#deps.tables.reportChanged();
     }

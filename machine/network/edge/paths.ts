@@ -1,0 +1,114 @@
+/** Tells the edge of this node how it reaches the tasks of its routes. */
+import { isIPv4, isIPv6 } from 'node:net';
+import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
+import type { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
+import { ByNodes } from '../mesh/by-nodes.ts';
+
+export type EdgePath =
+  /** `source` is the local address to connect from; empty for any. Both are IPv4. */
+  | { readonly address: string; readonly source: string }
+  /** Why the task cannot be reached, as a sentence without a full stop. */
+  | { readonly reason: string };
+
+export interface EdgeNetworks {
+  /**
+   * The newest table of the gateway network whose paths the node has set up, or has failed to.
+   * Undefined while there is none.
+   */
+  readonly table: NetworkTable | undefined;
+  /** Ids of the nodes that do not answer through the tunnel. `pathTo` does not consider them. */
+  readonly silentNodes: ReadonlySet<string>;
+  /** `endpoint` is a row of `table`. The path of a task with `isEncrypted` is never in the clear. */
+  pathTo(endpoint: TableEndpoint): EdgePath;
+  /** Calls `listener` when one of the above may have changed. Returns a function that removes it. */
+  onChange(listener: () => void): () => void;
+}
+
+export interface EdgePathsDeps {
+  /** The newest table of the gateway network. */
+  newest(): NetworkTable | undefined;
+  /** The table of the gateway network that the kernel has. */
+  applied(): NetworkTable | undefined;
+  silentNodes(): ReadonlySet<string>;
+  /** The source address that leads to the node's tasks through WireGuard, or why there is none. */
+  encryptedSource(node: TableNode): { readonly source: string } | { readonly reason: string };
+}
+
+const nodesById = new ByNodes<ReadonlyMap<string, TableNode>>();
+
+export class EdgePaths implements EdgeNetworks {
+  readonly #nodeId: string;
+  readonly #deps: EdgePathsDeps;
+  readonly #listeners = new Set<() => void>();
+  #table: NetworkTable | undefined;
+
+  constructor(nodeId: string, deps: EdgePathsDeps) {
+    this.#nodeId = nodeId;
+    this.#deps = deps;
+  }
+
+  get table(): NetworkTable | undefined {
+    return this.#table;
+  }
+
+  get silentNodes(): ReadonlySet<string> {
+    return this.#deps.silentNodes();
+  }
+
+  pathTo({ nodeId, addresses, isEncrypted }: TableEndpoint): EdgePath {
+    const name = nodeIn(this.#table, nodeId)?.hostname || nodeId;
+    const address = addresses.find((each) => isIPv4(each));
+    if (address === undefined) return { reason: `node ${name} has not reported its address yet` };
+    if (nodeId === this.#nodeId) return { address, source: '' };
+    const applied = this.#deps.applied();
+    const [own, host] = [nodeIn(applied, this.#nodeId), nodeIn(applied, nodeId)];
+    if (own === undefined || host === undefined || !isInBlock(address, host)) {
+      return { reason: `this node has no route to ${address} on node ${name} yet` };
+    }
+    if (isEncrypted) {
+      const found = this.#deps.encryptedSource(host);
+      if ('source' in found) return { address, source: found.source };
+      return { reason: `its network is encrypted, and ${found.reason}` };
+    }
+    if (isIPv6(own.address) === isIPv6(host.address)) return { address, source: '' };
+    return {
+      reason:
+        `the address ${host.address} of node ${name} and this node's ${own.address} are of ` +
+        'different families: join with another --data-path-addr',
+    };
+  }
+
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Runs `write`, which must bring the newest tables to the kernel, and then moves `table` on. */
+  async follow(write: () => Promise<unknown>): Promise<void> {
+    const table = this.#deps.newest();
+    try {
+      await write();
+    } finally {
+      this.#table = table;
+      this.changed();
+    }
+  }
+
+  changed(): void {
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+function nodeIn(table: NetworkTable | undefined, nodeId: string): TableNode | undefined {
+  if (table === undefined) return undefined;
+  const { nodes } = table;
+  return nodesById
+    .get(nodes, undefined, () => new Map(nodes.map((node) => [node.nodeId, node])))
+    .get(nodeId);
+}
+
+/** Routes lead to blocks, so another address would not take the path to this node. */
+function isInBlock(address: string, { gatewaySubnet }: TableNode): boolean {
+  const [ip, block] = [parseIp(address), parseIpBlock(gatewaySubnet)];
+  return ip !== undefined && block !== undefined && ipBlockHas(block, ip);
+}
