@@ -252,6 +252,21 @@ export declare const ServiceRevisionCause: {
 };
 export type ServiceRevisionCause = (typeof ServiceRevisionCause)[keyof typeof ServiceRevisionCause];
 
+export declare const ReleaseStatusState: {
+  readonly HOLDING: 0;
+  readonly PROMOTED: 1;
+  readonly COMPLETED: 2;
+  readonly ABORTED: 3;
+};
+export type ReleaseStatusState = (typeof ReleaseStatusState)[keyof typeof ReleaseStatusState];
+
+export declare const ReleaseVerdictResult: {
+  readonly UNDECIDED: 0;
+  readonly PASSING: 1;
+  readonly FAILED: 2;
+};
+export type ReleaseVerdictResult = (typeof ReleaseVerdictResult)[keyof typeof ReleaseVerdictResult];
+
 export declare const AssignmentChangeAssignmentAction: {
   readonly UPDATE: 0;
   readonly REMOVE: 1;
@@ -284,21 +299,6 @@ export declare const VolumePublishStatusState: {
   readonly PENDING_UNPUBLISH: 3;
 };
 export type VolumePublishStatusState = (typeof VolumePublishStatusState)[keyof typeof VolumePublishStatusState];
-
-export declare const ReleaseStatusState: {
-  readonly HOLDING: 0;
-  readonly PROMOTED: 1;
-  readonly COMPLETED: 2;
-  readonly ABORTED: 3;
-};
-export type ReleaseStatusState = (typeof ReleaseStatusState)[keyof typeof ReleaseStatusState];
-
-export declare const ReleaseVerdictResult: {
-  readonly UNDECIDED: 0;
-  readonly PASSING: 1;
-  readonly FAILED: 2;
-};
-export type ReleaseVerdictResult = (typeof ReleaseVerdictResult)[keyof typeof ReleaseVerdictResult];
 
 export declare const RebalanceStatusState: {
   readonly RUNNING: 0;
@@ -2777,6 +2777,8 @@ export interface ServiceRevision {
   readonly rollout: UpdateStatus | undefined;
   /** The rollout failed and was rolled back. `rollout.message` has the reason. */
   readonly hasFailed: boolean;
+  /** The release that this revision started, without its preview token. */
+  readonly release: ReleaseStatus | undefined;
 }
 export declare const ServiceRevision: MessageType<ServiceRevision>;
 export declare function createServiceRevision(init?: Partial<ServiceRevision>): ServiceRevision;
@@ -2893,6 +2895,67 @@ export declare const ServiceProblemHint: MessageType<ServiceProblemHint>;
 export declare function createServiceProblemHint(init?: Partial<ServiceProblemHint>): ServiceProblemHint;
 export declare function readServiceProblemHint(reader: Reader, end: number): ServiceProblemHint;
 export declare function writeServiceProblemHint(message: ServiceProblemHint, writer: Writer): Writer;
+
+/** The current or last release of a service: a start-first update that holds at each step, while the new tasks (the canary) run beside the stable ones. Until the release has ended, the service's `previous_spec` is the stable spec, whatever updates come: stable tasks are created from it, and an abort restores it. */
+export interface ReleaseStatus {
+  readonly state: ReleaseStatusState;
+  /** The canary's number in `service history`. It identifies the release. */
+  readonly revision: number;
+  /** Tasks with this version or a later one belong to the canary. */
+  readonly canarySpecVersion: Version | undefined;
+  /** Tasks with a version between this one and the canary's belong to a canary that was replaced. */
+  readonly stableSpecVersion: Version | undefined;
+  readonly stableRevision: number;
+  /** Counts from 0. */
+  readonly step: number;
+  /** The canary's share of the traffic at present. */
+  readonly percent: number;
+  /** When the canary began to get the traffic of this step; absent while its tasks start. After a blue-green release was promoted, the time of the swap. */
+  readonly stepStartedAt: Timestamp | undefined;
+  /** What the release waits for, or why it was aborted. */
+  readonly message: string;
+  /** Requests with this value in the header `Shoal-Preview` go to the canary. */
+  readonly previewToken: string;
+  /** The last comparison of the canary with the stable tasks. */
+  readonly verdict: ReleaseVerdict | undefined;
+  /** Every slot has its stable task: during the steps, and while a promoted blue-green release keeps the old tasks. If it is set after an abort, the canary stops at once. */
+  readonly isSideBySide: boolean;
+  /** Tasks with an earlier version were kept by the blue-green release before this one. */
+  readonly oldestSpecVersion: Version | undefined;
+  /** The version of the spec that aborted the release. */
+  readonly abortSpecVersion: Version | undefined;
+  /** The version of the service when the last step was passed. A promotion must have seen a later one. */
+  readonly stepVersion: Version | undefined;
+}
+export declare const ReleaseStatus: MessageType<ReleaseStatus>;
+export declare function createReleaseStatus(init?: Partial<ReleaseStatus>): ReleaseStatus;
+export declare function readReleaseStatus(reader: Reader, end: number): ReleaseStatus;
+export declare function writeReleaseStatus(message: ReleaseStatus, writer: Writer): Writer;
+
+/** What the leader has concluded from the traffic of one step. The orchestrator acts on it. */
+export interface ReleaseVerdict {
+  readonly result: ReleaseVerdictResult;
+  /** A verdict on another step does not count. */
+  readonly step: number;
+  /** A sentence with the figures. */
+  readonly message: string;
+  readonly canary: ReleaseFigures | undefined;
+  readonly stable: ReleaseFigures | undefined;
+}
+export declare const ReleaseVerdict: MessageType<ReleaseVerdict>;
+export declare function createReleaseVerdict(init?: Partial<ReleaseVerdict>): ReleaseVerdict;
+export declare function readReleaseVerdict(reader: Reader, end: number): ReleaseVerdict;
+export declare function writeReleaseVerdict(message: ReleaseVerdict, writer: Writer): Writer;
+
+export interface ReleaseFigures {
+  readonly requests: number;
+  readonly errors: number;
+  readonly meanLatencyMs: number;
+}
+export declare const ReleaseFigures: MessageType<ReleaseFigures>;
+export declare function createReleaseFigures(init?: Partial<ReleaseFigures>): ReleaseFigures;
+export declare function readReleaseFigures(reader: Reader, end: number): ReleaseFigures;
+export declare function writeReleaseFigures(message: ReleaseFigures, writer: Writer): Writer;
 
 /** What the store keeps about every object. */
 export interface Meta {
@@ -3503,58 +3566,6 @@ export declare const Object: MessageType<Object>;
 export declare function createObject(init?: Partial<Object>): Object;
 export declare function readObject(reader: Reader, end: number): Object;
 export declare function writeObject(message: Object, writer: Writer): Writer;
-
-/** The current or last release of a service: a start-first update that holds at each step, while the new tasks (the canary) run beside the stable ones. */
-export interface ReleaseStatus {
-  readonly state: ReleaseStatusState;
-  /** The canary's number in `service history`. It identifies the release. */
-  readonly revision: number;
-  /** The spec that stable tasks are created from, and that an abort restores. Absent once the release has ended. */
-  readonly stableSpec: ServiceSpec | undefined;
-  readonly stableSpecVersion: Version | undefined;
-  readonly stableRevision: number;
-  /** Counts from 0. */
-  readonly step: number;
-  /** The canary's share of the traffic at present. */
-  readonly percent: number;
-  /** When the canary began to get the traffic of this step; absent while its tasks start. */
-  readonly stepStartedAt: Timestamp | undefined;
-  /** What the release waits for, or why it was aborted. */
-  readonly message: string;
-  /** Requests with this value in the header `Shoal-Preview` go to the canary. */
-  readonly previewToken: string;
-  /** The last comparison of the canary with the stable tasks. */
-  readonly verdict: ReleaseVerdict | undefined;
-}
-export declare const ReleaseStatus: MessageType<ReleaseStatus>;
-export declare function createReleaseStatus(init?: Partial<ReleaseStatus>): ReleaseStatus;
-export declare function readReleaseStatus(reader: Reader, end: number): ReleaseStatus;
-export declare function writeReleaseStatus(message: ReleaseStatus, writer: Writer): Writer;
-
-/** What the leader has concluded from the traffic of one step. The orchestrator acts on it. */
-export interface ReleaseVerdict {
-  readonly result: ReleaseVerdictResult;
-  /** A verdict on another step does not count. */
-  readonly step: number;
-  /** A sentence with the figures. */
-  readonly message: string;
-  readonly canary: ReleaseFigures | undefined;
-  readonly stable: ReleaseFigures | undefined;
-}
-export declare const ReleaseVerdict: MessageType<ReleaseVerdict>;
-export declare function createReleaseVerdict(init?: Partial<ReleaseVerdict>): ReleaseVerdict;
-export declare function readReleaseVerdict(reader: Reader, end: number): ReleaseVerdict;
-export declare function writeReleaseVerdict(message: ReleaseVerdict, writer: Writer): Writer;
-
-export interface ReleaseFigures {
-  readonly requests: number;
-  readonly errors: number;
-  readonly meanLatencyMs: number;
-}
-export declare const ReleaseFigures: MessageType<ReleaseFigures>;
-export declare function createReleaseFigures(init?: Partial<ReleaseFigures>): ReleaseFigures;
-export declare function readReleaseFigures(reader: Reader, end: number): ReleaseFigures;
-export declare function writeReleaseFigures(message: ReleaseFigures, writer: Writer): Writer;
 
 /** Shoal only. The number of replicas of an autoscaled service. It is not part of the spec, so a change makes no new revision. */
 export interface AutoscaleStatus {
@@ -4348,6 +4359,25 @@ export declare const WeightedPeer: MessageType<WeightedPeer>;
 export declare function createWeightedPeer(init?: Partial<WeightedPeer>): WeightedPeer;
 export declare function readWeightedPeer(reader: Reader, end: number): WeightedPeer;
 export declare function writeWeightedPeer(message: WeightedPeer, writer: Writer): Writer;
+
+/** What the leader knows about the tag. A check that finds nothing new changes nothing here. */
+export interface FollowStatus {
+  /** The full name with the tag and without a digest. The other fields are about this tag. */
+  readonly image: string;
+  /** The digest that the registry named last, and when the leader first saw it. */
+  readonly digest: string;
+  readonly foundAt: Timestamp | undefined;
+  /** Digests whose update failed or was rolled back, oldest first. They are not tried again. */
+  readonly failedDigests: readonly string[];
+  /** Why the service does not follow its tag; empty if it does. */
+  readonly problem: string;
+  /** The registry has refused a request as one too many. No leader asks it again before this time. */
+  readonly retryAt: Timestamp | undefined;
+}
+export declare const FollowStatus: MessageType<FollowStatus>;
+export declare function createFollowStatus(init?: Partial<FollowStatus>): FollowStatus;
+export declare function readFollowStatus(reader: Reader, end: number): FollowStatus;
+export declare function writeFollowStatus(message: FollowStatus, writer: Writer): Writer;
 
 export interface HealthCheckRequest {
   readonly service: string;

@@ -218,6 +218,19 @@ export const ServiceRevisionCause = globalThis.Object.freeze({
   AUTO_ROLLBACK: 4,
 });
 
+export const ReleaseStatusState = globalThis.Object.freeze({
+  HOLDING: 0,
+  PROMOTED: 1,
+  COMPLETED: 2,
+  ABORTED: 3,
+});
+
+export const ReleaseVerdictResult = globalThis.Object.freeze({
+  UNDECIDED: 0,
+  PASSING: 1,
+  FAILED: 2,
+});
+
 export const AssignmentChangeAssignmentAction = globalThis.Object.freeze({
   UPDATE: 0,
   REMOVE: 1,
@@ -245,19 +258,6 @@ export const VolumePublishStatusState = globalThis.Object.freeze({
   PUBLISHED: 1,
   PENDING_NODE_UNPUBLISH: 2,
   PENDING_UNPUBLISH: 3,
-});
-
-export const ReleaseStatusState = globalThis.Object.freeze({
-  HOLDING: 0,
-  PROMOTED: 1,
-  COMPLETED: 2,
-  ABORTED: 3,
-});
-
-export const ReleaseVerdictResult = globalThis.Object.freeze({
-  UNDECIDED: 0,
-  PASSING: 1,
-  FAILED: 2,
 });
 
 export const RebalanceStatusState = globalThis.Object.freeze({
@@ -7535,7 +7535,7 @@ export function readGetRouteAuthorityResponse(r, end) {
 export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
 
 export function createServiceRevision(init) {
-  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: {}, rollout: undefined, hasFailed: false, ...init };
+  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: {}, rollout: undefined, hasFailed: false, release: undefined, ...init };
 }
 export function writeServiceRevision(m, w) {
   if (m.number !== 0) writeUint64(w.uint32(8), m.number);
@@ -7553,6 +7553,7 @@ export function writeServiceRevision(m, w) {
   }
   if (m.rollout !== undefined) writeUpdateStatus(m.rollout, w.uint32(82).fork()).ldelim();
   if (m.hasFailed !== false) w.uint32(88).bool(m.hasFailed);
+  if (m.release !== undefined) writeReleaseStatus(m.release, w.uint32(98).fork()).ldelim();
   return w;
 }
 export function readServiceRevision(r, end) {
@@ -7611,6 +7612,10 @@ export function readServiceRevision(r, end) {
       }
       case 11: {
         m.hasFailed = r.bool();
+        break;
+      }
+      case 12: {
+        m.release = readReleaseStatus(r, readEnd(r));
         break;
       }
       default:
@@ -7968,6 +7973,178 @@ export function readServiceProblemHint(r, end) {
   return m;
 }
 export const ServiceProblemHint = messageType('docker.swarmkit.v1.ServiceProblem.Hint', createServiceProblemHint, writeServiceProblemHint, readServiceProblemHint);
+
+export function createReleaseStatus(init) {
+  return { state: 0, revision: 0, canarySpecVersion: undefined, stableSpecVersion: undefined, stableRevision: 0, step: 0, percent: 0, stepStartedAt: undefined, message: '', previewToken: '', verdict: undefined, isSideBySide: false, oldestSpecVersion: undefined, abortSpecVersion: undefined, stepVersion: undefined, ...init };
+}
+export function writeReleaseStatus(m, w) {
+  if (m.state !== 0) w.uint32(8).int32(m.state);
+  if (m.revision !== 0) writeUint64(w.uint32(16), m.revision);
+  if (m.canarySpecVersion !== undefined) writeVersion(m.canarySpecVersion, w.uint32(26).fork()).ldelim();
+  if (m.stableSpecVersion !== undefined) writeVersion(m.stableSpecVersion, w.uint32(34).fork()).ldelim();
+  if (m.stableRevision !== 0) writeUint64(w.uint32(40), m.stableRevision);
+  if (m.step !== 0) w.uint32(48).uint32(m.step);
+  if (m.percent !== 0) w.uint32(56).uint32(m.percent);
+  if (m.stepStartedAt !== undefined) writeTimestamp(m.stepStartedAt, w.uint32(66).fork()).ldelim();
+  if (m.message !== '') w.uint32(74).string(m.message);
+  if (m.previewToken !== '') w.uint32(82).string(m.previewToken);
+  if (m.verdict !== undefined) writeReleaseVerdict(m.verdict, w.uint32(90).fork()).ldelim();
+  if (m.isSideBySide !== false) w.uint32(96).bool(m.isSideBySide);
+  if (m.oldestSpecVersion !== undefined) writeVersion(m.oldestSpecVersion, w.uint32(106).fork()).ldelim();
+  if (m.abortSpecVersion !== undefined) writeVersion(m.abortSpecVersion, w.uint32(114).fork()).ldelim();
+  if (m.stepVersion !== undefined) writeVersion(m.stepVersion, w.uint32(122).fork()).ldelim();
+  return w;
+}
+export function readReleaseStatus(r, end) {
+  const m = createReleaseStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.state = r.int32();
+        break;
+      }
+      case 2: {
+        m.revision = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.canarySpecVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.stableSpecVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.stableRevision = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.step = r.uint32();
+        break;
+      }
+      case 7: {
+        m.percent = r.uint32();
+        break;
+      }
+      case 8: {
+        m.stepStartedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 9: {
+        m.message = r.string();
+        break;
+      }
+      case 10: {
+        m.previewToken = r.string();
+        break;
+      }
+      case 11: {
+        m.verdict = readReleaseVerdict(r, readEnd(r));
+        break;
+      }
+      case 12: {
+        m.isSideBySide = r.bool();
+        break;
+      }
+      case 13: {
+        m.oldestSpecVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      case 14: {
+        m.abortSpecVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      case 15: {
+        m.stepVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReleaseStatus = messageType('docker.swarmkit.v1.ReleaseStatus', createReleaseStatus, writeReleaseStatus, readReleaseStatus);
+
+export function createReleaseVerdict(init) {
+  return { result: 0, step: 0, message: '', canary: undefined, stable: undefined, ...init };
+}
+export function writeReleaseVerdict(m, w) {
+  if (m.result !== 0) w.uint32(8).int32(m.result);
+  if (m.step !== 0) w.uint32(16).uint32(m.step);
+  if (m.message !== '') w.uint32(26).string(m.message);
+  if (m.canary !== undefined) writeReleaseFigures(m.canary, w.uint32(34).fork()).ldelim();
+  if (m.stable !== undefined) writeReleaseFigures(m.stable, w.uint32(42).fork()).ldelim();
+  return w;
+}
+export function readReleaseVerdict(r, end) {
+  const m = createReleaseVerdict();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.result = r.int32();
+        break;
+      }
+      case 2: {
+        m.step = r.uint32();
+        break;
+      }
+      case 3: {
+        m.message = r.string();
+        break;
+      }
+      case 4: {
+        m.canary = readReleaseFigures(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.stable = readReleaseFigures(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReleaseVerdict = messageType('docker.swarmkit.v1.ReleaseVerdict', createReleaseVerdict, writeReleaseVerdict, readReleaseVerdict);
+
+export function createReleaseFigures(init) {
+  return { requests: 0, errors: 0, meanLatencyMs: 0, ...init };
+}
+export function writeReleaseFigures(m, w) {
+  if (m.requests !== 0) writeUint64(w.uint32(8), m.requests);
+  if (m.errors !== 0) writeUint64(w.uint32(16), m.errors);
+  if (m.meanLatencyMs !== 0) w.uint32(25).double(m.meanLatencyMs);
+  return w;
+}
+export function readReleaseFigures(r, end) {
+  const m = createReleaseFigures();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.requests = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.errors = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.meanLatencyMs = r.double();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReleaseFigures = messageType('docker.swarmkit.v1.ReleaseFigures', createReleaseFigures, writeReleaseFigures, readReleaseFigures);
 
 export function createMeta(init) {
   return { version: undefined, createdAt: undefined, updatedAt: undefined, createdVersion: 0, ...init };
@@ -9822,158 +9999,6 @@ export function readObject(r, end) {
   return m;
 }
 export const Object = messageType('docker.swarmkit.v1.Object', createObject, writeObject, readObject);
-
-export function createReleaseStatus(init) {
-  return { state: 0, revision: 0, stableSpec: undefined, stableSpecVersion: undefined, stableRevision: 0, step: 0, percent: 0, stepStartedAt: undefined, message: '', previewToken: '', verdict: undefined, ...init };
-}
-export function writeReleaseStatus(m, w) {
-  if (m.state !== 0) w.uint32(8).int32(m.state);
-  if (m.revision !== 0) writeUint64(w.uint32(16), m.revision);
-  if (m.stableSpec !== undefined) writeServiceSpec(m.stableSpec, w.uint32(26).fork()).ldelim();
-  if (m.stableSpecVersion !== undefined) writeVersion(m.stableSpecVersion, w.uint32(34).fork()).ldelim();
-  if (m.stableRevision !== 0) writeUint64(w.uint32(40), m.stableRevision);
-  if (m.step !== 0) w.uint32(48).uint32(m.step);
-  if (m.percent !== 0) w.uint32(56).uint32(m.percent);
-  if (m.stepStartedAt !== undefined) writeTimestamp(m.stepStartedAt, w.uint32(66).fork()).ldelim();
-  if (m.message !== '') w.uint32(74).string(m.message);
-  if (m.previewToken !== '') w.uint32(82).string(m.previewToken);
-  if (m.verdict !== undefined) writeReleaseVerdict(m.verdict, w.uint32(90).fork()).ldelim();
-  return w;
-}
-export function readReleaseStatus(r, end) {
-  const m = createReleaseStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.state = r.int32();
-        break;
-      }
-      case 2: {
-        m.revision = readUint64(r);
-        break;
-      }
-      case 3: {
-        m.stableSpec = readServiceSpec(r, readEnd(r));
-        break;
-      }
-      case 4: {
-        m.stableSpecVersion = readVersion(r, readEnd(r));
-        break;
-      }
-      case 5: {
-        m.stableRevision = readUint64(r);
-        break;
-      }
-      case 6: {
-        m.step = r.uint32();
-        break;
-      }
-      case 7: {
-        m.percent = r.uint32();
-        break;
-      }
-      case 8: {
-        m.stepStartedAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 9: {
-        m.message = r.string();
-        break;
-      }
-      case 10: {
-        m.previewToken = r.string();
-        break;
-      }
-      case 11: {
-        m.verdict = readReleaseVerdict(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ReleaseStatus = messageType('docker.swarmkit.v1.ReleaseStatus', createReleaseStatus, writeReleaseStatus, readReleaseStatus);
-
-export function createReleaseVerdict(init) {
-  return { result: 0, step: 0, message: '', canary: undefined, stable: undefined, ...init };
-}
-export function writeReleaseVerdict(m, w) {
-  if (m.result !== 0) w.uint32(8).int32(m.result);
-  if (m.step !== 0) w.uint32(16).uint32(m.step);
-  if (m.message !== '') w.uint32(26).string(m.message);
-  if (m.canary !== undefined) writeReleaseFigures(m.canary, w.uint32(34).fork()).ldelim();
-  if (m.stable !== undefined) writeReleaseFigures(m.stable, w.uint32(42).fork()).ldelim();
-  return w;
-}
-export function readReleaseVerdict(r, end) {
-  const m = createReleaseVerdict();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.result = r.int32();
-        break;
-      }
-      case 2: {
-        m.step = r.uint32();
-        break;
-      }
-      case 3: {
-        m.message = r.string();
-        break;
-      }
-      case 4: {
-        m.canary = readReleaseFigures(r, readEnd(r));
-        break;
-      }
-      case 5: {
-        m.stable = readReleaseFigures(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ReleaseVerdict = messageType('docker.swarmkit.v1.ReleaseVerdict', createReleaseVerdict, writeReleaseVerdict, readReleaseVerdict);
-
-export function createReleaseFigures(init) {
-  return { requests: 0, errors: 0, meanLatencyMs: 0, ...init };
-}
-export function writeReleaseFigures(m, w) {
-  if (m.requests !== 0) writeUint64(w.uint32(8), m.requests);
-  if (m.errors !== 0) writeUint64(w.uint32(16), m.errors);
-  if (m.meanLatencyMs !== 0) w.uint32(25).double(m.meanLatencyMs);
-  return w;
-}
-export function readReleaseFigures(r, end) {
-  const m = createReleaseFigures();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.requests = readUint64(r);
-        break;
-      }
-      case 2: {
-        m.errors = readUint64(r);
-        break;
-      }
-      case 3: {
-        m.meanLatencyMs = r.double();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ReleaseFigures = messageType('docker.swarmkit.v1.ReleaseFigures', createReleaseFigures, writeReleaseFigures, readReleaseFigures);
 
 export function createAutoscaleStatus(init) {
   return { replicas: 0, scaledAt: undefined, reason: '', problem: '', ...init };
@@ -12304,6 +12329,55 @@ export function readWeightedPeer(r, end) {
   return m;
 }
 export const WeightedPeer = messageType('docker.swarmkit.v1.WeightedPeer', createWeightedPeer, writeWeightedPeer, readWeightedPeer);
+
+export function createFollowStatus(init) {
+  return { image: '', digest: '', foundAt: undefined, failedDigests: [], problem: '', retryAt: undefined, ...init };
+}
+export function writeFollowStatus(m, w) {
+  if (m.image !== '') w.uint32(10).string(m.image);
+  if (m.digest !== '') w.uint32(18).string(m.digest);
+  if (m.foundAt !== undefined) writeTimestamp(m.foundAt, w.uint32(26).fork()).ldelim();
+  for (const v of m.failedDigests) w.uint32(34).string(v);
+  if (m.problem !== '') w.uint32(42).string(m.problem);
+  if (m.retryAt !== undefined) writeTimestamp(m.retryAt, w.uint32(50).fork()).ldelim();
+  return w;
+}
+export function readFollowStatus(r, end) {
+  const m = createFollowStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.image = r.string();
+        break;
+      }
+      case 2: {
+        m.digest = r.string();
+        break;
+      }
+      case 3: {
+        m.foundAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.failedDigests.push(r.string());
+        break;
+      }
+      case 5: {
+        m.problem = r.string();
+        break;
+      }
+      case 6: {
+        m.retryAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FollowStatus = messageType('docker.swarmkit.v1.FollowStatus', createFollowStatus, writeFollowStatus, readFollowStatus);
 
 export function createHealthCheckRequest(init) {
   return { service: '', ...init };
