@@ -3031,6 +3031,8 @@ export interface Service {
   readonly dockerTaskIds: readonly string[];
   /** Shoal only. Set once an update of the service has been a release. */
   readonly release: ReleaseStatus | undefined;
+  /** Shoal only. Set while the service follows the tag of its image. */
+  readonly follow: FollowStatus | undefined;
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
@@ -3566,6 +3568,25 @@ export declare const Object: MessageType<Object>;
 export declare function createObject(init?: Partial<Object>): Object;
 export declare function readObject(reader: Reader, end: number): Object;
 export declare function writeObject(message: Object, writer: Writer): Writer;
+
+/** What the leader knows about the tag. A check that finds nothing new changes nothing here. */
+export interface FollowStatus {
+  /** The full name with the tag and without a digest. The other fields are about this tag. */
+  readonly image: string;
+  /** The digest that the registry named last, and when the leader first saw it. */
+  readonly digest: string;
+  readonly foundAt: Timestamp | undefined;
+  /** Digests whose update failed or was rolled back, oldest first. They are not tried again. */
+  readonly failedDigests: readonly string[];
+  /** Why the service does not follow its tag; empty if it does. */
+  readonly problem: string;
+  /** The registry has refused a request as one too many. No leader asks it again before this time. */
+  readonly retryAt: Timestamp | undefined;
+}
+export declare const FollowStatus: MessageType<FollowStatus>;
+export declare function createFollowStatus(init?: Partial<FollowStatus>): FollowStatus;
+export declare function readFollowStatus(reader: Reader, end: number): FollowStatus;
+export declare function writeFollowStatus(message: FollowStatus, writer: Writer): Writer;
 
 /** Shoal only. The number of replicas of an autoscaled service. It is not part of the spec, so a change makes no new revision. */
 export interface AutoscaleStatus {
@@ -4359,25 +4380,6 @@ export declare const WeightedPeer: MessageType<WeightedPeer>;
 export declare function createWeightedPeer(init?: Partial<WeightedPeer>): WeightedPeer;
 export declare function readWeightedPeer(reader: Reader, end: number): WeightedPeer;
 export declare function writeWeightedPeer(message: WeightedPeer, writer: Writer): Writer;
-
-/** What the leader knows about the tag. A check that finds nothing new changes nothing here. */
-export interface FollowStatus {
-  /** The full name with the tag and without a digest. The other fields are about this tag. */
-  readonly image: string;
-  /** The digest that the registry named last, and when the leader first saw it. */
-  readonly digest: string;
-  readonly foundAt: Timestamp | undefined;
-  /** Digests whose update failed or was rolled back, oldest first. They are not tried again. */
-  readonly failedDigests: readonly string[];
-  /** Why the service does not follow its tag; empty if it does. */
-  readonly problem: string;
-  /** The registry has refused a request as one too many. No leader asks it again before this time. */
-  readonly retryAt: Timestamp | undefined;
-}
-export declare const FollowStatus: MessageType<FollowStatus>;
-export declare function createFollowStatus(init?: Partial<FollowStatus>): FollowStatus;
-export declare function readFollowStatus(reader: Reader, end: number): FollowStatus;
-export declare function writeFollowStatus(message: FollowStatus, writer: Writer): Writer;
 
 export interface HealthCheckRequest {
   readonly service: string;

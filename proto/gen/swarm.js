@@ -8270,7 +8270,7 @@ export function readNode(r, end) {
 export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: [], dockerTaskIds: [], release: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: [], dockerTaskIds: [], release: undefined, follow: undefined, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -8294,6 +8294,7 @@ export function writeService(m, w) {
   }
   for (const v of m.dockerTaskIds) w.uint32(8178).string(v);
   if (m.release !== undefined) writeReleaseStatus(m.release, w.uint32(8242).fork()).ldelim();
+  if (m.follow !== undefined) writeFollowStatus(m.follow, w.uint32(8322).fork()).ldelim();
   return w;
 }
 export function readService(r, end) {
@@ -8370,6 +8371,10 @@ export function readService(r, end) {
       }
       case 1030: {
         m.release = readReleaseStatus(r, readEnd(r));
+        break;
+      }
+      case 1040: {
+        m.follow = readFollowStatus(r, readEnd(r));
         break;
       }
       default:
@@ -9999,6 +10004,55 @@ export function readObject(r, end) {
   return m;
 }
 export const Object = messageType('docker.swarmkit.v1.Object', createObject, writeObject, readObject);
+
+export function createFollowStatus(init) {
+  return { image: '', digest: '', foundAt: undefined, failedDigests: [], problem: '', retryAt: undefined, ...init };
+}
+export function writeFollowStatus(m, w) {
+  if (m.image !== '') w.uint32(10).string(m.image);
+  if (m.digest !== '') w.uint32(18).string(m.digest);
+  if (m.foundAt !== undefined) writeTimestamp(m.foundAt, w.uint32(26).fork()).ldelim();
+  for (const v of m.failedDigests) w.uint32(34).string(v);
+  if (m.problem !== '') w.uint32(42).string(m.problem);
+  if (m.retryAt !== undefined) writeTimestamp(m.retryAt, w.uint32(50).fork()).ldelim();
+  return w;
+}
+export function readFollowStatus(r, end) {
+  const m = createFollowStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.image = r.string();
+        break;
+      }
+      case 2: {
+        m.digest = r.string();
+        break;
+      }
+      case 3: {
+        m.foundAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.failedDigests.push(r.string());
+        break;
+      }
+      case 5: {
+        m.problem = r.string();
+        break;
+      }
+      case 6: {
+        m.retryAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FollowStatus = messageType('docker.swarmkit.v1.FollowStatus', createFollowStatus, writeFollowStatus, readFollowStatus);
 
 export function createAutoscaleStatus(init) {
   return { replicas: 0, scaledAt: undefined, reason: '', problem: '', ...init };
@@ -12329,55 +12383,6 @@ export function readWeightedPeer(r, end) {
   return m;
 }
 export const WeightedPeer = messageType('docker.swarmkit.v1.WeightedPeer', createWeightedPeer, writeWeightedPeer, readWeightedPeer);
-
-export function createFollowStatus(init) {
-  return { image: '', digest: '', foundAt: undefined, failedDigests: [], problem: '', retryAt: undefined, ...init };
-}
-export function writeFollowStatus(m, w) {
-  if (m.image !== '') w.uint32(10).string(m.image);
-  if (m.digest !== '') w.uint32(18).string(m.digest);
-  if (m.foundAt !== undefined) writeTimestamp(m.foundAt, w.uint32(26).fork()).ldelim();
-  for (const v of m.failedDigests) w.uint32(34).string(v);
-  if (m.problem !== '') w.uint32(42).string(m.problem);
-  if (m.retryAt !== undefined) writeTimestamp(m.retryAt, w.uint32(50).fork()).ldelim();
-  return w;
-}
-export function readFollowStatus(r, end) {
-  const m = createFollowStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.image = r.string();
-        break;
-      }
-      case 2: {
-        m.digest = r.string();
-        break;
-      }
-      case 3: {
-        m.foundAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 4: {
-        m.failedDigests.push(r.string());
-        break;
-      }
-      case 5: {
-        m.problem = r.string();
-        break;
-      }
-      case 6: {
-        m.retryAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const FollowStatus = messageType('docker.swarmkit.v1.FollowStatus', createFollowStatus, writeFollowStatus, readFollowStatus);
 
 export function createHealthCheckRequest(init) {
   return { service: '', ...init };
