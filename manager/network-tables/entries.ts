@@ -6,7 +6,14 @@ import { unlessInvalid } from '#lib/errors';
 import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import { parseIp } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/store/types';
-import { EndpointState, TableEndpoint, TableNode, TablePort, TableService } from '#proto/gen/shoal';
+import {
+  EndpointState,
+  TableEndpoint,
+  TableNode,
+  TablePort,
+  TableRoute,
+  TableService,
+} from '#proto/gen/shoal';
 import {
   type Endpoint,
   type Network,
@@ -19,11 +26,13 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { drainMsOf, isRouted, servedRoutesOf } from '#proto/model/edge/routes';
 import { hostnameBytesMax } from '#proto/model/limits';
 import { hasAffinity } from '#proto/model/mesh/affinity';
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
 import {
   attachmentsOf,
+  isEncrypted,
   isLan,
   isMesh,
   isNodeLocal,
@@ -35,6 +44,7 @@ import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
 import type { NodeReports } from './node-reports.ts';
+import { revisionOfTask } from './task-revision.ts';
 
 /** Length of a container's short id. */
 const shortIdLength = 12;
@@ -53,8 +63,12 @@ export function isGateway({ spec }: Network): boolean {
 export function networksOfTask(task: Task, gatewayId: string | undefined): string[] {
   const attached = task.networks.flatMap(({ network }) => network ?? []);
   const ids = attached.filter((network) => !isNodeLocal(network)).map(({ id }) => id);
-  const hasMesh = task.endpoint?.ports.some(isMesh) ?? false;
-  return hasMesh && gatewayId !== undefined ? [...ids, gatewayId] : ids;
+  return isOnGateway(task) && gatewayId !== undefined ? [...ids, gatewayId] : ids;
+}
+
+/** Whether other nodes connect to the task's gateway address, for a published port or a route. */
+export function isOnGateway(task: Task): boolean {
+  return (task.endpoint?.ports.some(isMesh) ?? false) || isRouted(task);
 }
 
 export function endpointOf(
@@ -71,6 +85,7 @@ export function endpointOf(
   if (node === undefined || !followsTables(node)) return undefined;
   const addresses = addressesOf(task, node, network, reports);
   if (addresses === undefined) return undefined;
+  const service = view.service.get(task.serviceId);
   return TableEndpoint.create({
     taskId,
     serviceId: task.serviceId,
@@ -82,7 +97,20 @@ export function endpointOf(
     started: observed >= TaskState.STARTING,
     slot: task.slot,
     ports: isGateway(network) ? meshPortsOf(task.endpoint) : [],
+    ...(isGateway(network) && isRouted(task) ? routedPart(view, task, service) : {}),
   });
+}
+
+function routedPart(
+  view: ReadTx,
+  task: Task,
+  service: Service | undefined,
+): Partial<TableEndpoint> {
+  return {
+    routePorts: task.routePorts,
+    revision: service === undefined ? 0 : revisionOfTask(view, service, task),
+    isEncrypted: task.networks.some(({ network }) => isEncrypted(network?.spec)),
+  };
 }
 
 /**
@@ -211,10 +239,15 @@ export function serviceOf(
     serviceId,
     name: spec?.annotations?.name ?? '',
     affinity: hasAffinity(spec),
+    drainMs: drainMsOf(spec),
   };
   if (isGateway(network)) {
     const ports = meshPortsOf(endpoint);
-    return ports.length === 0 ? undefined : TableService.create({ ...common, ports });
+    const routes = servedRoutesOf(view, service).map(({ host, path, isH2c, allowsHttp }) =>
+      TableRoute.create({ host, path, isH2c, allowsHttp }),
+    );
+    if (ports.length + routes.length === 0) return undefined;
+    return TableService.create({ ...common, ports, routes });
   }
   const virtualIps = (endpoint?.virtualIps ?? [])
     .filter(({ networkId }) => networkId === network.id)

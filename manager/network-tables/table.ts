@@ -15,8 +15,7 @@ import {
 } from '#proto/gen/shoal';
 import type { Network } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import { isMesh } from '#proto/model/network';
-import { endpointOf, isGateway, nodeOf, serviceOf } from './entries.ts';
+import { endpointOf, isGateway, isOnGateway, nodeOf, serviceOf } from './entries.ts';
 import { type Head, headOf, tunnelMtuOf } from './head.ts';
 import { changesKeptMax } from './limits.ts';
 import type { NodeReports } from './node-reports.ts';
@@ -39,8 +38,8 @@ export function possibleRows(view: ReadTx, network: Network): StaleRows {
   for (const { id } of view.node.all()) stale.nodes.add(id);
   for (const { id } of view.service.all()) stale.services.add(id);
   // Tasks of a removed service still run for a while, so they cannot be found through services.
-  for (const { id, endpoint } of view.task.all()) {
-    if (endpoint?.ports.some(isMesh) === true) stale.tasks.add(id);
+  for (const task of view.task.all()) {
+    if (isOnGateway(task)) stale.tasks.add(task.id);
   }
   return stale;
 }

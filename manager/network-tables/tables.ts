@@ -4,6 +4,7 @@
  */
 import type { Change, Commit, ReadTx, Store } from '#manager/store/types';
 import type { Network, Node, Service } from '#proto/gen/swarm';
+import { hasRoutes, routingOf } from '#proto/model/edge/routes';
 import { attachmentsOf } from '#proto/model/network';
 import {
   followsTables,
@@ -44,6 +45,9 @@ export class Tables {
   /** Each commit and each report asks for it. */
   #gateway: Network | undefined;
   #version: number;
+  /** The services that lack a route because another one has it. */
+  #outranked: readonly string[] = [];
+  #areRoutesStale = false;
 
   /** `epoch` increases with every new leader, so that versions do too. */
   constructor(store: Pick<Store, 'view'>, reports: NodeReports, epoch: number) {
@@ -72,6 +76,7 @@ export class Tables {
   }
 
   markAllStale(): void {
+    this.#areRoutesStale = true;
     for (const network of this.#view.network.all()) {
       if (hasTable(network)) this.#stale.set(network.id, possibleRows(this.#view, network));
     }
@@ -108,6 +113,7 @@ export class Tables {
 
   /** Updates all stale rows. */
   refresh(): RefreshResult {
+    if (this.#areRoutesStale) this.#markOutranked();
     const stale = this.#stale;
     this.#stale = new Map();
     const changed = new Map<string, string[]>();
@@ -197,6 +203,21 @@ export class Tables {
       if (table.services.has(id)) networks.add(networkId);
     }
     for (const networkId of networks) this.#staleOf(networkId).services.add(id);
+    if (hasRoutes(spec)) this.#areRoutesStale = true;
+    // The rows of such tasks have their revision, or their side of a release.
+    if (hasRoutes(spec) || service.release !== undefined) {
+      this.markTasks(this.#view.task.where('service', id).map((task) => task.id));
+    }
+  }
+
+  /** A service may gain or lose a route through the change of another one. */
+  #markOutranked(): void {
+    const before = this.#outranked;
+    this.#outranked = [...routingOf(this.#view).rivals.keys()];
+    this.#areRoutesStale = false;
+    const gatewayId = this.#gatewayId();
+    if (gatewayId === undefined) return;
+    for (const id of [...before, ...this.#outranked]) this.#staleOf(gatewayId).services.add(id);
   }
 
   #markNodeChange(node: Node, previous: Node | undefined, gatewayId: string | undefined): void {

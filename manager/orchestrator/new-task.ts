@@ -1,5 +1,6 @@
 /** Creates task objects, which carry a copy of the service's spec. */
 import { Endpoint, type Service, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
+import { routePortsOf } from '#proto/model/edge/routes';
 import { durationOfMs, timestampOfMs } from '#proto/model/time';
 import type { PlanInput } from './plan.ts';
 import type { SlotKey } from './slot.ts';
@@ -29,6 +30,7 @@ export function newTask(
     specVersion: service.specVersion,
     serviceAnnotations: spec?.annotations,
     endpoint: Endpoint.create({ spec: spec?.endpoint }),
+    routePorts: routePortsOf(spec),
     logDriver: spec?.task?.logDriver ?? info.cluster?.spec?.taskDefaults?.logDriver,
     status: TaskStatus.create({ timestamp: timestampOfMs(info.nowMs), message: 'created' }),
     desiredState: desiredState === TaskState.RUNNING ? runState(service) : desiredState,

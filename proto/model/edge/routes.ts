@@ -98,11 +98,16 @@ export interface Routing {
   readonly rivals: ReadonlyMap<string, ReadonlyMap<string, Rival>>;
 }
 
-const storedRouting = forStored((services: readonly Service[]): Routing => {
+const noRouting: Routing = { hosts: new Map(), rivals: new Map() };
+
+/** By the first routed service: the last result, and the services that it was made from. */
+const routings = new WeakMap<Service, { services: readonly Service[]; routing: Routing }>();
+
+function routingAmong(services: readonly Service[]): Routing {
   const claims = new HostClaims();
   const hosts = new Map<string, Service[]>();
   const rivals = new Map<string, Map<string, Rival>>();
-  for (const service of services.filter(isRoutedService).sort(compareCreation)) {
+  for (const service of services.toSorted(compareCreation)) {
     const stack = stackOf(service.spec?.annotations);
     for (const route of routesOf(service.spec)) {
       const rival = claims.rivalOf(stack, route);
@@ -116,7 +121,7 @@ const storedRouting = forStored((services: readonly Service[]): Routing => {
     }
   }
   return { hosts, rivals };
-});
+}
 
 function compareCreation(a: Service, b: Service): number {
   const createdMs = ({ meta }: Service): number => msOfTimestamp(meta?.createdAt);
@@ -128,7 +133,17 @@ function compareCreation(a: Service, b: Service): number {
  * routes all the same; the older service then keeps its route.
  */
 export function routingOf(view: ServicesView): Routing {
-  return storedRouting(view.service.all()) ?? { hosts: new Map(), rivals: new Map() };
+  const services = view.service.all().filter(isRoutedService);
+  const [first] = services;
+  if (first === undefined) return noRouting;
+  const last = routings.get(first);
+  const isKnown =
+    last?.services.length === services.length &&
+    last.services.every((service, at) => service === services[at]);
+  if (isKnown) return last.routing;
+  const routing = routingAmong(services);
+  routings.set(first, { services, routing });
+  return routing;
 }
 
 /** By host: the services that serve it, oldest first. */

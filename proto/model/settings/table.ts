@@ -3,6 +3,7 @@
  * fields when they update an object. Validation, flags, the rights of users and the manual follow
  * this table, so a new setting needs a row here and the code that acts on it.
  */
+import { acmeDirectory, acmeDns, acmeEmail, acmeProfile } from '../edge/acme-values.ts';
 import { edgeConstraint, trustedProxy } from '../edge/edge-values.ts';
 import { parseRoute, routeSyntax } from '../edge/route.ts';
 import { parseGpus } from '../host-access/gpus.ts';
@@ -299,12 +300,12 @@ export const settings = {
     flag: '--edge-trusted-proxies <list>',
     help: 'Balancers in front of the nodes, whose forwarded headers are believed',
   }),
-  acmeEmail: acme('shoal.acme.email', text('an email address'), {
+  acmeEmail: acme('shoal.acme.email', acmeEmail, {
     initial: '',
     flag: '--acme-email <address>',
     help: "Order certificates for routes, and accept the authority's terms",
   }),
-  acmeDirectory: acme('shoal.acme.directory', text('an https URL'), {
+  acmeDirectory: acme('shoal.acme.directory', acmeDirectory, {
     initial: '',
     flag: '--acme-directory <url>',
     help: "The ACME authority, if not Let's Encrypt",
@@ -314,12 +315,12 @@ export const settings = {
     flag: '--acme-ca <file>',
     help: "Root certificate of the authority's own address",
   }),
-  acmeProfile: acme('shoal.acme.profile', text('the name of a profile'), {
+  acmeProfile: acme('shoal.acme.profile', acmeProfile, {
     initial: '',
     flag: '--acme-profile <name>',
     help: "The authority's profile for certificates (shortlived)",
   }),
-  acmeDns: acme('shoal.acme.dns', text('rfc2136://HOST[:PORT], or the URL of a hook'), {
+  acmeDns: acme('shoal.acme.dns', acmeDns, {
     initial: '',
     flag: '--acme-dns <url>',
     help: 'Where to publish DNS challenges, which wildcard routes need',
