@@ -9,6 +9,14 @@ import type { ContainerView } from './next-step.ts';
 
 export type WatchOutcome = { readonly kind: 'ended' } | ProbeOutcome;
 
+/** Follows a running container that is not ready yet. */
+export interface StartObserver {
+  /** The newest assignment. */
+  task(): Task;
+  /** Gets the reason of a long wait, perhaps repeatedly. */
+  onWait(reason: string): void;
+}
+
 export interface TaskExecutor {
   /** The id that the task's container has or will have. */
   containerId(task: Task): string;
@@ -27,15 +35,19 @@ export interface TaskExecutor {
   /** Starts a container that never ran, or one whose end was missed. */
   start(task: Task, signal: AbortSignal): Promise<{ readonly pid: number }>;
   /**
-   * Whether RUNNING must wait for the first successful check. A check of the image is known after
-   * the first `inspect` of the container.
+   * Whether RUNNING must wait until the health check has succeeded, or until the task listens on the
+   * ports of its routes. A check of the image is known after the first `inspect` of the container.
    */
-  hasHealthCheck(task: Task): boolean;
+  hasStartCheck(task: Task): boolean;
   /**
-   * Watches a running container until it ends or becomes unhealthy. With `untilHealthy`, also until
-   * the first successful check.
+   * Watches a running container until it ends or becomes unhealthy. With `starting`, also until it is
+   * ready, which is the outcome `healthy`.
    */
-  watch(task: Task, untilHealthy: boolean, signal: AbortSignal): Promise<WatchOutcome>;
+  watch(
+    task: Task,
+    starting: StartObserver | undefined,
+    signal: AbortSignal,
+  ): Promise<WatchOutcome>;
   /** Whether the container's main process is alive at this moment. Only containers have one. */
   isRunning?(task: Task): Promise<boolean>;
   /**

@@ -28,7 +28,7 @@ import { Monitor } from '../task/monitor.ts';
 import type { ContainerView, HealthView, Step, StepKind, TaskFailure } from '../task/next-step.ts';
 import { nextStep } from '../task/next-step.ts';
 import { AwaitedError, isTemporary } from '../task/temporary.ts';
-import type { TaskExecutor, WatchOutcome } from '../task/types.ts';
+import type { StartObserver, TaskExecutor, WatchOutcome } from '../task/types.ts';
 
 /** The first retry comes quickly, because the usual cause is a daemon that restarts. */
 const retryFirstMs = 200;
@@ -325,7 +325,7 @@ export class Runner {
         break;
       }
       case 'watch': {
-        const watching = executor.watch(task, this.#health === 'starting', signal);
+        const watching = executor.watch(task, this.#startObserver(), signal);
         this.#handleWatchOutcome(await this.#monitor.during(watching));
         break;
       }
@@ -344,6 +344,11 @@ export class Runner {
     }
   }
 
+  #startObserver(): StartObserver | undefined {
+    if (this.#health !== 'starting') return undefined;
+    return { task: () => this.#task, onWait: (reason) => this.#explainDelay(reason) };
+  }
+
   /** A shim dies if the daemon crashes in its start. Such a container counts as lost, once. */
   #judged(container: ContainerView): ContainerView {
     const isShimLost = container.kind === 'exited' && container.isShimLost === true;
@@ -356,7 +361,7 @@ export class Runner {
   /** The task may be RUNNING for the managers, but must become healthy again. */
   #beginRestart(): void {
     this.#isRestarting = true;
-    const isHealthy = !this.#deps.executor.hasHealthCheck(this.#task);
+    const isHealthy = !this.#deps.executor.hasStartCheck(this.#task);
     this.#deps.tables.setHealthy(this.#task.id, isHealthy);
   }
 
@@ -367,7 +372,7 @@ export class Runner {
     log.info('container started again: it ended while this node did not watch it', {
       task: this.#task.id,
     });
-    this.#health = executor.hasHealthCheck(this.#task) ? 'starting' : 'unchecked';
+    this.#health = executor.hasStartCheck(this.#task) ? 'starting' : 'unchecked';
     const { state } = this.#status;
     if (state === TaskState.RUNNING) this.#report({ state, message: restartedMessage, err: '' });
   }
@@ -380,6 +385,8 @@ export class Runner {
       case 'healthy':
         this.#health = 'healthy';
         this.#deps.tables.setHealthy(this.#task.id, true);
+        // After a reboot, no report of a new state follows that would end the wait.
+        if (this.#status.state === TaskState.RUNNING) this.#explainDelay('');
         break;
       case 'unhealthy':
         this.#monitor.noteFailure();
@@ -438,8 +445,8 @@ export class Runner {
 
   /** The image may have a check of its own, which is known after the first `inspect`. */
   #currentHealth(): HealthView {
-    if (!this.#deps.executor.hasHealthCheck(this.#task)) return 'unchecked';
     if (this.#health !== 'unchecked') return this.#health;
+    if (!this.#deps.executor.hasStartCheck(this.#task)) return 'unchecked';
     return this.#status.state >= TaskState.RUNNING ? 'healthy' : 'starting';
   }
 

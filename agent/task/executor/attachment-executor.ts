@@ -99,12 +99,12 @@ export class AttachmentExecutor implements TaskExecutor {
     return { pid };
   }
 
-  hasHealthCheck(): boolean {
+  hasStartCheck(): boolean {
     return false;
   }
 
   /** Watches until the container ends, because its networks end with it. */
-  async watch(task: Task, _untilHealthy: boolean, signal: AbortSignal): Promise<WatchOutcome> {
+  async watch(task: Task, _starting: unknown, signal: AbortSignal): Promise<WatchOutcome> {
     const { runtime, standalone } = this.#deps;
     const id = this.containerId(task);
     if (standalone?.knows(id) === true) await standalone.whenDown(id, signal);

@@ -36,9 +36,10 @@ import { expandNames, expandTemplate, templateContextOf } from '#proto/model/tem
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import type { ContainerView } from '../next-step.ts';
-import type { ContainerTaskExecutor, WatchOutcome } from '../types.ts';
+import type { ContainerTaskExecutor, StartObserver, WatchOutcome } from '../types.ts';
 import { containerIdOf, containerRequest, hostnameOf } from './container-request.ts';
 import { ImagePuller, type ImagePullerDeps } from './image-puller.ts';
+import { type ListeningDeps, untilListening } from './listening.ts';
 import { hostPortRequests, portConfigs } from './ports.ts';
 import { isSameRegistry, parseRegistryAuth } from './registry-auth.ts';
 import { aliasEntries, networkingOf } from './task-networking.ts';
@@ -55,7 +56,7 @@ export type TaskNetwork = Pick<
   'attach' | 'publish' | 'started' | 'detach' | 'find' | 'has' | 'waitForDrain'
 >;
 
-export interface ExecutorDeps extends DefaultsDeps {
+export interface ExecutorDeps extends DefaultsDeps, ListeningDeps {
   /** `machine/containerd/containers/containers.ts` implements its `containers`. */
   readonly runtime: Runtime;
   readonly copier: ImagePullerDeps['copier'];
@@ -179,8 +180,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     return { pid };
   }
 
-  hasHealthCheck(task: Task): boolean {
-    return this.#healthCheck(task) !== undefined;
+  hasStartCheck(task: Task): boolean {
+    return this.#healthCheck(task) !== undefined || hasRoutes(task);
   }
 
   /** The results of a container's health checks; undefined if it has none. */
@@ -193,16 +194,20 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     return healthCheckOf(known ?? mergeHealthcheck(task.spec?.container?.healthcheck, undefined));
   }
 
-  async watch(task: Task, untilHealthy: boolean, signal: AbortSignal): Promise<WatchOutcome> {
+  async watch(
+    task: Task,
+    starting: StartObserver | undefined,
+    signal: AbortSignal,
+  ): Promise<WatchOutcome> {
     const id = containerIdOf(task.id);
     const { containers } = this.#deps.runtime;
     const check = this.#healthCheck(task);
     const either = new AbortController();
     const both = AbortSignal.any([signal, either.signal]);
     const ended = containers.wait(id, both).then((): WatchOutcome => ({ kind: 'ended' }));
-    if (check === undefined && !this.#unadopted.has(id)) return ended;
-    const probed =
-      check && probeUntilChange(check, untilHealthy, this.#proberDeps(id, untilHealthy), both);
+    const isProbed = check !== undefined || starting !== undefined;
+    if (!isProbed && !this.#unadopted.has(id)) return ended;
+    const probed = isProbed ? this.#probe(id, check, starting, both) : undefined;
     const adopted = this.#keepAdopting(task, both);
     try {
       return await Promise.race([ended, probed ?? ended]);
@@ -211,6 +216,24 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       // The abort also ends the other waits, whose results do not matter.
       await Promise.allSettled([ended, probed, adopted]);
     }
+  }
+
+  /** Resolves when the container becomes unhealthy or, with `starting`, ready. */
+  async #probe(
+    id: string,
+    check: HealthCheck | undefined,
+    starting: StartObserver | undefined,
+    signal: AbortSignal,
+  ): Promise<WatchOutcome> {
+    const isStarting = starting !== undefined;
+    const outcome: WatchOutcome = check
+      ? await probeUntilChange(check, isStarting, this.#proberDeps(id, isStarting), signal)
+      : { kind: 'healthy' };
+    if (outcome.kind !== 'healthy' || !isStarting || !hasRoutes(starting.task())) return outcome;
+    const view = viewOf(await this.#deps.runtime.containers.inspect(id));
+    if (view.kind !== 'running') return { kind: 'ended' };
+    await untilListening(view.pid, starting, this.#deps, signal);
+    return outcome;
   }
 
   async isRunning(task: Task): Promise<boolean> {
@@ -374,6 +397,10 @@ function viewOf(info: ContainerInfo | undefined): ContainerView {
     case 'created':
       return { kind: info.startedAt === undefined ? 'created' : 'lost' };
   }
+}
+
+function hasRoutes({ routePorts }: Task): boolean {
+  return Object.keys(routePorts).length > 0;
 }
 
 function specOf(task: Task): ContainerSpec {

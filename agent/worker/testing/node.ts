@@ -81,6 +81,8 @@ export class Node {
   );
   /** Tasks that get no connections although they may be RUNNING. */
   readonly unhealthy = new Set<string>();
+  /** The text of `/proc/PID/net/tcp` for all containers. */
+  tcpTable = '';
   /** Whether managers refuse the node. */
   isRefused = false;
   /** All lines of the log. */
@@ -192,6 +194,7 @@ export class Node {
       network: this.network,
       taskFiles: new TaskFiles(roots, { ...shared, runtime, volumes, runCommand }),
       dependencies,
+      readKernelFile: (path) => (path.endsWith('/net/tcp') ? this.tcpTable : ''),
       describeNode: () => createNodeDescription({ hostname: 'node1' }),
     });
     const attachments = new AttachmentExecutor({
