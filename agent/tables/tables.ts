@@ -266,7 +266,8 @@ export class NodeTables implements TableSource {
     const { clock } = this.#deps;
     await pause(clock, reportDelayMs, signal);
     if (this.#reports === undefined || signal.aborted) return clock.now() + idlePeriodMs;
-    const { applied, gatewayAddresses, silentNodes, verifications } = this.#deps.report();
+    const report = this.#deps.report();
+    const { applied, gatewayAddresses, silentNodes, verifications, busyTasks = [] } = report;
     const request = createReportTablesRequest({
       applied: Object.fromEntries(applied),
       gatewayAddresses: Object.fromEntries(gatewayAddresses),
@@ -274,6 +275,7 @@ export class NodeTables implements TableSource {
       verifications: Object.fromEntries(verifications),
       verified: this.#verified,
       unhealthyTasks: this.#unhealthy.ids,
+      busyTasks,
     });
     await this.#reports.send(request, { signal, deadlineMs: reportDeadlineMs });
     return clock.now() + idlePeriodMs;

@@ -52,6 +52,8 @@ export interface NetworkReport {
   readonly silentNodes: readonly string[];
   /** Differences between kernel and table, by network id; empty text if they agree. */
   readonly verifications: ReadonlyMap<string, string>;
+  /** Draining tasks that still answer requests of this node's edge. */
+  readonly busyTasks?: readonly string[];
 }
 
 export interface NodeTask {

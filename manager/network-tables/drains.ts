@@ -1,6 +1,7 @@
 /**
- * Tracks stopping backends until no node sends them new connections. The backend's node waits for
- * that before it sends the stop signal, so that no request is lost.
+ * Tracks stopping backends until no node sends them new connections, and the edges' requests to them
+ * have ended. The backend's node waits for that before it sends the stop signal, so that no request
+ * is lost.
  */
 import type { DrainChange } from './tables.ts';
 
@@ -8,8 +9,18 @@ interface Drain {
   readonly nodeId: string;
   /** The version that all nodes of a network must have applied, by network id. */
   readonly requiredVersions: Map<string, number>;
+  /** Until when it waits for the nodes to apply these versions. */
   readonly dueAtMs: number;
+  /** Until when it waits for requests in flight. */
+  requestsDueAtMs: number;
   isDone: boolean;
+}
+
+export interface DrainProgress {
+  /** Whether every node of a network has applied a version. */
+  isAppliedByAll(networkId: string, version: number): boolean;
+  /** Whether the task still answers a request of an edge. */
+  isBusy(taskId: string): boolean;
 }
 
 export class Drains {
@@ -20,8 +31,11 @@ export class Drains {
     this.#deadlineMs = deadlineMs;
   }
 
-  /** Starts or ends a drain. `nowMs` is monotonic time. */
-  update({ taskId, nodeId, networkId, version }: DrainChange, nowMs: number): void {
+  /**
+   * Starts or ends a drain. `nowMs` is monotonic time. `requestsMs` limits the wait for requests in
+   * flight, and is 0 for a task without routes.
+   */
+  update({ taskId, nodeId, networkId, version }: DrainChange, nowMs: number, requestsMs = 0): void {
     const known = this.#drains.get(taskId);
     if (version === undefined) {
       known?.requiredVersions.delete(networkId);
@@ -32,20 +46,16 @@ export class Drains {
       nodeId,
       requiredVersions: new Map<string, number>(),
       dueAtMs: nowMs + this.#deadlineMs,
+      requestsDueAtMs: nowMs,
       isDone: false,
     };
+    drain.requestsDueAtMs = Math.max(drain.requestsDueAtMs, nowMs + requestsMs);
     drain.requiredVersions.set(networkId, version);
     this.#drains.set(taskId, drain);
   }
 
-  /**
-   * Finds the drains that have completed since the last call and returns the nodes of their
-   * backends. `isAppliedByAll` tells whether every node of a network has applied a version.
-   */
-  complete(
-    isAppliedByAll: (networkId: string, version: number) => boolean,
-    nowMs: number,
-  ): Set<string> {
+  /** Finds the drains that have completed since the last call, and returns their backends' nodes. */
+  complete({ isAppliedByAll, isBusy }: DrainProgress, nowMs: number): Set<string> {
     // The oldest drains come first, so one answer usually holds for all others of the network.
     const lacking = new Map<string, number>();
     const isApplied = ([networkId, version]: [string, number]): boolean => {
@@ -55,9 +65,10 @@ export class Drains {
       return false;
     };
     const nodes = new Set<string>();
-    for (const drain of this.#drains.values()) {
+    for (const [taskId, drain] of this.#drains) {
       if (drain.isDone) continue;
       if (drain.dueAtMs > nowMs && ![...drain.requiredVersions].every(isApplied)) continue;
+      if (drain.requestsDueAtMs > nowMs && isBusy(taskId)) continue;
       drain.isDone = true;
       nodes.add(drain.nodeId);
     }
@@ -73,9 +84,14 @@ export class Drains {
     return done;
   }
 
-  /** The next deadline of a drain in progress; undefined if there is none. */
-  get nextDueMs(): number | undefined {
-    const due = [...this.#drains.values()].filter(({ isDone }) => !isDone);
-    return due.length === 0 ? undefined : Math.min(...due.map(({ dueAtMs }) => dueAtMs));
+  /** The next deadline of a drain in progress; infinity if there is none. */
+  nextDueMs(nowMs: number): number {
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const { isDone, dueAtMs, requestsDueAtMs } of this.#drains.values()) {
+      if (isDone) continue;
+      if (dueAtMs > nowMs) nextMs = Math.min(nextMs, dueAtMs);
+      if (requestsDueAtMs > nowMs) nextMs = Math.min(nextMs, requestsDueAtMs);
+    }
+    return nextMs;
   }
 }

@@ -22,8 +22,9 @@ import {
   type WatchTablesRequest,
 } from '#proto/gen/shoal';
 import { NodeStatusState } from '#proto/gen/swarm';
+import { requestsDrainMs } from '#proto/model/edge/drain';
 import { servedServices } from '#proto/model/mesh/served-services';
-import { Drains } from './drains.ts';
+import { type DrainProgress, Drains } from './drains.ts';
 import {
   drainDeadlineMs,
   joinPauseMsPerStream,
@@ -33,7 +34,7 @@ import {
 } from './limits.ts';
 import { NodeReports } from './node-reports.ts';
 import { SendQueue } from './send-queue.ts';
-import { Tables } from './tables.ts';
+import { type DrainChange, Tables } from './tables.ts';
 import { type AgentOf, Verifications } from './verifications.ts';
 import { rowsOfMessage, Watcher } from './watcher.ts';
 
@@ -136,7 +137,7 @@ export class NetworkTables {
     const nowMs = this.#deps.clock.monotonic();
     const { changed, drains, hosts } = this.#tables.refresh();
     this.#opened.clear();
-    for (const change of drains) this.#drains.update(change, nowMs);
+    for (const change of drains) this.#drains.update(change, nowMs, this.#requestsMsOf(change));
     for (const [networkId, nodeIds] of changed) this.#announce(networkId, nodeIds);
     const joinsDueMs = this.#announceJoins(nowMs);
     // The tasks wait until all nodes of their networks have applied this.
@@ -144,14 +145,14 @@ export class NetworkTables {
     for (const id of new Set(begun.map(({ networkId }) => networkId))) {
       this.#hurry(changed.get(id) ?? []);
     }
-    const done = this.#drains.complete((id, version) => this.#isAppliedByAll(id, version), nowMs);
+    const done = this.#drains.complete(this.#drainProgress(), nowMs);
     this.#hurry(done);
     // On these nodes a task waits for the message, to start or to stop.
     for (const id of [...hosts, ...done]) {
       const watcher = this.#watchers.get(id);
       if (watcher !== undefined) this.#sendQueue.prefer(watcher);
     }
-    const delayMs = (this.#drains.nextDueMs ?? Number.POSITIVE_INFINITY) - nowMs;
+    const delayMs = this.#drains.nextDueMs(nowMs) - nowMs;
     return this.#deps.clock.now() + Math.min(delayMs, joinsDueMs - nowMs, idleMs);
   }
 
@@ -191,6 +192,28 @@ export class NetworkTables {
     for (const id of nodeIds) this.#watchers.get(id)?.hurry();
   }
 
+  #requestsMsOf({ networkId, taskId }: DrainChange): number {
+    const table = this.#tables.get(networkId);
+    const endpoint = table?.endpoints.get(taskId);
+    return endpoint ? requestsDrainMs(endpoint, table?.services.get(endpoint.serviceId)) : 0;
+  }
+
+  #drainProgress(): DrainProgress {
+    let busy: ReadonlySet<string> | undefined;
+    return {
+      isAppliedByAll: (networkId, version) => this.#isAppliedByAll(networkId, version),
+      isBusy: (taskId) => {
+        busy ??= this.#reports.busyTasks((nodeId) => this.#isUp(nodeId));
+        return busy.has(taskId);
+      },
+    };
+  }
+
+  #isUp(nodeId: string): boolean {
+    const state = this.#deps.store.view.node.get(nodeId)?.status?.state;
+    return state !== undefined && state !== NodeStatusState.DOWN;
+  }
+
   /**
    * Nodes that are down do not count. Nodes that are disconnected, or not yet connected to this
    * leader, do: their kernels still send connections as before.
@@ -198,8 +221,7 @@ export class NetworkTables {
   #isAppliedByAll(networkId: string, version: number): boolean {
     for (const nodeId of this.#tables.get(networkId)?.nodes.keys() ?? []) {
       if ((this.#reports.of(nodeId).applied[networkId] ?? 0) >= version) continue;
-      const state = this.#deps.store.view.node.get(nodeId)?.status?.state;
-      if (state !== undefined && state !== NodeStatusState.DOWN) return false;
+      if (this.#isUp(nodeId)) return false;
     }
     return true;
   }
@@ -288,7 +310,7 @@ export class NetworkTables {
     const nodeId = this.#callerOf(context);
     const { applied, gatewayAddresses, verifications, silentNodes, unhealthyTasks } = request;
     const parts = [applied, gatewayAddresses, verifications, silentNodes, unhealthyTasks];
-    const counts = parts.map((part) => Object.keys(part).length);
+    const counts = [...parts, request.busyTasks].map((part) => Object.keys(part).length);
     if (Math.max(...counts) > reportEntriesMax) {
       const message = `a report of node ${nodeId} has ${Math.max(...counts)} entries of one kind`;
       throw new ShoalError('invalid_argument', `${message}: at most ${reportEntriesMax}`);

@@ -18,6 +18,8 @@ export interface NodeReport {
   readonly gatewayAddresses: Readonly<Record<string, string>>;
   /** Tasks of the node that are RUNNING and not healthy. */
   readonly unhealthyTasks: ReadonlySet<string>;
+  /** Draining tasks that still answer requests of the node's edge. */
+  readonly busyTasks: ReadonlySet<string>;
   readonly silentNodes: readonly string[];
   /** What the node's last check found, by network id. */
   readonly verifications: Readonly<Record<string, string>>;
@@ -32,6 +34,7 @@ const noReport: NodeReport = {
   applied: {},
   gatewayAddresses: {},
   unhealthyTasks: new Set(),
+  busyTasks: new Set(),
   silentNodes: [],
   verifications: {},
   reportedAtMs: 0,
@@ -90,6 +93,7 @@ export class NodeReports {
       applied: { ...request.applied },
       gatewayAddresses,
       unhealthyTasks,
+      busyTasks: new Set(request.busyTasks),
       silentNodes: request.silentNodes,
       verifications: Object.fromEntries(
         Object.entries(request.verifications).map(([id, text]) => [id, truncated(text)]),
@@ -102,6 +106,15 @@ export class NodeReports {
       moved: [...tasks].filter((id) => old[id] !== gatewayAddresses[id]),
       health: difference(before.unhealthyTasks, unhealthyTasks),
     };
+  }
+
+  /** The tasks that still answer requests of the edges of these nodes. */
+  busyTasks(isCounted: (nodeId: string) => boolean): Set<string> {
+    const all = new Set<string>();
+    for (const [nodeId, { busyTasks }] of this.#nodes) {
+      if (busyTasks.size > 0 && isCounted(nodeId)) for (const id of busyTasks) all.add(id);
+    }
+    return all;
   }
 
   forget(nodeId: string): void {

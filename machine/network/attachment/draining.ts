@@ -4,6 +4,7 @@ import type { Clock } from '#lib/clock';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { EndpointState } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { requestsDrainMs } from '#proto/model/edge/drain';
 import { isMesh } from '#proto/model/network';
 import { type TableSource, waitForTables } from '../table-source.ts';
 
@@ -19,11 +20,11 @@ export interface DrainDeps {
   readonly tables: Pick<TableSource, 'tables' | 'onChange' | 'isConnected' | 'isDrained'>;
 }
 
-export type StoppingTask = Pick<Task, 'status' | 'endpoint'>;
+export type StoppingTask = Pick<Task, 'status' | 'endpoint' | 'routePorts'>;
 
 /**
  * Resolves when no node sends new connections to the task any more: at once if none did, and after
- * `drainMs` in any case. During a change of the leader it keeps waiting, because other nodes may
+ * `drainMs`, or the longer time of its routes, in any case. During a change of the leader it keeps waiting, because other nodes may
  * not know yet. `task` is the managers' view. It counts where this node's tables may be older than
  * those of other nodes, or were lost.
  */
@@ -36,23 +37,33 @@ export function waitForDrain(
   const { tables } = deps;
   const isRunning = task?.status?.state === TaskState.RUNNING;
   const { virtualIps = [], ports = [] } = task?.endpoint ?? {};
-  const mayServe = isRunning && (virtualIps.length > 0 || ports.some(isMesh));
+  const isRouted = Object.keys(task?.routePorts ?? {}).length > 0;
+  const mayServe = isRunning && (virtualIps.length > 0 || ports.some(isMesh) || isRouted);
   let hasServed = false;
   const isDone = (): boolean => {
     hasServed ||= isServing(tables.tables(), taskId, isRunning);
     const mustWait = hasServed || (mayServe && !tables.isConnected);
     return !mustWait || tables.isDrained(taskId);
   };
-  return waitForTables(deps, drainMs, isDone, signal);
+  const limitMs = isRouted ? Math.max(drainMs, requestsMsOf(tables.tables(), taskId)) : drainMs;
+  return waitForTables(deps, limitMs, isDone, signal);
 }
 
-/** Whether nodes may send connections to the task, as a backend of an address or a port. */
+function requestsMsOf(tables: readonly NetworkTable[], taskId: string): number {
+  const { endpoints = [], services = [] } = tables.find(({ gateway }) => gateway) ?? {};
+  const endpoint = endpoints.find((each) => each.taskId === taskId);
+  const service = services.find(({ serviceId }) => serviceId === endpoint?.serviceId);
+  return endpoint === undefined ? 0 : requestsDrainMs(endpoint, service);
+}
+
+/** Whether nodes may send connections to the task, as a backend of an address, port or route. */
 function isServing(tables: readonly NetworkTable[], taskId: string, isRunning: boolean): boolean {
   return tables.some(({ endpoints, services }) => {
     const endpoint = endpoints.find((each) => each.taskId === taskId);
     if (endpoint === undefined) return false;
     if (endpoint.state === EndpointState.ENDPOINT_STARTING && !isRunning) return false;
     const service = services.find(({ serviceId }) => serviceId === endpoint.serviceId);
-    return service !== undefined && service.virtualIps.length + service.ports.length > 0;
+    if (service === undefined) return false;
+    return service.virtualIps.length + service.ports.length + service.routes.length > 0;
   });
 }
