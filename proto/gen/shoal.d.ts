@@ -723,6 +723,8 @@ export interface TableNode {
   readonly wireguardKey: string;
   /** The node's CIDR block on the gateway network. */
   readonly gatewaySubnet: string;
+  /** On the gateway network: the node has HAProxy, and serves routes if the swarm has any. */
+  readonly isEdge: boolean;
 }
 export declare const TableNode: MessageType<TableNode>;
 export declare function createTableNode(init?: Partial<TableNode>): TableNode;

@@ -2134,7 +2134,7 @@ export function readTableChange(r, end) {
 export const TableChange = messageType('shoal.v1.TableChange', createTableChange, writeTableChange, readTableChange);
 
 export function createTableNode(init) {
-  return { nodeId: '', hostname: '', address: '', number: 0, wireguardKey: '', gatewaySubnet: '', ...init };
+  return { nodeId: '', hostname: '', address: '', number: 0, wireguardKey: '', gatewaySubnet: '', isEdge: false, ...init };
 }
 export function writeTableNode(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
@@ -2143,6 +2143,7 @@ export function writeTableNode(m, w) {
   if (m.number !== 0) w.uint32(32).uint32(m.number);
   if (m.wireguardKey !== '') w.uint32(42).string(m.wireguardKey);
   if (m.gatewaySubnet !== '') w.uint32(50).string(m.gatewaySubnet);
+  if (m.isEdge !== false) w.uint32(56).bool(m.isEdge);
   return w;
 }
 export function readTableNode(r, end) {
@@ -2172,6 +2173,10 @@ export function readTableNode(r, end) {
       }
       case 6: {
         m.gatewaySubnet = r.string();
+        break;
+      }
+      case 7: {
+        m.isEdge = r.bool();
         break;
       }
       default:
