@@ -26,6 +26,7 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
 import { drainMsOf, isRouted, servedRoutesOf } from '#proto/model/edge/routes';
 import { hostnameBytesMax } from '#proto/model/limits';
 import { hasAffinity } from '#proto/model/mesh/affinity';
@@ -40,6 +41,7 @@ import {
   taskAliases,
   vniOf,
 } from '#proto/model/network';
+import { isCanary, isStandby, tableReleaseOf } from '#proto/model/release/release';
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
@@ -93,7 +95,8 @@ export function endpointOf(
     addresses,
     names: namesOf(task, node, network),
     // A node that is down gets no new connections. If only its daemon died, existing ones live on.
-    state: isDown(node) ? EndpointState.ENDPOINT_DRAINING : stateOf(task, reports),
+    state: isDown(node) ? EndpointState.ENDPOINT_DRAINING : stateOf(task, service, reports),
+    isCanary: service !== undefined && isCanary(service, task),
     started: observed >= TaskState.STARTING,
     slot: task.slot,
     ports: isGateway(network) ? meshPortsOf(task.endpoint) : [],
@@ -171,13 +174,15 @@ function host(cidr: string): string {
   return cidr.split('/')[0] ?? '';
 }
 
-function stateOf(task: Task, reports: NodeReports): EndpointState {
+function stateOf(task: Task, service: Service | undefined, reports: NodeReports): EndpointState {
   if (!isActive(task.desiredState)) return EndpointState.ENDPOINT_DRAINING;
   const isReady =
     observedState(task) === TaskState.RUNNING &&
     task.desiredState >= TaskState.RUNNING &&
     !reports.of(task.nodeId).unhealthyTasks.has(task.id);
-  return isReady ? EndpointState.ENDPOINT_READY : EndpointState.ENDPOINT_STARTING;
+  if (!isReady) return EndpointState.ENDPOINT_STARTING;
+  const hasNoShare = service !== undefined && isStandby(service, task);
+  return hasNoShare ? EndpointState.ENDPOINT_STANDBY : EndpointState.ENDPOINT_READY;
 }
 
 /**
@@ -221,6 +226,7 @@ export function nodeOf(
     number: node.number,
     wireguardKey: reports.of(nodeId).wireguardKey,
     gatewaySubnet: gateway ? node.gatewaySubnet : '',
+    isEdge: gateway && hasProxy(node) && servesRoutes(node, view.cluster.all()[0]),
   });
 }
 
@@ -235,6 +241,7 @@ export function serviceOf(
   // Docker still answers the ports of a held service.
   if (service === undefined || service.isHeld) return undefined;
   const { spec, endpoint } = service;
+  const release = tableReleaseOf(service);
   const common = {
     serviceId,
     name: spec?.annotations?.name ?? '',
@@ -247,7 +254,7 @@ export function serviceOf(
       TableRoute.create({ host, path, isH2c, allowsHttp }),
     );
     if (ports.length + routes.length === 0) return undefined;
-    return TableService.create({ ...common, ports, routes });
+    return TableService.create({ ...common, ports, routes, release });
   }
   const virtualIps = (endpoint?.virtualIps ?? [])
     .filter(({ networkId }) => networkId === network.id)
@@ -257,7 +264,8 @@ export function serviceOf(
   const aliases = (attachment?.aliases ?? [])
     .filter((alias) => !isTaskAlias(alias))
     .map((alias) => alias.toLowerCase());
-  return TableService.create({ ...common, virtualIps, aliases });
+  const shares = release && { ...release, previewToken: '' };
+  return TableService.create({ ...common, virtualIps, aliases, release: shares });
 }
 
 function attachmentOf({ spec }: Service, networkId: string) {

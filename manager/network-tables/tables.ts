@@ -3,8 +3,10 @@
  * the tables once for all of them.
  */
 import type { Change, Commit, ReadTx, Store } from '#manager/store/types';
-import type { Network, Node, Service } from '#proto/gen/swarm';
+import type { Cluster, Network, Node, Service } from '#proto/gen/swarm';
+import { edgeSettingsOf } from '#proto/model/edge/edge-settings';
 import { hasRoutes, routingOf } from '#proto/model/edge/routes';
+import { deepEqual } from '#proto/model/equal';
 import { attachmentsOf } from '#proto/model/network';
 import {
   followsTables,
@@ -177,6 +179,9 @@ export class Tables {
       case 'node':
         this.#markNodeChange(change.object, change.previous, gatewayId);
         return;
+      case 'cluster':
+        this.#markEdgeNodes(change.object, change.previous, gatewayId);
+        return;
       case 'network': {
         const { id } = change.object;
         const isNew = change.kind === 'create' || !this.#tables.has(id);
@@ -218,6 +223,12 @@ export class Tables {
     const gatewayId = this.#gatewayId();
     if (gatewayId === undefined) return;
     for (const id of [...before, ...this.#outranked]) this.#staleOf(gatewayId).services.add(id);
+  }
+
+  #markEdgeNodes(now: Cluster, before: Cluster | undefined, gatewayId: string | undefined): void {
+    if (gatewayId === undefined) return;
+    if (deepEqual(edgeSettingsOf(now).constraints, edgeSettingsOf(before).constraints)) return;
+    for (const { id } of this.#view.node.all()) this.#staleOf(gatewayId).nodes.add(id);
   }
 
   #markNodeChange(node: Node, previous: Node | undefined, gatewayId: string | undefined): void {

@@ -27,6 +27,10 @@ export function edgeSettingsOf(cluster: Pick<Cluster, 'spec'> | undefined): Edge
   return storedPolicy(cluster?.spec) ?? { constraints: [], trustedProxies: [] };
 }
 
+export function hasProxy({ description }: Node): boolean {
+  return (description?.edge?.haproxyVersion ?? '') !== '';
+}
+
 /** Whether the node should serve routes. It may still lack HAProxy, or be down. */
 export function servesRoutes(node: Node, cluster: Pick<Cluster, 'spec'> | undefined): boolean {
   if (node.description?.edge === undefined) return false;

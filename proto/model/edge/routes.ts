@@ -1,10 +1,10 @@
 /** The routes of a service, and which of them the edge serves. */
 import { PortConfigProtocol, type Service, type ServiceSpec, type Task } from '#proto/gen/swarm';
 import { stackOf } from '../access/roles.ts';
+import { compareCreation } from '../clocks/creation-order.ts';
 import { isJob } from '../revision/iteration.ts';
 import { forStored, readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
-import { msOfTimestamp } from '../time.ts';
 import { HostClaims, type Rival } from './host-claims.ts';
 import { routeKey } from './route.ts';
 
@@ -121,11 +121,6 @@ function routingAmong(services: readonly Service[]): Routing {
     }
   }
   return { hosts, rivals };
-}
-
-function compareCreation(a: Service, b: Service): number {
-  const createdMs = ({ meta }: Service): number => msOfTimestamp(meta?.createdAt);
-  return createdMs(a) - createdMs(b) || (a.id < b.id ? -1 : 1);
 }
 
 /**
