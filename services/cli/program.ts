@@ -17,6 +17,7 @@ import { diskCommand } from './commands/image/disk.ts';
 import { imageCommand } from './commands/image/image.ts';
 import { networkCommand } from './commands/network/network.ts';
 import { nodeCommand } from './commands/node/node.ts';
+import { routeCommand } from './commands/route/route.ts';
 import { dataCommand } from './commands/secret/secret.ts';
 import { serviceCommand } from './commands/service/service.ts';
 import { stackCommand } from './commands/stack/stack.ts';
@@ -67,6 +68,7 @@ export function makeProgram(version: string, env: Environment, context?: Context
   program.addCommand(nodeCommand(shared));
   program.addCommand(serviceCommand(shared));
   program.addCommand(stackCommand(shared));
+  program.addCommand(routeCommand(shared));
   program.addCommand(networkCommand(shared));
   program.addCommand(dataCommand(shared, 'secret'));
   program.addCommand(dataCommand(shared, 'config'));

@@ -3,6 +3,7 @@
  * rows that change. Rows contain no environment, credentials or data. Times are in milliseconds
  * since 1970.
  */
+import type { ReleaseJson } from '#services/api-types/edge';
 import type { AutoscaleStatusJson } from '#services/api-types/scaling';
 
 export interface NamedRow {
@@ -46,6 +47,10 @@ export interface ServiceRow extends StackedRow {
   readonly Uses: readonly string[];
   readonly UpdateState: string;
   readonly UpdateMessage: string;
+  /** `HOST` or `HOST/PATH`. Absent without routes. */
+  readonly Routes?: readonly string[];
+  /** The current or last release, without its preview token. */
+  readonly Release?: ReleaseJson;
   /** Set while a takeover has not moved the service to Shoal. */
   readonly RunsInDocker?: true;
 }

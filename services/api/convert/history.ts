@@ -2,6 +2,7 @@
 
 import {
   ServiceRevisionCause as Cause,
+  type ReleaseStatus,
   type ServiceProblem,
   type ServiceRevision,
   type ServiceSpec,
@@ -11,6 +12,7 @@ import { rfc3339 } from '#proto/model/time';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type FieldChangeJson, serviceChanges } from '#services/service-spec/changes';
 import { ifSet } from './meta.ts';
+import { releaseStateTexts, verdictJson } from './release.ts';
 import { serviceSpec } from './spec/service-spec.ts';
 
 const causeTexts = {
@@ -53,6 +55,16 @@ function rolloutState({ rollout, hasFailed }: ServiceRevision, isCurrent: boolea
   return isCurrent ? 'updating' : 'superseded';
 }
 
+function releaseSummaryJson({ state, step, message, verdict }: ReleaseStatus) {
+  return {
+    State: releaseStateTexts[state] ?? 'holding',
+    /** The last step that it has reached, counted from 1. */
+    Step: step + 1,
+    ...ifSet('Message', message),
+    ...ifSet('Verdict', verdict && verdictJson(verdict)),
+  };
+}
+
 /** `all` is the whole history, oldest first. */
 export function revisionJson(revision: ServiceRevision, all: readonly ServiceRevision[]) {
   const { createdAt, actor, restored } = revision;
@@ -71,6 +83,8 @@ export function revisionJson(revision: ServiceRevision, all: readonly ServiceRev
     ...ifSet('Restored', restored),
     ...(State && ({ State } as const)),
     ...(hasStopped && { Message: revision.rollout?.message ?? '' }),
+    // The release that the revision started.
+    ...ifSet('Release', revision.release && releaseSummaryJson(revision.release)),
     Image: revision.spec?.task?.container?.image ?? '',
     /** Null if the spec before it is not known. */
     Changes: changesOf(revision, all[all.indexOf(revision) - 1]),

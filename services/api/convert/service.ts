@@ -11,8 +11,10 @@ import {
 import { updateStateText } from '#proto/model/events/state-texts';
 import { isScheduled, nextDueMs } from '#proto/model/schedule/status';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
+import type { ReleaseJson } from '#services/api-types/edge';
 import { encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
+import { releaseJson } from './release.ts';
 import { autoscaleJson, rebalanceJson, specWithLiveReplicas } from './scaling.ts';
 import { port } from './spec/common.ts';
 import { endpointSpec, serviceSpec } from './spec/service-spec.ts';
@@ -94,5 +96,6 @@ export function serviceJson(service: Service, status?: ServiceStatus) {
     ...(service.isHeld ? { RunsInDocker: true } : {}),
     ...ifSet('AutoscaleStatus', autoscaleJson(service)),
     ...ifSet('RebalanceStatus', service.rebalance && rebalanceJson(service.rebalance)),
+    ...ifSet<'ReleaseStatus', ReleaseJson>('ReleaseStatus', releaseJson(service)),
   };
 }

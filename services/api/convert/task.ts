@@ -1,11 +1,12 @@
 /** Tasks as the API shows them. */
-import { type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
+import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
 import { observedState, taskStateText } from '#proto/model/task-state';
 import { rfc3339 } from '#proto/model/time';
 import { errorWithVolumeNote } from '#proto/model/volumes/replica-volumes';
 import { encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
 import { networkAttachmentJson } from './network.ts';
+import { releaseRoleOf } from './release.ts';
 import { genericResource, port } from './spec/common.ts';
 import { taskSpec } from './spec/task-spec.ts';
 
@@ -43,7 +44,8 @@ function listed<K extends string, V>(key: K, values: readonly V[]) {
   return ifSet(key, values.length === 0 ? undefined : values);
 }
 
-export function taskJson(task: Task) {
+/** With the task's service, it also says which side of a release the task is on. */
+export function taskJson(task: Task, service?: Service) {
   return {
     ID: task.id,
     ...metaJson(task.meta),
@@ -68,5 +70,7 @@ export function taskJson(task: Task) {
       Source: source,
       Target: target,
     })),
+    // Docker's API does not have this field.
+    ...ifSet('ReleaseRole', releaseRoleOf(service, task)),
   };
 }

@@ -12,6 +12,7 @@ import {
   type Task,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { routesOf } from '#proto/model/edge/routes';
 import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
 import { conditionsOf } from '#proto/model/node/conditions';
@@ -31,7 +32,9 @@ import type {
   StackedRow,
   TaskRow,
 } from '#services/dashboard/overview';
+import { ifSet } from '../convert/meta.ts';
 import { availabilityWords } from '../convert/node.ts';
+import { releaseJson } from '../convert/release.ts';
 import { autoscaleJson } from '../convert/scaling.ts';
 
 /** Whether the client may see the objects of a stack. The empty name stands for all others. */
@@ -81,6 +84,7 @@ function serviceRow(service: Service): ServiceRow {
   const { spec, updateStatus, endpoint } = service;
   const container = spec?.task?.container;
   const mode = serviceModeOf(spec);
+  const routes = routesOf(spec).map(({ key }) => key);
   const uses = new Set([
     ...attachmentsOf(spec?.task, spec).map(({ target }) => target),
     ...(endpoint?.virtualIps ?? []).map(({ networkId }) => networkId),
@@ -102,6 +106,8 @@ function serviceRow(service: Service): ServiceRow {
     Uses: [...uses],
     UpdateState: updateStateText(updateStatus),
     UpdateMessage: updateStatus?.message ?? '',
+    ...(routes.length === 0 ? {} : { Routes: routes }),
+    ...ifSet('Release', releaseJson(service)),
     ...(service.isHeld ? { RunsInDocker: true } : {}),
   };
 }

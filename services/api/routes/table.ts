@@ -4,6 +4,7 @@ import { archiveRoutes } from '../archive/routes.ts';
 import { withAudit } from '../events/audited-routes.ts';
 import { buildRoutes } from './build/build.ts';
 import { backupRoutes } from './cluster/backup.ts';
+import { edgeRoutes } from './cluster/edge.ts';
 import { insideTaskRoutes } from './cluster/inside-tasks.ts';
 import { logRoutes } from './cluster/logs.ts';
 import { nodeRoutes } from './cluster/nodes.ts';
@@ -50,6 +51,7 @@ export const routeTable: Routes = withAudit([
   ...userRoutes,
   ...nodeRoutes,
   ...serviceRoutes,
+  ...edgeRoutes,
   ...taskRoutes,
   ...insideTaskRoutes,
   ...logRoutes,

@@ -104,7 +104,8 @@ export async function printTasks(
       const service = names.get(ServiceID) ?? ServiceID;
       const isNumbered = task.Slot !== undefined || numberedJobs.has(ServiceID);
       const suffix = isNumbered ? String(task.Slot ?? 0) : (task.NodeID ?? '');
-      return { task, node, name: `${service}.${suffix}` };
+      const role = isTable(flags) && task.ReleaseRole ? ` (${task.ReleaseRole})` : '';
+      return { task, node, name: `${service}.${suffix}${role}` };
     })
     .sort(order);
   const shown = isTable(flags) ? marked(rows) : rows;

@@ -10,6 +10,7 @@ import type { ContainerSpecJson, ResourcesJson, UpdateConfigJson } from '#servic
 import { shmPath } from '../../parse/mount.ts';
 import { ago } from './human.ts';
 import { block, labelLines, lines, section } from './pretty.ts';
+import { prettyRelease, prettyRoutes } from './pretty-release.ts';
 
 const nanosPerCpu = 1e9;
 
@@ -43,11 +44,13 @@ function updateStatus({ UpdateStatus }: ServiceJson, nowMs: number): string {
   ]);
 }
 
-function autoscaling({ AutoscaleStatus }: ServiceJson, nowMs: number): string {
+function autoscaling({ AutoscaleStatus, Spec }: ServiceJson, nowMs: number): string {
   if (AutoscaleStatus === undefined) return '';
   const { Min, Max, ScaledAt, Reason, Problem } = AutoscaleStatus;
+  const requests = Spec.Labels?.[settings.scaleRequests.name];
   return block('Autoscaling', [
     ['Range', `${Min} to ${Max} replicas`],
+    ['Requests', requests && `${requests} per second for each replica`],
     ['Scaled', ScaledAt && `${ago(nowMs, ScaledAt)}, ${Reason}`],
     ['Problem', Problem],
   ]);
@@ -233,6 +236,7 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     service.RunsInDocker ? lines([['Takeover', 'still runs in Docker']]) : '',
     schedule(service, nowMs),
     updateStatus(service, nowMs),
+    prettyRelease(service, nowMs),
     placement(service),
     rollout('Update', Spec.UpdateConfig),
     rollout('Rollback', Spec.RollbackConfig),
@@ -252,6 +256,7 @@ export function renderService(service: ServiceJson, nowMs: number): string {
       ['Session Affinity', Spec.Labels?.[settings.affinity.name]],
     ]),
     section('Ports', ports(service)),
+    prettyRoutes(service),
     health(ContainerSpec),
   ].join('');
 }

@@ -5,7 +5,8 @@ import type { Dependency } from '#proto/model/settings/dependencies';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { hasStatus } from '../client.ts';
 import type { Observation, Observer } from './observe.ts';
-import { type Verdict, Watch } from './watch.ts';
+import type { Verdict } from './verdict.ts';
+import { Watch } from './watch.ts';
 
 /** Whether the managers hold the service back for this dependency, unless it is met. */
 function mayHoldBack({ isOptional, condition }: Dependency, { held }: Verdict): boolean {

@@ -24,7 +24,9 @@ export class Observer {
   /** With `anySpec`, tasks of earlier specs count, too. */
   async observe(id: string, anySpec = false): Promise<Observation> {
     const service = await this.#client.get<ServiceJson>(path`/services/${id}`);
-    const isFiltered = isJob(service) || !anySpec;
+    // While a release holds, tasks of two specs should run.
+    const isHolding = service.ReleaseStatus?.State === 'holding';
+    const isFiltered = isJob(service) || !(anySpec || isHolding);
     const tasks = await this.#tasks(service.ID, isFiltered);
     const needsAll = isFiltered && !isJob(service) && endedSlots(service, tasks).length > 0;
     const allTasks = needsAll ? await this.#tasks(service.ID, false) : tasks;

@@ -11,7 +11,8 @@ import { Display } from '../output/progress.ts';
 import { Dependencies } from './dependencies.ts';
 import { Observer } from './observe.ts';
 import type { Problem } from './standing.ts';
-import { type Goal, type Verdict, Watch } from './watch.ts';
+import type { Goal, Verdict } from './verdict.ts';
+import { Watch } from './watch.ts';
 
 const pollMs = 200;
 const nsPerMs = 1e6;
@@ -143,6 +144,7 @@ class Wait {
     for (const { verdict, display, note } of this.#watched) {
       display.leave();
       for (const warning of verdict.warnings ?? []) note(`warning: ${warning}\n`);
+      for (const advice of verdict.advice ?? []) note(`${advice}\n`);
     }
   }
 
@@ -169,7 +171,7 @@ function stalled({ problem }: Verdict): Problem | undefined {
   const advice =
     `no progress for ${stalledMsMax / 1000}s. The managers keep trying; ` +
     '--wait-timeout waits longer';
-  return problem && { ...problem, advice };
+  return problem && { advice, ...problem };
 }
 
 function late(timeoutMs: number): (verdict: Verdict) => Problem | undefined {

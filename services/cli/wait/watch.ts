@@ -6,38 +6,14 @@ import { hasEnded, hasFailed, isJob, rolloutOf } from '../output/convergence.ts'
 import { nextRunText } from '../output/progress.ts';
 import { Failures, type News } from './failures.ts';
 import type { Observation } from './observe.ts';
+import { ReleaseWatch } from './release.ts';
 import { type Problem, type Standing, standingOf } from './standing.ts';
+import type { Goal, Verdict } from './verdict.ts';
 
 const monitorDefaultMs = 5_000;
 const nsPerMs = 1e6;
 /** The managers may not have acted on a request yet when its tasks are first read. */
 export const deadEndMs = 2_000;
-
-/** What the command has asked of the service. */
-export interface Goal {
-  /** The spec is the one that a rollback restores, so a completed rollback is a success. */
-  readonly isRollback?: boolean;
-  /** The command starts a run of a job that has a schedule. */
-  readonly startsRun?: boolean;
-  /** The command has left the service as it was. */
-  readonly isUnchanged?: boolean;
-  /** The service's update is paused, and should go on if the tasks that it has made now run. */
-  readonly resumes?: boolean;
-  /** Another service waits for this one. Only its tasks matter, not how its update went. */
-  readonly isDependency?: boolean;
-}
-
-export interface Verdict {
-  readonly kind: 'done' | 'waiting' | 'resume' | 'failed';
-  readonly line: string;
-  /** Why it has failed. While it waits, a reason to give up if nothing else moves. */
-  readonly problem?: Problem | undefined;
-  /** Whether it is on its way or has come further, which may be what other services need. */
-  readonly moves?: boolean;
-  readonly held?: Standing['held'];
-  /** What the user should know about a success. */
-  readonly warnings?: readonly string[];
-}
 
 /** The error of a task that runs is a warning, for example that it started with an empty volume. */
 function warningsOf(tasks: readonly TaskJson[]): string[] {
@@ -45,11 +21,16 @@ function warningsOf(tasks: readonly TaskJson[]): string[] {
   return [...new Set(running.flatMap(({ Status }) => Status.Err || []))];
 }
 
+function monitorMsOf({ Spec }: ServiceJson): number {
+  return (Spec.UpdateConfig?.Monitor ?? 0) / nsPerMs || monitorDefaultMs;
+}
+
 export class Watch {
   readonly #goal: Goal;
   /** Whether to go on although the restarts of a replica look hopeless. */
   readonly #isPatient: boolean;
   readonly #failures = new Failures();
+  readonly #release: ReleaseWatch;
   #isPaused: boolean;
   #template: ServiceJson['Spec']['TaskTemplate'] | undefined;
   #countMax = 0;
@@ -59,6 +40,7 @@ export class Watch {
   constructor(goal: Goal, isPatient: boolean) {
     this.#goal = goal;
     this.#isPatient = isPatient;
+    this.#release = new ReleaseWatch(goal);
     this.#isPaused = goal.resumes === true;
   }
 
@@ -69,6 +51,8 @@ export class Watch {
     if (schedule !== undefined && this.#goal.startsRun !== true) {
       return { kind: 'done', line: `Job ${service.ID} ${nextRunText(schedule)}` };
     }
+    const ofRelease = this.#judgeRelease(seen, nowMs);
+    if (ofRelease !== undefined) return ofRelease;
     const standing = standingOf(seen);
     const news = this.#failures.add(seen);
     const { line, held } = standing;
@@ -82,6 +66,23 @@ export class Watch {
     const moves = standing.count > this.#countMax || (standing.isBusy && !this.#failures.hasLoop);
     this.#countMax = Math.max(this.#countMax, standing.count);
     return { kind: 'waiting', line, problem: news.loop ?? standing.obstacle, moves, held };
+  }
+
+  /** Whether a release holds that is not the command's concern, so that any running task counts. */
+  #ignoresRelease({ ReleaseStatus: release }: ServiceJson): boolean {
+    const { isDependency, earlierRelease } = this.#goal;
+    if (release?.State !== 'holding') return false;
+    return isDependency === true || release.Revision === earlierRelease;
+  }
+
+  #judgeRelease(seen: Observation, nowMs: number): Verdict | undefined {
+    const { service } = seen;
+    if (this.#ignoresRelease(service)) return undefined;
+    const aborted = this.#release.abortOf(service);
+    if (aborted !== undefined) return { kind: 'failed', line: aborted.what, problem: aborted };
+    const verdict = this.#release.judge(seen, nowMs, monitorMsOf(service));
+    const replaced = verdict && this.#replacement(service);
+    return replaced ? { kind: 'failed', line: verdict.line, problem: replaced } : verdict;
   }
 
   /** Shoal cannot see the tasks, so it must not report a success. It does not wait for them. */
@@ -115,6 +116,10 @@ export class Watch {
     if (rollout.kind === 'rolled back' && this.#goal.isRollback !== true) {
       return { what: `service update rolled back: ${rollout.message}`, reason: '' };
     }
+    return this.#replacement(service);
+  }
+
+  #replacement(service: ServiceJson): Problem | undefined {
     this.#template ??= service.Spec.TaskTemplate;
     if (isDeepStrictEqual(this.#template, service.Spec.TaskTemplate)) return undefined;
     const advice = `"shoal service history ${service.Spec.Name}" shows who made it`;
@@ -141,7 +146,8 @@ export class Watch {
     const isOpen = ['updating', 'rollback_started'].includes(
       seen.service.UpdateStatus?.State ?? '',
     );
-    if (isOpen && this.#goal.isDependency !== true) return false;
+    const isOwn = this.#goal.isDependency !== true && !this.#ignoresRelease(seen.service);
+    if (isOpen && isOwn) return false;
     return isReady && nowMs - sinceMs >= this.#holdMs(seen);
   }
 
@@ -149,7 +155,7 @@ export class Watch {
     const hasFailures = tasks.some(hasFailed);
     // The update's own monitoring has watched these tasks already.
     if (rolloutOf(service).kind === 'completed' && !hasFailures) return 0;
-    const monitorMs = (service.Spec.UpdateConfig?.Monitor ?? 0) / nsPerMs || monitorDefaultMs;
+    const monitorMs = monitorMsOf(service);
     const isOld = this.#goal.isUnchanged === true && this.#goal.resumes !== true;
     return isOld ? Math.min(monitorMs, monitorDefaultMs) : monitorMs;
   }

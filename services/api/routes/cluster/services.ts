@@ -14,9 +14,12 @@ import {
   UpdateServiceRequest,
   Version,
 } from '#proto/gen/swarm';
+import { hasRole } from '#proto/model/access/roles';
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
+import { ifSet } from '../../convert/meta.ts';
+import { releaseWithTokenJson } from '../../convert/release.ts';
 import { scalingWarnings } from '../../convert/scaling.ts';
 import { serviceJson } from '../../convert/service.ts';
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
@@ -28,6 +31,7 @@ import { historyRoutes } from './history.ts';
 import { ingressOf } from './ingress.ts';
 import { refuseOlderLeader } from './policy.ts';
 import { rebalanceRoutes } from './rebalance.ts';
+import { releaseRoutes } from './releases.ts';
 import { resolveService } from './resolve.ts';
 import {
   readServiceSpec,
@@ -79,12 +83,16 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   return jsonList(services, (service) => serviceJson(service, statuses.get(service.id)));
 }
 
-async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+async function inspect({ backend, user }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const insertDefaults = request.flag('insertDefaults');
   const id = request.param('id');
   const service = await resolveService(control, request, id, insertDefaults);
-  return json(serviceJson(ingressOf(backend).service(service)));
+  const mayPreview = user === undefined || hasRole(user, 'operator');
+  return json({
+    ...serviceJson(ingressOf(backend).service(service)),
+    ...ifSet('ReleaseStatus', mayPreview ? releaseWithTokenJson(service) : undefined),
+  });
 }
 
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -162,5 +170,6 @@ export const serviceRoutes: Routes = [
   route('POST', '/services/{id}/update', update, { role: 'operator' }),
   route('DELETE', '/services/{id}', remove, { role: 'operator' }),
   ...rebalanceRoutes,
+  ...releaseRoutes,
   ...historyRoutes,
 ];

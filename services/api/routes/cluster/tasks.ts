@@ -11,7 +11,7 @@ import { type Answer, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { type Control, listTasks } from './control.ts';
+import { type Control, listTasks, localView } from './control.ts';
 import { ingressOf } from './ingress.ts';
 import { resolveNode, resolveService, resolveTask } from './resolve.ts';
 
@@ -79,13 +79,17 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const filters = await listFilters(control, request, request.filters(filterKeys));
   const tasks = await listTasks(control, request, filters);
   const ingress = ingressOf(backend);
-  return jsonList(withOrderedTimes(tasks), (task) => taskJson(ingress.task(task)));
+  const services = localView(backend.swarm)?.service;
+  return jsonList(withOrderedTimes(tasks), (task) =>
+    taskJson(ingress.task(task), services?.get(task.serviceId)),
+  );
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const task = await resolveTask(control, request, request.param('id'));
-  return json(taskJson(ingressOf(backend).task(task)));
+  const service = localView(backend.swarm)?.service.get(task.serviceId);
+  return json(taskJson(ingressOf(backend).task(task), service));
 }
 
 export const taskRoutes: Routes = [

@@ -16,6 +16,7 @@ import { checkJob, isJob } from '../../output/convergence.ts';
 import { type Target, type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { withNetworkIds } from '../network/service-networks.ts';
+import { noteAddresses, routesText } from '../route/addresses.ts';
 import { readServiceFlags, type ServiceFlags } from './flags.ts';
 import { missingRemovals } from './lists.ts';
 import { withReplicas } from './mode.ts';
@@ -38,7 +39,14 @@ export function continuesRollback(before: ServiceJson, body: ServiceSpecJson): b
 
 /** What to wait for after an update of `service` to `body`. */
 export function targetOf(service: ServiceJson, body: ServiceSpecJson): Target {
-  return { id: service.ID, name: service.Spec.Name, isRollback: continuesRollback(service, body) };
+  const { ID: id, Spec, ReleaseStatus: release } = service;
+  const isBeside = release?.State === 'holding' && !isSameService(Spec, body);
+  return {
+    id,
+    name: Spec.Name,
+    isRollback: continuesRollback(service, body),
+    ...(isBeside ? { earlierRelease: release.Revision } : {}),
+  };
 }
 
 /** Fills in the values that `--env NAME` and `--env-file` take from the user's machine. */
@@ -68,6 +76,7 @@ async function create(
   showWarnings(context, answer);
   context.print(`${answer.ID}\n`);
   await waitFor(context, [{ id: answer.ID, name: body.Name || answer.ID }], flags);
+  await noteAddresses(context, [{ id: answer.ID, spec: body }], flags);
 }
 
 /** Returns the flags with environment files read and network names replaced by ids. */
@@ -132,6 +141,8 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   await sendService(context, service, body, query);
   context.print(`${name}\n`);
   await waitFor(context, [{ ...targetOf(service, body), startsRun: flags.force === true }], flags);
+  if (routesText(body) === routesText(service.Spec)) return;
+  await noteAddresses(context, [{ id: service.ID, spec: body }], flags);
 }
 
 /** Whether a run of the job has begun and not ended. */

@@ -1,7 +1,9 @@
 /** `shoal service`: shows services; change.ts has the commands that change them. */
 
 import type { Command } from 'commander';
+import { entriesOf } from '#proto/model/settings/values';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import { isBlueGreen } from '#services/service-spec/release-text';
 import { type Client, filtersParameter, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -13,6 +15,7 @@ import { meshPorts } from '../../output/ports.ts';
 import { renderService } from '../../output/pretty-service.ts';
 import { nextRunText } from '../../output/progress.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { routesText } from '../route/addresses.ts';
 import { imageOf, printTasksOf, type TaskFlags } from '../tasks.ts';
 import { addChangeCommands } from './change.ts';
 import { addExplainCommand } from './explain.ts';
@@ -20,6 +23,7 @@ import { addHistoryCommand } from './history.ts';
 import { addInsideCommands } from './inside.ts';
 import { addLogsCommand } from './logs.ts';
 import { addRebalanceCommand } from './rebalance.ts';
+import { addReleaseCommands } from './release.ts';
 import { addRollbackCommand } from './rollback.ts';
 
 function modeOf({ Spec }: ServiceJson): string {
@@ -41,7 +45,12 @@ function replicasOf(service: ServiceJson): string {
   const max = Spec.TaskTemplate.Placement?.MaxReplicas ?? 0;
   const limit = max === 0 ? '' : ` (max ${max} per node)`;
   const range = auto === undefined ? '' : ` (auto ${auto.Min}-${auto.Max})`;
-  return `${RunningTasks}/${wanted}${range}${limit}`;
+  return `${RunningTasks}/${wanted}${range}${limit}${releaseNote(service)}`;
+}
+
+function releaseNote({ ReleaseStatus: release }: ServiceJson): string {
+  if (release?.State !== 'holding') return '';
+  return isBlueGreen(release) ? ' (blue-green)' : ` (canary ${release.Percent}%)`;
 }
 
 const columns: readonly Column<ServiceJson>[] = [
@@ -56,6 +65,13 @@ const columns: readonly Column<ServiceJson>[] = [
   },
   { head: 'PORTS', name: 'Ports', cell: ({ Endpoint }) => meshPorts(Endpoint?.Ports ?? []) },
 ];
+
+/** Shown only if a service has routes, so that other lists look like Docker's. */
+const routesColumn: Column<ServiceJson> = {
+  head: 'ROUTES',
+  name: 'Routes',
+  cell: ({ Spec }) => entriesOf(routesText(Spec)).join(', '),
+};
 
 export type ListFlags = ListOptions & { readonly filter: readonly string[] };
 
@@ -72,7 +88,10 @@ export function printServices(
   flags: ListOptions,
 ): void {
   const sorted = [...services].sort((a, b) => compareNatural(a.Spec.Name, b.Spec.Name));
-  context.print(renderList(sorted, columns, ({ ID }) => shortId(ID), flags));
+  const hasRoutes = services.some(({ Spec }) => routesText(Spec) !== '');
+  const isTemplate = !['table', 'json'].includes(flags.format ?? 'table');
+  const all = hasRoutes || isTemplate ? [...columns, routesColumn] : columns;
+  context.print(renderList(sorted, all, ({ ID }) => shortId(ID), flags));
 }
 
 async function list(context: Context, flags: ListFlags): Promise<void> {
@@ -106,6 +125,7 @@ export function serviceCommand(context: Context): Command {
     .enablePositionalOptions();
   addChangeCommands(service, context);
   addRollbackCommand(service, context);
+  addReleaseCommands(service, context);
   addHistoryCommand(service, context);
   addExplainCommand(service, context);
   addRebalanceCommand(service, context);

@@ -7,6 +7,7 @@ import { withoutBuildSecrets } from '#services/compose/build/plan';
 import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
 import { stackSpecs } from '#services/compose/specs/stack-specs';
 import type { Context } from '../../context.ts';
+import { noteAddresses } from '../route/addresses.ts';
 import { readPolicy } from '../service/policy.ts';
 import { readStack } from './compose-files.ts';
 import { refuseAmbiguousNames } from './data.ts';
@@ -113,4 +114,5 @@ export async function deployStack(
   if (flags.detach === true) notePaused(context, applied.services);
   else await waitForStack(context, applied.services, flags);
   await prune(context, applied, flags);
+  await noteAddresses(context, applied.services, flags);
 }

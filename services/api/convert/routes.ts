@@ -1,0 +1,68 @@
+/** Routes and the nodes that serve them, as the API shows them. */
+import {
+  type CertificateStatus,
+  type EdgeNodeStatus,
+  HostCertificateIssuer as Issuer,
+  type RouteStatus,
+  type RouteTraffic,
+} from '#proto/gen/swarm';
+import { rfc3339 } from '#proto/model/time';
+import { ifSet } from './meta.ts';
+
+export const issuerTexts = {
+  [Issuer.SWARM]: 'swarm',
+  [Issuer.ACME]: 'acme',
+  [Issuer.SECRET]: 'secret',
+} as const satisfies Record<Issuer, string>;
+
+function certificateJson({ issuer, source, notAfter }: CertificateStatus) {
+  return {
+    Issuer: issuerTexts[issuer],
+    // The name of the secret, or the host of the ACME directory.
+    ...ifSet('Source', source),
+    NotAfter: rfc3339(notAfter),
+  };
+}
+
+function trafficJson(traffic: RouteTraffic) {
+  return {
+    /** 0 for requests that found no task. */
+    Revision: traffic.revision,
+    Canary: traffic.isCanary,
+    RequestsPerSecond: traffic.requestsPerSecond,
+    ErrorsPerSecond: traffic.errorsPerSecond,
+    MeanLatencyMs: traffic.meanLatencyMs,
+  };
+}
+
+function routeJson(route: RouteStatus) {
+  return {
+    Host: route.host,
+    /** Empty for the whole host. */
+    Path: route.path,
+    Port: route.port,
+    ServiceID: route.serviceId,
+    ServiceName: route.serviceName,
+    Stack: route.stack,
+    ReadyBackends: route.readyBackends,
+    DesiredBackends: route.desiredBackends,
+    // Absent until the host has a certificate.
+    ...ifSet('Certificate', route.certificate && certificateJson(route.certificate)),
+    // What keeps the route from working as asked.
+    ...ifSet('Error', route.error),
+    /** The requests of the last minute, by revision. */
+    Traffic: route.traffic.map(trafficJson),
+  };
+}
+
+export function routesJson(routes: readonly RouteStatus[], nodes: readonly EdgeNodeStatus[]) {
+  return {
+    Routes: routes.map(routeJson),
+    /** The nodes that should serve routes. */
+    Nodes: nodes.map(({ nodeId, hostname, problem }) => ({
+      ID: nodeId,
+      Hostname: hostname,
+      ...ifSet('Problem', problem),
+    })),
+  };
+}

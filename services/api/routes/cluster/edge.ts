@@ -1,0 +1,58 @@
+/** `/shoal/v1/routes`: the routes of all services, and the swarm's authority for them. */
+import { ShoalError } from '#lib/errors';
+import type { RouteStatus } from '#proto/gen/swarm';
+import type { RouteAuthorityJson } from '#services/api-types/edge';
+import { issuerTexts, routesJson } from '../../convert/routes.ts';
+import { type Answer, json } from '../../http/answer.ts';
+import type { Filters } from '../../http/filters.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
+import { callOptions, olderLeader } from './control.ts';
+
+const filterKeys = ['error', 'host', 'issuer', 'service', 'stack'] as const;
+const issuers: readonly string[] = Object.values(issuerTexts);
+
+const explainOlderLeader = olderLeader('without routes');
+
+function matcherOf(filters: Filters): (route: RouteStatus) => boolean {
+  const wrong = filters.get('issuer').find((issuer) => !issuers.includes(issuer));
+  if (wrong !== undefined) {
+    const message = `invalid issuer filter: '${wrong}': want one of ${issuers.join(', ')}`;
+    throw new ShoalError('invalid_argument', message);
+  }
+  const hasError = filters.flag('error');
+  return ({ host, serviceId, serviceName, stack, certificate, error }) =>
+    (hasError === undefined || hasError === (error !== '')) &&
+    filters.allows('host', (prefix) => host.startsWith(prefix.toLowerCase())) &&
+    filters.allowsOneOf('service', () => [serviceName, serviceId, serviceId.slice(0, 12)]) &&
+    filters.allowsOneOf('stack', () => [stack]) &&
+    filters.allowsOneOf('issuer', () => [certificate && issuerTexts[certificate.issuer]]);
+}
+
+async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const matches = matcherOf(request.filters(filterKeys));
+  const { routes, nodes } = await control
+    .listRoutes({}, callOptions(request))
+    .catch(explainOlderLeader);
+  return json(routesJson(routes.filter(matches), nodes));
+}
+
+async function authority({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { certificate } = await backend.swarm
+    .control()
+    .getRouteAuthority({}, callOptions(request))
+    .catch(explainOlderLeader);
+  return json({ Certificate: certificate } satisfies RouteAuthorityJson);
+}
+
+export const edgeRoutes: Routes = [
+  route('GET', '/shoal/v1/routes', list, {
+    role: 'viewer',
+    description: 'Lists the routes with their backends, certificates, traffic and errors.',
+  }),
+  route('GET', '/shoal/v1/routes/ca', authority, {
+    role: 'viewer',
+    description: "Returns the root certificate of the swarm's authority for routes.",
+  }),
+];

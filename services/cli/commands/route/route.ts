@@ -1,0 +1,140 @@
+/** `shoal route`: shows the routes of the services, and the swarm's authority for them. */
+import type { Command } from 'commander';
+import { humanDuration } from '#lib/text/human-duration';
+import { visible } from '#lib/text/visible';
+import type { RouteAuthorityJson, RouteJson, RoutesJson } from '#services/api-types/edge';
+import {
+  issuerText,
+  nodeProblems,
+  rateText,
+  routeName,
+  totalTraffic,
+} from '#services/service-spec/route-text';
+import { filtersParameter, hasStatus } from '../../client.ts';
+import { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { ellipsis } from '../../output/human.ts';
+import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+
+interface ListFlags extends ListOptions {
+  readonly filter: readonly string[];
+  readonly trunc: boolean;
+}
+
+/** Keeps a row on one line of a wide terminal. */
+const errorCharsMax = 50;
+
+function expiryText({ Certificate }: RouteJson, nowMs: number): string {
+  if (Certificate === undefined) return '';
+  const leftMs = Date.parse(Certificate.NotAfter) - nowMs;
+  const time = humanDuration(Math.abs(leftMs)).toLowerCase();
+  return leftMs > 0 ? `in ${time}` : `${time} ago`;
+}
+
+function columnsAt(nowMs: number, trunc: boolean): readonly Column<RouteJson>[] {
+  const hidden = true;
+  return [
+    { head: 'ROUTE', name: 'Route', cell: routeName },
+    { head: 'SERVICE', name: 'Service', cell: ({ ServiceName }) => ServiceName },
+    { head: 'PORT', name: 'Port', cell: ({ Port }) => String(Port) },
+    {
+      head: 'BACKENDS',
+      name: 'Backends',
+      cell: ({ ReadyBackends, DesiredBackends }) => `${ReadyBackends}/${DesiredBackends}`,
+    },
+    { head: 'CERTIFICATE', name: 'Certificate', cell: issuerText },
+    {
+      head: 'EXPIRES',
+      name: 'Expires',
+      cell: ({ Certificate }) => Certificate?.NotAfter ?? '',
+      shown: (route) => (trunc ? expiryText(route, nowMs) : (route.Certificate?.NotAfter ?? '')),
+    },
+    {
+      head: 'ERROR',
+      name: 'Error',
+      cell: (route) => route.Error ?? '',
+      shown: (route) => (trunc ? ellipsis(route.Error ?? '', errorCharsMax) : (route.Error ?? '')),
+    },
+    { head: 'HOST', name: 'Host', cell: ({ Host }) => Host, hidden },
+    { head: 'PATH', name: 'Path', cell: ({ Path }) => Path, hidden },
+    { head: 'STACK', name: 'Stack', cell: ({ Stack }) => Stack, hidden },
+    {
+      head: 'REQUESTS/S',
+      name: 'Requests',
+      cell: (route) => rateText(totalTraffic(route).RequestsPerSecond),
+      hidden,
+    },
+    {
+      head: 'ERRORS/S',
+      name: 'Errors',
+      cell: (route) => rateText(totalTraffic(route).ErrorsPerSecond),
+      hidden,
+    },
+  ];
+}
+
+/** The errors that the table has cut off, each once. The cause is often at the end of one. */
+function cutErrors(routes: readonly RouteJson[]): string[] {
+  const names = new Map<string, string[]>();
+  for (const route of routes) {
+    const { Error: error = '' } = route;
+    if (error.length <= errorCharsMax) continue;
+    const known = names.get(error) ?? [];
+    names.set(error, known);
+    known.push(routeName(route));
+  }
+  return [...names].map(([error, [first, ...others]]) => {
+    return `${first}${others.length === 0 ? '' : ` and ${others.length} more`}: ${error}`;
+  });
+}
+
+/** Docker Engines and older daemons do not know the path. */
+function explainUnknownPath(error: unknown): never {
+  if (!hasStatus(error, 404) || !error.message.includes('page not found')) throw error;
+  throw new Error('this daemon has no routes: they need Shoal 0.3.0 or newer', { cause: error });
+}
+
+async function list(context: Context, flags: ListFlags): Promise<void> {
+  const { Routes, Nodes } = await context
+    .client()
+    .get<RoutesJson>('/shoal/v1/routes', { filters: filtersParameter(flags.filter) })
+    .catch(explainUnknownPath);
+  context.print(renderList(Routes, columnsAt(context.nowMs(), flags.trunc), routeName, flags));
+  if (flags.quiet === true) return;
+  const isCut = flags.trunc && (flags.format ?? 'table') === 'table';
+  const errors = isCut ? cutErrors(Routes) : [];
+  const isNew = (problem: string): boolean => !errors.some((error) => error.includes(problem));
+  const ofNodes = nodeProblems(Nodes.filter(({ Problem = '' }) => isNew(Problem)));
+  for (const note of [...errors, ...ofNodes]) context.note(`${visible(note)}\n`);
+}
+
+async function printAuthority(context: Context): Promise<void> {
+  const { Certificate } = await context
+    .client()
+    .get<RouteAuthorityJson>('/shoal/v1/routes/ca')
+    .catch(explainUnknownPath);
+  context.print(`${Certificate.trimEnd()}\n`);
+}
+
+export function routeCommand(context: Context): Command {
+  const route = new ShoalCommand('route').description('Show the HTTPS routes of the services');
+  route
+    .command('ls')
+    .description('List routes with their backends, certificates and errors')
+    .option('-q, --quiet', 'Only display hosts and paths')
+    .listOption('-f, --filter <filter>', 'Filter output (error, host, issuer, service, stack)')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('--no-trunc', 'Do not truncate output')
+    .examples('shoal route ls', 'shoal route ls --filter error=true --no-trunc')
+    .action((flags: ListFlags) => list(context, flags));
+  route
+    .command('ca')
+    .summary("Print the root certificate of the swarm's authority for routes")
+    .description(
+      "Print the root certificate of the swarm's authority for routes. It signs private " +
+        'names, and all names until "swarm update --acme-email" is set.',
+    )
+    .examples('shoal route ca > routes-ca.pem')
+    .action(() => printAuthority(context));
+  return route;
+}

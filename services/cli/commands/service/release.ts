@@ -1,0 +1,45 @@
+/** `service promote` and `service abort`: end a step of a release, or the release. */
+import type { ServiceJson } from '#services/api-types/cluster';
+import { path } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
+
+interface ReleaseFlags extends WaitFlags {
+  readonly revision?: string;
+}
+
+async function change(
+  context: Context,
+  verb: 'promote' | 'abort',
+  name: string,
+  flags: ReleaseFlags,
+): Promise<void> {
+  if (flags.revision === '') throw new Error('--revision needs the number of a revision');
+  const client = context.client();
+  const { ID: id, ReleaseStatus: seen } = await client.get<ServiceJson>(path`/services/${name}`);
+  const revision = flags.revision ?? seen?.Revision.toString();
+  // If the step's time ends at this moment, the next step must not be promoted instead.
+  const step = verb === 'promote' && seen?.State === 'holding' ? String(seen.Step) : undefined;
+  await client.post(path`/shoal/v1/services/${id}/${verb}`, { query: { revision, step } });
+  context.print(`${name}\n`);
+  const goal = verb === 'abort' ? { isRollback: true } : { promoted: seen };
+  await waitFor(context, [{ id, name, ...goal }], flags);
+}
+
+export function addReleaseCommands(service: ShoalCommand, context: Context): void {
+  const add = (verb: 'promote' | 'abort', description: string, waitsFor: string): void => {
+    service
+      .command(verb)
+      .description(description)
+      .argument('<service>')
+      .option('--revision <number>', 'Fail unless the release is that of this revision')
+      .option('-d, --detach', `Do not wait for ${waitsFor}`)
+      .option('-q, --quiet', 'Suppress progress output')
+      .addOption(waitTimeoutOption())
+      .examples(`shoal service ${verb} web`, `shoal service ${verb} --revision 4 web`)
+      .action((name: string, flags: ReleaseFlags) => change(context, verb, name, flags));
+  };
+  add('promote', 'End the current step of a release', 'the next manual step, or the end');
+  add('abort', 'Abort a release and return to the stable tasks', 'the service to converge');
+}

@@ -1,0 +1,63 @@
+/** Describes a release in words, for the command line and the dashboard. */
+import { durationText } from '#lib/text/units';
+import type { ReleaseFiguresJson, ReleaseJson, ReleaseStepJson } from '#services/api-types/edge';
+import type { RevisionJson } from '#services/api-types/history';
+
+/** Whether the release can still be aborted. */
+export function isUnderWay(release: ReleaseJson | null | undefined): release is ReleaseJson {
+  return release?.State === 'holding' || release?.State === 'promoted';
+}
+
+export function isBlueGreen({ Steps }: ReleaseJson): boolean {
+  return Steps.length === 1 && Steps[0]?.Percent === 0;
+}
+
+export function stepOf({ Steps, Step }: ReleaseJson): ReleaseStepJson | undefined {
+  return Steps[Step - 1];
+}
+
+/** `for 5m`, or `until promoted`. */
+export function holdText({ Hold }: ReleaseStepJson): string {
+  if (Hold === undefined) return 'until promoted';
+  const text = durationText(Hold);
+  return `for ${text.replace(/(?<=[hm])0s$/, '').replace(/(?<=h)0m$/, '')}`;
+}
+
+/** `step 1 of 2, 10% for 5m`. */
+export function stepText(release: ReleaseJson): string {
+  if (isBlueGreen(release)) return 'blue-green';
+  const step = stepOf(release);
+  if (step === undefined) return `step ${release.Step}, ${release.Percent}%`;
+  return `step ${release.Step} of ${release.Steps.length}, ${step.Percent}% ${holdText(step)}`;
+}
+
+/** With at most two decimals. An error is never rounded to 0%. */
+export function errorRateText(errors: number, requests: number): string {
+  const percent = requests === 0 ? 0 : (100 * errors) / requests;
+  return percent > 0 && percent < 0.01 ? '<0.01%' : `${Number(percent.toFixed(2))}%`;
+}
+
+export function latencyText(ms: number): string {
+  return ms < 999.5
+    ? `${Number(ms.toPrecision(ms < 10 ? 2 : 3))} ms`
+    : `${(ms / 1000).toFixed(1)} s`;
+}
+
+/** `812 requests, 0.5% errors, 12 ms`. */
+export function figuresText({ Requests, Errors, MeanLatencyMs }: ReleaseFiguresJson): string {
+  if (Requests === 0) return 'no requests';
+  const requests = `${Requests} request${Requests === 1 ? '' : 's'}`;
+  return `${requests}, ${errorRateText(Errors, Requests)} errors, ${latencyText(MeanLatencyMs)}`;
+}
+
+/** How far the release of a revision came, with its figures. */
+export function releaseLines(release: RevisionJson['Release']): string[] {
+  if (release === undefined) return [];
+  const { State, Step, Message, Verdict: { Canary, Stable } = {} } = release;
+  const where = State === 'holding' || State === 'aborted' ? ` at step ${Step}` : '';
+  return [
+    `Release ${State}${where}${Message === undefined ? '' : `: ${Message}`}`,
+    ...(Canary === undefined ? [] : [`  canary: ${figuresText(Canary)}`]),
+    ...(Stable === undefined ? [] : [`  stable: ${figuresText(Stable)}`]),
+  ];
+}

@@ -1,0 +1,48 @@
+/** Describes routes in words, for the command line and the dashboard. */
+import type { EdgeNodeJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
+
+/** The nodes that are named for one problem. */
+const nodesMax = 4;
+
+/** `HOST` or `HOST/PATH`. */
+export function routeName({ Host, Path }: Pick<RouteJson, 'Host' | 'Path'>): string {
+  return Host + Path;
+}
+
+/** `swarm`, `acme (HOST)`, `secret (NAME)` or `none`. */
+export function issuerText({ Certificate }: RouteJson): string {
+  if (Certificate === undefined) return 'none';
+  const { Issuer, Source } = Certificate;
+  return Source === undefined ? Issuer : `${Issuer} (${Source})`;
+}
+
+export type TrafficSum = Omit<RouteTrafficJson, 'Revision' | 'Canary'>;
+
+export function totalTraffic({ Traffic }: Pick<RouteJson, 'Traffic'>): TrafficSum {
+  const sum = (value: (part: RouteTrafficJson) => number): number =>
+    Traffic.reduce((total, part) => total + value(part), 0);
+  const requests = sum(({ RequestsPerSecond }) => RequestsPerSecond);
+  const latencyMs = sum((part) => part.MeanLatencyMs * part.RequestsPerSecond);
+  return {
+    RequestsPerSecond: requests,
+    ErrorsPerSecond: sum(({ ErrorsPerSecond }) => ErrorsPerSecond),
+    MeanLatencyMs: requests === 0 ? 0 : latencyMs / requests,
+  };
+}
+
+export function rateText(perSecond: number): string {
+  return String(perSecond < 10 ? Number(perSecond.toPrecision(2)) : Math.round(perSecond));
+}
+
+/** One sentence for each problem, with the nodes that have it. */
+export function nodeProblems(nodes: readonly EdgeNodeJson[]): string[] {
+  const problems = new Set(nodes.flatMap(({ Problem }) => Problem ?? []));
+  return [...problems].map((problem) => {
+    const names = nodes
+      .filter(({ Problem }) => Problem === problem)
+      .map(({ Hostname, ID }) => Hostname || ID);
+    const more = names.length > nodesMax ? ` and ${names.length - nodesMax} more` : '';
+    const noun = names.length === 1 ? 'node' : 'nodes';
+    return `${noun} ${names.slice(0, nodesMax).join(', ')}${more}: ${problem}`;
+  });
+}
