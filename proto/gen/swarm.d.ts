@@ -788,6 +788,8 @@ export interface UpdateConfig {
   /** The share of replaced slots that may fail, from 0 to 1. */
   readonly maxFailureRatio: number;
   readonly order: UpdateConfigUpdateOrder;
+  /** Shoal only, for services with routes. The user has named no order, so the rest of the spec decides it, as if there were no configuration. */
+  readonly isOrderOpen: boolean;
 }
 export declare const UpdateConfig: MessageType<UpdateConfig>;
 export declare function createUpdateConfig(init?: Partial<UpdateConfig>): UpdateConfig;

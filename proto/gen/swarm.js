@@ -1624,7 +1624,7 @@ export function readRestartPolicy(r, end) {
 export const RestartPolicy = messageType('docker.swarmkit.v1.RestartPolicy', createRestartPolicy, writeRestartPolicy, readRestartPolicy);
 
 export function createUpdateConfig(init) {
-  return { parallelism: 0, delay: undefined, failureAction: 0, monitor: undefined, maxFailureRatio: 0, order: 0, ...init };
+  return { parallelism: 0, delay: undefined, failureAction: 0, monitor: undefined, maxFailureRatio: 0, order: 0, isOrderOpen: false, ...init };
 }
 export function writeUpdateConfig(m, w) {
   if (m.parallelism !== 0) writeUint64(w.uint32(8), m.parallelism);
@@ -1633,6 +1633,7 @@ export function writeUpdateConfig(m, w) {
   if (m.monitor !== undefined) writeDuration(m.monitor, w.uint32(34).fork()).ldelim();
   if (m.maxFailureRatio !== 0) w.uint32(45).float(m.maxFailureRatio);
   if (m.order !== 0) w.uint32(48).int32(m.order);
+  if (m.isOrderOpen !== false) w.uint32(8000).bool(m.isOrderOpen);
   return w;
 }
 export function readUpdateConfig(r, end) {
@@ -1662,6 +1663,10 @@ export function readUpdateConfig(r, end) {
       }
       case 6: {
         m.order = r.int32();
+        break;
+      }
+      case 1000: {
+        m.isOrderOpen = r.bool();
         break;
       }
       default:

@@ -19,6 +19,7 @@ import {
   type UpdateConfigFailureAction,
   type UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
+import { orderOf } from './edge/update-order.ts';
 import { msOfDuration } from './time.ts';
 
 export const defaultRestartDelaySeconds = 5;
@@ -62,11 +63,11 @@ export interface EffectiveUpdateConfig {
 }
 
 export function updateConfigOf(spec: ServiceSpec | undefined): EffectiveUpdateConfig {
-  return effective(filledUpdate(spec?.update));
+  return effective(filledUpdate(spec, spec?.update));
 }
 
 export function rollbackConfigOf(spec: ServiceSpec | undefined): EffectiveUpdateConfig {
-  return effective(filledUpdate(spec?.rollback));
+  return effective(filledUpdate(spec, spec?.rollback));
 }
 
 function effective(config: UpdateConfig): EffectiveUpdateConfig {
@@ -116,10 +117,15 @@ function filledRestart(policy: RestartPolicy | undefined): RestartPolicy {
   });
 }
 
-function filledUpdate(config: UpdateConfig | undefined): UpdateConfig {
+function filledUpdate(
+  spec: ServiceSpec | undefined,
+  config: UpdateConfig | undefined,
+): UpdateConfig {
   return UpdateConfig.create({
     ...(config ?? { parallelism: defaultUpdateParallelism }),
     monitor: config?.monitor ?? seconds(defaultMonitorSeconds),
+    order: orderOf(spec, config),
+    isOrderOpen: false,
   });
 }
 
@@ -151,7 +157,7 @@ export function withDefaults(spec: ServiceSpec): ServiceSpec {
   return {
     ...spec,
     task,
-    update: filledUpdate(spec.update),
-    rollback: filledUpdate(spec.rollback),
+    update: filledUpdate(spec, spec.update),
+    rollback: filledUpdate(spec, spec.rollback),
   };
 }

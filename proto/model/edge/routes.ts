@@ -2,7 +2,6 @@
 import { PortConfigProtocol, type Service, type ServiceSpec, type Task } from '#proto/gen/swarm';
 import { stackOf } from '../access/roles.ts';
 import { compareCreation } from '../clocks/creation-order.ts';
-import { isJob } from '../revision/iteration.ts';
 import { forStored, readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import { HostClaims, type Rival } from './host-claims.ts';
@@ -44,7 +43,8 @@ const storedRoutes = forStored((spec: ServiceSpec): readonly ServiceRoute[] => {
 
 /** The routes that the spec asks for. Invalid ones, which older managers store, are left out. */
 export function routesOf(spec: ServiceSpec | undefined): readonly ServiceRoute[] {
-  if (spec?.annotations?.labels[settings.route.name] === undefined || isJob(spec)) return noRoutes;
+  if (spec?.annotations?.labels[settings.route.name] === undefined) return noRoutes;
+  if ((spec.replicatedJob ?? spec.globalJob) !== undefined) return noRoutes;
   return storedRoutes(spec) ?? noRoutes;
 }
 

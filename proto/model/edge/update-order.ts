@@ -1,0 +1,54 @@
+/** The order in which the tasks of a service with routes are replaced, if the user names none. */
+import {
+  type Mount,
+  MountType,
+  PortConfigPublishMode,
+  type ServiceSpec,
+  type UpdateConfig,
+  UpdateConfigUpdateOrder,
+} from '#proto/gen/swarm';
+import { neededBy } from '../host-access/policy.ts';
+import { hasRoutes } from './routes.ts';
+
+const { START_FIRST, STOP_FIRST } = UpdateConfigUpdateOrder;
+
+/** Whether the user has left the order of the update or rollback to Shoal. */
+export function isOrderOpen(config: UpdateConfig | undefined): boolean {
+  return config === undefined || config.isOrderOpen;
+}
+
+/** `config` is the update or rollback configuration of the spec. */
+export function orderOf(
+  spec: ServiceSpec | undefined,
+  config: UpdateConfig | undefined,
+): UpdateConfigUpdateOrder {
+  if (config !== undefined && !config.isOrderOpen) return config.order;
+  const mayOverlap = spec !== undefined && hasRoutes(spec) && whyNoOverlap(spec) === undefined;
+  return mayOverlap ? START_FIRST : STOP_FIRST;
+}
+
+/**
+ * Why a new task may be unable to run beside the one that it replaces, or may harm its data.
+ * Undefined if nothing in the spec speaks against it.
+ */
+export function whyNoOverlap({ task, endpoint }: ServiceSpec): string | undefined {
+  const mount = task?.container?.mounts.find(isSharedForWriting);
+  if (mount !== undefined) return `two tasks would write to ${mount.source} at the same time`;
+  const port = endpoint?.ports.find(
+    ({ publishMode, publishedPort }) =>
+      publishMode === PortConfigPublishMode.HOST && publishedPort !== 0,
+  );
+  if (port !== undefined) return `only one task of a node can have port ${port.publishedPort}`;
+  if ((task?.placement?.maxReplicas ?? 0) > 0) {
+    return 'the limit of replicas per node may leave no room for the new task';
+  }
+  const hasDevices =
+    (task?.resources?.reservations?.generic.length ?? 0) > 0 ||
+    neededBy(task?.container?.labels).includes('devices');
+  return hasDevices ? 'the old task may hold a device that the new one needs' : undefined;
+}
+
+/** Each container has its own tmpfs and its own volumes without a name. */
+function isSharedForWriting({ type, source, readonly }: Mount): boolean {
+  return !readonly && source !== '' && (type === MountType.VOLUME || type === MountType.BIND);
+}
