@@ -24,6 +24,7 @@ import { matchesFilters } from './filters.ts';
 import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
 import { redactCluster } from './redact.ts';
 import { requireId, requireObject, requireVersion } from './request.ts';
+import { refuseEdgeOnTakenPorts } from './service/edge-ports.ts';
 import { refuseRootRotation } from './takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
@@ -75,6 +76,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     if (isRotation) refuseRootRotation(tx);
     const caConfig = withoutReplacedRoot(requested, authority !== cluster.rootCa);
     const newSpec = storedSpec(spec, cluster.spec, caConfig);
+    refuseEdgeOnTakenPorts(tx, newSpec);
     return tx.update('cluster', {
       ...cluster,
       meta,

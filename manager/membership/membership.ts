@@ -18,7 +18,7 @@ import {
   type RaftMembershipService,
 } from '#proto/gen/swarm';
 import { refuseOlderManager } from '#proto/model/host-access/policy';
-import { refuseManagerWithoutHolds } from '#proto/model/older-manager';
+import { refuseManagerWithoutHolds, refuseManagerWithoutRoutes } from '#proto/model/older-manager';
 
 export interface MembershipDeps {
   readonly raft: Raft;
@@ -60,7 +60,10 @@ export class Membership {
     const address = reachableAddress(request.addr, peer.address);
     this.#requireManagerRole(peer.nodeId);
     if (!request.hostAccess) refuseOlderManager(this.#deps.store.view, peer.nodeId);
-    if (!request.knowsHolds) refuseManagerWithoutHolds(this.#deps.store.view, peer.nodeId);
+    if (!request.knowsHolds) {
+      refuseManagerWithoutHolds(this.#deps.store.view, peer.nodeId);
+      refuseManagerWithoutRoutes(this.#deps.store.view, peer.nodeId);
+    }
     const joined = await this.#deps.raft.addMember({ nodeId: peer.nodeId, address });
     try {
       // Adding the member may have taken long enough for the node to be demoted or removed.

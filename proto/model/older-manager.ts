@@ -1,10 +1,54 @@
-/** Keeps releases that do not know held services from leading a swarm during its takeover. */
+/**
+ * Keeps versions before 0.3.0 from leading a swarm that needs what they do not know: held services,
+ * routes, releases and followed images.
+ */
 import { ShoalError } from '#lib/errors';
-import type { Node } from '#proto/gen/swarm';
+import { type Node, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
+import { hasRoutes, type ServicesView } from './edge/routes.ts';
+import { releasePolicyOf } from './release/release.ts';
+import { readStored } from './settings/read.ts';
+import { settings } from './settings/table.ts';
 import { isTakingOver } from './takeover.ts';
 
 export function predatesHolds({ description }: Node): boolean {
   return /^0\.[12]\./.test(description?.engine?.engineVersion ?? '');
+}
+
+/** What the spec uses that such a version would ignore. */
+function newerFeaturesOf(spec: ServiceSpec | undefined): string[] {
+  const follows = readStored(spec?.annotations?.labels, settings.imageFollow);
+  return [
+    ...(hasRoutes(spec) ? ['routes'] : []),
+    ...(releasePolicyOf(spec) ? ['release steps'] : []),
+    ...(follows ? ['an image to follow'] : []),
+  ];
+}
+
+/** The first such feature that the spec has, and did not have `before`. */
+export function addedFeature(spec: ServiceSpec, before?: ServiceSpec): string | undefined {
+  const had = newerFeaturesOf(before);
+  return newerFeaturesOf(spec).find((feature) => !had.includes(feature));
+}
+
+/** Refuses to give a service such a feature while an older manager could become the leader. */
+export function refuseOlderManagers(
+  view: { readonly node: { all(): readonly Node[] } },
+  spec: ServiceSpec,
+  before?: ServiceSpec,
+): void {
+  const feature = addedFeature(spec, before);
+  if (feature === undefined) return;
+  const older = view.node
+    .all()
+    .filter((node) => node.role === NodeRole.MANAGER || node.spec?.desiredRole === NodeRole.MANAGER)
+    .filter(predatesHolds)
+    .map(({ id, description }) => description?.hostname || id);
+  if (older.length === 0) return;
+  throw new ShoalError(
+    'failed_precondition',
+    `service ${spec.annotations?.name} cannot have ${feature} while managers run a version ` +
+      `before 0.3.0: upgrade or demote ${older.join(', ')}`,
+  );
 }
 
 /** For a node that predates holds. As the leader, it would start the services that Docker runs. */
@@ -18,4 +62,17 @@ export function refuseManagerWithoutHolds(
     `node ${nodeId} cannot become a manager during a takeover: its version would start a second ` +
       'copy of the services that run in Docker; upgrade it first',
   );
+}
+
+/** For a node that predates holds. As the leader, it would take the routes off all nodes. */
+export function refuseManagerWithoutRoutes(view: ServicesView, nodeId: string): void {
+  for (const { spec } of view.service.all()) {
+    const [feature] = newerFeaturesOf(spec);
+    if (feature === undefined) continue;
+    throw new ShoalError(
+      'failed_precondition',
+      `node ${nodeId} cannot become a manager: service ${spec?.annotations?.name} has ` +
+        `${feature}, which its version would ignore; upgrade it first`,
+    );
+  }
 }

@@ -8,7 +8,11 @@ import {
   type UpdateNodeRequest,
 } from '#proto/gen/swarm';
 import { predatesPolicy, refuseOlderManager } from '#proto/model/host-access/policy';
-import { predatesHolds, refuseManagerWithoutHolds } from '#proto/model/older-manager';
+import {
+  predatesHolds,
+  refuseManagerWithoutHolds,
+  refuseManagerWithoutRoutes,
+} from '#proto/model/older-manager';
 import { validateNodeSpec } from '#proto/model/validate/node';
 import { emptyOrSome, hasLabels, matchesFilters } from '../filters.ts';
 import { requireId, requireStored, requireVersion } from '../request.ts';
@@ -85,7 +89,10 @@ function updateNode(deps: ControlDeps, request: UpdateNodeRequest): Promise<Node
     const isPromotion =
       node.spec?.desiredRole !== NodeRole.MANAGER && spec.desiredRole === NodeRole.MANAGER;
     if (isPromotion && predatesPolicy(node)) refuseOlderManager(tx, id);
-    if (isPromotion && predatesHolds(node)) refuseManagerWithoutHolds(tx, id);
+    if (isPromotion && predatesHolds(node)) {
+      refuseManagerWithoutHolds(tx, id);
+      refuseManagerWithoutRoutes(tx, id);
+    }
     return tx.update('node', { ...node, meta: version, spec });
   });
 }

@@ -32,6 +32,7 @@ import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
 import { refuseMissingData } from './references.ts';
+import { refuseBadRoutes } from './routes.ts';
 import { listStatusesInTurns } from './status.ts';
 import { refuseUnsupported } from './supported.ts';
 import { recordApprovals } from './volume-approvals.ts';
@@ -105,6 +106,7 @@ function createService(
     refuseChangedVolumeOptions(tx, spec);
     recordApprovals(tx, id, { before: undefined, after: spec.task, rights, isRollback: false });
     const attached = withNetworkIds(tx, spec);
+    refuseBadRoutes(tx, { spec: attached, stored: undefined, rights });
     refuseOverCapacity(tx, deps, attached);
     // The first spec has version 0, so each update has a higher one.
     const specVersion = { index: 0 };

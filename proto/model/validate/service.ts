@@ -32,6 +32,7 @@ import {
   validateSize,
   validateWhole,
 } from './common.ts';
+import { validateRoutes } from './routes.ts';
 import { validateAttachments, validateTask } from './task.ts';
 import { unsupportedSettings } from './unsupported.ts';
 
@@ -65,6 +66,7 @@ const topicChecks = [
   [settings.scaleMax, parseScalePolicy],
   [settings.rebalance, parseRebalancePolicy],
   [settings.dependsOn, validateDependsOn],
+  [settings.route, validateRoutes],
 ] as const;
 
 function validateServiceSettings(spec: ServiceSpec, earlier: (ServiceSpec | undefined)[]): void {

@@ -23,6 +23,7 @@ import {
 } from '../network.ts';
 import { restartPolicyOf } from '../spec-defaults.ts';
 import { ignoredVolumeOption, localVolumeOptions } from './mount.ts';
+import { routeWarnings } from './routes.ts';
 
 /** `spec` must have passed `validateServiceSpec`. */
 export function serviceWarnings(spec: ServiceSpec): string[] {
@@ -42,6 +43,7 @@ export function serviceWarnings(spec: ServiceSpec): string[] {
       .filter((mount) => localVolumeOptions(mount).includes(ignoredVolumeOption))
       .map(sizeWarning),
     ...(task.container?.mounts ?? []).flatMap(driverWarnings),
+    ...routeWarnings(spec),
   ];
 }
 

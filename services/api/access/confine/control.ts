@@ -17,6 +17,7 @@ import {
 import { hasRole } from '#proto/model/access/roles';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
+import { ownRoutes } from './routes.ts';
 import { notFound, type Scope } from './scope.ts';
 import { seesVolume } from './volumes.ts';
 import { writeChecks } from './writes.ts';
@@ -78,6 +79,8 @@ function readFilters(scope: Scope): ReadFilters {
     getRollbackSpec: ofService,
     getServiceExplanation: ofService,
     getRebalancePlan: ofService,
+    listRoutes: (response) => ownRoutes(user, response),
+    getRouteAuthority: (response) => response,
     getTask: ({ task }) => ({ task: seen('task', task, seesTask) }),
     listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask) }),
     getNetwork: ({ network }) => ({ network: seen('network', network, seesNetwork) }),

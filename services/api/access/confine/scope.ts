@@ -21,6 +21,7 @@ import { isPredefined, predefinedLabel } from '#proto/model/network';
 import type { Swarm } from '../../backend.ts';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
+import { certificateObjections } from './routes.ts';
 import { labelObjections } from './service-labels.ts';
 import { mayUse, nodeObjections, onlyScalesOrRestarts, taskObjections } from './service-spec.ts';
 import { taskCountObjections } from './task-count.ts';
@@ -163,6 +164,10 @@ export class Scope {
       ...(await this.objections(spec, options)),
       ...nodeObjections(spec, before, this.#nodePorts),
       ...labelObjections({ user: this.user, spec, before, view: this.view }),
+      ...(await certificateObjections(
+        { user: this.user, spec, before, control: this.control },
+        options,
+      )),
     ]);
     return { shared, keepsSpec: false };
   }

@@ -1,0 +1,99 @@
+/** Routes need the TCP ports 80 and 443 of the nodes that serve them, so no service may publish these. */
+import { ShoalError, unlessInvalid } from '#lib/errors';
+import type { ReadTx } from '#manager/store/types';
+import {
+  type Cluster,
+  type ClusterSpec,
+  type PortConfig,
+  PortConfigProtocol,
+  type Service,
+  type ServiceSpec,
+} from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
+import { nodeMatches, parseConstraints } from '#proto/model/constraint';
+import { servesRoutes } from '#proto/model/edge/edge-settings';
+import { hasRoutes, httpPort, httpsPort, isRoutedService } from '#proto/model/edge/routes';
+import { isMesh } from '#proto/model/network';
+import { refuseNew } from '#proto/model/validate/common';
+
+type WithSpec = Pick<Cluster, 'spec'> | undefined;
+
+const edgePorts = `ports ${httpPort} and ${httpsPort}`;
+
+/**
+ * The ports of the edge that the spec would take on a node that serves routes. Every node has a
+ * port in ingress mode; one in host mode is only on the nodes that meet the spec's constraints.
+ */
+function takenPorts(view: ReadTx, cluster: WithSpec, spec: ServiceSpec | undefined): PortConfig[] {
+  const mayRunOnEdge = (): boolean => {
+    const texts = spec?.task?.placement?.constraints ?? [];
+    const constraints = unlessInvalid(() => parseConstraints(texts)) ?? [];
+    return view.node
+      .all()
+      .some((node) => servesRoutes(node, cluster) && nodeMatches(constraints, node));
+  };
+  return (spec?.endpoint?.ports ?? []).filter(
+    (port) =>
+      port.protocol === PortConfigProtocol.TCP &&
+      (port.publishedPort === httpPort || port.publishedPort === httpsPort) &&
+      (isMesh(port) || mayRunOnEdge()),
+  );
+}
+
+function remedyFor(port: PortConfig): string {
+  return isMesh(port)
+    ? 'give it a route instead, or publish another port'
+    : 'give it a route instead, or keep it away from the nodes that serve routes with ' +
+        '--constraint and "shoal swarm update --edge-constraint"';
+}
+
+/** `others` returns the other services. Only admins are told about those of other stacks. */
+export function* edgePortRefusals(
+  view: ReadTx,
+  spec: ServiceSpec,
+  others: () => readonly Service[],
+  namesOthers: boolean,
+): Generator<ShoalError> {
+  const [cluster] = view.cluster.all();
+  const name = spec.annotations?.name;
+  for (const port of takenPorts(view, cluster, spec)) {
+    if (!hasRoutes(spec) && !others().some(isRoutedService)) break;
+    const remedy = hasRoutes(spec) ? 'its routes need no published port' : remedyFor(port);
+    yield new ShoalError(
+      'failed_precondition',
+      `service ${name} cannot publish port ${port.publishedPort}: routes need ${edgePorts} of ` +
+        `the nodes; ${remedy}`,
+    );
+  }
+  if (!hasRoutes(spec)) return;
+  for (const { spec: other } of others()) {
+    const [port] = takenPorts(view, cluster, other);
+    if (port === undefined) continue;
+    const isKnown = namesOthers || stackOf(other?.annotations) === stackOf(spec.annotations);
+    const who = isKnown ? `service ${other?.annotations?.name}` : 'a service of another stack';
+    yield new ShoalError(
+      'failed_precondition',
+      `service ${name} cannot have routes: they need ${edgePorts} of the nodes, and ${who} ` +
+        `publishes port ${port.publishedPort}; ${isKnown ? remedyFor(port) : 'ask an admin'}`,
+    );
+  }
+}
+
+/** Refuses a constraint that makes a node serve routes although a service may need its ports. */
+export function refuseEdgeOnTakenPorts(view: ReadTx, spec: ClusterSpec): void {
+  const services = view.service.all();
+  if (!services.some(isRoutedService)) return;
+  const refusals = (cluster: WithSpec): ShoalError[] =>
+    services.flatMap(({ spec: one }) =>
+      takenPorts(view, cluster, one).map(
+        ({ publishedPort }) =>
+          new ShoalError(
+            'failed_precondition',
+            `with this edge constraint, routes need ${edgePorts} of a node on which service ` +
+              `${one?.annotations?.name} may publish port ${publishedPort}: change that service ` +
+              'first, or leave the node out',
+          ),
+      ),
+    );
+  refuseNew(refusals({ spec }), refusals(view.cluster.all()[0]));
+}

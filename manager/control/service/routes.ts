@@ -1,0 +1,168 @@
+/** Refuses routes that another service has, and routes that the swarm cannot serve. */
+import { ShoalError } from '#lib/errors';
+import type { ReadTx } from '#manager/store/types';
+import {
+  NodeStatusState,
+  type Service,
+  type ServiceSpec,
+  UpdateConfigFailureAction,
+  UpdateStatusUpdateState,
+  type VolumeRights,
+} from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
+import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
+import { HostClaims, type Rival } from '#proto/model/edge/host-claims';
+import { wildcardOver } from '#proto/model/edge/route';
+import {
+  certificateSecretOf,
+  hasRoutes,
+  isRoutedService,
+  routesOf,
+  type ServiceRoute,
+} from '#proto/model/edge/routes';
+import { attachmentsOf, driverOf, networkName } from '#proto/model/network';
+import { refuseOlderManagers } from '#proto/model/older-manager';
+import { stableSpecOf } from '#proto/model/release/release';
+import { updateConfigOf } from '#proto/model/spec-defaults';
+import { refuseNew } from '#proto/model/validate/common';
+import { edgePortRefusals } from './edge-ports.ts';
+
+export interface RouteChange {
+  /** With the ids of its networks. */
+  readonly spec: ServiceSpec;
+  /** Undefined for a new service. */
+  readonly stored: Service | undefined;
+  /** Only the requests of operators have these. Errors tell them nothing about other stacks. */
+  readonly rights: VolumeRights | undefined;
+}
+
+/** Call it in the transaction that stores the spec. A conflict that exists already is accepted. */
+export function refuseBadRoutes(view: ReadTx, { spec, stored, rights }: RouteChange): void {
+  refuseOlderManagers(view, spec, stored?.spec);
+  const refusals = function* (one: ServiceSpec): Generator<ShoalError> {
+    const others = (): Service[] => view.service.all().filter(({ id }) => id !== stored?.id);
+    yield* edgePortRefusals(view, one, others, rights === undefined);
+    if (!hasRoutes(one)) return;
+    yield* networkRefusals(view, one);
+    const related = others().filter(mayShareHostWith(one));
+    yield* hostRefusals(one, related, rights === undefined);
+    yield* certificateRefusals(one, related);
+  };
+  const found = [...refusals(spec)];
+  if (found.length > 0) refuseNew(found, stored?.spec && refusals(stored.spec));
+  if (hasRoutes(spec) && !hasRoutes(stored?.spec)) refuseWithoutProxy(view, spec);
+}
+
+function nameOf(spec: ServiceSpec | undefined): string {
+  return spec?.annotations?.name ?? '';
+}
+
+function* networkRefusals(view: ReadTx, spec: ServiceSpec): Generator<ShoalError> {
+  for (const { target } of attachmentsOf(spec.task, spec)) {
+    const network = view.network.get(target);
+    if (network === undefined || !['host', 'null'].includes(driverOf(network.spec))) continue;
+    yield new ShoalError(
+      'invalid_argument',
+      `service ${nameOf(spec)} cannot have routes in network ${networkName(network)}, where ` +
+        'its tasks have no address of their own: leave out the network',
+    );
+  }
+}
+
+/** The spec that the leader may restore without asking anyone. */
+function fallbackOf(service: Service): ServiceSpec | undefined {
+  const mayRollBack =
+    service.updateStatus?.state === UpdateStatusUpdateState.UPDATING &&
+    updateConfigOf(service.spec).failureAction === UpdateConfigFailureAction.ROLLBACK;
+  return mayRollBack ? service.previousSpec : stableSpecOf(service);
+}
+
+/** Selects the few services that must be looked at more closely. */
+function mayShareHostWith(spec: ServiceSpec): (other: Service) => boolean {
+  const family = ({ host }: ServiceRoute): string => wildcardOver(host) ?? host;
+  const families = new Set(routesOf(spec).map(family));
+  return (other) =>
+    [other.spec, fallbackOf(other)].some((one) =>
+      routesOf(one).some((route) => families.has(family(route))),
+    );
+}
+
+/** A held service counts, because it gets its routes when the takeover moves it. */
+function* hostRefusals(
+  spec: ServiceSpec,
+  others: readonly Service[],
+  namesOthers: boolean,
+): Generator<ShoalError> {
+  const stack = stackOf(spec.annotations);
+  const claims = new HostClaims();
+  for (const other of others) {
+    // Within a stack, a route may pass to another service while its former one is still updated.
+    const kept = stackOf(other.spec?.annotations) === stack ? [] : routesOf(fallbackOf(other));
+    for (const route of [...kept, ...routesOf(other.spec)]) claims.add(other, route);
+  }
+  for (const route of routesOf(spec)) {
+    const rival = claims.rivalOf(stack, route);
+    if (rival === undefined) continue;
+    const what = `service ${nameOf(spec)} cannot have route ${route.key}`;
+    yield new ShoalError('failed_precondition', `${what}: ${rivalReason(rival, namesOthers)}`);
+  }
+}
+
+function rivalReason({ service, route, kind }: Rival, namesOthers: boolean): string {
+  const name = nameOf(service.spec);
+  if (kind === 'same-route') {
+    return `service ${name} has it; remove it there first, or choose another host or path`;
+  }
+  if (!namesOthers)
+    return 'its host belongs to another stack; choose another host, or ask an admin';
+  const stack = stackOf(service.spec?.annotations);
+  const owner = stack === '' ? 'the services outside stacks' : `stack ${stack}`;
+  const isCurrent = routesOf(service.spec).some(({ host }) => host === route.host);
+  const until = isCurrent ? '' : ', until its update can no longer be rolled back';
+  return (
+    `${route.host} belongs to ${owner} (service ${name}${until}), and only the services of one ` +
+    'stack can share a host; choose another host'
+  );
+}
+
+function* certificateRefusals(
+  spec: ServiceSpec,
+  others: readonly Service[],
+): Generator<ShoalError> {
+  const secret = certificateSecretOf(spec);
+  if (secret === undefined) return;
+  const hosts = new Set(routesOf(spec).map(({ host }) => host));
+  for (const other of others) {
+    if (stackOf(other.spec?.annotations) !== stackOf(spec.annotations)) continue;
+    const shared = routesOf(other.spec).find(({ host }) => hosts.has(host));
+    const theirs = certificateSecretOf(other.spec) ?? secret;
+    if (shared === undefined || theirs.toLowerCase() === secret.toLowerCase()) continue;
+    yield new ShoalError(
+      'failed_precondition',
+      `service ${nameOf(spec)} cannot take the certificate for ${shared.host} from secret ` +
+        `${secret}: service ${nameOf(other.spec)} takes it from ${theirs}, and a host has one ` +
+        'certificate; name the secret on only one of the two services',
+    );
+  }
+}
+
+/** Only the first route is refused: later, an outage of the edge must not stop deployments. */
+function refuseWithoutProxy(view: ReadTx, spec: ServiceSpec): void {
+  const [cluster] = view.cluster.all();
+  const nodes = view.node.all().filter(({ status }) => status?.state !== NodeStatusState.DOWN);
+  // A node that has just joined has not described itself yet.
+  if (nodes.length === 0 || nodes.some(({ description }) => description === undefined)) return;
+  const serving = nodes.filter((node) => servesRoutes(node, cluster));
+  if (serving.some(hasProxy) || view.service.all().some(isRoutedService)) return;
+  const [example] = serving;
+  const reason =
+    example === undefined
+      ? 'no node that is up meets the constraint for serving routes; see ' +
+        '"shoal swarm update --edge-constraint"'
+      : 'routes are served by HAProxy, which no node has; install it on the nodes that should ' +
+        `serve them, such as ${example.description?.hostname} (apt install haproxy)`;
+  throw new ShoalError(
+    'failed_precondition',
+    `service ${nameOf(spec)} cannot have routes: ${reason}`,
+  );
+}
