@@ -179,9 +179,12 @@ const managerPart = [
 
 /** Functions over a view of the store that a part of the manager borrows from other parts. */
 const borrowed: Readonly<Record<string, readonly string[]>> = {
-  'manager/control': ['manager/explain', 'manager/history', 'manager/takeover'],
+  'manager/control': ['manager/edge', 'manager/explain', 'manager/history', 'manager/takeover'],
   'manager/explain': ['manager/history', 'manager/orchestrator', 'manager/scheduler'],
+  'manager/follow': ['manager/history'],
+  'manager/network-tables': ['manager/history'],
   'manager/orchestrator': ['manager/history'],
+  'manager/releases': ['manager/autoscale'],
 };
 
 function allowedFor(area: string): readonly string[] {
