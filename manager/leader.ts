@@ -19,10 +19,12 @@ import { RootRotation } from './ca/rotation/root-rotation.ts';
 import { UnseenNodes } from './ca/unseen-nodes.ts';
 import { JobSchedules } from './cron/job-schedules.ts';
 import { Dispatcher, type DispatcherDeps } from './dispatcher/dispatcher.ts';
+import { LeaderEdge } from './edge/edge.ts';
 import { createHistorySweeper } from './history/sweeper.ts';
 import { LeaderLoop } from './loop/leader-loop.ts';
 import { RoleManager } from './membership/role-manager.ts';
 import { NetworkTables } from './network-tables/network-tables.ts';
+import { revisionOfTask } from './network-tables/task-revision.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import { settleLostTasks } from './orchestrator/restart/returned-node.ts';
 import type { Raft } from './raft/types.ts';
@@ -63,6 +65,7 @@ export class Leader {
   readonly attachments: Attachments;
   readonly listeners: Listeners;
   readonly logBroker: LogBroker;
+  readonly edge: LeaderEdge;
   readonly #deps: LeaderDeps;
   readonly #loops: readonly Loop[];
   #members = '';
@@ -78,9 +81,9 @@ export class Leader {
       { nodeId },
       { ...as('dispatcher'), managers: () => this.#managers(), settleLostTasks },
     );
-    const agentOf = (id: string): Client<typeof AgentService> | undefined =>
+    const agentOf = (id: string, isStanding = false): Client<typeof AgentService> | undefined =>
       this.listeners.has(id)
-        ? createClient(AgentService, deps.nodeCalls.channel(id, { useSession: true }))
+        ? createClient(AgentService, deps.nodeCalls.channel(id, { useSession: true, isStanding }))
         : undefined;
     this.networkTables = new NetworkTables({
       ...deps,
@@ -88,7 +91,8 @@ export class Leader {
       agentOf,
     });
     this.attachments = new Attachments(as('attachments'));
-    this.listeners = new Listeners(deps);
+    this.edge = new LeaderEdge({ ...deps, revisionOfTask, agentOf: (id) => agentOf(id, true) });
+    this.listeners = new Listeners({ ...deps, onListen: (id) => this.edge.nodeListens(id) });
     this.logBroker = new LogBroker(deps);
     this.#loops = [
       this.dispatcher,
@@ -96,6 +100,7 @@ export class Leader {
       this.attachments,
       this.listeners,
       this.logBroker,
+      this.edge,
       new Allocator({}, as('allocator')),
       new Scheduler(as('scheduler')),
       new Orchestrator(as('orchestrator')),

@@ -131,6 +131,7 @@ export class Manager {
       rotateJoinTokens: ({ joinTokens }, roles) =>
         rotateJoinTokens(must(joinTokens, 'a cluster has join tokens'), roles, random),
       previewMoves,
+      edge: () => this.#serving?.edge,
       newUnlockKey: () => newUnlockKey(random),
       updateRootCa: (rootCa, stored, requested) =>
         updatedRootCa(rootCa, stored, requested, clock.now(), random),

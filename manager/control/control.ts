@@ -14,6 +14,7 @@ import { dataHandlers } from './data/handlers.ts';
 import { networkHandlers } from './networks.ts';
 import { nodeHandlers } from './node/nodes.ts';
 import { RemovedTasks } from './removed-tasks.ts';
+import { routeListHandlers } from './route-list.ts';
 import { historyHandlers } from './service/history.ts';
 import { rebalanceHandlers } from './service/rebalance.ts';
 import { serviceHandlers } from './service/services.ts';
@@ -42,6 +43,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(historyHandlers),
     ...group((own) => ({ updateService: (request) => updateService(own, request) })),
     ...group(rebalanceHandlers),
+    ...group(routeListHandlers),
     ...group(networkHandlers),
     ...group((own) => taskHandlers(own, removedTasks)),
     ...group(auditHandlers),

@@ -5,6 +5,7 @@
 import type { Clock } from '#lib/clock';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
+import type { EdgeObservations } from '#manager/edge/route-status';
 import type { ReadTx, Store } from '#manager/store/types';
 import type {
   CAConfig,
@@ -60,6 +61,8 @@ export interface ControlDeps {
   readonly allocateNetwork: (view: ReadTx, network: Network) => Network;
   /** The first moves that would spread the tasks of the service more evenly. */
   readonly previewMoves: (view: ReadTx, service: Service, count: number) => readonly TaskMove[];
+  /** What the nodes have reported about routes; undefined while this manager does not lead. */
+  readonly edge?: () => EdgeObservations | undefined;
   /** Creates a key that locks the managers' disks. */
   readonly newUnlockKey: () => EncryptionKey;
 }

@@ -28,16 +28,20 @@ interface Listener {
 
 export interface ListenersDeps {
   readonly store: Store;
+  /** Called when a node has begun to take calls. */
+  readonly onListen?: (nodeId: string) => void;
 }
 
 export class Listeners {
   readonly #store: Store;
+  readonly #onListen: ListenersDeps['onListen'];
   readonly #listeners = new Map<string, Listener>();
   readonly #stopped = new AbortController();
   #unwatch: () => void = () => undefined;
 
-  constructor({ store }: ListenersDeps) {
+  constructor({ store, onListen }: ListenersDeps) {
     this.#store = store;
+    this.#onListen = onListen;
   }
 
   readonly handlers: Pick<Handlers<typeof RelayService>, 'listen' | 'notify'> = {
@@ -72,6 +76,7 @@ export class Listeners {
     const listener: Listener = { notices: new BoundedQueue(noticesPerNodeMax), stream };
     this.#listeners.set(nodeId, listener);
     try {
+      this.#onListen?.(nodeId);
       yield CallNotice.create();
       while (!stream.isEnded) {
         const notice = listener.notices.take();

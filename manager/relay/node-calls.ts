@@ -29,10 +29,18 @@ export interface NodeCallsDeps extends SummonDeps, SilenceDeps {
   readonly store: Store;
 }
 
+export interface ChannelOptions {
+  /** See `CallNotice`. */
+  readonly useSession?: boolean;
+  /** The leader keeps one such call open to every node, so the limits for users do not count it. */
+  readonly isStanding?: boolean;
+}
+
 interface OpenCall {
   readonly id: string;
   readonly nodeId: string;
   readonly tunnel: TunnelCall;
+  readonly isStanding: boolean;
   /** Aborts when the node has opened its stream, or when the call has ended before that. */
   readonly settled: AbortController;
 }
@@ -67,11 +75,11 @@ export class NodeCalls {
     return this.#calls.size;
   }
 
-  /** The channel for calls to the agent of this node. `CallNotice` explains the option. */
-  channel(nodeId: string, { useSession = false } = {}): CallChannel {
+  /** The channel for calls to the agent of this node. */
+  channel(nodeId: string, options: ChannelOptions = {}): CallChannel {
     return {
       address: this.#nameOf(nodeId),
-      createCall: (path, leftMs) => this.#create(nodeId, path, leftMs, useSession),
+      createCall: (path, leftMs) => this.#create(nodeId, path, leftMs, options),
       explainUnavailable: (details) => details,
     };
   }
@@ -105,8 +113,9 @@ export class NodeCalls {
     return node === undefined ? `node ${nodeId}` : nameOfNode(node);
   }
 
-  #create(nodeId: string, path: string, leftMs: number, useSession: boolean): TunnelCall {
-    this.#refuseTooMany(nodeId);
+  #create(nodeId: string, path: string, leftMs: number, options: ChannelOptions): TunnelCall {
+    const { useSession = false, isStanding = false } = options;
+    if (!isStanding) this.#refuseTooMany(nodeId);
     const { clock, random } = this.#deps;
     const id = newId(random);
     const settled = new AbortController();
@@ -124,14 +133,15 @@ export class NodeCalls {
       },
       rephrase: (status) => this.#rephrase(nodeId, status),
     });
-    const call: OpenCall = { id, nodeId, tunnel, settled };
+    const call: OpenCall = { id, nodeId, tunnel, isStanding, settled };
     this.#calls.set(id, call);
     return tunnel;
   }
 
   #refuseTooMany(nodeId: string): void {
-    const ofNode = this.#callsTo(nodeId).length;
-    if (this.#calls.size < callsMax && ofNode < callsPerNodeMax) return;
+    const counted = [...this.#calls.values()].filter(({ isStanding }) => !isStanding);
+    const ofNode = counted.filter((call) => call.nodeId === nodeId).length;
+    if (counted.length < callsMax && ofNode < callsPerNodeMax) return;
     const what =
       ofNode < callsPerNodeMax
         ? `this manager makes ${callsMax} calls to nodes`

@@ -468,7 +468,7 @@ export declare function readEdgeCertificate(reader: Reader, end: number): EdgeCe
 export declare function writeEdgeCertificate(message: EdgeCertificate, writer: Writer): Writer;
 
 export interface EdgeReport {
-  /** The newest update that the node's proxy has applied. */
+  /** The newest update that the node's proxy has applied, or has refused if `is_failing` is set. */
   readonly appliedVersion: number;
   /** Why the node does not serve all routes; empty if it does. */
   readonly problem: string;
@@ -476,6 +476,8 @@ export interface EdgeReport {
   readonly traffic: readonly EdgeTraffic[];
   /** The proxy has refused the newest state, so the node may answer no request. `problem` says why. */
   readonly isFailing: boolean;
+  /** Problems of single routes, by `HOST` or `HOST/PATH`. `problem` names no route, because users who are confined to a stack see it. */
+  readonly routeProblems: Readonly<Record<string, string>>;
 }
 export declare const EdgeReport: MessageType<EdgeReport>;
 export declare function createEdgeReport(init?: Partial<EdgeReport>): EdgeReport;

@@ -1421,13 +1421,18 @@ export function readEdgeCertificate(r, end) {
 export const EdgeCertificate = messageType('shoal.v1.EdgeCertificate', createEdgeCertificate, writeEdgeCertificate, readEdgeCertificate);
 
 export function createEdgeReport(init) {
-  return { appliedVersion: 0, problem: '', traffic: [], isFailing: false, ...init };
+  return { appliedVersion: 0, problem: '', traffic: [], isFailing: false, routeProblems: {}, ...init };
 }
 export function writeEdgeReport(m, w) {
   if (m.appliedVersion !== 0) writeUint64(w.uint32(8), m.appliedVersion);
   if (m.problem !== '') w.uint32(18).string(m.problem);
   for (const v of m.traffic) writeEdgeTraffic(v, w.uint32(26).fork()).ldelim();
   if (m.isFailing !== false) w.uint32(32).bool(m.isFailing);
+  for (const k of globalThis.Object.keys(m.routeProblems)) {
+    w.uint32(42).fork().uint32(10).string(k);
+    w.uint32(18).string(m.routeProblems[k]);
+    w.ldelim();
+  }
   return w;
 }
 export function readEdgeReport(r, end) {
@@ -1449,6 +1454,19 @@ export function readEdgeReport(r, end) {
       }
       case 4: {
         m.isFailing = r.bool();
+        break;
+      }
+      case 5: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.routeProblems, key, value);
         break;
       }
       default:

@@ -1,0 +1,35 @@
+/** Answers `shoal route ls` and `shoal route ca`. */
+import { listRoutes } from '#manager/edge/route-status';
+import { routeAuthorityOf } from '#proto/model/edge/certificates';
+import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
+import { systemActor } from '#proto/model/events/actor';
+import { statusOf } from './service/status.ts';
+import type { ControlDeps, ControlHandlers } from './types.ts';
+
+export function routeListHandlers({
+  store,
+  clock,
+  random,
+  edge,
+}: ControlDeps): Pick<ControlHandlers, 'listRoutes' | 'getRouteAuthority'> {
+  return {
+    listRoutes: async () => {
+      const { view } = store;
+      return listRoutes({
+        view,
+        nowMs: clock.now(),
+        observed: edge?.(),
+        desiredTasks: ({ id }) => statusOf(view, id).desiredTasks,
+      });
+    },
+    getRouteAuthority: async () => {
+      const { certPem } =
+        routeAuthorityOf(store.view) ??
+        (await store.update(
+          (tx) => ensureRouteAuthority(tx, clock.now(), random),
+          systemActor('certificates'),
+        ));
+      return { certificate: certPem };
+    },
+  };
+}

@@ -1,0 +1,28 @@
+/** Timeouts and limits of the leader's calls to the edges of nodes. */
+
+/** Half of what a message of the relay may have. A certificate with its key takes a few KiB. */
+export const updateBytesMax = 512 * 1024;
+/** A node is called at most this often, unless it has a new session. */
+export const retryMs = 1_000;
+/** The loop is woken when there is work; this only limits the effect of a lost wake-up. */
+export const idlePeriodMs = 60_000;
+/** Enough for the nodes to find a new leader and to load a thousand certificates. */
+export const publishDeadlineMs = 15_000;
+/** How long a new leader waits for nodes that count as ready, before it publishes without them. */
+export const reconnectMs = 5_000;
+
+/** The length of a problem's text. */
+export const problemLengthMax = 1_000;
+/** Nodes that one message names. */
+export const namedNodesMax = 3;
+
+/** The period of `recentOf`, and how long the counts of a removed route or revision stay. */
+export const recentMs = 60_000;
+/** Recent counts are summed up in steps of this length. */
+export const bucketMs = 5_000;
+/** Counters of one route: far more than the revisions that have tasks at one time. */
+export const revisionsPerRouteMax = 32;
+/** Requests in one entry of a report. No proxy answers as many between two reports. */
+export const requestsPerEntryMax = 1e9;
+/** The highest mean latency that counts; a stream may last this long. */
+export const latencyMsMax = 24 * 3_600_000;

@@ -1,0 +1,209 @@
+/** Lists the routes with their backends, certificates and traffic, and names their problems. Pure. */
+import type { ReadTx } from '#manager/store/types';
+import {
+  EdgeNodeStatus,
+  type ListRoutesResponse,
+  type Node,
+  NodeStatusState,
+  RouteStatus,
+  type RouteTraffic,
+  type Service,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
+import { certificateProblemOf, certificateStatusOf } from '#proto/model/edge/certificates';
+import { servesRoutes } from '#proto/model/edge/edge-settings';
+import { portFor, routesOf, routingOf, type ServiceRoute } from '#proto/model/edge/routes';
+import type { TrafficSource } from '#proto/model/edge/traffic';
+import { isStandby } from '#proto/model/release/release';
+import { settings } from '#proto/model/settings/table';
+import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
+import type { NodeEdgeStatus } from './node-link.ts';
+import { listed } from './publication.ts';
+
+/** What only the leader knows. */
+export interface EdgeObservations extends Pick<TrafficSource, 'recentOf'> {
+  /** Undefined while the node does not report. */
+  statusOf(nodeId: string): NodeEdgeStatus | undefined;
+}
+
+export interface RouteListInput {
+  readonly view: ReadTx;
+  readonly nowMs: number;
+  /** Undefined on a manager that does not lead. */
+  readonly observed: EdgeObservations | undefined;
+  desiredTasks(service: Service): number;
+}
+
+export function hostnameOf({ id, description }: Node): string {
+  return description?.hostname || id;
+}
+
+export function listRoutes(input: RouteListInput): ListRoutesResponse {
+  const { view, observed } = input;
+  const [cluster] = view.cluster.all();
+  const services = view.service.all().filter(({ spec }) => routesOf(spec).length > 0);
+  const serving = view.node.all().filter((node) => servesRoutes(node, cluster));
+  serving.sort((a, b) => compare(hostnameOf(a), hostnameOf(b)));
+  const nodes = serving.map((node) =>
+    EdgeNodeStatus.create({
+      nodeId: node.id,
+      hostname: hostnameOf(node),
+      problem: nodeProblemOf(node, observed),
+    }),
+  );
+  const ofNodes = {
+    shared: sharedProblemOf(serving, observed),
+    byRoute: byRoute(serving, observed),
+  };
+  const routes = services.flatMap((service) => statusesOf(service, input, ofNodes));
+  routes.sort((a, b) => compare(a.host, b.host) || compare(a.path, b.path));
+  return { routes, nodes };
+}
+
+function compare(a: string, b: string): number {
+  return a < b ? -1 : Number(a > b);
+}
+
+interface NodeProblems {
+  /** What concerns all routes. */
+  readonly shared: string;
+  readonly byRoute: ReadonlyMap<string, string>;
+}
+
+function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProblems): RouteStatus[] {
+  const { view, nowMs, observed } = input;
+  const tasks = view.task.where('service', service.id);
+  const ready = tasks.filter((task) => isReady(view, task) && !isStandby(service, task));
+  const desiredBackends = input.desiredTasks(service);
+  const recent = observed?.recentOf(service.id);
+  const rivals = routingOf(view).rivals.get(service.id);
+  return routesOf(service.spec).map((route) => {
+    const { host, path, port, key } = route;
+    const common = RouteStatus.create({
+      ...{ host, path, port, desiredBackends },
+      serviceId: service.id,
+      serviceName: service.spec?.annotations?.name ?? '',
+      stack: stackOf(service.spec?.annotations),
+    });
+    if (service.isHeld) return { ...common, error: 'not served: the service still runs in Docker' };
+    // The other service may be of a stack that the user must not see.
+    if (rivals?.has(key)) return { ...common, error: 'not served: an older service has this host' };
+    const readyBackends = ready.filter((task) => portFor(task, key) !== undefined).length;
+    const problems = [
+      ofNodes.shared,
+      certificateProblemOf(view, host, nowMs),
+      readyBackends > 0
+        ? ''
+        : `no task is ready: ${whyNotReady(view, tasks, route, desiredBackends)}`,
+      ofNodes.byRoute.get(key) ?? '',
+    ];
+    return {
+      ...common,
+      readyBackends,
+      certificate: certificateStatusOf(view, host),
+      error: problems.filter((problem) => problem !== '').join('; '),
+      traffic: recent === undefined ? [] : trafficOf(recent, key),
+    };
+  });
+}
+
+function isDown(node: Node | undefined): boolean {
+  return node?.status?.state === NodeStatusState.DOWN;
+}
+
+function isReady(view: ReadTx, task: Task): boolean {
+  const runs = observedState(task) === TaskState.RUNNING && task.desiredState === TaskState.RUNNING;
+  return runs && !isDown(view.node.get(task.nodeId));
+}
+
+function whyNotReady(
+  view: ReadTx,
+  tasks: readonly Task[],
+  { key, port }: ServiceRoute,
+  desired: number,
+): string {
+  const newestFirst = tasks
+    .filter((task) => portFor(task, key) !== undefined)
+    .sort((a, b) => (b.meta?.version?.index ?? 0) - (a.meta?.version?.index ?? 0));
+  const active = newestFirst.find((task) => isActive(task.desiredState) && !hasFailed(task));
+  if (active === undefined && desired === 0) return 'the service has no replicas';
+  if (active?.status?.err) return active.status.err;
+  const failure = newestFirst.find(hasFailed)?.status?.err;
+  if (failure) return `a task has failed: ${failure}`;
+  if (active === undefined) return 'no task has been created for this route yet';
+  const node = view.node.get(active.nodeId);
+  if (node !== undefined && isDown(node)) return `node ${hostnameOf(node)} is down`;
+  const state = observedState(active);
+  if (state !== TaskState.STARTING) return `the newest task is ${taskStateText(state)}`;
+  return `the newest task is starting, and is not healthy or does not listen on port ${port} yet`;
+}
+
+function trafficOf(
+  { periodMs, totals }: ReturnType<TrafficSource['recentOf']>,
+  key: string,
+): RouteTraffic[] {
+  const seconds = Math.max(1, periodMs / 1_000);
+  return totals
+    .filter(({ route }) => route === key)
+    .sort((a, b) => a.revision - b.revision)
+    .map(({ revision, isCanary, requests, errors, latencyMs }) => ({
+      revision,
+      isCanary,
+      requestsPerSecond: requests / seconds,
+      errorsPerSecond: errors / seconds,
+      meanLatencyMs: latencyMs / requests,
+    }));
+}
+
+const programMissing = 'HAProxy is not installed: install the package haproxy on the node';
+
+function nodeProblemOf(node: Node, observed: EdgeObservations | undefined): string {
+  if (isDown(node)) return 'the node is down';
+  const status = observed?.statusOf(node.id);
+  if (status !== undefined) return status.problem;
+  return node.description?.edge?.haproxyVersion === '' ? programMissing : '';
+}
+
+/** A node that is down is only a problem of the routes if no other node serves them. */
+function sharedProblemOf(serving: readonly Node[], observed: EdgeObservations | undefined): string {
+  if (serving.length === 0) {
+    const { name } = settings.edgeConstraint;
+    return `no node serves routes: none with shoald 0.3.0 or newer meets ${name}`;
+  }
+  const up = serving.filter((node) => !isDown(node));
+  if (up.length === 0) return 'all nodes that serve routes are down';
+  const failing = up.filter((node) => observed?.statusOf(node.id)?.isFailing !== false);
+  return grouped(failing.map((node) => [node, nodeProblemOf(node, observed)]));
+}
+
+function byRoute(
+  serving: readonly Node[],
+  observed: EdgeObservations | undefined,
+): Map<string, string> {
+  const problems = new Map<string, [Node, string][]>();
+  for (const node of serving) {
+    for (const [key, problem] of observed?.statusOf(node.id)?.routeProblems ?? []) {
+      const known = problems.get(key) ?? [];
+      known.push([node, problem]);
+      problems.set(key, known);
+    }
+  }
+  return new Map([...problems].map(([key, entries]) => [key, grouped(entries)]));
+}
+
+/** Names each problem once, with the nodes that have it. */
+function grouped(problems: readonly (readonly [Node, string])[]): string {
+  const hostnames = new Map<string, string[]>();
+  for (const [node, problem] of problems) {
+    if (problem === '') continue;
+    const known = hostnames.get(problem) ?? [];
+    known.push(hostnameOf(node));
+    hostnames.set(problem, known);
+  }
+  const texts = [...hostnames].map(
+    ([problem, names]) => `${names.length > 1 ? 'nodes' : 'node'} ${listed(names)}: ${problem}`,
+  );
+  return listed(texts, '; ');
+}

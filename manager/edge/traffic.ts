@@ -1,0 +1,139 @@
+/** Sums up the requests that the nodes report. It is not replicated: a new leader starts at zero. */
+import type { Clock } from '#lib/clock';
+import type { ReadTx } from '#manager/store/types';
+import type { EdgeTraffic } from '#proto/gen/shoal';
+import { trafficEntriesMax } from '#proto/model/edge/report-limits';
+import { routesOf } from '#proto/model/edge/routes';
+import type { TrafficSource, TrafficTotal } from '#proto/model/edge/traffic';
+import {
+  bucketMs,
+  latencyMsMax,
+  recentMs,
+  requestsPerEntryMax,
+  revisionsPerRouteMax,
+} from './limits.ts';
+
+type Counts = { requests: number; errors: number; latencyMs: number };
+
+interface Counter {
+  readonly id: Pick<TrafficTotal, 'route' | 'revision' | 'isCanary'>;
+  readonly total: Counts;
+  /** By the number of the bucket. */
+  readonly buckets: Map<number, Counts>;
+  /** When it last had a request, or its route and tasks. */
+  usedAtMs: number;
+}
+
+/** Whether the route of the service still exists, and may get requests for this revision. */
+export type IsLive = (serviceId: string, route: string, revision: number) => boolean;
+
+export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
+  readonly #clock: Clock;
+  readonly #startedAtMs: number;
+  /** By service id and route. */
+  readonly #services = new Map<string, Map<string, Counter[]>>();
+
+  constructor({ clock }: { readonly clock: Clock }) {
+    this.#clock = clock;
+    this.#startedAtMs = clock.monotonic();
+  }
+
+  get isEmpty(): boolean {
+    return this.#services.size === 0;
+  }
+
+  /** Ignores entries for routes that do not exist, and those with impossible figures. */
+  add(view: ReadTx, entries: readonly EdgeTraffic[]): void {
+    const nowMs = this.#clock.monotonic();
+    const bucket = this.#bucketAt(nowMs);
+    for (const entry of entries.slice(0, trafficEntriesMax)) {
+      const routes = routesOf(view.service.get(entry.serviceId)?.spec);
+      if (!isPlausible(entry) || !routes.some(({ key }) => key === entry.route)) continue;
+      const counter = this.#counterFor(entry);
+      if (counter === undefined) continue;
+      const recent = counter.buckets.get(bucket) ?? noCounts();
+      counter.buckets.set(bucket, recent);
+      addTo(recent, entry);
+      addTo(counter.total, entry);
+      counter.usedAtMs = nowMs;
+    }
+  }
+
+  totalsOf(serviceId: string): readonly TrafficTotal[] {
+    return this.#countersOf(serviceId).map(({ id, total }) => ({ ...id, ...total }));
+  }
+
+  recentOf(serviceId: string): { readonly periodMs: number; readonly totals: TrafficTotal[] } {
+    const nowMs = this.#clock.monotonic();
+    const first = this.#firstRecentBucket(nowMs);
+    const totals = this.#countersOf(serviceId).map(({ id, buckets }) => {
+      const sum = noCounts();
+      for (const [bucket, counts] of buckets) if (bucket >= first) addTo(sum, counts);
+      return { ...id, ...sum };
+    });
+    return {
+      periodMs: nowMs - this.#startedAtMs - first * bucketMs,
+      totals: totals.filter(({ requests }) => requests > 0),
+    };
+  }
+
+  /** Drops old buckets, and the counters that have been of no use for `recentMs`. */
+  sweep(isLive: IsLive): void {
+    const nowMs = this.#clock.monotonic();
+    const first = this.#firstRecentBucket(nowMs);
+    for (const [serviceId, routes] of this.#services) {
+      for (const [route, counters] of routes) {
+        for (const counter of counters) {
+          if (isLive(serviceId, route, counter.id.revision)) counter.usedAtMs = nowMs;
+          for (const bucket of counter.buckets.keys()) {
+            if (bucket < first) counter.buckets.delete(bucket);
+          }
+        }
+        const kept = counters.filter(({ usedAtMs }) => nowMs - usedAtMs <= recentMs);
+        if (kept.length === 0) routes.delete(route);
+        else routes.set(route, kept);
+      }
+      if (routes.size === 0) this.#services.delete(serviceId);
+    }
+  }
+
+  #countersOf(serviceId: string): Counter[] {
+    return [...(this.#services.get(serviceId)?.values() ?? [])].flat();
+  }
+
+  #counterFor({ serviceId, route, revision, isCanary }: EdgeTraffic): Counter | undefined {
+    const routes = this.#services.get(serviceId) ?? new Map<string, Counter[]>();
+    const counters = routes.get(route) ?? [];
+    const known = counters.find(({ id }) => id.revision === revision && id.isCanary === isCanary);
+    if (known !== undefined || counters.length >= revisionsPerRouteMax) return known;
+    const id = { route, revision, isCanary };
+    const counter: Counter = { id, total: noCounts(), buckets: new Map(), usedAtMs: 0 };
+    this.#services.set(serviceId, routes.set(route, [...counters, counter]));
+    return counter;
+  }
+
+  #bucketAt(nowMs: number): number {
+    return Math.floor((nowMs - this.#startedAtMs) / bucketMs);
+  }
+
+  #firstRecentBucket(nowMs: number): number {
+    return Math.max(0, this.#bucketAt(nowMs - recentMs) + 1);
+  }
+}
+
+function noCounts(): Counts {
+  return { requests: 0, errors: 0, latencyMs: 0 };
+}
+
+function addTo(sum: Counts, { requests, errors, latencyMs }: Counts): void {
+  sum.requests += requests;
+  sum.errors += errors;
+  sum.latencyMs += latencyMs;
+}
+
+/** A proxy may count an error a moment after its request, so errors may exceed the requests. */
+function isPlausible({ requests, errors, latencyMs }: EdgeTraffic): boolean {
+  const count = Math.max(requests, errors);
+  const isLatencyValid = latencyMs >= 0 && latencyMs <= count * latencyMsMax;
+  return count > 0 && count <= requestsPerEntryMax && isLatencyValid;
+}
