@@ -74,6 +74,12 @@ export function releaseJson(service: Service) {
     Steps: openRelease(service) ? stepsJson(service) : [],
     /** The canary's share of the traffic at present. */
     Percent: release.percent,
+    // Set if no update has followed the abort.
+    ...ifSet(
+      'IsLastChange',
+      release.state === State.ABORTED &&
+        release.abortSpecVersion?.index === service.specVersion?.index,
+    ),
     // Set while a promoted blue-green release keeps the old tasks.
     ...ifSet('KeepsOldTasks', release.state === State.PROMOTED && isSideBySide(service)),
     // Absent while the canary's tasks for this step start.

@@ -1,4 +1,5 @@
 /** Sums up a service or a node in a word and a colour. */
+import { isBlueGreen } from '#services/service-spec/release-text';
 import type { NodeRow, ServiceRow, TaskRow } from '../overview.ts';
 import type { Cluster } from './cluster.ts';
 import { isPresent, isUp, isWanted, phaseOf } from './tasks.ts';
@@ -36,6 +37,13 @@ export function isJob({ Mode }: ServiceRow): boolean {
 
 export function hasRollout({ UpdateState }: ServiceRow): boolean {
   return rollouts.has(UpdateState);
+}
+
+/** Says why the last update was rolled back, if an aborted release is the reason. */
+export function rollbackText({ Release }: ServiceRow): string {
+  if (Release?.State !== 'aborted' || !Release.IsLastChange)
+    return 'The last update was rolled back.';
+  return `The release of revision ${Release.Revision} was aborted: ${Release.Message ?? ''}.`;
 }
 
 export function isFine({ tone }: Health): boolean {
@@ -92,6 +100,10 @@ function judge(service: ServiceRow, counts: Counts): Health {
   if (service.RunsInDocker) return { label: 'In Docker', tone: 'idle' };
   if (isJob(service)) return judgeJob(service, counts);
   const { desired, running, starting, error } = counts;
+  const { Release } = service;
+  if (Release?.State === 'holding') {
+    return { label: isBlueGreen(Release) ? 'Preview' : `Canary ${Release.Percent}%`, tone: 'busy' };
+  }
   const rollout = rollouts.get(service.UpdateState);
   if (rollout !== undefined) return rollout;
   if (desired === 0) return { label: 'No tasks', tone: 'idle' };

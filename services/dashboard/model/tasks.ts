@@ -34,6 +34,14 @@ export function stateText(task: TaskRow, phase: Phase): string {
   return phase === 'lost' || phase === 'stopping' ? phase : task.State;
 }
 
+/** Says which side of a release a running task is on, while both sides run. */
+export function sideText(cluster: Cluster, task: TaskRow): string | undefined {
+  const release = cluster.rows.service.get(task.ServiceID)?.Release;
+  if (!isUp(phaseOf(cluster, task))) return undefined;
+  if (release?.State === 'holding') return task.Outdated ? 'running, stable' : 'running, canary';
+  return release?.KeepsOldTasks && task.Outdated ? 'running, standby' : undefined;
+}
+
 export function taskName(cluster: Cluster, { ServiceID, Slot, NodeID }: TaskRow): string {
   // The slots of a job count from 0.
   const isGlobal = cluster.rows.service.get(ServiceID)?.Replicas === null;

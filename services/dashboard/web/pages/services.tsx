@@ -73,7 +73,7 @@ export function ServiceTable({ services }: OfServices): VNode {
         Tasks: (service) => <Progress service={service} />,
         Image: ({ Image }) => <code title={Image}>{withoutDigest(Image)}</code>,
         Mode: modeText,
-        Ports: ({ Ports }) => Ports.join(', '),
+        Ports: ({ Ports, Routes = [] }) => [...Ports, ...Routes.slice(0, linksMax)].join(', '),
       }}
     />
   );

@@ -6,6 +6,7 @@ import {
   isUp,
   moveText,
   phaseOf,
+  sideText,
   sortTasks,
   stateText,
   taskName,
@@ -26,7 +27,9 @@ export function TaskTable({ tasks }: { readonly tasks: readonly TaskRow[] }): VN
   );
   const sorted = useMemo(() => sortTasks(cluster, tasks), [cluster, tasks]);
   const state = (task: TaskRow): string =>
-    [stateText(task, phaseOf(cluster, task)), moveText(cluster, task)].filter(Boolean).join(', ');
+    [sideText(cluster, task) ?? stateText(task, phaseOf(cluster, task)), moveText(cluster, task)]
+      .filter(Boolean)
+      .join(', ');
   const node = (task: TaskRow): string => cluster.nameOf('node', task.NodeID);
   const link = (task: TaskRow, ...more: readonly string[]): string =>
     href('services', cluster.nameOf('service', task.ServiceID), ...more);

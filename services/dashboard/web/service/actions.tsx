@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
+import { isUnderWay } from '#services/service-spec/release-text';
 import { isJob } from '../../model/health.ts';
 import { counted, withoutDigest } from '../../model/text.ts';
 import type { ServiceRow } from '../../overview.ts';
@@ -122,11 +123,13 @@ export function ServiceActions({ service }: OfService): VNode {
           </Confirm>
         )}
       />
-      <Action
-        label="Roll back"
-        shortcut="b"
-        dialog={(close) => <RollbackDialog service={service} onClose={close} />}
-      />
+      {!isUnderWay(service.Release) && (
+        <Action
+          label="Roll back"
+          shortcut="b"
+          dialog={(close) => <RollbackDialog service={service} onClose={close} />}
+        />
+      )}
     </>
   );
 }

@@ -3,6 +3,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { FieldChangeJson, RevisionJson, RollbackJson } from '#services/api-types/history';
+import { releaseLines } from '#services/service-spec/release-text';
 import { get, post } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
@@ -122,7 +123,10 @@ function Revision({ service, revision }: OfService & { readonly revision: Revisi
         ) : (
           <Changes changes={revision.Changes} />
         )}
-        <Notice tone="warn">{revision.Message}</Notice>
+        <Notice tone="warn">{revision.Release?.State === 'aborted' ? '' : revision.Message}</Notice>
+        <Notice tone={revision.Release?.State === 'aborted' ? 'warn' : 'idle'}>
+          {releaseLines(revision.Release).join('\n')}
+        </Notice>
       </div>
     </li>
   );

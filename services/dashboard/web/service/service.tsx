@@ -1,9 +1,11 @@
 /** One service: its state, what keeps it from running, and its tabs. */
 import type { VNode } from 'preact';
-import { isFine, serviceHealth } from '../../model/health.ts';
+import { isUnderWay } from '#services/service-spec/release-text';
+import { isFine, rollbackText, serviceHealth } from '../../model/health.ts';
 import { withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
+import { RouteLink, ServiceRoutes } from '../pages/routes.tsx';
 import { modeText } from '../pages/services.tsx';
 import { Facts, NotFound, Notice, PageHead } from '../parts/layout.tsx';
 import { Badge, type OfService, Progress } from '../parts/status.tsx';
@@ -12,14 +14,17 @@ import { ServiceActions } from './actions.tsx';
 import { History } from './history.tsx';
 import { Logs } from './logs.tsx';
 import { Reasons } from './reasons.tsx';
+import { Release } from './release.tsx';
 import { TerminalTab } from './terminal.tsx';
 import { Usage } from './usage.tsx';
 
-const tabs = ['tasks', 'logs', 'history', 'usage', 'terminal'];
+const tabs = ['tasks', 'logs', 'history', 'usage', 'terminal', 'routes'];
+/** The tab of the routes has all of them. */
+const routesMax = 3;
 
 function ServiceFacts({ service }: OfService): VNode {
   const { cluster } = useLive();
-  const { Image, Stack, Schedule, Ports, Uses } = service;
+  const { Image, Stack, Schedule, Ports, Routes, Uses } = service;
   const used = (kind: 'network' | 'secret' | 'config'): string =>
     Uses.flatMap((id) => cluster.rows[kind].get(id)?.Name ?? []).join(', ');
   return (
@@ -32,6 +37,16 @@ function ServiceFacts({ service }: OfService): VNode {
         Schedule,
         Stack: Stack && <a href={href('stacks', Stack)}>{Stack}</a>,
         Ports: Ports.join(', '),
+        Routes: Routes && (
+          <span class="row links">
+            {Routes.slice(0, routesMax).map((route) => (
+              <RouteLink key={route} route={route} />
+            ))}
+            {Routes.length > routesMax && (
+              <span class="muted">and {Routes.length - routesMax} more</span>
+            )}
+          </span>
+        ),
         Networks: used('network'),
         Secrets: used('secret'),
         Configs: used('config'),
@@ -52,7 +67,10 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
   const service = cluster.list('service').find(({ Name }) => Name === name);
   if (service === undefined) return <NotFound what={`service "${name}"`} />;
   const health = serviceHealth(cluster, service);
-  const offered = tabs.filter((each) => each !== 'terminal' || user.Role !== 'viewer');
+  const { Release: release } = service;
+  const offered = tabs
+    .filter((each) => each !== 'terminal' || user.Role !== 'viewer')
+    .filter((each) => each !== 'routes' || service.Routes !== undefined);
   const shown = offered.includes(tab) ? tab : 'tasks';
   return (
     <>
@@ -61,6 +79,7 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
       </PageHead>
       <ServiceFacts service={service} />
       <Notice tone="warn">{service.Autoscale?.Problem}</Notice>
+      {isUnderWay(release) && <Release key={service.ID} service={service} release={release} />}
       <nav class="tabs" aria-label="Service">
         {offered.map((each, at) => (
           <a
@@ -75,14 +94,14 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
       </nav>
       {shown === 'tasks' && service.UpdateState === 'rollback_completed' && (
         <Notice tone="idle">
-          The last update was rolled back.{' '}
-          <a href={href('services', name, 'history')}>See the history</a>
+          {rollbackText(service)} <a href={href('services', name, 'history')}>See the history</a>
         </Notice>
       )}
       {shown === 'tasks' && !isFine(health) && <Reasons service={service} />}
       {shown === 'tasks' && <TaskTable tasks={cluster.tasksByService.get(service.ID)} />}
       {shown === 'logs' && <Logs service={service} taskId={taskId} />}
       {shown === 'history' && <History service={service} />}
+      {shown === 'routes' && <ServiceRoutes service={service} />}
       {shown === 'usage' && <Usage key={service.ID} service={service} />}
       {shown === 'terminal' && <TerminalTab key={taskId} service={service} taskId={taskId} />}
     </>

@@ -11,6 +11,7 @@ import { DataPage } from '../pages/data.tsx';
 import { EventsPage } from '../pages/events.tsx';
 import { NetworksPage } from '../pages/networks.tsx';
 import { NodePage } from '../pages/node.tsx';
+import { RoutesPage } from '../pages/routes.tsx';
 import { ServicesPage } from '../pages/services.tsx';
 import { StackPage, StacksPage } from '../pages/stacks.tsx';
 import { NotFound, Notice, type Parent, Pending } from '../parts/layout.tsx';
@@ -29,6 +30,8 @@ function pageOf([section = '', name = '', tab = 'tasks', taskId = '']: readonly 
       return name === '' ? <ServicesPage /> : <ServicePage name={name} tab={tab} taskId={taskId} />;
     case 'stacks':
       return name === '' ? <StacksPage /> : <StackPage name={name} />;
+    case 'routes':
+      return <RoutesPage />;
     case 'networks':
       return <NetworksPage />;
     case 'secrets':

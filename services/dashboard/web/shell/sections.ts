@@ -12,6 +12,7 @@ export const sections: readonly Section[] = [
   { name: 'cluster', title: 'Cluster', keys: 'g c' },
   { name: 'services', title: 'Services', keys: 'g s' },
   { name: 'stacks', title: 'Stacks', keys: 'g t' },
+  { name: 'routes', title: 'Routes', keys: 'g r' },
   { name: 'networks', title: 'Networks', keys: 'g n' },
   { name: 'secrets', title: 'Secrets', keys: 'g x' },
   { name: 'configs', title: 'Configs', keys: 'g o' },

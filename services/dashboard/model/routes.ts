@@ -1,0 +1,52 @@
+/** Sums up routes and the steps of a release. */
+import type { ReleaseJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
+import { holdText, isBlueGreen } from '#services/service-spec/release-text';
+import type { Health, Tone } from './health.ts';
+import { ageText } from './text.ts';
+
+/** Undefined for a wildcard, which is no address. */
+export function routeUrl(route: string): string | undefined {
+  return route.startsWith('*') ? undefined : `https://${route}`;
+}
+
+export function routeHealth(route: RouteJson): Health {
+  const { ReadyBackends: ready, DesiredBackends: desired } = route;
+  if (ready === 0) return { label: 'No backend', tone: desired === 0 ? 'idle' : 'bad' };
+  if (route.Error !== undefined) return { label: 'Problem', tone: 'warn' };
+  if (route.Certificate === undefined) return { label: 'Starting', tone: 'busy' };
+  return ready < desired ? { label: 'Degraded', tone: 'warn' } : { label: 'Serving', tone: 'good' };
+}
+
+export function expiryOf({ Certificate }: RouteJson, nowMs: number): string {
+  if (Certificate === undefined) return '';
+  const leftMs = Date.parse(Certificate.NotAfter) - nowMs;
+  if (leftMs <= 0) return `expired ${ageText(-leftMs)}`;
+  return `expires in ${ageText(Math.max(leftMs, 1_000)).replace(/ ago$/, '')}`;
+}
+
+export function revisionText({ Revision, Canary }: RouteTrafficJson): string {
+  if (Revision === 0) return 'no task';
+  return Canary ? `revision ${Revision}, canary` : `revision ${Revision}`;
+}
+
+/** The steps, and the update that follows them: passed ones are good, and the current one is busy. */
+export function stagesOf(release: ReleaseJson): readonly Health[] {
+  const labels = isBlueGreen(release)
+    ? ['Preview until promoted', '100%']
+    : [...release.Steps.map((step) => `${step.Percent}% ${holdText(step)}`), '100%'];
+  const current = release.State === 'holding' ? release.Step - 1 : labels.length - 1;
+  const toneAt = (at: number): Tone => (at < current ? 'good' : at === current ? 'busy' : 'idle');
+  return labels.map((label, at) => ({ label, tone: toneAt(at) }));
+}
+
+/** What a promotion does now. */
+export function promoteEffect(release: ReleaseJson): string {
+  if (release.KeepsOldTasks)
+    return 'The old tasks stop now. An abort can then no longer swap back.';
+  if (isBlueGreen(release))
+    return 'The new tasks get all traffic at once. The old ones stay for a while.';
+  const next = release.Steps[release.Step];
+  return next === undefined
+    ? 'This is the last step: the new tasks replace all stable ones.'
+    : `The new tasks get ${next.Percent}% of the traffic ${holdText(next)}.`;
+}

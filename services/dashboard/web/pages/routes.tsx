@@ -1,0 +1,134 @@
+/** The routes of the services, with their certificates and the requests of the last minute. */
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { RouteJson, RoutesJson } from '#services/api-types/edge';
+import { errorRateText, latencyText } from '#services/service-spec/release-text';
+import { issuerText, nodeProblems, rateText, routeName } from '#services/service-spec/route-text';
+import { expiryOf, revisionText, routeHealth, routeUrl } from '../../model/routes.ts';
+import { counted, matches } from '../../model/text.ts';
+import { get } from '../data/api.ts';
+import { type Loaded, useLoad } from '../data/hooks.ts';
+import { useLive } from '../data/live.ts';
+import { href } from '../data/route.ts';
+import { Empty, Filter, Notice, PageHead, Pending } from '../parts/layout.tsx';
+import { Badge, type OfService } from '../parts/status.tsx';
+import { Table } from '../parts/table.tsx';
+
+/** Traffic is not in the overview. The nodes report it at this interval. */
+const refreshMs = 2_000;
+
+function useRoutes(query: string): Loaded<RoutesJson> {
+  const round = Math.floor(useLive().nowMs / refreshMs);
+  return useLoad(get<RoutesJson>, `/shoal/v1/routes${query}`, [round]);
+}
+
+/** `route` is `HOST` or `HOST/PATH`. */
+export function RouteLink({ route }: { readonly route: string }): VNode {
+  const url = routeUrl(route);
+  if (url === undefined) return <span>{route}</span>;
+  return (
+    <a href={url} target="_blank" rel="noreferrer">
+      {route}
+    </a>
+  );
+}
+
+function Certificate({ route }: { readonly route: RouteJson }): VNode {
+  const { nowMs } = useLive();
+  return (
+    <div>
+      {issuerText(route)}
+      <p class="detail" title={route.Certificate?.NotAfter}>
+        {expiryOf(route, nowMs)}
+      </p>
+    </div>
+  );
+}
+
+function Traffic({ route }: { readonly route: RouteJson }): VNode {
+  if (route.Traffic.length === 0) return <span class="muted">no requests</span>;
+  return (
+    <ul class="traffic">
+      {route.Traffic.map((part) => (
+        <li key={revisionText(part)}>
+          <span class="muted">{revisionText(part)}</span>
+          <span>{rateText(part.RequestsPerSecond)}/s</span>
+          <span class={part.ErrorsPerSecond > 0 ? 'errors' : undefined}>
+            {errorRateText(part.ErrorsPerSecond, part.RequestsPerSecond)} errors
+          </span>
+          <span>{latencyText(part.MeanLatencyMs)}</span>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function RouteTable({ Routes, Nodes, empty }: RoutesJson & { readonly empty: VNode }): VNode {
+  return (
+    <>
+      <Notice tone="warn">{nodeProblems(Nodes).join('\n')}</Notice>
+      <Table
+        rows={Routes.map((route) => ({ ...route, ID: `${routeName(route)} ${route.ServiceID}` }))}
+        empty={empty}
+        columns={{
+          Route: (route) => (
+            <div>
+              <b>
+                <RouteLink route={routeName(route)} />
+              </b>
+              <p class="detail">
+                to <a href={href('services', route.ServiceName)}>{route.ServiceName}</a>, port{' '}
+                {route.Port}
+              </p>
+            </div>
+          ),
+          State: (route) => (
+            <div>
+              <Badge {...routeHealth(route)} />
+              {route.Error && <p class="detail">{route.Error}</p>}
+            </div>
+          ),
+          Backends: ({ ReadyBackends, DesiredBackends }) => `${ReadyBackends}/${DesiredBackends}`,
+          Certificate: (route) => <Certificate route={route} />,
+          'Last minute': (route) => <Traffic route={route} />,
+        }}
+      />
+    </>
+  );
+}
+
+export function ServiceRoutes({ service }: OfService): VNode {
+  const filters = encodeURIComponent(JSON.stringify({ service: [service.ID] }));
+  const { value, error } = useRoutes(`?filters=${filters}`);
+  if (value === undefined) return <Pending error={error} />;
+  return <RouteTable {...value} empty={<Empty>The service has no routes.</Empty>} />;
+}
+
+export function RoutesPage(): VNode {
+  const [query, setQuery] = useState('');
+  const { value, error } = useRoutes('');
+  const all = value?.Routes ?? [];
+  const shown = all.filter((route) =>
+    matches(query, routeName(route), route.ServiceName, routeHealth(route).label),
+  );
+  const empty =
+    all.length > 0 ? (
+      <Empty>No route matches.</Empty>
+    ) : (
+      <Empty command="shoal service create --name web --route shop.example.com:80 nginx">
+        No routes yet. A route serves a service by HTTPS under a name.
+      </Empty>
+    );
+  return (
+    <>
+      <PageHead title="Routes" note={value ? counted(all.length, 'route') : ''}>
+        <Filter label="Filter routes" value={query} onChange={setQuery} />
+      </PageHead>
+      {value === undefined ? (
+        <Pending error={error} />
+      ) : (
+        <RouteTable Routes={shown} Nodes={value.Nodes} empty={empty} />
+      )}
+    </>
+  );
+}
