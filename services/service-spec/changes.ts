@@ -5,6 +5,7 @@ import { type Fields, isObject, own } from '#lib/objects';
 import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
 import { durationText } from '#lib/text/units';
+import { settings } from '#proto/model/settings/table';
 import type { MountJson, ReferenceFileJson, ServiceSpecJson } from '#services/api-types/specs';
 import { essential, modeOf, withNormalLists } from './compare.ts';
 import { imageLabel, stackLabel } from './stack-labels.ts';
@@ -167,7 +168,18 @@ function shown(spec: ServiceSpecJson, networkNames: ReadonlyMap<string, string>)
   };
   const mode = modeOf(spec);
   const named = typeof mode === 'number' ? { Replicas: mode } : { Mode: mode };
-  return { ...(essential(fields) as Fields), ...named };
+  return { ...withStatedOrders(essential(fields) as Fields, spec), ...named };
+}
+
+/** With routes, an absent order may mean start-first, so that stop-first is not the default. */
+function withStatedOrders(fields: Fields, spec: ServiceSpecJson): Fields {
+  if (!spec.Labels?.[settings.route.name]) return fields;
+  const stated = (['UpdateConfig', 'RollbackConfig'] as const).flatMap((key) => {
+    const Order = spec[key]?.Order?.toLowerCase();
+    const others = own(fields, key);
+    return Order ? [[key, { ...(isObject(others) ? others : {}), Order }]] : [];
+  });
+  return { ...fields, ...Object.fromEntries(stated) };
 }
 
 /** `networkNames` has the names of networks by id. */

@@ -13,6 +13,7 @@ import {
   withoutRepetitions,
 } from '#proto/model/revision/lists';
 import { withPlainSchedule } from '#proto/model/schedule/schedule';
+import { settings } from '#proto/model/settings/table';
 import type {
   ContainerSpecJson,
   PortJson,
@@ -143,7 +144,11 @@ function comparable(spec: ServiceSpecJson): unknown {
     UpdateConfig: withStoredRatio(spec.UpdateConfig),
     RollbackConfig: withStoredRatio(spec.RollbackConfig),
   });
-  return [rest, modeOf(spec)];
+  // With routes, an absent order may mean start-first.
+  const configs = spec.Labels?.[settings.route.name]
+    ? [spec.UpdateConfig, spec.RollbackConfig]
+    : [];
+  return [rest, modeOf(spec), configs.map((config) => (config?.Order ?? '').toLowerCase())];
 }
 
 export function isSameService(a: ServiceSpecJson, b: ServiceSpecJson): boolean {

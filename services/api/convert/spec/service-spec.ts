@@ -19,10 +19,11 @@ import { readerOf } from '../reader.ts';
 import { fieldsOf, record } from '../record.ts';
 import { float32, list, optional, plainDuration, uint64, word } from '../values.ts';
 import { annotationFields, port } from './common.ts';
+import { withOpenOrders, withoutOpenOrder } from './open-order.ts';
 import { networkAttachment, taskTemplate } from './task-spec.ts';
 
 const ofUpdate = fieldsOf<UpdateConfig>();
-const updateConfig = record(UpdateConfig, [
+const updateFields = record(UpdateConfig, [
   ofUpdate.field('Parallelism', 'parallelism', uint64, 'always'),
   ofUpdate.field('Delay', 'delay', plainDuration),
   ofUpdate.field(
@@ -48,6 +49,11 @@ const updateConfig = record(UpdateConfig, [
     ),
   ),
 ]);
+
+const updateConfig: typeof updateFields = {
+  ...updateFields,
+  encode: (config) => withoutOpenOrder(updateFields.encode(config), config),
+};
 
 const ofEndpoint = fieldsOf<EndpointSpec>();
 export const endpointSpec = record(EndpointSpec, [
@@ -113,7 +119,7 @@ const fields = record(ServiceSpec, [
 export const serviceSpec: typeof fields = {
   ...fields,
   decode: (value, path) => {
-    const spec = fields.decode(value, path);
+    const spec = withOpenOrders(fields.decode(value, path), readerOf(value, path));
     // The checks of a user's rights read the spec before the leader validates it.
     validateSize(ServiceSpec.encode(spec));
     const modes = [spec.replicated, spec.global, spec.replicatedJob, spec.globalJob];

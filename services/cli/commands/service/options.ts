@@ -386,7 +386,7 @@ function rollout(kind: 'update' | 'rollback', failureActions: readonly string[])
       },
       {
         flags: `--${kind}-order <string>`,
-        text: 'Order in which a task is replaced',
+        text: 'Order in which a task is replaced; with routes, start-first if possible',
         choices: ['start-first', 'stop-first'],
         initial: 'stop-first',
       },

@@ -122,13 +122,13 @@ const rolloutDefaults: UpdateConfigJson = {
   Monitor: 5e9,
   FailureAction: 'pause',
   MaxFailureRatio: 0,
-  Order: 'stop-first',
 };
 
 function rolloutOf(
   kind: 'update' | 'rollback',
   flags: ServiceFlags,
   before: UpdateConfigJson | undefined,
+  defaults: UpdateConfigJson,
 ): UpdateConfigJson | undefined {
   const config = definedFields({
     Parallelism: integer(flags[`${kind}Parallelism`], 'parallelism'),
@@ -139,12 +139,17 @@ function rolloutOf(
     Order: flags[`${kind}Order`],
   });
   if (Object.keys(config).length === 0) return before;
-  return { ...(before ?? rolloutDefaults), ...config };
+  return { ...(before ?? defaults), ...config };
 }
 
 function applyRollouts(spec: ServiceSpecJson, flags: ServiceFlags): void {
-  const update = rolloutOf('update', flags, spec.UpdateConfig);
-  const rollback = rolloutOf('rollback', flags, spec.RollbackConfig);
+  // Without an order, the managers update a service with routes start-first where they can.
+  const hasRoutes = Boolean(spec.Labels?.[settings.route.name]);
+  const defaults: UpdateConfigJson = hasRoutes
+    ? rolloutDefaults
+    : { ...rolloutDefaults, Order: 'stop-first' };
+  const update = rolloutOf('update', flags, spec.UpdateConfig, defaults);
+  const rollback = rolloutOf('rollback', flags, spec.RollbackConfig, defaults);
   if (isJob({ Spec: spec }) && (update ?? rollback) !== undefined) {
     throw new Error('update and rollback configuration is not supported for jobs');
   }
@@ -206,12 +211,12 @@ export function applyServiceFlags(before: ServiceSpecJson, flags: ServiceFlags):
   applyContainer(spec.TaskTemplate.ContainerSpec, flags);
   applyResources(spec, flags);
   applyRestart(spec, flags);
-  applyRollouts(spec, flags);
   applyLogging(spec, flags);
   if (flags.endpointMode !== undefined) {
     spec.EndpointSpec = { ...spec.EndpointSpec, Mode: flags.endpointMode };
   }
   applyLists(spec, flags);
+  applyRollouts(spec, flags);
   applyHostAccess(spec.TaskTemplate.ContainerSpec, flags);
   applySettings(spec, flags);
   if (flags.force === true) {

@@ -3,6 +3,7 @@ import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { Context } from '../../context.ts';
+import { routesText } from '../route/addresses.ts';
 import { dataReferences } from '../secret/references.ts';
 import type { KnownImages } from '../service/pin-image.ts';
 import { attempt } from './attempt.ts';
@@ -64,7 +65,7 @@ function objectsUsedBy(spec: ServiceSpecJson): string[] {
   ];
 }
 
-/** Tries refused services again after the others: a later one may give up a port that they need. */
+/** Tries refused services again after the others: a later one may give up their port or route. */
 async function deployServices(
   specs: readonly ServiceSpecJson[],
   deploy: (spec: ServiceSpecJson) => Promise<Deployed>,
@@ -80,7 +81,9 @@ async function deployServices(
       refused.set(spec, error);
     }
   }
-  const publishing = [...refused.keys()].filter((spec) => spec.EndpointSpec?.Ports?.length);
+  const publishing = [...refused.keys()].filter(
+    (spec) => spec.EndpointSpec?.Ports?.length || routesText(spec) !== '',
+  );
   if (services.length === 0 || publishing.length === 0) {
     return { services, errors: [...refused.values()] };
   }
