@@ -12,6 +12,7 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
+import { FakeTraffic } from '#proto/model/edge/testing/fake-traffic';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { Autoscaler } from './autoscaler.ts';
 import { nanoCpusOf } from './cpu-meter.ts';
@@ -23,6 +24,7 @@ class LoadedCluster extends TestCluster {
   /** Undefined if Prometheus hangs. */
   queryValue: number | undefined = 0;
   mute = '';
+  readonly traffic = new FakeTraffic(this.clock);
   readonly asked = new Set<string>();
   #autoscaler = this.#newAutoscaler();
 
@@ -31,6 +33,7 @@ class LoadedCluster extends TestCluster {
       store: this.store,
       clock: this.clock,
       log: nullLogger,
+      traffic: this.traffic,
       agentOf: (nodeId) => ({ watchTaskUsage: ({ taskIds }) => this.#usages(nodeId, taskIds) }),
       fetch: (_url, { signal }) =>
         new Promise((resolve, reject) => {
@@ -89,7 +92,63 @@ async function start(
   return cluster;
 }
 
+describe('autoscaling by requests', () => {
+  const labels = {
+    'shoal.route': 'shop.test',
+    'shoal.scale.max': '10',
+    'shoal.scale.requests': '50',
+    'shoal.scale.down-delay': '1m',
+  };
+
+  async function startRouted(): Promise<LoadedCluster> {
+    const cluster = await start(2);
+    await cluster.updateService('web', {
+      spec: { annotations: Annotations.create({ name: 'web', labels }) },
+    });
+    return cluster;
+  }
+
+  /** A third of the requests finds no task. Returns the desired replicas at the end. */
+  async function load(cluster: LoadedCluster, perSecond: number, seconds: number): Promise<number> {
+    for (let passed = 0; passed < seconds; passed += 2) {
+      cluster.traffic.add('web', { revision: 1, requests: (perSecond * 4) / 3 });
+      cluster.traffic.add('web', { revision: 0, requests: (perSecond * 2) / 3 });
+      await cluster.run(2_000, 1_000);
+    }
+    return desiredReplicas(cluster.service('web'));
+  }
+
+  test('the requests rise and fall → the replicas follow, and stay while the load does', async () => {
+    const cluster = await startRouted();
+    assert.equal(await load(cluster, 270, 40), 6);
+    const { autoscale } = cluster.service('web');
+    assert.match(autoscale?.reason ?? '', /to 6: 2\d\d(\.\d)? requests per second, target 50 per/);
+    await load(cluster, 270, 80);
+    assert.equal(cluster.service('web').autoscale, autoscale);
+    assert.equal(await load(cluster, 60, 100), 2);
+    await cluster.stop();
+  });
+
+  test('a node does not report → replicas are added, but none is removed', async () => {
+    const cluster = await startRouted();
+    cluster.traffic.silent = ['b'];
+    assert.equal(await load(cluster, 180, 40), 4);
+    assert.equal(await load(cluster, 0, 100), 4);
+    assert.equal(cluster.problem, 'node b does not report its requests');
+    cluster.traffic.silent = [];
+    assert.equal(await load(cluster, 0, 70), 1);
+    await cluster.stop();
+  });
+});
+
 describe('the autoscaler', () => {
+  test('the query gives a negative value → the replicas stay, with the reason', async () => {
+    const cluster = await start(4, { query: 'queue', target: '1' });
+    cluster.queryValue = -1;
+    assert.equal(await cluster.after(80), 4);
+    assert.equal(cluster.problem, 'the value of the query is negative');
+  });
+
   test('the service runs in Docker → it is not scaled', async () => {
     const cluster = await start(2, { query: 'queue', target: '1' });
     cluster.queryValue = 9;

@@ -1,4 +1,5 @@
 /** Computes how many replicas a measured load needs. Pure. */
+import { silenceText } from '#proto/model/edge/traffic-growth';
 import type { CpuTarget, QueryTarget } from '#proto/model/scaling/scale-policy';
 import { type Damping, type Demand, defaultDamping, unknownDemand } from './damping.ts';
 
@@ -50,9 +51,23 @@ export function cpuDemand(
 }
 
 export function queryDemand(value: number, { perReplica }: QueryTarget): Measurement {
+  if (value < 0) return unmeasured('the value of the query is negative');
   const replicas = value / perReplica;
   const text = `query at ${Number(value.toPrecision(4))}, target ${perReplica} per replica`;
   return { low: replicas, high: replicas, text, problem: '' };
+}
+
+/** Requests that are known can add replicas. None are removed while those of a node are missing. */
+export function requestDemand(
+  perSecond: number | undefined,
+  perReplica: number,
+  silentNodes: readonly string[],
+): Measurement {
+  const problem = silenceText(silentNodes);
+  if (perSecond === undefined) return unmeasured(problem);
+  const low = perSecond / perReplica;
+  const text = `${Number(perSecond.toPrecision(4))} requests per second, target ${perReplica} per replica`;
+  return { low, high: problem === '' ? low : unknownDemand.high, text, problem };
 }
 
 /** Any measure can add replicas, but all must agree to remove some. */

@@ -1,27 +1,26 @@
-/** Measures the load of autoscaled services: the CPU use of their tasks, and their queries. */
-import type { Clock } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
-import { Limiter } from '#lib/limiter';
-import type { Store } from '#manager/store/types';
+/** Measures the load of autoscaled services: CPU use, requests of routes, and queries. */
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { Timeline } from '#proto/model/clocks/timeline';
+import type { TrafficSource } from '#proto/model/edge/traffic';
 import type { CpuTarget, QueryTarget, ScalePolicy } from '#proto/model/scaling/scale-policy';
 import { observedState } from '#proto/model/task-state';
 import { type CpuMeterDeps, nanoCpusOf, readUsages, type Usages } from './cpu-meter.ts';
-import { combined, cpuDemand, type Measurement, queryDemand, unmeasured } from './demand.ts';
-import { type Fetch, queryPrometheus } from './prometheus.ts';
+import {
+  combined,
+  cpuDemand,
+  type Measurement,
+  queryDemand,
+  requestDemand,
+  unmeasured,
+} from './demand.ts';
+import { Queries, type QueriesDeps } from './queries.ts';
+import { RequestMeter } from './request-meter.ts';
 
 /** The mean of this many tasks is close enough, and a large service needs no call to every node. */
 export const sampleTasksMax = 100;
-/** Prometheus evaluates 20 queries at a time by default, and has other users. */
-const queriesMax = 10;
-/** Includes the wait for a turn, so that a server that hangs does not delay the next round. */
-const queryDeadlineMs = 4_000;
 
-export interface MeasureDeps extends CpuMeterDeps {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly fetch: Fetch;
+export interface MeasureDeps extends CpuMeterDeps, QueriesDeps {
+  readonly traffic: TrafficSource;
 }
 
 export interface Subject {
@@ -38,11 +37,13 @@ interface Census {
 export class Meter {
   readonly #deps: MeasureDeps;
   readonly #timeline: Timeline;
-  readonly #queries = new Limiter(queriesMax);
+  readonly #queries: Queries;
+  readonly #requestMeters = new WeakMap<Subject, RequestMeter>();
   readonly #previous = new WeakMap<Subject, Usages>();
 
   constructor(deps: MeasureDeps) {
     this.#deps = deps;
+    this.#queries = new Queries(deps);
     this.#timeline = new Timeline(deps.clock);
   }
 
@@ -56,10 +57,13 @@ export class Meter {
     const reading = readUsages(tasks, this.#deps, signal);
     return Promise.all(
       counted.map(async ({ subject, census }) => {
-        const { cpu, query } = subject.policy;
+        const { cpu, query, requestsPerReplica: perReplica } = subject.policy;
+        const ofRequests =
+          perReplica === undefined ? undefined : this.#requests(subject, perReplica);
         const [usages, ofQuery] = await Promise.all([reading, query && this.#query(query, signal)]);
         const ofCpu = cpu && this.#cpu(subject, cpu, census, usages);
-        return [subject, combined([ofCpu, ofQuery].filter((one) => one !== undefined))] as const;
+        const measurements = [ofCpu, ofRequests, ofQuery].filter((one) => one !== undefined);
+        return [subject, combined(measurements)] as const;
       }),
     );
   }
@@ -94,25 +98,15 @@ export class Meter {
     return { ...measurement, problem: `node ${name} does not report the CPU use of its tasks` };
   }
 
+  #requests(subject: Subject, perReplica: number): Measurement {
+    const { traffic, clock } = this.#deps;
+    const meter = this.#requestMeters.get(subject) ?? new RequestMeter(subject.serviceId, traffic);
+    this.#requestMeters.set(subject, meter);
+    return requestDemand(meter.perSecond(clock.monotonic()), perReplica, traffic.silentNodes());
+  }
+
   async #query(target: QueryTarget, stopped: AbortSignal): Promise<Measurement> {
-    const { store, clock, fetch } = this.#deps;
-    const abort = new AbortController();
-    const late = (): void => {
-      const message = `Prometheus does not answer within ${queryDeadlineMs / 1_000}s`;
-      abort.abort(new ShoalError('deadline_exceeded', message));
-    };
-    const timer = clock.schedule(queryDeadlineMs, late);
-    stopped.addEventListener('abort', late);
-    try {
-      const { signal } = abort;
-      const ask = (): Promise<number> => queryPrometheus(target.text, store.view, fetch, signal);
-      return queryDemand(await this.#queries.run(ask), target);
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-      return unmeasured(error.message);
-    } finally {
-      timer.cancel();
-      stopped.removeEventListener('abort', late);
-    }
+    const answer = await this.#queries.ask(target.text, stopped);
+    return 'value' in answer ? queryDemand(answer.value, target) : unmeasured(answer.problem);
   }
 }

@@ -57,7 +57,6 @@ describe('queryPrometheus', () => {
     ['thousands of series', vector(...Array(5_000).fill('1')), /over 64 KiB/],
     ['NaN', vector('NaN'), /not a number/],
     ['infinity', vector('+Inf'), /infinite/],
-    ['a negative value', vector('-1'), /negative/],
     ['a bad query', Response.json({ error: 'parse error' }, { status: 400 }), /query: parse error/],
     ['a refused login', new Response('no', { status: 401 }), /HTTP 401.*--prometheus-secret/],
     ['another server', new Response('null'), /HTTP 200 and no result/],

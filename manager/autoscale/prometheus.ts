@@ -21,7 +21,7 @@ function failure(message: string): ShoalError {
   return new ShoalError('unavailable', message);
 }
 
-/** Returns a finite number that is not negative. Throws a `ShoalError` that tells the user why not. */
+/** Returns a finite number. Throws a `ShoalError` that tells the user why not. */
 export async function queryPrometheus(
   query: string,
   view: ReadTx,
@@ -88,12 +88,12 @@ function numberIn(status: number, { error, data }: AnswerJson): number {
   }
   const { resultType, result } = data;
   if (resultType === 'vector' && result.length === 0) {
-    throw failure('the query has no result: if that means no load, append "or vector(0)"');
+    throw failure('the query has no result: if that means zero, append "or vector(0)"');
   }
   const isSingle = resultType === 'scalar' || (resultType === 'vector' && result.length === 1);
   if (!isSingle) throw failure(`the query has several values: ${aggregate}`);
   const text: unknown = (resultType === 'scalar' ? result : result[0]?.value)?.[1];
   const value = typeof text === 'string' ? parseFloat(text) : Number.NaN;
-  if (Number.isFinite(value) && value >= 0) return value;
-  throw failure('the value of the query is negative, infinite or not a number');
+  if (Number.isFinite(value)) return value;
+  throw failure('the value of the query is infinite or not a number');
 }

@@ -23,6 +23,8 @@ export interface ScalePolicy {
   readonly min: number;
   readonly max: number;
   readonly cpu: CpuTarget | undefined;
+  /** The requests per second of the service's routes that one replica handles. */
+  readonly requestsPerReplica: number | undefined;
   readonly query: QueryTarget | undefined;
   /** How long the CPU use of a new task is ignored. */
   readonly warmupMs: number;
@@ -33,7 +35,7 @@ export interface ScalePolicy {
 const nanosPerCpu = 1e9;
 /** A task cannot exceed its limit, so a higher target would leave no room to notice more load. */
 const percentOfLimitMax = 90;
-const { scaleMin, scaleMax, scaleCpu, scaleQuery, scaleTarget } = settings;
+const { scaleMin, scaleMax, scaleCpu, scaleRequests, scaleQuery, scaleTarget } = settings;
 
 /** Undefined if the service has no such settings. Throws `invalid_argument` with the label. */
 export function parseScalePolicy(spec: ServiceSpec): ScalePolicy | undefined {
@@ -53,13 +55,16 @@ export function parseScalePolicy(spec: ServiceSpec): ScalePolicy | undefined {
   if (min > max) throw invalidLabel(scaleMin.name, `${min} is above the maximum of ${max}`);
   const cpu = cpuTargetOf(labels, spec);
   const query = queryTargetOf(labels);
-  if (cpu === undefined && query === undefined) {
-    const choices = `${scaleCpu.name} (--scale-cpu) or ${scaleQuery.name} (--scale-query)`;
+  const requestsPerReplica = read(labels, scaleRequests);
+  if (cpu === undefined && query === undefined && requestsPerReplica === undefined) {
+    const choices =
+      `${scaleCpu.name} (--scale-cpu), ${scaleRequests.name} (--scale-requests) ` +
+      `or ${scaleQuery.name} (--scale-query)`;
     throw invalidLabel(scaleMax.name, `autoscaling needs a measure of the load: add ${choices}`);
   }
   const warmupMs = read(labels, settings.scaleWarmup);
   const downDelayMs = read(labels, settings.scaleDownDelay);
-  return { min, max, cpu, query, warmupMs, downDelayMs };
+  return { min, max, cpu, requestsPerReplica, query, warmupMs, downDelayMs };
 }
 
 export const scalePolicyOf: (spec: ServiceSpec | undefined) => ScalePolicy | undefined =

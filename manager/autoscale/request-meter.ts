@@ -1,0 +1,54 @@
+/** Measures how many requests per second the routes of a service get. */
+import type { TrafficSource, TrafficTotal } from '#proto/model/edge/traffic';
+import { growthOf, readingOf, type TrafficReading } from '#proto/model/edge/traffic-growth';
+
+/**
+ * Nodes report every 2 s, so a window can have one report too many or too few. In one of this length
+ * that stays within the tolerance of the damping.
+ */
+const windowMs = 20_000;
+/** Timers are late by different amounts. */
+const slackMs = 1_000;
+const msPerSecond = 1_000;
+
+interface Count {
+  readonly atMs: number;
+  /** Since the first measurement. */
+  readonly requests: number;
+}
+
+function requestsIn(totals: readonly TrafficTotal[]): number {
+  return totals.reduce((sum, { requests }) => sum + requests, 0);
+}
+
+export class RequestMeter {
+  readonly #serviceId: string;
+  readonly #traffic: TrafficSource;
+  #reading: TrafficReading = new Map();
+  /** Oldest first. Only the first is older than the window. */
+  readonly #counts: Count[] = [];
+
+  constructor(serviceId: string, traffic: TrafficSource) {
+    this.#serviceId = serviceId;
+    this.#traffic = traffic;
+  }
+
+  /**
+   * Includes the requests that found no task. Undefined if this leader has not counted for long
+   * enough. `nowMs` is on the monotonic clock.
+   */
+  perSecond(nowMs: number): number | undefined {
+    const counts = this.#counts;
+    const reading = readingOf(this.#traffic.totalsOf(this.#serviceId));
+    const requests = (counts.at(-1)?.requests ?? 0) + requestsIn(growthOf(this.#reading, reading));
+    this.#reading = reading;
+    counts.push({ atMs: nowMs, requests });
+    const isOld = (count: Count | undefined): count is Count =>
+      count !== undefined && nowMs - count.atMs >= windowMs - slackMs;
+    while (isOld(counts[1])) counts.shift();
+    const [first] = counts;
+    if (isOld(first)) return ((requests - first.requests) * msPerSecond) / (nowMs - first.atMs);
+    const { periodMs, totals } = this.#traffic.recentOf(this.#serviceId);
+    return periodMs < windowMs ? undefined : (requestsIn(totals) * msPerSecond) / periodMs;
+  }
+}
