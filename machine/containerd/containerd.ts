@@ -43,6 +43,7 @@ import type {
   Runtime,
   RuntimeEvent,
   RuntimeFeatures,
+  TagDigests,
 } from '../runtime/types.ts';
 import { loadWithParser } from './apparmor.ts';
 import { Connection, callOptions } from './connection.ts';
@@ -104,7 +105,7 @@ export class ContainerdRuntime implements Runtime {
   /** Loads an image of a Docker Engine in a takeover. */
   readonly adoptImage: AdoptImage;
   readonly containers: Containers;
-  readonly registries: Registries;
+  readonly registries: Registries & TagDigests;
   readonly features: RuntimeFeatures;
   /** The private containerd; undefined when a socket was given. */
   readonly daemon: PrivateContainerd | undefined;

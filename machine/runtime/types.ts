@@ -230,6 +230,15 @@ export interface Registries {
   login(server: string, auth: RegistryAuth, signal: AbortSignal): Promise<string>;
 }
 
+/** Watches tags. */
+export interface TagDigests {
+  /**
+   * The digest that the tag in a full name stands for now. `credentials` are encoded as in the spec
+   * of a service. Errors: not_found, unauthenticated, unavailable, resource_exhausted.
+   */
+  digestOf(reference: string, credentials: string, signal: AbortSignal): Promise<string>;
+}
+
 export interface PullProgress {
   readonly id: string;
   readonly status: string;

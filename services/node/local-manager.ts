@@ -14,6 +14,7 @@ import { askManagers } from '#lib/rpc/leader-client';
 import type { Server, Transport } from '#lib/rpc/transport';
 import type { Client, Peer } from '#lib/rpc/types';
 import type { ReadProcNet } from '#machine/network/listeners';
+import type { TagDigests } from '#machine/runtime/types';
 import { Manager } from '#manager/manager';
 import type { Member, RaftOptions, StartMode } from '#manager/raft/types';
 import { CorruptionError, WalFailure } from '#manager/raft/wal/failure';
@@ -66,6 +67,7 @@ export interface LocalManagerDeps {
   /** Passes a call of this manager to the agent of this node. */
   readonly notifyOwnAgent: (notice: CallNotice) => void;
   readonly ownImages: ImageCalls;
+  readonly tagDigests?: TagDigests;
   /** The manager has stopped by itself, usually because of its disk. */
   readonly onFailed: (error: Error) => void;
   /** The cluster removed this manager from the Raft group. */
@@ -124,6 +126,7 @@ export class LocalManager {
         onFatal: deps.onFailed,
         onRemoved: deps.onRemoved,
         ownImages: deps.ownImages,
+        tagDigests: deps.tagDigests,
         notifyOwnAgent: deps.notifyOwnAgent,
       },
     );

@@ -67,7 +67,9 @@ export interface SwarmNodeOptions {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-export interface SwarmNodeDeps extends DefaultsDeps, Pick<LocalManagerDeps, 'raftLimits'> {
+export interface SwarmNodeDeps
+  extends DefaultsDeps,
+    Pick<LocalManagerDeps, 'raftLimits' | 'tagDigests'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;

@@ -31,6 +31,29 @@ const platform = { os: 'linux', architecture: 'arm64' };
 const ann = { username: 'ann', password: 'pw' };
 const basic = `Basic ${Buffer.from('ann:pw').toString('base64')}`;
 
+describe('digestOf', () => {
+  const manifest = JSON.stringify({ manifests: [] });
+  const digest = sha256Digest(Buffer.from(manifest));
+
+  it("a private tag → only HEAD requests, with the service's credentials", async () => {
+    const queries = queriesTo(({ method, headers }) => {
+      assert.equal(method, 'HEAD');
+      return headers.authorization === basic
+        ? answer(200, '', { 'docker-content-digest': digest })
+        : answer(401, '', { 'www-authenticate': 'Basic realm="r"' });
+    });
+    const credentials = Buffer.from(JSON.stringify(ann)).toString('base64url');
+    assert.equal(await queries.digestOf('reg.test/web:1', credentials, never), digest);
+  });
+
+  it('no digest in the header → that of the manifest, but never that of another page', async () => {
+    const ask = (body: string): Promise<string> =>
+      queriesTo(() => answer(200, body)).digestOf('reg.test/web:1', '', never);
+    assert.equal(await ask(manifest), digest);
+    await assert.rejects(ask('<html>'), withCode('data_loss'));
+  });
+});
+
 describe('resolve', () => {
   it('an index → its digest and the platforms of images, not of attestations', async () => {
     const digest = sha256Digest(Buffer.from('x'));

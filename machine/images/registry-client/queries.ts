@@ -3,9 +3,9 @@
  * credentials.
  */
 import { isShoalError, ShoalError } from '#lib/errors';
-import type { Registries, RemoteImage } from '../../runtime/types.ts';
+import type { Registries, RemoteImage, TagDigests } from '../../runtime/types.ts';
 import { type Authorization, accessDeniedError, authorize } from './authorization.ts';
-import type { RegistryAuth } from './credentials.ts';
+import { decodeCredentials, type RegistryAuth } from './credentials.ts';
 import { hubDomain, type RegistryEndpoint, resolveEndpoint } from './endpoint.ts';
 import { parseImageConfig } from './image-config.ts';
 import { parseManifest } from './manifest.ts';
@@ -35,7 +35,7 @@ export function registryDomain(server: string): string {
   return host === '' || hubPattern.test(host) ? hubDomain : host;
 }
 
-export class RegistryQueries implements Registries {
+export class RegistryQueries implements Registries, TagDigests {
   readonly #options: RegistryQueriesOptions;
   readonly #deps: RegistryQueriesDeps;
 
@@ -61,6 +61,20 @@ export class RegistryQueries implements Registries {
         ? document.manifests.map(({ platform }) => platform)
         : [await configPlatform(repository, document.config.digest, signal)];
     return { mediaType, digest, sizeBytes: bytes.length, platforms: platforms.filter(isReal) };
+  }
+
+  async digestOf(text: string, credentials: string, signal: AbortSignal): Promise<string> {
+    const advice =
+      'the registry credentials cannot be read: update the service --with-registry-auth';
+    const auth = decodeCredentials(credentials, advice);
+    const reference = parseReference(text);
+    const repository = openRepository(reference, auth, this.#options, this.#deps);
+    const digest = await repository.digestOf(reference.tag, signal);
+    if (digest !== undefined) return digest;
+    const fetched = await repository.manifest(reference.tag, signal);
+    // The page of a proxy has a digest, too.
+    parseManifest(fetched.bytes, `manifest of ${text}`);
+    return fetched.digest;
   }
 
   async login(server: string, auth: RegistryAuth, signal: AbortSignal): Promise<string> {
