@@ -59,6 +59,58 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The update of {{ $labels.service }} has paused after a failure.
+      - alert: ShoalReleaseUndecided
+        expr: max by (job, stack, service) (shoal_service_release_verdict{result="undecided"})
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: A release gets no verdict. Run "shoal service explain {{ $labels.service }}".
+      # Ends by itself after an hour.
+      - alert: ShoalReleaseAborted
+        expr: >-
+          max by (job, stack, service) (shoal_service_release_state{state="aborted"}) unless
+          count by (job, stack, service) (shoal_service_release_state{state="aborted"} offset 1h)
+        labels: { severity: warning }
+        annotations:
+          summary: A release was aborted. Run "shoal service history {{ $labels.service }}".
+      - alert: ShoalTagNotFollowed
+        expr: max by (job, stack, service) (shoal_service_follow_failing) == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: A service does not follow its tag. Run "shoal service explain {{ $labels.service }}".
+      - alert: ShoalEdgeDown
+        expr: shoal_edge_up == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Node {{ $labels.instance }} does not serve its routes. Run "shoal route ls".
+      # The second condition keeps single errors of a quiet route from alerting.
+      - alert: ShoalRouteErrors
+        expr: >-
+          sum by (job, route, service) (rate(shoal_route_errors_total[5m]))
+          / sum by (job, route, service) (rate(shoal_route_requests_total[5m])) > 0.05
+          and sum by (job, route, service) (increase(shoal_route_errors_total[5m])) >= 5
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: Over 5% of the requests for {{ $labels.route }} fail.
+      - alert: ShoalRouteCertificateFailing
+        expr: max by (job, host) (shoal_route_certificate_failing) == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: The swarm cannot get a certificate for {{ $labels.host }}. Run "shoal route ls".
+      # Lifetimes range from days to a year, and renewal is due when a third is left.
+      - alert: ShoalRouteCertificateExpires
+        expr: >-
+          max by (job, host) ((shoal_route_certificate_expiry_timestamp_seconds - time())
+          / (shoal_route_certificate_expiry_timestamp_seconds
+          - shoal_route_certificate_start_timestamp_seconds)) < 0.1
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: The certificate of {{ $labels.host }} is about to expire, or has. Run "shoal route ls".
       - alert: ShoalNetworkOutOfSync
         expr: shoal_network_in_sync == 0
         for: 5m

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { TaskNode } from '#agent/calls/testing/task-node';
+import type { EdgeFigures } from '#agent/edge/types';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { nextTurn } from '#lib/slices';
@@ -13,9 +14,15 @@ import { NetworkTable } from '#proto/gen/shoal';
 import {
   Annotations,
   ContainerSpec,
+  FollowStatus,
+  HostCertificate,
+  HostCertificateIssuer,
   NodeRole,
   NodeStatus,
   NodeStatusState,
+  ReleaseStatus,
+  ReleaseVerdict,
+  Resource,
   ResourceRequirements,
   Resources,
   Service,
@@ -24,11 +31,15 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { certificateId, certificateKind } from '#proto/model/edge/certificates';
+import { timestampOfMs } from '#proto/model/time';
 import { Harness } from '#services/api/testing/harness';
 import { makeNode, makeTask } from '#services/api/testing/objects';
 import { collectDeadlineMs, Exporter } from './exporter.ts';
 import { type AgentState, agentFamilies } from './families/agent.ts';
+import { certificateFamilies } from './families/certificates.ts';
 import { clusterFamilies } from './families/cluster.ts';
+import { edgeFamilies } from './families/edge.ts';
 import { managerFamilies } from './families/manager.ts';
 import { processFamilies } from './families/process.ts';
 import { taskFamilies } from './families/tasks.ts';
@@ -66,6 +77,7 @@ class World {
   readonly warnings: string[] = [];
   raft: RaftStatus | undefined = leading;
   agent: AgentState | undefined;
+  edge: EdgeFigures | undefined;
   readonly exporter = new Exporter(
     { version: '1.2.3' },
     {
@@ -78,6 +90,7 @@ class World {
       readKernelFile: (path) =>
         this.node.files.get(path.replace(/^\/proc\/\d+/, '/proc/PID')) ?? '',
       agent: () => this.agent,
+      edge: () => this.edge,
       manager: () => this.raft && { raft: this.raft, store: this.store },
     },
   );
@@ -207,6 +220,65 @@ describe('metrics', () => {
     assert.equal(total(text, 'shoal_dns_queries_total', '"forwarded"'), 4);
   });
 
+  it('a node serves routes → their requests by revision; without routes → no series', async () => {
+    world.edge = { isUp: undefined, totals: () => [] };
+    assert.doesNotMatch(await world.exporter.scrape(), /shoal_(edge|route)_/);
+    const route = { serviceId: 'web-id', serviceName: 'web', route: 'shop.test/api' };
+    const totals = [
+      { ...route, revision: 1, requests: 90, errors: 0, latencyMs: 450 },
+      { ...route, revision: 2, requests: 10, errors: 3, latencyMs: 2_500 },
+    ];
+    world.edge = { isUp: false, totals: () => totals };
+    const text = await world.exporter.scrape();
+    assert.match(text, /^shoal_edge_up 0$/m);
+    assert.equal(total(text, 'shoal_route_requests_total', 'route="shop.test/api"', '"web"'), 100);
+    assert.equal(total(text, 'shoal_route_errors_total', 'revision="2"'), 3);
+    assert.equal(total(text, 'shoal_route_latency_seconds_total', 'revision="2"'), 2.5);
+  });
+
+  it('a routed service holds a release → the leader reports it, and its certificate', async () => {
+    const labels = { 'shoal.route': 'shop.test', 'shoal.image.follow': '1h' };
+    await world.store.update((tx) => {
+      tx.create('service', {
+        ...web,
+        spec: ServiceSpec.create({
+          ...web.spec,
+          annotations: Annotations.create({ name: 'web', labels }),
+        }),
+        release: ReleaseStatus.create({
+          step: 1,
+          percent: 50,
+          verdict: ReleaseVerdict.create({ step: 1 }),
+        }),
+        follow: FollowStatus.create({
+          image: 'docker.io/library/busybox:latest',
+          problem: 'denied',
+        }),
+      });
+      for (const host of ['shop.test', 'removed.test']) {
+        const [issuer, notAfter] = [HostCertificateIssuer.ACME, timestampOfMs(7_000)];
+        const value = HostCertificate.encode(
+          HostCertificate.create({ host, issuer, notAfter, error: 'wrong DNS' }),
+        );
+        const annotations = Annotations.create({ name: certificateId(host) });
+        const payload = { type_url: '', value };
+        tx.create(
+          'resource',
+          Resource.create({ id: certificateId(host), annotations, kind: certificateKind, payload }),
+        );
+      }
+    });
+    const text = await world.exporter.scrape();
+    assert.equal(total(text, 'shoal_service_release_state', '"holding"'), 1);
+    assert.equal(total(text, 'shoal_service_release_step'), 2);
+    assert.equal(total(text, 'shoal_service_release_percent'), 50);
+    assert.equal(total(text, 'shoal_service_release_verdict', '"undecided"'), 1);
+    assert.equal(total(text, 'shoal_service_follow_failing'), 1);
+    assert.equal(total(text, 'shoal_route_certificate_expiry_timestamp_seconds', '"acme"'), 7);
+    assert.equal(total(text, 'shoal_route_certificate_failing', '"shop.test"'), 1);
+    assert.doesNotMatch(text, /removed\.test/);
+  });
+
   it('containerd hangs → the other metrics are served, with one call and one warning', async (t) => {
     await world.runTask();
     const inspect = t.mock.method(
@@ -250,7 +322,9 @@ describe('metrics', () => {
     const known = namesIn(await world.exporter.scrape());
     for (const { name } of [
       agentFamilies,
+      certificateFamilies,
       clusterFamilies,
+      edgeFamilies,
       managerFamilies,
       processFamilies,
       taskFamilies,

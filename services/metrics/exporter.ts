@@ -3,13 +3,16 @@
  * fails or hangs does not hold back the others: metrics matter most when something is broken.
  */
 
+import type { EdgeFigures } from '#agent/edge/types';
 import { within } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { slices } from '#lib/slices';
 import type { UsageDeps } from '#machine/containers/stats/watch-usage';
 import { type AgentState, agentFamilies } from './families/agent.ts';
+import { certificateFamilies, readCertificates } from './families/certificates.ts';
 import { clusterFamilies, readCluster } from './families/cluster.ts';
+import { edgeFamilies, readEdge } from './families/edge.ts';
 import { type ManagerState, managerFamilies } from './families/manager.ts';
 import { processFamilies, readProcess } from './families/process.ts';
 import { taskFamilies } from './families/tasks.ts';
@@ -25,6 +28,8 @@ export interface ExporterDeps extends UsageDeps {
   readonly log: Logger;
   /** Undefined outside a swarm. */
   agent(): AgentState | undefined;
+  /** Undefined outside a swarm. */
+  edge?(): EdgeFigures | undefined;
   /** Undefined unless this node is a manager. */
   manager(): ManagerState | undefined;
 }
@@ -68,8 +73,13 @@ export class Exporter {
       timings: () => this.#timings.registry.metrics(),
       agent: async () => render(agentFamilies, deps.agent()),
       tasks: async () => render(taskFamilies, await meter.read(deps.agent()?.tasks ?? [])),
+      edge: async () => render(edgeFamilies, readEdge(deps.edge?.())),
       manager: async () => render(managerFamilies, deps.manager()),
       cluster: () => this.#cluster(),
+      certificates: async () => {
+        const store = this.#leaderStore();
+        return render(certificateFamilies, store && readCertificates(store.view));
+      },
     };
   }
 
@@ -88,9 +98,13 @@ export class Exporter {
     this.#changes.follow(undefined);
   }
 
-  async #cluster(): Promise<string> {
+  #leaderStore(): ManagerState['store'] | undefined {
     const manager = this.#deps.manager();
-    const store = manager?.raft.isLeader === true ? manager.store : undefined;
+    return manager?.raft.isLeader === true ? manager.store : undefined;
+  }
+
+  async #cluster(): Promise<string> {
+    const store = this.#leaderStore();
     // Counting may begin here: to Prometheus, the first value of a counter is only its baseline.
     this.#changes.follow(store);
     return render(

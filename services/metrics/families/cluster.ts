@@ -9,10 +9,14 @@ import {
   NodeRole,
   NodeSpecAvailability,
   NodeStatusState,
+  ReleaseStatusState,
+  ReleaseVerdictResult,
   type Service,
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { followStatusOf } from '#proto/model/images/follow';
+import { openRelease } from '#proto/model/release/release';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import {
   isActive,
@@ -135,6 +139,10 @@ function nodeCounts({ nodes }: ClusterState): Sample[] {
   );
 }
 
+function holdingRelease({ release }: Service): Service['release'] {
+  return release?.state === ReleaseStatusState.HOLDING ? release : undefined;
+}
+
 function capacityOf({ nodes }: ClusterState, resource: 'nanoCpus' | 'memoryBytes'): number {
   return nodes
     .filter(takesTasks)
@@ -217,5 +225,41 @@ export const clusterFamilies: readonly Family<ClusterState>[] = [
     ({ updateStatus }) => ({
       state: enumLabel(UpdateStatusUpdateState, updateStatus?.state),
     }),
+  ),
+  perService(
+    'shoal_service_release_state',
+    'The state of the last release.',
+    ({ service }) => service.release && 1,
+    ({ release }) => ({ state: enumLabel(ReleaseStatusState, release?.state) }),
+  ),
+  perService(
+    'shoal_service_release_step',
+    'The step at which a release holds, from 1.',
+    ({ service }) => {
+      const release = holdingRelease(service);
+      return release && release.step + 1;
+    },
+  ),
+  perService(
+    'shoal_service_release_percent',
+    "The canary's share of the traffic in an open release.",
+    ({ service }) => openRelease(service)?.percent,
+  ),
+  perService(
+    'shoal_service_release_verdict',
+    'The verdict on the step at which a release holds.',
+    ({ service }) => {
+      const release = holdingRelease(service);
+      return release !== undefined && release.verdict?.step === release.step ? 1 : undefined;
+    },
+    ({ release }) => ({ result: enumLabel(ReleaseVerdictResult, release?.verdict?.result) }),
+  ),
+  perService(
+    'shoal_service_follow_failing',
+    'Whether a service that should follow the tag of its image does not.',
+    ({ service }) => {
+      const status = followStatusOf(service);
+      return status && status.problem !== '';
+    },
   ),
 ];

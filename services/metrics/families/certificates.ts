@@ -1,0 +1,45 @@
+/** Metrics of the certificates of routes. Only the leader serves them. */
+import type { ReadTx } from '#manager/store/types';
+import { type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
+import { certificateOf } from '#proto/model/edge/certificates';
+import { routedHosts } from '#proto/model/edge/routes';
+import { msOfTimestamp } from '#proto/model/time';
+import { enumLabel, type Family, family, msPerSecond, type Value } from '../family.ts';
+
+type Certificates = readonly HostCertificate[];
+
+/** Leaves out the certificates that are kept after their route was removed. */
+export function readCertificates(view: ReadTx): Certificates {
+  return [...routedHosts(view).keys()].flatMap((host) => certificateOf(view, host) ?? []);
+}
+
+function perHost(
+  name: string,
+  help: string,
+  read: (certificate: HostCertificate) => Value,
+): Family<Certificates> {
+  return family(name, help, (certificates) =>
+    certificates.map((one) => [
+      { host: one.host, issuer: enumLabel(HostCertificateIssuer, one.issuer) },
+      read(one),
+    ]),
+  );
+}
+
+export const certificateFamilies: readonly Family<Certificates>[] = [
+  perHost(
+    'shoal_route_certificate_start_timestamp_seconds',
+    'When the certificate of a host became valid.',
+    ({ notBefore }) => notBefore && msOfTimestamp(notBefore) / msPerSecond,
+  ),
+  perHost(
+    'shoal_route_certificate_expiry_timestamp_seconds',
+    'When the certificate of a host expires.',
+    ({ notAfter }) => notAfter && msOfTimestamp(notAfter) / msPerSecond,
+  ),
+  perHost(
+    'shoal_route_certificate_failing',
+    'Whether the certificate that a host should have cannot be ordered or read.',
+    ({ error }) => error !== '',
+  ),
+];

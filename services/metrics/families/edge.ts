@@ -1,0 +1,45 @@
+/** Metrics of a node that serves routes. Only routes label them, never what a client has sent. */
+import type { EdgeFigures, NodeTrafficTotal } from '#agent/edge/types';
+import { type Family, family, msPerSecond } from '../family.ts';
+
+/** One reading of the figures, so that the series of a scrape fit together. */
+export interface EdgeState {
+  readonly isUp: boolean | undefined;
+  readonly totals: readonly NodeTrafficTotal[];
+}
+
+export function readEdge(figures: EdgeFigures | undefined): EdgeState | undefined {
+  return figures && { isUp: figures.isUp, totals: figures.totals() };
+}
+
+function perRevision(
+  name: string,
+  help: string,
+  read: (total: NodeTrafficTotal) => number,
+): Family<EdgeState> {
+  return family(name, help, ({ totals }) =>
+    totals.map((total) => [
+      { route: total.route, service: total.serviceName, revision: String(total.revision) },
+      read(total),
+    ]),
+  );
+}
+
+export const edgeFamilies: readonly Family<EdgeState>[] = [
+  family('shoal_edge_up', 'Whether the proxy of this node serves its routes.', ({ isUp }) => isUp),
+  perRevision(
+    'shoal_route_requests_total',
+    'Requests through this node.',
+    ({ requests }) => requests,
+  ),
+  perRevision(
+    'shoal_route_errors_total',
+    'Requests that got a status of 500 or more, or no answer.',
+    ({ errors }) => errors,
+  ),
+  perRevision(
+    'shoal_route_latency_seconds_total',
+    'The sum of the latencies of all requests.',
+    ({ latencyMs }) => latencyMs / msPerSecond,
+  ),
+];
