@@ -6,7 +6,7 @@
 packages_node() {
   printf '%s\n' \
     containerd:containerd runc:runc ip:iproute2 nft:nftables \
-    nsenter:util-linux mount:mount ps:procps wg:wireguard-tools
+    nsenter:util-linux mount:mount ps:procps wg:wireguard-tools haproxy:haproxy
 }
 
 # What the lab, the demo and the tests use.
@@ -32,7 +32,7 @@ packages_buildah() {
 # Only for the end-to-end tests.
 packages_test() {
   printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server \
-    mkfs.ext4:e2fsprogs ssh-add:openssh-client conntrack:conntrack
+    mkfs.ext4:e2fsprogs ssh-add:openssh-client conntrack:conntrack pebble:pebble
 }
 
 # Only for a lab with Docker Engines: what the unpacked dockerd needs.

@@ -69,13 +69,13 @@ export class ModelProxy implements EdgeProxy {
     this.#traffic.push(...traffic);
   }
 
-  /** The route that serves a request. A host that has routes hides those of its wildcard. */
+  /** The route that serves a request. Those of the host come before those of its wildcard. */
   routeFor(host: string, path = '/'): EdgeRoute | undefined {
-    const routes = this.served?.routes ?? [];
-    const name = routes.some((route) => route.host === host) ? host : host.replace(/^[^.]+/, '*');
-    return routes
-      .filter((route) => route.host === name && `${path}/`.startsWith(`${route.path}/`))
-      .sort((a, b) => b.path.length - a.path.length)[0];
+    const matching = (this.served?.routes ?? [])
+      .filter((route) => `${path}/`.startsWith(`${route.path}/`))
+      .sort((a, b) => b.path.length - a.path.length);
+    const of = (name: string): EdgeRoute | undefined => matching.find((one) => one.host === name);
+    return of(host) ?? of(host.replace(/^[^.]+/, '*'));
   }
 
   /** The backends that may get a new request without a preview token. */

@@ -1,0 +1,93 @@
+/**
+ * Checks all text before it reaches HAProxy's files or its socket, where spaces, semicolons and
+ * line ends are syntax. Managers validate routes too, but the node does not rely on that.
+ */
+import { isIPv4 } from 'node:net';
+import { blockAround, formatIpBlock } from '#lib/ip/ip-block';
+import { backendWeightMax, type EdgeBackend, type EdgeDesired, type EdgeRoute } from './types.ts';
+
+const hostLengthMax = 253;
+/** A command must fit into one buffer of HAProxy, which has 16 KiB. */
+const pathLengthMax = 2048;
+const portMax = 65_535;
+/** Problems are shown to people, so they quote only the start of a long text. */
+const quotedLengthMax = 100;
+
+const hostPattern = /^(\*\.)?[a-z0-9_-]+(\.[a-z0-9_-]+)*$/;
+const pathPattern = /^(\/(?!\.\.?(\/|$))[\w.~!$&'()*+,=@-]+)*$/;
+const taskIdPattern = /^[\w-]{1,64}$/;
+const challengeTokenPattern = /^[\w-]{1,256}$/;
+const challengeAnswerPattern = /^[\w.-]{1,512}$/;
+
+/** The parts of `EdgeDesired` that are safe to write. Certificates have their own check. */
+export interface Accepted extends Omit<EdgeDesired, 'certificates'> {
+  readonly problems: readonly string[];
+}
+
+export function accept(desired: EdgeDesired): Accepted {
+  const problems: string[] = [];
+  const routes = new Map<string, EdgeRoute>();
+  for (const route of desired.routes) {
+    const key = route.host + route.path;
+    const problem = routeProblem(route) ?? (routes.has(key) ? 'it is listed twice' : undefined);
+    if (problem !== undefined) {
+      problems.push(`route ${quoted(key)} is not served: ${problem}`);
+      continue;
+    }
+    const backends = route.backends.filter((backend) => {
+      const reason = backendProblem(backend);
+      if (reason === undefined) return true;
+      problems.push(`route ${quoted(key)} leaves out task ${quoted(backend.taskId)}: ${reason}`);
+      return false;
+    });
+    routes.set(key, { ...route, backends });
+  }
+  const challenges = [...desired.challenges].filter(([token, answer]) => {
+    if (challengeTokenPattern.test(token) && challengeAnswerPattern.test(answer)) return true;
+    problems.push(`challenge ${quoted(token)} is not answered: it is not in base64url`);
+    return false;
+  });
+  const trustedProxies = desired.trustedProxies.flatMap((text) => {
+    const block = blockAround(text.includes('/') ? text : `${text}/${isIPv4(text) ? 32 : 128}`);
+    if (block !== undefined) return [formatIpBlock(block)];
+    problems.push(`proxy ${quoted(text)} is not trusted: it is not a CIDR block`);
+    return [];
+  });
+  return {
+    routes: [...routes.values()],
+    challenges: new Map(challenges),
+    trustedProxies: [...new Set(trustedProxies)].sort(),
+    problems,
+  };
+}
+
+export function isHost(text: string): boolean {
+  return text.length <= hostLengthMax && hostPattern.test(text);
+}
+
+export function quoted(text: string): string {
+  const start = text.length > quotedLengthMax ? `${text.slice(0, quotedLengthMax)}…` : text;
+  return JSON.stringify(start);
+}
+
+function routeProblem({ host, path }: EdgeRoute): string | undefined {
+  if (!isHost(host)) return 'its host is not a DNS name in lower case';
+  if (path.length > pathLengthMax) return `its path is longer than ${pathLengthMax} characters`;
+  return pathPattern.test(path) ? undefined : 'its path has an invalid segment';
+}
+
+function backendProblem(backend: EdgeBackend): string | undefined {
+  const { taskId, address, source, port, weight } = backend;
+  if (!taskIdPattern.test(taskId)) return 'its ID is invalid';
+  if (!isIPv4(address)) return `${quoted(address)} is not an IPv4 address`;
+  // HAProxy would connect to the address that the client has called, which is its own.
+  if (address === '0.0.0.0') return 'it has no address';
+  if (source !== '' && !isIPv4(source)) return `${quoted(source)} is not an IPv4 address`;
+  if (!isBetween(port, 1, portMax)) return `port ${port} is not between 1 and ${portMax}`;
+  if (isBetween(weight, 0, backendWeightMax)) return undefined;
+  return `weight ${weight} is not between 0 and ${backendWeightMax}`;
+}
+
+function isBetween(value: number, min: number, max: number): boolean {
+  return Number.isInteger(value) && value >= min && value <= max;
+}

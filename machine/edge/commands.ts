@@ -1,0 +1,124 @@
+/** The commands that take a running worker from one layout to the next. */
+import {
+  certificateFile,
+  certificateLine,
+  certificateList,
+  type Features,
+  serverArguments,
+} from './config.ts';
+import { type Layout, type MapFile, serversOf } from './layout.ts';
+
+export interface Command {
+  readonly line: string;
+  /** Lines that follow the command. They may contain a key, so errors do not show them. */
+  readonly payload?: string;
+  /** Matches the answer of a success. Without it, a success has no answer. */
+  readonly success?: RegExp;
+}
+
+export interface Change {
+  readonly served: Layout;
+  readonly next: Layout;
+  /** The servers, as `SLOT/SERVER`, that are in maintenance and not yet deleted. */
+  readonly retired: { has(server: string): boolean };
+  /** The content of each certificate that differs in `next`, by host. */
+  readonly pems: ReadonlyMap<string, string>;
+  readonly features: Features;
+}
+
+/** HAProxy 2.4 needs this to add and delete servers. Later versions accept it. */
+const experimental = 'experimental-mode on;';
+
+/** Adds before it removes, so that each route has a server and a certificate at every step. */
+export function commandsFor(change: Change): Command[] {
+  const { served, next } = change;
+  const before = serversOf(served);
+  const after = serversOf(next);
+  // A preview's key contains its route's entry, so it must be there first.
+  const maps: readonly MapFile[] = ['challenges.map', 'previews.map', 'routes.map'];
+  const reweighted = (isWanted: (from: number, to: number) => boolean): Command[] =>
+    [...after]
+      .filter(([server, weight]) => isWanted(before.get(server) ?? weight, weight))
+      .map(([server, weight]) => setWeight(server, weight));
+  return [
+    ...[...after].flatMap(([server, weight]) =>
+      before.has(server) ? [] : addServer(server, weight, change),
+    ),
+    ...reweighted((from, to) => to > from),
+    ...[...next.certificates].flatMap(([host, digest]) =>
+      served.certificates.get(host) === digest ? [] : putCertificate(host, change),
+    ),
+    ...maps.flatMap((file) => putEntries(file, served.maps[file], next.maps[file])),
+    ...maps.flatMap((file) =>
+      gone(served.maps[file], next.maps[file]).map((key) => ({ line: `del map ${file} ${key}` })),
+    ),
+    ...reweighted((from, to) => to < from),
+    ...gone(before, after).map((server) => ({ line: `set server ${server} state maint` })),
+    ...gone(served.certificates, next.certificates).flatMap(deleteCertificate),
+  ];
+}
+
+/** Fails while the server has a connection. */
+export function deleteServer(server: string): Command {
+  return { line: `${experimental} del server ${server}`, success: /Server deleted|No such server/ };
+}
+
+export function hasSucceeded({ success }: Command, answer: string): boolean {
+  return success === undefined ? answer.trim() === '' : success.test(answer);
+}
+
+function addServer(server: string, weight: number, { retired, features }: Change): Command[] {
+  const rest = serverArguments(server.slice(server.indexOf('/') + 1), weight, features);
+  return [
+    retired.has(server)
+      ? setWeight(server, weight)
+      : { line: `${experimental} add server ${server} ${rest}`, success: /New server registered/ },
+    { line: `set server ${server} state ready` },
+  ];
+}
+
+function setWeight(server: string, weight: number): Command {
+  return { line: `set server ${server} weight ${weight}` };
+}
+
+function putCertificate(host: string, { served, pems }: Change): Command[] {
+  const file = certificateFile(host);
+  const update = [
+    { line: `set ssl cert ${file}`, payload: pems.get(host) ?? '', success: /Transaction created/ },
+    { line: `commit ssl cert ${file}`, success: /Success!/ },
+  ];
+  if (served.certificates.has(host)) return update;
+  return [
+    { line: `new ssl cert ${file}`, success: /New empty certificate store/ },
+    ...update,
+    {
+      line: `add ssl crt-list ${certificateList}`,
+      payload: certificateLine(host),
+      success: /Success!/,
+    },
+  ];
+}
+
+function deleteCertificate(host: string): Command[] {
+  const file = certificateFile(host);
+  return [
+    { line: `del ssl crt-list ${certificateList} ${file}`, success: /deleted in crtlist/ },
+    { line: `del ssl cert ${file}`, success: /deleted!/ },
+  ];
+}
+
+function putEntries(
+  file: MapFile,
+  before: ReadonlyMap<string, string>,
+  after: ReadonlyMap<string, string>,
+): Command[] {
+  return [...after]
+    .filter(([key, value]) => before.get(key) !== value)
+    .map(([key, value]) => ({
+      line: `${before.has(key) ? 'set' : 'add'} map ${file} ${key} ${value}`,
+    }));
+}
+
+function gone(before: ReadonlyMap<string, unknown>, after: ReadonlyMap<string, unknown>): string[] {
+  return [...before.keys()].filter((key) => !after.has(key));
+}

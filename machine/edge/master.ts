@@ -1,0 +1,199 @@
+/**
+ * Starts, reloads and ends HAProxy's master process. Like containers, it outlives the daemon, which
+ * finds it again through a pid file. Only the master is root; its workers handle the requests.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { open, readFile, truncate } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type Clock, sleep } from '#lib/clock';
+import { explain, hasCode, ShoalError, unlessMissing } from '#lib/errors';
+import {
+  identify,
+  isAlive,
+  isProgramReplaced,
+  type ProcessIdentity,
+  readIdentity,
+  writeIdentity,
+} from '#lib/process-identity';
+import { configFile, workerSocket } from './config.ts';
+import { ask } from './socket.ts';
+
+const pidFile = 'master.json';
+export const masterSocket = 'master.sock';
+const logFile = 'haproxy.log';
+
+/** Loading 1,000 certificates takes about 2 s on an idle machine. */
+const loadWaitMsMax = 120_000;
+const stopWaitMsMax = 5_000;
+const pollMs = 10;
+
+export interface Processes {
+  /** Failed ones count too. */
+  readonly reloads: number;
+  /** The current worker and the old ones. */
+  readonly workers: readonly number[];
+}
+
+/** Parses the answer to `show proc`. Throws `unavailable` if it is not one. */
+export function parseProcesses(text: string): Processes {
+  // HAProxy 2.4 has a column for the relative PID before the reloads.
+  const column = text.includes('<relative PID>') ? 3 : 2;
+  const rows = text.split('\n').map((line) => line.trim().split(/\s+/));
+  const master = rows.find(([, type]) => type === 'master');
+  if (master === undefined) throw new ShoalError('unavailable', 'HAProxy lists no processes');
+  return {
+    reloads: Number(master[column]),
+    workers: rows.filter(([, type]) => type === 'worker').map(([pid]) => Number(pid)),
+  };
+}
+
+export class Master {
+  readonly #directory: string;
+  readonly #clock: Clock;
+  #identity: ProcessIdentity | undefined;
+
+  constructor(directory: string, clock: Clock) {
+    this.#directory = directory;
+    this.#clock = clock;
+  }
+
+  async isRunning(): Promise<boolean> {
+    const identity = this.#identity ?? (await readIdentity(this.#path(pidFile)));
+    if (identity === undefined || !(await isAlive(identity))) return false;
+    this.#identity ??= identity;
+    return true;
+  }
+
+  /** Whether the package was upgraded since the last reload. */
+  async isOutdated(): Promise<boolean> {
+    return this.#identity !== undefined && (await isProgramReplaced(this.#identity.pid));
+  }
+
+  /** Resolves to the worker's PID, or to undefined if HAProxy has refused to start. */
+  async start(program: string): Promise<number | undefined> {
+    await this.clearLog();
+    const log = await open(this.#path(logFile), 'a', 0o600);
+    try {
+      const args = ['-W', '-C', this.#directory, '-f', configFile];
+      // In its own session, it gets none of the daemon's signals.
+      const child = spawn(program, [...args, '-S', `unix@${masterSocket},mode,600`], {
+        cwd: this.#directory,
+        detached: true,
+        env: {},
+        stdio: ['ignore', log.fd, log.fd],
+      });
+      await once(child, 'spawn');
+      child.unref();
+      this.#identity = await identify(child.pid ?? 0);
+    } catch (cause) {
+      throw new ShoalError('unavailable', `HAProxy cannot be run: ${explain(cause)}`);
+    } finally {
+      await log.close();
+    }
+    if (this.#identity === undefined) return undefined;
+    await writeIdentity(this.#path(pidFile), this.#identity);
+    return this.#newWorker({ reloads: Number.POSITIVE_INFINITY, workers: [] });
+  }
+
+  /** Resolves to the new worker's PID. After a refusal it is undefined, and the old one serves. */
+  async reload(): Promise<number | undefined> {
+    const before = await this.processes();
+    await this.clearLog();
+    // Before 2.7, the master drops the connection instead of answering.
+    const answer = await this.#askMaster('reload', loadWaitMsMax).catch(() => '');
+    if (answer.startsWith('Success=0')) return undefined;
+    const worker = await this.#newWorker(before);
+    if (worker === undefined) return undefined;
+    for (const pid of before.workers) {
+      // Until it has seen the signal, an old worker still sends requests to its own servers.
+      await this.#waitUntil(stopWaitMsMax, async () => {
+        const info = await this.askWorker('show info', pid).catch(() => '');
+        return !/^Stopping: 0/m.test(info);
+      });
+    }
+    return worker;
+  }
+
+  async stop(): Promise<void> {
+    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+      if (!(await this.isRunning()) || this.#identity === undefined) break;
+      try {
+        // The workers are in the master's process group.
+        process.kill(-this.#identity.pid, signal);
+      } catch (error) {
+        if (!hasCode(error, 'ESRCH')) throw error;
+      }
+      await this.#waitUntil(stopWaitMsMax, async () => !(await this.isRunning()));
+    }
+    this.#identity = undefined;
+  }
+
+  async processes(): Promise<Processes> {
+    return parseProcesses(await this.#askMaster('show proc'));
+  }
+
+  /** Without `pid`, asks the current worker. Only the master can reach an old one. */
+  askWorker(text: string, pid?: number): Promise<string> {
+    if (pid !== undefined) return this.#askMaster(`@!${pid} ${text}`);
+    return ask(this.#path(workerSocket), text, this.#clock);
+  }
+
+  /** Undefined if no worker answers. */
+  async currentWorker(): Promise<number | undefined> {
+    const pid = /^Pid: (\d+)/m.exec(await this.askWorker('show info').catch(() => ''))?.[1];
+    return pid === undefined ? undefined : Number(pid);
+  }
+
+  /** The errors that HAProxy has printed since the log was cleared. */
+  async alerts(): Promise<string[]> {
+    const text = (await unlessMissing(readFile(this.#path(logFile), 'utf8'))) ?? '';
+    return text
+      .split(/^(?=\[[A-Z]+\])/m)
+      .filter((entry) => entry.startsWith('[ALERT]'))
+      .map((entry) =>
+        entry
+          .replace(/^.*? : (config : )?/, '')
+          .replace(/\s+/g, ' ')
+          .trim(),
+      );
+  }
+
+  /** HAProxy prints a line for each change of a server, and the file is in memory. */
+  async clearLog(): Promise<void> {
+    await unlessMissing(truncate(this.#path(logFile)));
+  }
+
+  async #newWorker(before: Processes): Promise<number | undefined> {
+    let worker: number | undefined;
+    const hasEnded = await this.#waitUntil(loadWaitMsMax, async () => {
+      if (!(await this.isRunning())) return true;
+      const now = await this.processes().catch(() => undefined);
+      if (now === undefined) return false;
+      const added = now.workers.find((pid) => !before.workers.includes(pid));
+      if (added === undefined) return now.reloads > before.reloads;
+      if ((await this.currentWorker()) === added) worker = added;
+      return worker !== undefined;
+    });
+    if (hasEnded) return worker;
+    const message = `HAProxy has not loaded its configuration within ${loadWaitMsMax / 1000} s`;
+    throw new ShoalError('unavailable', message);
+  }
+
+  async #waitUntil(waitMs: number, isDone: () => Promise<boolean>): Promise<boolean> {
+    const deadline = this.#clock.monotonic() + waitMs;
+    while (!(await isDone())) {
+      if (this.#clock.monotonic() > deadline) return false;
+      await sleep(this.#clock, pollMs);
+    }
+    return true;
+  }
+
+  #askMaster(text: string, waitMs?: number): Promise<string> {
+    return ask(this.#path(masterSocket), text, this.#clock, waitMs);
+  }
+
+  #path(name: string): string {
+    return join(this.#directory, name);
+  }
+}

@@ -1,0 +1,111 @@
+/** Finds the installed HAProxy, and what it needs to know of the machine. */
+import { readFile, stat } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
+import { delimiter, isAbsolute, join } from 'node:path';
+import { ShoalError, unlessMissing } from '#lib/errors';
+import { type RunCommand, requireFinished } from '#machine/network/command';
+import type { Features, Listen, Settings } from './config.ts';
+
+/** The first version that adds servers while it runs. */
+const versionMin = { major: 2, minor: 4 } as const;
+/** Each thread costs memory for each server, and the tasks need processors too. */
+const threadsMax = 8;
+/** HAProxy allocates tables for all of them at its start. */
+const connectionsMax = 50_000;
+/** For listeners, pipes and the like. */
+const spareDescriptors = 500;
+/** The user and the group `nobody`. */
+const nobody = 65_534;
+
+export interface Installed extends Features {
+  readonly path: string;
+  readonly version: string;
+}
+
+export function notInstalled(): ShoalError {
+  const message = 'HAProxy is not installed: run "apt-get install haproxy" on this node';
+  return new ShoalError('failed_precondition', message);
+}
+
+/** The PATH of a service may lack the directories in which packages put HAProxy. */
+export function programPaths(searchPath: string = process.env.PATH ?? ''): string[] {
+  const directories = [...searchPath.split(delimiter), '/usr/local/sbin', '/usr/sbin'];
+  return [...new Set(directories.filter(isAbsolute))].map((each) => join(each, 'haproxy'));
+}
+
+export class Program {
+  readonly #paths: readonly string[];
+  readonly #run: RunCommand;
+  #version: { readonly stamp: string; readonly path: string; readonly text: string } | undefined;
+  #installed: Installed | undefined;
+
+  constructor(paths: readonly string[], run: RunCommand) {
+    this.#paths = paths;
+    this.#run = run;
+  }
+
+  /** Empty if the program is missing. Runs it only if its file has changed. */
+  async version(): Promise<string> {
+    for (const path of this.#paths) {
+      const file = await unlessMissing(stat(path), 'ENOTDIR', 'EACCES');
+      if (file === undefined || !file.isFile() || (file.mode & 0o111) === 0) continue;
+      const stamp = `${path} ${file.ino} ${file.ctimeMs}`;
+      if (this.#version?.stamp === stamp) return this.#version.text;
+      const { stdout } = requireFinished('haproxy', await this.#run(path, ['-v'], ''));
+      const text = /^HA-?Proxy version (\d+\.\d+(\.\d+)?)/.exec(stdout)?.[1];
+      // A package that is being installed may still lack its libraries.
+      if (text === undefined) continue;
+      this.#version = { stamp, path, text };
+      this.#installed = undefined;
+      return text;
+    }
+    return '';
+  }
+
+  /** With `isRunning`, a program that was removed since still counts. */
+  async require(isRunning: boolean): Promise<Installed> {
+    const version = await this.version();
+    if (this.#installed !== undefined && (version !== '' || isRunning)) return this.#installed;
+    const path = this.#version?.path;
+    if (version === '' || path === undefined) throw notInstalled();
+    const [major = 0, minor = 0] = version.split('.').map(Number);
+    if ((major - versionMin.major || minor - versionMin.minor) < 0) {
+      const needed = `${versionMin.major}.${versionMin.minor}`;
+      const message = `HAProxy ${version} is too old: install ${needed} or newer on this node`;
+      throw new ShoalError('failed_precondition', message);
+    }
+    const [hasIdleClose, hasWebSocketOption] = await Promise.all([
+      this.#accepts(path, 'option idle-close-on-response'),
+      this.#accepts(path, 'server probe unix@/probe proto h2 ws h1'),
+    ]);
+    this.#installed = { path, version, hasIdleClose, hasWebSocketOption };
+    return this.#installed;
+  }
+
+  /** A check of a configuration opens no socket. */
+  async #accepts(path: string, line: string): Promise<boolean> {
+    const config = `listen probe\n  mode http\n  bind unix@/probe\n  ${line}\n`;
+    const result = await this.#run(path, ['-c', '-f', '/dev/stdin'], config);
+    return requireFinished('haproxy', result).code === 0;
+  }
+}
+
+export type MachineSettings = Omit<Settings, keyof Features | 'trustedProxies'>;
+
+export async function readMachineSettings(listen: Listen | undefined): Promise<MachineSettings> {
+  const read = (path: string): Promise<string | undefined> => unlessMissing(readFile(path, 'utf8'));
+  const [users = '', limits = '', ipv6] = await Promise.all(
+    ['/etc/passwd', '/proc/self/limits', '/proc/net/if_inet6'].map(read),
+  );
+  const [, uid = nobody, gid = nobody] = /^haproxy:[^:]*:([1-9]\d*):([1-9]\d*):/m.exec(users) ?? [];
+  const descriptors = Number(/^Max open files +\S+ +(\d+)/m.exec(limits)?.[1] ?? Infinity);
+  return {
+    addresses: listen?.addresses ?? (ipv6 === undefined ? ['0.0.0.0'] : ['0.0.0.0', '::']),
+    ports: listen?.ports ?? { http: 80, https: 443 },
+    uid: Number(uid),
+    gid: Number(gid),
+    threads: Math.min(threadsMax, availableParallelism()),
+    // Each connection of a client needs another one to a task.
+    connectionsMax: Math.min(connectionsMax, Math.floor((descriptors - spareDescriptors) / 2)),
+  };
+}

@@ -1,0 +1,104 @@
+/**
+ * The rules that HAProxy runs for each request. Their number does not depend on the routes, which
+ * are in maps. They end with an answer or with the slot in `txn.target`.
+ */
+
+export type Scheme = 'http' | 'https';
+
+const healthPath = '/.shoal/health';
+const challengePath = '/.well-known/acme-challenge/';
+/** How many trusted proxies in a row are skipped to find the client's address. */
+const trustedHopsMax = 4;
+
+/** Applications behind CGI cannot tell an underscore from a hyphen. */
+const forwardedHeaders = '^(x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$';
+/** `.` and `..`, also in the spellings that Windows and Java accept. */
+const dotSegment = String.raw`[/\\][.][.]?([/\\;]|$)`;
+/** The map has digests, so that a token may be any text. */
+const previewDigest = 'req.fhdr(shoal-preview),sha2(256),hex';
+
+export function requestRules(scheme: Scheme, hasTrustedProxies: boolean): string[] {
+  return [
+    ...(hasTrustedProxies ? ['acl trusted src -f trusted.list'] : []),
+    'acl routed var(txn.target) -m found',
+    ...[
+      ...ownAnswers(),
+      ...routing(),
+      ...(scheme === 'http' ? [redirect(hasTrustedProxies)] : []),
+      // If the header is missing or wrong, the variable keeps its value.
+      `set-var(txn.target) ${previewDigest},concat(,txn.target),map(previews.map)`,
+      ...(hasTrustedProxies ? headersBehindProxies(scheme) : headers(scheme)),
+    ].map((rule) => `http-request ${rule}`),
+  ];
+}
+
+function ownAnswers(): string[] {
+  const answer = `path,bytes(${challengePath.length}),map(challenges.map)`;
+  const isChallenge = `{ path_beg ${challengePath} } { ${answer} -m found }`;
+  return [
+    `${text(200, 'ok')} if { path ${healthPath} }`,
+    `return status 200 content-type text/plain lf-string "%[${answer}]" if ${isChallenge}`,
+  ];
+}
+
+/** Routes match the path as an application would read it. The task gets it unchanged. */
+function routing(): string[] {
+  const lookUp = 'concat(:,txn.path,/),map_beg(routes.map)';
+  const isInvalid = `!{ var(txn.path) -m found } || { var(txn.path) -m reg '${dotSegment}' }`;
+  return [
+    'set-var(txn.path) path,url_dec,regsub(//+,/,g)',
+    `${text(400, 'The path is invalid.')} if ${isInvalid}`,
+    'set-var(txn.host) req.fhdr(host),field(1,:),lower,rtrim(.)',
+    `set-var(txn.target) var(txn.host),${lookUp}`,
+    `set-var(txn.target) 'var(txn.host),regsub("^[a-z0-9_-]+",*),${lookUp}' unless routed`,
+    `${text(404, 'No service has a route for this address.')} unless routed`,
+  ];
+}
+
+function redirect(hasTrustedProxies: boolean): string {
+  const exceptions = [
+    '{ var(txn.target) -m end :http }',
+    ...(hasTrustedProxies ? ['trusted { req.hdr(x-forwarded-proto,-1) -i https }'] : []),
+  ];
+  const location = 'https://%[var(txn.host)]%[pathq]';
+  return `redirect location ${location} code 308 unless ${exceptions.join(' || ')}`;
+}
+
+function describingHeaders(scheme: Scheme): [string, string][] {
+  return [
+    ['x-forwarded-proto', scheme],
+    ['x-forwarded-host', '%[req.fhdr(host)]'],
+  ];
+}
+
+function headers(scheme: Scheme): string[] {
+  return [
+    `del-header '${forwardedHeaders}' -m reg`,
+    'add-header x-forwarded-for %[src]',
+    'add-header x-real-ip %[src]',
+    ...describingHeaders(scheme).map(([name, value]) => `add-header ${name} ${value}`),
+  ];
+}
+
+/** The client is the last address in X-Forwarded-For that is not a trusted proxy. */
+function headersBehindProxies(scheme: Scheme): string[] {
+  const isProxy = '{ var(txn.client) -m ip -f trusted.list }';
+  return [
+    `del-header '${forwardedHeaders}' -m reg unless trusted`,
+    'set-var(txn.client) src',
+    'set-var(txn.client) req.hdr_ip(x-real-ip,-1) unless { req.fhdr(x-forwarded-for) -m found }',
+    ...Array.from(
+      { length: trustedHopsMax },
+      (_, hop) => `set-var(txn.client) req.hdr_ip(x-forwarded-for,-${hop + 1}) if ${isProxy}`,
+    ),
+    'add-header x-forwarded-for %[src]',
+    'set-header x-real-ip %[var(txn.client)]',
+    ...describingHeaders(scheme).map(
+      ([name, value]) => `add-header ${name} ${value} unless { req.fhdr(${name}) -m found }`,
+    ),
+  ];
+}
+
+function text(status: number, body: string): string {
+  return `return status ${status} content-type text/plain string "${body}\\n"`;
+}

@@ -1,0 +1,91 @@
+/** Reads the counters of the current worker and of the old ones that still have connections. */
+import { identify } from '#lib/process-identity';
+import { type Layout, parseServerName } from './layout.ts';
+import type { Master } from './master.ts';
+import {
+  Meter,
+  parseRequestCount,
+  parseRows,
+  type Row,
+  showFrontends,
+  showServers,
+  showSlots,
+  TrafficSums,
+} from './stats.ts';
+import type { BackendTraffic } from './types.ts';
+
+export class Workers {
+  readonly #master: Master;
+  readonly #meters = new Map<number, Meter>();
+  readonly #sums = new TrafficSums();
+  /** The requests that a worker had received when it was last seen without one in flight. */
+  readonly #idleAt = new Map<number, number>();
+
+  constructor(master: Master) {
+    this.#master = master;
+  }
+
+  /** Tells which routes the slots of a worker have. Other workers are not counted. */
+  learn(worker: number, layout: Layout): void {
+    const meter = this.#meters.get(worker) ?? new Meter();
+    meter.learn(layout);
+    this.#meters.set(worker, meter);
+  }
+
+  forgetServer(worker: number, slot: number, server: string): void {
+    this.#meters.get(worker)?.forget(slot, server);
+  }
+
+  /** Adds the latest requests to the sums. Only `current` is asked without the master. */
+  async count(current: number | undefined): Promise<void> {
+    for (const pid of this.#meters.keys()) {
+      const through = pid === current ? undefined : pid;
+      const rows = await this.#unlessEnded(pid, async () => {
+        // With many slots, the full table takes far longer than this question.
+        const received = parseRequestCount(await this.#master.askWorker(showFrontends, through));
+        if (this.#idleAt.get(pid) === received) return [];
+        const all = await this.read(pid, through);
+        if (all.every(({ inFlight }) => inFlight === 0)) this.#idleAt.set(pid, received);
+        return all;
+      });
+      if (rows !== undefined) continue;
+      this.#meters.delete(pid);
+      this.#idleAt.delete(pid);
+    }
+  }
+
+  /** Counts the requests of one worker, and resolves to its rows. */
+  async read(pid: number, through?: number): Promise<Row[]> {
+    const rows = parseRows(await this.#master.askWorker(showSlots, through));
+    this.#sums.add(this.#meters.get(pid)?.read(rows) ?? []);
+    return rows;
+  }
+
+  takeTraffic(): BackendTraffic[] {
+    return this.#sums.take();
+  }
+
+  /** The tasks that have a request in flight in any worker. */
+  async busyTasks(): Promise<Set<string>> {
+    const busy = new Set<string>();
+    for (const pid of (await this.#master.processes()).workers) {
+      const rows = await this.#unlessEnded(pid, async () =>
+        parseRows(await this.#master.askWorker(showServers, pid)),
+      );
+      for (const { server, inFlight } of rows ?? []) {
+        if (inFlight > 0) busy.add(parseServerName(server).taskId);
+      }
+    }
+    return busy;
+  }
+
+  /** An old worker may end at any moment. One that runs and does not answer is an error. */
+  async #unlessEnded(pid: number, read: () => Promise<Row[]>): Promise<Row[] | undefined> {
+    try {
+      return await read();
+    } catch (error) {
+      if ((await identify(pid)) === undefined) return undefined;
+      throw error;
+    }
+  }
+}

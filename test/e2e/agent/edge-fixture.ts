@@ -1,0 +1,217 @@
+/** A real HAProxy on free ports of the loopback interface, with applications and clients. */
+import { once } from 'node:events';
+import { mkdtemp } from 'node:fs/promises';
+import * as http from 'node:http';
+import * as http2 from 'node:http2';
+import * as net from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import * as tls from 'node:tls';
+import { type Clock, systemClock } from '#lib/clock';
+import { type Logger, nullLogger } from '#lib/log';
+import { systemRandom } from '#lib/random';
+import { Haproxy, type HaproxyOptions } from '#machine/edge/haproxy';
+import { backendOf, desiredOf } from '#machine/edge/testing/samples';
+import type { EdgeBackend } from '#machine/edge/types';
+
+const host = '127.0.0.1';
+
+export async function listen(server: net.Server, port = 0): Promise<number> {
+  await once(server.listen(port, host), 'listening');
+  return (server.address() as net.AddressInfo).port;
+}
+
+/** Ports on which nothing listens. */
+export async function freePorts(count: number): Promise<number[]> {
+  const servers = Array.from({ length: count }, () => net.createServer());
+  const ports = await Promise.all(servers.map((server) => listen(server)));
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return ports;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: http.IncomingHttpHeaders;
+  readonly body: string;
+}
+
+export interface Call {
+  readonly isPlain?: boolean;
+  readonly method?: string;
+  readonly headers?: http.OutgoingHttpHeaders;
+  readonly localAddress?: string;
+  /** Only for plain requests. */
+  readonly agent?: http.Agent;
+  readonly signal?: AbortSignal;
+}
+
+export class Edge {
+  proxy: Haproxy;
+  /** How far the proxy's monotonic clock is ahead. */
+  skippedMs = 0;
+  /** The messages of the proxy's log. */
+  readonly logged: string[] = [];
+  readonly directory: string;
+  readonly ports: { readonly http: number; readonly https: number };
+  readonly #options: HaproxyOptions;
+
+  private constructor(options: HaproxyOptions, ports: Edge['ports']) {
+    this.directory = options.directory;
+    this.ports = ports;
+    this.#options = { ...options, listen: { addresses: [host], ports } };
+    this.proxy = this.#open();
+  }
+
+  static async open(t: TestContext, options: Partial<HaproxyOptions> = {}): Promise<Edge> {
+    const [http = 0, https = 0] = await freePorts(2);
+    const directory = await mkdtemp(join(tmpdir(), 'shoal edge, '));
+    const edge = new Edge({ directory, ...options }, { http, https });
+    t.after(async () => {
+      await edge.proxy.apply(desiredOf([]));
+      await edge.proxy.close();
+    });
+    return edge;
+  }
+
+  get reloads(): number {
+    return this.logged.filter((message) => message === 'reloaded HAProxy').length;
+  }
+
+  async restartDaemon(): Promise<void> {
+    await this.proxy.close();
+    this.proxy = this.#open();
+  }
+
+  /** `target` is `HOST/PATH`; the path is sent as it is. */
+  async call(target: string, { isPlain = false, agent, ...rest }: Call = {}): Promise<Answer> {
+    const slash = target.indexOf('/');
+    const request = http.request({
+      ...rest,
+      host,
+      port: this.ports.http,
+      path: target.slice(slash),
+      headers: { host: target.slice(0, slash), ...rest.headers },
+      ...(isPlain ? { agent: agent ?? false } : { createConnection: () => this.#tls('any.test') }),
+    });
+    request.end(rest.method === 'POST' ? 'data' : undefined);
+    const [response] = (await once(request, 'response')) as [http.IncomingMessage];
+    const body = Buffer.concat(await response.toArray()).toString();
+    return { status: response.statusCode ?? 0, headers: response.headers, body };
+  }
+
+  /** The task that answers, or else the status. */
+  async who(target: string, call: Call = {}): Promise<string | number> {
+    const { status, headers } = await this.call(target, call);
+    return headers['x-task']?.toString() ?? status;
+  }
+
+  /** Sends `text` to the port without TLS, and resolves to all that comes back. */
+  async raw(text: string): Promise<string> {
+    const socket = net.connect(this.ports.http, host);
+    socket.write(text);
+    return Buffer.concat(await socket.toArray()).toString();
+  }
+
+  async commonNameFor(servername: string): Promise<string> {
+    const socket = this.#tls(servername);
+    await once(socket, 'secureConnect');
+    const { subject } = socket.getPeerCertificate();
+    socket.destroy();
+    return String(subject.CN);
+  }
+
+  http2(name: string): http2.ClientHttp2Session {
+    return http2.connect(`https://${name}`, { createConnection: () => this.#tls(name, 'h2') });
+  }
+
+  /** Opens a WebSocket. The function sends text through it and resolves to the echo. */
+  async webSocket(t: TestContext, name: string): Promise<(text: string) => Promise<string>> {
+    const socket = this.#tls(name).on('error', () => undefined);
+    t.after(() => socket.destroy());
+    const exchange = async (text: string): Promise<string> => {
+      socket.write(text);
+      return String(await once(socket, 'data'));
+    };
+    const key = 'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13';
+    const upgrade = `Connection: Upgrade\r\nUpgrade: websocket\r\n${key}`;
+    const answer = await exchange(`GET / HTTP/1.1\r\nHost: ${name}\r\n${upgrade}\r\n\r\n`);
+    if (!answer.startsWith('HTTP/1.1 101')) throw new Error(answer);
+    return exchange;
+  }
+
+  #tls(servername: string, protocol = 'http/1.1'): tls.TLSSocket {
+    const options = { servername, ALPNProtocols: [protocol], rejectUnauthorized: false };
+    return tls.connect({ host, port: this.ports.https, ...options });
+  }
+
+  #open(): Haproxy {
+    const clock: Clock = {
+      ...systemClock,
+      monotonic: () => systemClock.monotonic() + this.skippedMs,
+    };
+    const record = (message: string): void => void this.logged.push(message);
+    const log: Logger = { ...nullLogger, info: record, warn: record };
+    return new Haproxy(this.#options, { clock, random: systemRandom, log });
+  }
+}
+
+export interface App {
+  readonly backend: EdgeBackend;
+  /** `METHOD PATH` of each request. */
+  readonly seen: string[];
+  connections: number;
+  /** Resolves when a request for `/hold` has arrived. The function answers it. */
+  held(): Promise<() => void>;
+}
+
+/**
+ * Speaks HTTP/1.1, WebSocket and h2c on one port. It answers with the request's headers, but with
+ * 500 for `/fail` and by closing the connection for `/drop`.
+ */
+export async function startApp(t: TestContext, taskId: string): Promise<App> {
+  const plain = http.createServer((request, response) => {
+    const { url = '', headers, socket } = request;
+    app.seen.push(`${request.method} ${url}`);
+    const answer = (): void => {
+      response.writeHead(url === '/fail' ? 500 : 200, { 'x-task': taskId });
+      response.end(JSON.stringify({ ...headers, peer: socket.remoteAddress }));
+    };
+    request.resume().on('end', () => {
+      if (url === '/drop') socket.destroy();
+      else if (url === '/hold') plain.emit('held', answer);
+      else answer();
+    });
+  });
+  plain.on('upgrade', (_, socket: net.Socket) => {
+    const headers = 'Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: x';
+    socket.write(`HTTP/1.1 101 Switching Protocols\r\n${headers}\r\n\r\n`);
+    socket.pipe(socket);
+  });
+  const grpc = http2.createServer().on('stream', (stream: http2.ServerHttp2Stream) => {
+    stream.respond({ ':status': 200, 'x-task': taskId }, { waitForTrailers: true });
+    stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '5' })).pipe(stream);
+  });
+  const sockets = new Set<net.Socket>();
+  const server = net.createServer((socket) => {
+    app.connections += 1;
+    sockets.add(socket.on('error', () => undefined));
+    socket.once('readable', () => {
+      const first = socket.read() as Buffer | null;
+      if (first === null) return;
+      socket.unshift(first);
+      (first.toString().startsWith('PRI ') ? grpc : plain).emit('connection', socket);
+    });
+  });
+  const app: App = {
+    backend: backendOf(taskId, { port: await listen(server) }),
+    seen: [],
+    connections: 0,
+    held: async () => (await once(plain, 'held'))[0] as () => void,
+  };
+  t.after(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  return app;
+}
