@@ -20,7 +20,7 @@ interface Pair {
   readonly key: string;
 }
 
-/** Encodes the pair anew, so that no other text reaches HAProxy. Throws with the reason. */
+/** Encodes the pair again, so that no other text reaches HAProxy. Throws with the reason. */
 export function bundleOf({ chain, key }: Pair): string {
   const certificates = dersOf('CERTIFICATE', chain).map((der) => pemOf('CERTIFICATE', der));
   const [leaf] = certificates.map(parseCertificate);

@@ -14,8 +14,8 @@ const threadsMax = 8;
 const connectionsMax = 50_000;
 /** For listeners, pipes and the like. */
 const spareDescriptors = 500;
-/** The user and the group `nobody`. */
-const nobody = 65_534;
+/** A user and a group without rights, for a machine that has no user haproxy. */
+const fallbackId = 65_534;
 
 export interface Installed extends Features {
   readonly path: string;
@@ -27,9 +27,9 @@ export function notInstalled(): ShoalError {
   return new ShoalError('failed_precondition', message);
 }
 
-/** The PATH of a service may lack the directories in which packages put HAProxy. */
-export function programPaths(searchPath: string = process.env.PATH ?? ''): string[] {
-  const directories = [...searchPath.split(delimiter), '/usr/local/sbin', '/usr/sbin'];
+/** Where packages and builds from source put HAProxy, after the directories of `searchPath`. */
+export function programPaths(searchPath = ''): string[] {
+  const directories = [...searchPath.split(delimiter), '/usr/local/sbin', '/usr/sbin', '/usr/bin'];
   return [...new Set(directories.filter(isAbsolute))].map((each) => join(each, 'haproxy'));
 }
 
@@ -97,7 +97,8 @@ export async function readMachineSettings(listen: Listen | undefined): Promise<M
   const [users = '', limits = '', ipv6] = await Promise.all(
     ['/etc/passwd', '/proc/self/limits', '/proc/net/if_inet6'].map(read),
   );
-  const [, uid = nobody, gid = nobody] = /^haproxy:[^:]*:([1-9]\d*):([1-9]\d*):/m.exec(users) ?? [];
+  const [, uid = fallbackId, gid = fallbackId] =
+    /^haproxy:[^:]*:([1-9]\d*):([1-9]\d*):/m.exec(users) ?? [];
   const descriptors = Number(/^Max open files +\S+ +(\d+)/m.exec(limits)?.[1] ?? Infinity);
   return {
     addresses: listen?.addresses ?? (ipv6 === undefined ? ['0.0.0.0'] : ['0.0.0.0', '::']),
