@@ -1,7 +1,13 @@
 /** The file of the network tables after damage. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createNetworkTable, createTableEndpoint } from '#proto/gen/shoal';
+import {
+  createNetworkTable,
+  createTableEndpoint,
+  createTableRelease,
+  createTableRoute,
+  createTableService,
+} from '#proto/gen/shoal';
 import { parseTables, renderTables } from './table-file.ts';
 
 const endpoints = [createTableEndpoint({ taskId: 'task1', addresses: ['10.0.1.5'] })];
@@ -21,6 +27,22 @@ test('saved tables: any flipped bit → refused, or read as they were written', 
     }
     assert.deepEqual(read, tables, `bit ${bit}`);
   }
+});
+
+test('saved tables: routes and a release → kept', () => {
+  const routed = createTableEndpoint({ routePorts: { 'shop.test/api': 80 }, isEncrypted: true });
+  const routes = [createTableRoute({ host: 'shop.test', path: '/api', isH2c: true })];
+  const release = createTableRelease({ canaryPercent: 10, previewToken: 'token' });
+  const services = [createTableService({ routes, release, drainMs: 5 }), createTableService()];
+  const saved = new Map([['net1', { ...table, endpoints: [routed], services }]]);
+  assert.deepEqual(parseTables(renderTables(saved)), saved);
+});
+
+test('saved tables: rows of version 0.2.0 → without routes and releases', () => {
+  const old = { networkId: 'net1', endpoints: [{ taskId: 't' }], services: [{ serviceId: 's' }] };
+  const read = parseTables(JSON.stringify({ version: 1, tables: [old] })).get('net1');
+  assert.deepEqual(read?.endpoints, [createTableEndpoint({ taskId: 't' })]);
+  assert.deepEqual(read?.services, [createTableService({ serviceId: 's' })]);
 });
 
 test('saved tables: no checksum, as version 0.2.0 writes them → read', () => {

@@ -14,6 +14,8 @@ import {
   createTableEndpoint,
   createTableNode,
   createTablePort,
+  createTableRelease,
+  createTableRoute,
   createTableService,
 } from '#proto/gen/shoal';
 import type { Tables } from './apply.ts';
@@ -49,7 +51,12 @@ function complete(table: Partial<NetworkTable>): NetworkTable {
       createTableEndpoint({ ...endpoint, ports: completePorts(endpoint) }),
     ),
     services: (table.services ?? []).map((service) =>
-      createTableService({ ...service, ports: completePorts(service) }),
+      createTableService({
+        ...service,
+        ports: completePorts(service),
+        routes: (service.routes ?? []).map(createTableRoute),
+        release: service.release && createTableRelease(service.release),
+      }),
     ),
   });
 }

@@ -29,9 +29,10 @@ export class UnhealthyTasks {
     if (this.#ids.size === 0) return table;
     const known = this.#corrected.get(table);
     if (known !== undefined) return known;
-    const { ENDPOINT_READY, ENDPOINT_STARTING } = EndpointState;
+    const { ENDPOINT_READY, ENDPOINT_STANDBY, ENDPOINT_STARTING } = EndpointState;
     const endpoints = table.endpoints.map((endpoint) =>
-      endpoint.state === ENDPOINT_READY && this.#ids.has(endpoint.taskId)
+      (endpoint.state === ENDPOINT_READY || endpoint.state === ENDPOINT_STANDBY) &&
+      this.#ids.has(endpoint.taskId)
         ? { ...endpoint, state: ENDPOINT_STARTING }
         : endpoint,
     );

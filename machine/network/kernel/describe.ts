@@ -1,6 +1,7 @@
 /** Describes operations for error messages, in the words of `ip`, `bridge` and `nft`. Pure. */
 import { localTable, type Route, type Rule } from './objects.ts';
 import type {
+  Backend,
   Balancer,
   Element,
   LinkChange,
@@ -137,8 +138,8 @@ function describeTableChange(change: TableChange): string {
       return `redirect DNS from ${change.nameserver} to ${change.resolver}:${change.resolverPort}`;
     case 'set-balancer': {
       const chain = `${table} ${change.chain}`;
-      const rule = describeBalancer(change.balancer);
-      return `add chain ${chain}\nflush chain ${chain}\nadd rule ${chain} ${rule}`;
+      const rules = describeBalancer(change.balancer).map((rule) => `add rule ${chain} ${rule}`);
+      return [`add chain ${chain}`, `flush chain ${chain}`, ...rules].join('\n');
     }
     case 'delete-chain':
       return `delete chain ${table} ${change.chain}`;
@@ -151,18 +152,24 @@ function describeTableChange(change: TableChange): string {
   }
 }
 
-/** The rule as `nft` prints it. */
-export function describeBalancer({ backends, protocol, seed }: Balancer): string {
+/** The rules as `nft` prints them. */
+export function describeBalancer({ backends, protocol, seed, canary }: Balancer): string[] {
   const family = backends[0]?.address.includes(':') ? 'ip6' : 'ip';
-  const choice =
-    seed === undefined
-      ? `numgen inc mod ${backends.length}`
-      : `jhash ${family} saddr mod ${backends.length} seed 0x${seed.toString(16)}`;
-  const list = backends.map(({ address, port }, index) =>
-    words(`${index} : ${address}`, option('.', port)),
-  );
-  const translation = `dnat ${family} to ${choice} map { ${list.join(', ')} }`;
-  return words(option('meta l4proto', protocol), translation);
+  const draw = (count: number, by: number | undefined): string =>
+    by === undefined
+      ? `numgen inc mod ${count}`
+      : `jhash ${family} saddr mod ${count} seed 0x${by.toString(16)}`;
+  const translation = (side: readonly Backend[]): string => {
+    const list = side.map(({ address, port }, index) =>
+      words(`${index} : ${address}`, option('.', port)),
+    );
+    return `dnat ${family} to ${draw(side.length, seed)} map { ${list.join(', ')} }`;
+  };
+  const start = option('meta l4proto', protocol);
+  const last = words(start, translation(backends));
+  if (canary === undefined) return [last];
+  const share = `${draw(canary.lotCount, canary.seed)} { ${canary.lots.join(', ')} }`;
+  return [words(start, share, translation(canary.backends)), last];
 }
 
 function describeElement({ key, value }: Element): string {

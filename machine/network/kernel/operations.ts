@@ -54,12 +54,30 @@ export interface TableName {
   readonly name: string;
 }
 
-/** The rule that distributes connections over backends. */
+export interface Backend {
+  readonly address: string;
+  readonly port?: number;
+}
+
+/** The rules that distribute connections over backends. */
 export interface Balancer {
   /** At least one, all of one family. They have ports if there is a `protocol`. */
-  readonly backends: readonly { readonly address: string; readonly port?: number }[];
+  readonly backends: readonly Backend[];
   readonly protocol?: string | undefined;
   /** If set, a hash of the client's address chooses the backend. Otherwise they take turns. */
+  readonly seed?: number | undefined;
+  /** Further backends, which take a share of the connections before the others. */
+  readonly canary?: CanaryShare | undefined;
+}
+
+export interface CanaryShare {
+  /** At least one. */
+  readonly backends: readonly Backend[];
+  /** Each connection draws a number below this. */
+  readonly lotCount: number;
+  /** The numbers that lead to the canary, in ascending order. At least two. */
+  readonly lots: readonly number[];
+  /** If set, a hash of the client's address draws the number. Otherwise it is counted. */
   readonly seed?: number | undefined;
 }
 
@@ -85,7 +103,7 @@ export type TableChange = { readonly table: TableName } & (
   | { readonly kind: 'delete-table' }
   /** Replaces the table, whose family must be `ip`. */
   | ({ readonly kind: 'redirect-dns' } & DnsRedirect)
-  /** Creates the chain or replaces its rule. */
+  /** Creates the chain or replaces its rules. */
   | { readonly kind: 'set-balancer'; readonly chain: string; readonly balancer: Balancer }
   | { readonly kind: 'delete-chain'; readonly chain: string }
   | {

@@ -102,7 +102,8 @@ class TableWriter {
       case 'set-balancer':
         this.#add(command.newChain, flag.create, fields(table, undefined, change.chain));
         this.#add(command.deleteRules, 0, fields(table, change.chain));
-        this.#addRule(change.chain, compileBalancer(change.balancer, this.#family, this.#addSet));
+        for (const rule of compileBalancer(change.balancer, this.#family, this.#addSet))
+          this.#addRule(change.chain, rule);
         break;
       case 'delete-chain':
         this.#add(command.deleteChain, 0, fields(table, undefined, change.chain));

@@ -5,7 +5,7 @@
  */
 import { must } from '#lib/assert';
 import { attribute, concat, inet, inet6, nested } from '#lib/linux/netlink-format';
-import type { Balancer, Datum, DnsRedirect } from './operations.ts';
+import type { Backend, Balancer, Datum, DnsRedirect } from './operations.ts';
 import {
   addressOf,
   bigEndian,
@@ -67,34 +67,49 @@ export function compileDnsMasquerade({ resolver }: DnsRedirect): Buffer[] {
   ];
 }
 
+/** The expressions of each rule. */
 export function compileBalancer(
-  { backends, protocol, seed }: Balancer,
+  { backends, protocol, seed, canary }: Balancer,
   tableFamily: string,
   addSet: AddSet,
-): Buffer[] {
+): Buffer[][] {
   const [family, addressType, portRegister, offset, bytes] = backends[0]?.address.includes(':')
     ? [inet6, dataType.ipv6, register.second, offsets.saddr6, 16]
     : [inet, dataType.ipv4, register.afterIpv4, offsets.saddr, 4];
   const hasPorts = protocol !== undefined;
-  const elements = backends.map(({ address, port }, index) => {
-    const target = concat([addressOf(address), port !== undefined && padded(bigEndian(port, 2))]);
-    return [littleEndian(index), target] as const;
-  });
   const valueType = hasPorts ? (addressType << dataTypeBits) | dataType.port : addressType;
-  const choice =
-    seed === undefined
-      ? [expression('numgen', register.first, backends.length, 0)]
-      : [
-          ...(tableFamily === 'inet' ? [meta(metaKey.family), equals(octets(family))] : []),
-          load(header.network, offset, bytes, register.second),
-          expression('hash', register.second, register.first, bytes, backends.length, seed),
-        ];
-  return [
+  const start = [
     ...(hasPorts ? [meta(metaKey.protocol), equals(protocolOf(protocol))] : []),
-    ...choice,
-    lookUp(addSet({ keyType: dataType.integer, valueType, elements }), register.first),
-    translate(family, hasPorts ? portRegister : undefined),
+    ...(seed !== undefined && tableFamily === 'inet'
+      ? [meta(metaKey.family), equals(octets(family))]
+      : []),
   ];
+  const draw = (count: number, by: number | undefined): Buffer[] =>
+    by === undefined
+      ? [expression('numgen', register.first, count, 0)]
+      : [
+          load(header.network, offset, bytes, register.second),
+          expression('hash', register.second, register.first, bytes, count, by),
+        ];
+  const translation = (side: readonly Backend[]): Buffer[] => {
+    const elements = side.map(({ address, port }, index) => {
+      const target = concat([addressOf(address), port !== undefined && padded(bigEndian(port, 2))]);
+      return [littleEndian(index), target] as const;
+    });
+    return [
+      ...draw(side.length, seed),
+      lookUp(addSet({ keyType: dataType.integer, valueType, elements }), register.first),
+      translate(family, hasPorts ? portRegister : undefined),
+    ];
+  };
+  const last = [...start, ...translation(backends)];
+  if (canary === undefined) return [last];
+  const elements = canary.lots.map((lot) => [littleEndian(lot)] as const);
+  const share = [
+    ...draw(canary.lotCount, canary.seed),
+    lookUp(addSet({ keyType: dataType.integer, elements })),
+  ];
+  return [[...start, ...share, ...translation(canary.backends)], last];
 }
 
 /** The key or value of an element. In a concatenation, each field fills whole words. */

@@ -11,11 +11,12 @@
 import { isIPv6 } from 'node:net';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { NetworkTable, TableEndpoint, TableNode, TablePort } from '#proto/gen/shoal';
+import { isRouted } from '#proto/model/edge/routes';
 import { gatewaySubnet6Of } from '#proto/model/mesh/gateway-ipv6';
 import { ownAddress } from '../addresses/address-pool.ts';
 import type { Rule } from '../kernel/objects.ts';
 import { hostAddress, uplink, uplinkAddress, uplinkAddress6 } from '../names.ts';
-import { peersOf, readyByService, tunnelLink, tunnelState } from '../overlay/desired.ts';
+import { peersOf, readyByService, splitOf, tunnelLink, tunnelState } from '../overlay/desired.ts';
 import { balanceTarget, chainOf } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
 import type { NftTable, Target } from '../sandbox/nft-table.ts';
@@ -72,6 +73,7 @@ export function meshPorts(table: NetworkTable): MeshPort[] {
 
 /** The part of the mesh that does not depend on services and endpoints. */
 interface Peering extends DesiredSandbox {
+  readonly nodeId: string;
   readonly device: string;
   /** The node's own address, from which it sends its probes to other nodes. */
   readonly probed: string | undefined;
@@ -145,6 +147,7 @@ function peeringOf(
   return {
     state: indexEntries(entries),
     tables: hasEgressHook ? [returnTableOf(peers, device)] : [],
+    nodeId: own.nodeId,
     device,
     probed,
     marks: new Map(peers.map(({ number }) => [tunnelHardware(number), nodeMark(number)])),
@@ -157,11 +160,11 @@ function withIpv6Subnet(subnet: string): string[] {
 
 function addressTable(
   table: NetworkTable,
-  { device, probed, marks }: Peering,
+  { nodeId, device, probed, marks }: Peering,
   silentNodes: ReadonlySet<string>,
   family: 'ip' | 'ip6',
 ): NftTable {
-  const { published, targets } = publishedPorts(table, silentNodes, family);
+  const { published, targets } = publishedPorts(table, nodeId, silentNodes, family);
   // Match only packets for the sandbox's own address. Others are for a container with a port in
   // mode `host`, or for another node.
   const own = family === 'ip' ? uplinkAddress : uplinkAddress6;
@@ -217,13 +220,16 @@ function addressTable(
 
 function publishedPorts(
   table: NetworkTable,
+  nodeId: string,
   silentNodes: ReadonlySet<string>,
   family: 'ip' | 'ip6',
 ) {
   const ready = readyByService(table, silentNodes);
   const published = new Map<string, string>();
   const targets = new Map<string, Target>();
-  for (const { serviceId, ports, affinity } of table.services) {
+  for (const service of table.services) {
+    const { serviceId, ports, affinity } = service;
+    const split = splitOf(service, ready.get(serviceId) ?? [], nodeId);
     for (const port of ports) {
       const protocol = protocolOf(port);
       const backends = backendsOf(ready.get(serviceId) ?? [], port, family);
@@ -232,7 +238,7 @@ function publishedPorts(
       const key = `${protocol}_${port.published}`;
       const target = { protocol, targetOf: (address: string) => backends.get(address) ?? 0 };
       published.set(`${protocol} . ${port.published}`, `goto ${chainOf(key)}`);
-      const balanced = { key, backends: [...backends.keys()], affinity, port: target };
+      const balanced = { key, backends: [...backends.keys()], affinity, port: target, split };
       targets.set(chainOf(key), balanceTarget(balanced));
     }
   }
@@ -249,11 +255,13 @@ function backendsOf(
   family: 'ip' | 'ip6',
 ): ReadonlyMap<string, number> {
   return new Map(
-    endpoints.flatMap(({ addresses, ports }) => {
+    endpoints.flatMap((endpoint) => {
+      const { addresses, ports } = endpoint;
       const own = ports.find(
         ({ protocol, published }) => protocol === port.protocol && published === port.published,
       );
-      const target = ports.length === 0 ? port.target : own?.target;
+      // Older managers send no ports. A routed task has a row even if it has none.
+      const target = ports.length === 0 && !isRouted(endpoint) ? port.target : own?.target;
       if (target === undefined) return [];
       const ofFamily = addresses.filter((address) => isIPv6(address) === (family === 'ip6'));
       return ofFamily.map((address) => [address, target] as const);

@@ -15,14 +15,15 @@ const tcp = 6;
 export function withTaskPorts(mesh: NftTable, table: NetworkTable): NftTable {
   const redirects = new Map<string, string>();
   const open = new Map<string, string>();
-  for (const { state, addresses, ports } of table.endpoints) {
+  for (const { state, addresses, ports, routePorts } of table.endpoints) {
     const address = addresses.find((each) => isIPv4(each));
     if (address === undefined || state === EndpointState.ENDPOINT_STARTING) continue;
     for (const { protocol, hostIp, published, target } of ports) {
       // A port on one address of the nodes, such as localhost, is not meant for every container.
       if (protocol !== tcp || hostIp !== '') continue;
       open.set(`${address} . ${target}`, '');
-      if (published !== target)
+      // The edge connects to the port of a route, and means the task's own.
+      if (published !== target && !Object.values(routePorts).includes(published))
         redirects.set(`${address} . ${published}`, `${address} . ${target}`);
     }
   }

@@ -12,7 +12,7 @@ import { encryptedTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { ownAddress } from '../addresses/address-pool.ts';
 import type { Neighbour, TunnelEntry } from '../kernel/objects.ts';
 import { containerHardware, gatewayAddress, gatewayAddress6, linkName } from '../names.ts';
-import { balanceTarget, chainOf } from '../sandbox/balancer.ts';
+import { balanceTarget, chainOf, type Split } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
 import { isSameList, type NftMap, type NftTable, type Target } from '../sandbox/nft-table.ts';
 import {
@@ -210,7 +210,7 @@ function balancerTable(
   const empty = { 4: new Map<string, string>(), 6: new Map<string, string>() };
   const targets = new Map<string, Target>();
   for (const service of table.services) {
-    for (const { vip, family, chain, verdict, target } of balancersOf(service, ready)) {
+    for (const { vip, family, chain, verdict, target } of balancersOf(service, ready, nodeId)) {
       if (target === undefined) empty[family].set(vip, '');
       else {
         vips[family].set(vip, verdict);
@@ -252,17 +252,23 @@ interface Balancer {
 /** Rows are immutable, so a change of the table renders only the services whose rows it replaced. */
 const rendered = new WeakMap<
   TableService,
-  { readonly endpoints: readonly TableEndpoint[]; readonly balancers: readonly Balancer[] }
+  {
+    readonly nodeId: string;
+    readonly endpoints: readonly TableEndpoint[];
+    readonly balancers: readonly Balancer[];
+  }
 >();
 
 function balancersOf(
   service: TableService,
   ready: ReadonlyMap<string, readonly TableEndpoint[]>,
+  nodeId: string,
 ): readonly Balancer[] {
   const endpoints = ready.get(service.serviceId) ?? [];
   const known = rendered.get(service);
-  if (known !== undefined && isSameList(known.endpoints, endpoints)) return known.balancers;
+  if (known?.nodeId === nodeId && isSameList(known.endpoints, endpoints)) return known.balancers;
   const addresses = endpoints.flatMap((endpoint) => endpoint.addresses);
+  const split = splitOf(service, endpoints, nodeId);
   const balancers = service.virtualIps.map((vip): Balancer => {
     const family = familyOf(vip);
     const backends = addresses.filter((address) => familyOf(address) === family);
@@ -270,11 +276,22 @@ function balancersOf(
     const target =
       backends.length === 0
         ? undefined
-        : balanceTarget({ key, backends, affinity: service.affinity });
+        : balanceTarget({ key, backends, affinity: service.affinity, split });
     return { vip, family, chain: chainOf(key), verdict: `goto ${chainOf(key)}`, target };
   });
-  rendered.set(service, { endpoints, balancers });
+  rendered.set(service, { nodeId, endpoints, balancers });
   return balancers;
+}
+
+/** Undefined unless a release splits the service's connections. */
+export function splitOf(
+  { serviceId, release }: TableService,
+  endpoints: readonly TableEndpoint[],
+  nodeId: string,
+): Split | undefined {
+  if (release === undefined) return undefined;
+  const canaries = endpoints.flatMap(({ isCanary, addresses }) => (isCanary ? addresses : []));
+  return { release, canaries: new Set(canaries), serviceId, nodeId };
 }
 
 function familyOf(address: string): 4 | 6 {

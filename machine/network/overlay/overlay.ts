@@ -190,18 +190,19 @@ export class OverlayNetwork {
 }
 
 /**
- * Addresses that connections may lead to. Draining endpoints keep their connections, unless their
- * node does not answer: then clients must choose another backend.
+ * Addresses that connections may lead to. Endpoints that drain or are on standby keep their
+ * connections, unless their node does not answer: then clients must choose another backend.
  */
 export function backendsOf(
   table: NetworkTable,
   silentNodes: ReadonlySet<string>,
 ): ReadonlySet<string> {
-  const { ENDPOINT_READY, ENDPOINT_DRAINING } = EndpointState;
+  const { ENDPOINT_READY, ENDPOINT_DRAINING, ENDPOINT_STANDBY } = EndpointState;
   const backends = new Set<string>();
   for (const { state, serviceId, nodeId, addresses } of table.endpoints) {
-    const isDraining = state === ENDPOINT_DRAINING && !silentNodes.has(nodeId);
-    if (serviceId === '' || (state !== ENDPOINT_READY && !isDraining)) continue;
+    const isResting = state === ENDPOINT_DRAINING || state === ENDPOINT_STANDBY;
+    const keepsFlows = isResting && !silentNodes.has(nodeId);
+    if (serviceId === '' || (state !== ENDPOINT_READY && !keepsFlows)) continue;
     for (const address of addresses) backends.add(address);
   }
   return backends;

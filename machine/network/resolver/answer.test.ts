@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { seededRandom } from '#lib/random';
-import { type EndpointState, type NetworkTable, TableEndpoint } from '#proto/gen/shoal';
+import {
+  EndpointState,
+  type NetworkTable,
+  TableEndpoint,
+  TableRelease,
+  TableService,
+} from '#proto/gen/shoal';
 import { resolve } from './answer.ts';
 import {
   ENDPOINT_READY,
@@ -33,6 +39,28 @@ function resultOf(resolution: Resolution): readonly string[] | string {
 }
 
 describe('resolve', () => {
+  test('round-robin name during a release → the canary comes first in its share', () => {
+    const release = TableRelease.create({ canaryPercent: 10 });
+    const table = makeTable({
+      services: [TableService.create({ serviceId: 'web-id', name: 'web', release })],
+      endpoints: [
+        webTask(1),
+        { ...webTask(2), isCanary: true },
+        webTask(3, EndpointState.ENDPOINT_STANDBY),
+      ],
+    });
+    const random = seededRandom(1);
+    for (const name of ['web', 'tasks.web']) {
+      const firsts = Array.from({ length: 500 }, () => {
+        const found = resolve({ name, type: 'A' }, makeClient(), makeTables(table), random);
+        assert.deepEqual(resultOf(found), ['10.0.1.11', '10.0.1.12']);
+        return found.kind === 'answer' && found.records[0]?.data;
+      });
+      const count = firsts.filter((address) => address === '10.0.1.12').length;
+      assert.ok(count > 30 && count < 70, `${count} of 500`);
+    }
+  });
+
   test('reverse lookup of a container with an invalid name → the start of its id', () => {
     for (const name of ['x'.repeat(64), 'a..b', 'a.']) {
       const container = TableEndpoint.create({

@@ -130,14 +130,20 @@ function findPlain(names: NetworkNames, name: string): NameEntry | undefined {
 
 function addressRecords(
   question: DnsQuestion,
-  { addresses, ttl }: NameEntry,
+  { addresses, ttl, tasks, canaryPercent }: NameEntry,
   random: Random,
 ): ResolvedRecord[] {
   const records = addresses.flatMap((data): ResolvedRecord[] => {
     const type = isIP(data) === 6 ? 'AAAA' : 'A';
     return isIP(data) !== 0 && isType(question, type) ? [{ type, ttl, data }] : [];
   });
-  return shuffled(records, random);
+  const order = shuffled(records, random);
+  if (canaryPercent === undefined) return order;
+  // All addresses stay in the answer, so that a client can try another. Most take the first.
+  const isCanaryFirst = random.integer(100) < canaryPercent;
+  const side = tasks.filter(({ isCanary }) => isCanary === isCanaryFirst);
+  const first = new Set<unknown>(side.flatMap((task) => task.addresses));
+  return order.sort((one, other) => Number(first.has(other.data)) - Number(first.has(one.data)));
 }
 
 /** SRV records for `_80._tcp.web`: all ready tasks of the service, with the port from the name. */

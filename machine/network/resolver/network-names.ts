@@ -14,6 +14,8 @@ export interface NameEntry {
   readonly ttl: number;
   /** The ready tasks behind the name; with `findTasks` also those that are not healthy yet. */
   readonly tasks: readonly TableEndpoint[];
+  /** Set if the addresses are those of tasks, and a release splits the traffic between them. */
+  readonly canaryPercent?: number | undefined;
 }
 
 export interface NetworkNames {
@@ -35,6 +37,7 @@ interface MutableEntry {
   readonly tasks: TableEndpoint[];
   /** Tasks that have started and are not healthy yet. */
   readonly starting: TableEndpoint[];
+  canaryPercent?: number | undefined;
 }
 
 /** Entries by name. */
@@ -88,10 +91,10 @@ function addressesOf(tasks: readonly TableEndpoint[]): readonly string[] {
   return tasks.flatMap(({ addresses }) => addresses);
 }
 
-function entryOf({ virtualIps, tasks }: Omit<MutableEntry, 'starting'>): NameEntry {
+function entryOf({ virtualIps, tasks, canaryPercent }: Omit<MutableEntry, 'starting'>): NameEntry {
   return virtualIps.length > 0
     ? { addresses: [...new Set(virtualIps)], ttl: serviceTtlSeconds, tasks }
-    : entryOfTasks(tasks);
+    : { ...entryOfTasks(tasks), canaryPercent };
 }
 
 function entryOfTasks(tasks: readonly TableEndpoint[]): NameEntry {
@@ -114,6 +117,7 @@ function makeNames(table: NetworkTable): NetworkNames {
     for (const name of new Set([service.name.toLowerCase(), ...service.aliases])) {
       const entry = services.at(name);
       entry.virtualIps.push(...service.virtualIps);
+      entry.canaryPercent ??= service.release?.canaryPercent;
       entry.tasks.push(...(ready.get(service.serviceId) ?? []));
       entry.starting.push(...(starting.get(service.serviceId) ?? []));
     }
@@ -138,6 +142,7 @@ function makeNames(table: NetworkTable): NetworkNames {
       const tasks = [...new Set([...(service?.tasks ?? []), ...(container?.tasks ?? [])])];
       return entryOf({
         virtualIps: service?.virtualIps ?? [],
+        canaryPercent: service?.canaryPercent,
         // A container that is not healthy yet counts only if no service or healthy container has
         // the name.
         tasks: tasks.length > 0 || service !== undefined ? tasks : (container?.starting ?? []),
@@ -145,7 +150,9 @@ function makeNames(table: NetworkTable): NetworkNames {
     },
     findTasks: (name) => {
       const entry = services.get(name);
-      return entry && entryOfTasks([...entry.tasks, ...entry.starting]);
+      if (entry === undefined) return undefined;
+      const { tasks, starting, canaryPercent } = entry;
+      return { ...entryOfTasks([...tasks, ...starting]), canaryPercent };
     },
     nameOf: (address) => reverse.get(addressKey(address)),
     endpointOf: (taskId) => byTask.get(taskId),

@@ -16,7 +16,7 @@ import { commandKernel } from '#machine/network/kernel/testing/command-kernel';
 import { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
 import type { KernelEvent } from '#machine/network/kernel/watch';
 import { planDns } from '#machine/network/resolver/render-dns';
-import { balanceTarget } from '#machine/network/sandbox/balancer';
+import { type Balanced, balanceTarget } from '#machine/network/sandbox/balancer';
 import { difference } from '#machine/network/sandbox/difference';
 import {
   describeChange,
@@ -24,10 +24,24 @@ import {
   type NftTable,
   parseTable,
   planTables,
+  type Target,
 } from '#machine/network/sandbox/nft-table';
 import { observeSandbox } from '#machine/network/sandbox/observe';
+import { createTableRelease } from '#proto/gen/shoal';
 import { waitFor } from '../support/wait.ts';
 import { must, netnsDirectory, prefix, realKernel, removeHosts } from './fake-hosts.ts';
+
+/** Chains with and without affinity, and each of them with the least and the greatest canary. */
+function targetsOf(balanced: Omit<Balanced, 'affinity'>): [string, Target][] {
+  const sides = { canaries: new Set(balanced.backends.slice(0, 3)), serviceId: 's', nodeId: 'n' };
+  return [true, false].flatMap((affinity): [string, Target][] => [
+    [`svc_${affinity}`, balanceTarget({ ...balanced, affinity })],
+    ...[1, 99].map((canaryPercent): [string, Target] => {
+      const split = { ...sides, release: createTableRelease({ canaryPercent }) };
+      return [`svc_${affinity}_${canaryPercent}`, balanceTarget({ ...balanced, affinity, split })];
+    }),
+  ]);
+}
 
 const isRoot = process.getuid?.() === 0;
 const options = { skip: isRoot ? false : 'needs root', timeout: 300_000 };
@@ -210,12 +224,7 @@ for (const [family, type, address] of [
           },
         ]),
       ),
-      targets: new Map(
-        (isFull ? [true, false] : []).map((affinity) => [
-          `svc_${affinity}`,
-          balanceTarget({ key: 'web', backends, affinity, ...port }),
-        ]),
-      ),
+      targets: new Map(isFull ? targetsOf({ key: 'web', backends, ...port }) : []),
     });
     let old: NftTable | undefined;
     for (const table of [false, true, false].map(tableOf)) {

@@ -138,14 +138,16 @@ function gatewayTable(): NetworkTable {
   });
 }
 
+type Edit = (table: NetworkTable) => NetworkTable;
+
 /** Sends the tables to all nodes. */
-export function announce(): void {
-  tables.set([overlayTable(), gatewayTable()]);
+export function announce(edit: Edit = (table) => table): void {
+  tables.set([overlayTable(), gatewayTable()].map(edit));
 }
 
 /** Sends the tables to all nodes; resolves when all kernels have applied them. */
-export async function publish(): Promise<void> {
-  announce();
+export async function publish(edit?: Edit): Promise<void> {
+  announce(edit);
   const wanted = tables.tables();
   const isDone = (host: Host): boolean => {
     const { applied } = host.networks.report();

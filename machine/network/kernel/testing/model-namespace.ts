@@ -58,7 +58,9 @@ const backendLists = new WeakMap<Target, readonly string[]>();
 function backendsOf(target: Target): readonly string[] {
   const known = backendLists.get(target);
   if (known !== undefined) return known;
-  const list = / map \{ (.*) \}$/.exec(target.rules[0] ?? '')?.[1]?.split(', ') ?? [];
+  const list = target.rules.flatMap(
+    (rule) => / map \{ (.*) \}$/.exec(rule)?.[1]?.split(', ') ?? [],
+  );
   const backends = list.map((element) => element.replace(/^\d+ : /, ''));
   backendLists.set(target, backends);
   return backends;
@@ -274,7 +276,7 @@ export class ModelNamespace {
     }
     const { targets, maps } = must(this.#tables.get(id), `there is a table ${id}`);
     if (change.kind === 'set-balancer')
-      targets.set(change.chain, { rules: [describeBalancer(change.balancer)] });
+      targets.set(change.chain, { rules: describeBalancer(change.balancer) });
     else if (change.kind === 'delete-chain')
       must(targets.delete(change.chain) || undefined, `there is a chain ${change.chain}`);
     else {

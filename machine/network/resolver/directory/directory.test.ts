@@ -56,7 +56,11 @@ test('directory: any changes, restarts and hand-overs → it has what the agent 
         assert.deepEqual(directory.client(each), node.clients.get(each));
       for (const [each, table] of tables) {
         const isUsed = [...node.clients.values()].some(({ networkIds }) => networkIds[0] === each);
-        assert.deepEqual(directory.table(each), isUsed ? table : undefined);
+        // JSON omits fields that are undefined.
+        assert.deepEqual(
+          directory.table(each),
+          isUsed ? JSON.parse(JSON.stringify(table)) : undefined,
+        );
       }
     }
   });
