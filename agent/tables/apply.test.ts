@@ -118,6 +118,10 @@ test('tables: a new leader does not know a key yet → the node keeps its known 
     ['a', 'ka'],
     ['c', ''],
   ]);
+  const gateway = { encrypted: false, gateway: true };
+  const known = new Map([['n1', { ...secret, ...gateway }]]);
+  const later = applied(known, { tables: [{ ...blank, ...gateway }] });
+  assert.deepEqual(shown(later.tables), shown(tables));
   const change = createTableChange({
     networkId: 'n1',
     fromVersion: 9,

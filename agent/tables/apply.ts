@@ -108,7 +108,9 @@ function withKnownKeys(
   nodes: readonly TableNode[],
   before: NetworkTable | undefined,
 ): readonly TableNode[] {
-  if (before?.encrypted !== true || nodes.every(({ wireguardKey }) => wireguardKey !== '')) {
+  // The edge takes its peers from the gateway network.
+  const usesKeys = before !== undefined && (before.encrypted || before.gateway);
+  if (!usesKeys || nodes.every(({ wireguardKey }) => wireguardKey !== '')) {
     return nodes;
   }
   return nodes.map((node) => {

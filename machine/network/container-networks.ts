@@ -85,6 +85,7 @@ export class ContainerNetworks {
       ...deps,
       beginWrite,
       announced: () => this.#mesh.ownAddresses(),
+      checkPorts: (name, ports) => this.edge.checkPorts(name, ports),
       onBlocksChanged: () => this.#routing?.wake(),
     });
     this.#wireguard = new NodeWireguard(options.nodeId, options.encryption, shared);
@@ -101,12 +102,8 @@ export class ContainerNetworks {
       onSilentChange: () => this.#silentNodesChanged(),
       onPathsChange: () => deps.tables.reportChanged(),
     });
-    this.edge = new EdgePaths(options.nodeId, {
-      silentNodes,
-      newest: () => this.#mesh.table,
-      applied: () => this.#mesh.applied,
-      encryptedSource: () => ({ reason: 'the edge has no path through WireGuard' }),
-    });
+    const parts = { mesh: this.#mesh, gateway: this.#gateway, wireguard: this.#wireguard };
+    this.edge = new EdgePaths(options.nodeId, { ...shared, ...parts });
     this.#pace = new TablePace(deps.clock);
     const round = (signal: AbortSignal): Promise<number> => this.#reconcile(signal);
     this.#reconcileLoop = new ReconcileLoop({ ...deps, round });
@@ -163,6 +160,7 @@ export class ContainerNetworks {
     this.#probes.stop();
     await Promise.all([this.#reconcileLoop.stop(), this.#verifier.stop()]);
     await Promise.all([this.#wireguard.stop(), this.#deps.dockerFirewall?.stop()]);
+    this.edge.stop();
     await this.#routing?.remove();
   }
 
@@ -173,7 +171,8 @@ export class ContainerNetworks {
 
   /** Problems that need a person, for example a published port that is in use. */
   get warnings(): readonly string[] {
-    return [...this.#mesh.warnings, ...this.#probes.warnings(this.#mesh.table)];
+    const silence = this.#probes.warnings(this.#mesh.table);
+    return [...this.#mesh.warnings, ...silence, ...this.edge.warnings];
   }
 
   /**

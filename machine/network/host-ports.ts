@@ -70,6 +70,12 @@ export class HostPorts {
     );
   }
 
+  /** The names of the containers that have the port, on any address. */
+  ownersOf(protocol: TransportProtocol, port: number): string[] {
+    const claims = this.#claims.filter(({ key }) => key === keyOf(protocol, port));
+    return [...new Set(claims.map(({ owner }) => owner.name))];
+  }
+
   release(containerId: string): void {
     this.#claims = this.#claims.filter(({ owner }) => owner.containerId !== containerId);
   }

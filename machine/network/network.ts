@@ -54,6 +54,8 @@ export interface NodeNetworkDeps
   readonly log: Logger;
   /** Called when the routes must follow a change of the address blocks: call `ensureSandbox`. */
   readonly onBlocksChanged?: () => void;
+  /** Throws if the container with this name must not get these ports. */
+  readonly checkPorts?: (name: string, requests: readonly PortRequest[]) => void;
 }
 
 /** A container's namespace, address and ports. */
@@ -122,6 +124,10 @@ export class NodeNetwork {
   /** Creates or updates the gateway's namespace, as soon as the node has an address block. */
   async ensureSandbox(): Promise<void> {
     if (this.#hasBlock) await this.#gateway.ensureSandbox();
+  }
+
+  get hostPorts(): Pick<HostPorts, 'ownersOf'> {
+    return this.#hostPorts;
   }
 
   /** The node's address block for tasks; undefined until the managers have sent it. */
@@ -313,6 +319,7 @@ export class NodeNetwork {
     }
     this.#hostPorts.setName(id, name);
     if (areSatisfied(requests, endpoint.ports)) return endpoint.ports;
+    this.#deps.checkPorts?.(name, requests);
     await this.#requireOwnAddresses(name, requests);
     const listeners = await listListeners(this.#deps.readProcNet);
     this.#hostPorts.release(id);

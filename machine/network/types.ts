@@ -71,6 +71,8 @@ export interface MeshPort {
 
 /** What the node's own namespace has to know about the rest of the cluster. */
 export interface GatewayMesh {
+  /** The name of the node's WireGuard interface, whether it exists or not. */
+  readonly wireguardLink?: string | undefined;
   /** The node's tunnel address, also the source of its own connections to containers. */
   readonly nodeAddress: string;
   /** Subnets that contain the address blocks of all nodes. */

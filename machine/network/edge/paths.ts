@@ -2,7 +2,14 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
+import type { PortRequest } from '../host-ports.ts';
 import { ByNodes } from '../mesh/by-nodes.ts';
+import type { NodeMesh } from '../mesh/mesh.ts';
+import { shortened } from '../mesh/node-probes.ts';
+import type { NodeNetwork } from '../network.ts';
+import type { TableSource } from '../table-source.ts';
+import { EncryptedPaths, type EncryptedPathsDeps } from './encrypted-paths.ts';
+import { refuseEdgePorts, takenEdgePorts } from './ports.ts';
 
 export type EdgePath =
   /** `source` is the local address to connect from; empty for any. Both are IPv4. */
@@ -24,14 +31,11 @@ export interface EdgeNetworks {
   onChange(listener: () => void): () => void;
 }
 
-export interface EdgePathsDeps {
-  /** The newest table of the gateway network. */
-  newest(): NetworkTable | undefined;
-  /** The table of the gateway network that the kernel has. */
-  applied(): NetworkTable | undefined;
+export interface EdgePathsDeps extends EncryptedPathsDeps {
+  readonly mesh: Pick<NodeMesh, 'table' | 'applied'>;
+  readonly gateway: Pick<NodeNetwork, 'hostPorts'>;
+  readonly tables: Pick<TableSource, 'reportChanged'>;
   silentNodes(): ReadonlySet<string>;
-  /** The source address that leads to the node's tasks through WireGuard, or why there is none. */
-  encryptedSource(node: TableNode): { readonly source: string } | { readonly reason: string };
 }
 
 const nodesById = new ByNodes<ReadonlyMap<string, TableNode>>();
@@ -40,11 +44,36 @@ export class EdgePaths implements EdgeNetworks {
   readonly #nodeId: string;
   readonly #deps: EdgePathsDeps;
   readonly #listeners = new Set<() => void>();
+  readonly #encrypted: EncryptedPaths;
   #table: NetworkTable | undefined;
 
   constructor(nodeId: string, deps: EdgePathsDeps) {
     this.#nodeId = nodeId;
     this.#deps = deps;
+    this.#encrypted = new EncryptedPaths(deps, () => {
+      this.changed();
+      deps.tables.reportChanged();
+    });
+  }
+
+  stop(): void {
+    this.#encrypted.stop();
+  }
+
+  /** Describes the containers that publish port 80 or 443 and so take the edge's requests. */
+  get takenPorts(): readonly string[] {
+    return takenEdgePorts(this.#table, this.#nodeId, this.#deps.gateway.hostPorts);
+  }
+
+  /** Problems that need a person. A node that is silent altogether has a warning already. */
+  get warnings(): readonly string[] {
+    const silent = [...this.silentNodes].flatMap((id) => nodeIn(this.#table, id) ?? []);
+    return [...this.takenPorts, ...shortened(this.#encrypted.warnings(silent))];
+  }
+
+  /** Throws `failed_precondition` if the container asks for a port of the edge. */
+  checkPorts(name: string, requests: readonly PortRequest[]): void {
+    refuseEdgePorts(this.#deps.mesh.table, this.#nodeId, name, requests);
   }
 
   get table(): NetworkTable | undefined {
@@ -60,13 +89,13 @@ export class EdgePaths implements EdgeNetworks {
     const address = addresses.find((each) => isIPv4(each));
     if (address === undefined) return { reason: `node ${name} has not reported its address yet` };
     if (nodeId === this.#nodeId) return { address, source: '' };
-    const applied = this.#deps.applied();
+    const applied = this.#deps.mesh.applied;
     const [own, host] = [nodeIn(applied, this.#nodeId), nodeIn(applied, nodeId)];
     if (own === undefined || host === undefined || !isInBlock(address, host)) {
       return { reason: `this node has no route to ${address} on node ${name} yet` };
     }
     if (isEncrypted) {
-      const found = this.#deps.encryptedSource(host);
+      const found = this.#encrypted.sourceFor(host);
       if ('source' in found) return { address, source: found.source };
       return { reason: `its network is encrypted, and ${found.reason}` };
     }
@@ -85,11 +114,12 @@ export class EdgePaths implements EdgeNetworks {
 
   /** Runs `write`, which must bring the newest tables to the kernel, and then moves `table` on. */
   async follow(write: () => Promise<unknown>): Promise<void> {
-    const table = this.#deps.newest();
+    const table = this.#deps.mesh.table;
     try {
       await write();
     } finally {
       this.#table = table;
+      this.#encrypted.update();
       this.changed();
     }
   }

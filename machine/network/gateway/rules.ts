@@ -137,6 +137,10 @@ function hostTableOf(desired: DesiredGateway, family: Family): NftTable {
       ...spoofingRules(mesh, family),
       ...bridgeIsolation,
       `oifname "${hostLink}" ct status dnat accept`,
+      // The edges of other nodes. The table of the WireGuard interface filters them.
+      ...(mesh?.wireguardLink !== undefined && family === ipv4
+        ? [`iifname "${mesh.wireguardLink}" oifname "${hostLink}" accept`]
+        : []),
       `oifname "${hostLink}" ct state new reject`,
     ],
     ...inputChain(mesh, family),

@@ -34,6 +34,7 @@ export interface NodeMeshOptions extends MeshOptions {
   readonly nodeId: string;
   readonly namespacePrefix: string;
   readonly hasConntrack: boolean;
+  readonly encryption?: { readonly link: string };
 }
 
 export interface NodeMeshDeps extends KernelDeps {
@@ -98,7 +99,7 @@ export class NodeMesh {
     return this.#deps.tables.tables().find(({ gateway }) => gateway);
   }
 
-  /** The address that the table has for a task, if its service publishes ports. */
+  /** The address that the table has for a task, if its service publishes ports or has routes. */
   addressOf(taskId: string): string | undefined {
     return this.table?.endpoints.find((endpoint) => endpoint.taskId === taskId)?.addresses[0];
   }
@@ -177,6 +178,7 @@ export class NodeMesh {
       tunnelPort: table.tunnelPort || this.#options.tunnelPort,
       ownVnis: this.#writtenVnis,
       mtuBytes: table.mtu,
+      wireguardLink: this.#options.encryption?.link,
     });
     const silentNodes = this.#deps.silentNodes();
     const sandbox = desiredMesh(table, own, silentNodes, this.#options);

@@ -18,7 +18,7 @@ const nodesNamedMax = 5;
 const measureWaitMs = 6_000;
 const conditionType = 'small-mtu';
 
-function shortened(warnings: readonly string[]): readonly string[] {
+export function shortened(warnings: readonly string[]): readonly string[] {
   if (warnings.length <= nodesNamedMax + 1) return warnings;
   const others = `The same holds for ${warnings.length - nodesNamedMax} more nodes`;
   return [...warnings.slice(0, nodesNamedMax), others];

@@ -9,10 +9,11 @@ const closedPort = 10_054;
 const headerBytes = 28;
 const smallest = headerBytes + 1;
 
-export const openProbe: OpenProbe = (address, onAnswer) => {
+export const openProbe: OpenProbe = (address, onAnswer, source) => {
   let state: 'unconnected' | 'connecting' | 'connected' = 'unconnected';
   let requestedBytes = smallest;
   let isClosed = false;
+  let bound: Socket | undefined;
   // Other errors count as no answer: the next probe is sent anyway.
   const onError = (error: Error | null): void => {
     if (!isClosed && (error as NodeJS.ErrnoException | null)?.code === 'ECONNREFUSED') onAnswer();
@@ -36,6 +37,7 @@ export const openProbe: OpenProbe = (address, onAnswer) => {
   };
   const connect = (): void => {
     state = 'connecting';
+    if (source !== undefined && bound !== socket) bound = socket.bind({ address: source });
     socket.connect(closedPort, address, (error?: Error) => {
       state = error === undefined || error === null ? 'connected' : 'unconnected';
       if (state === 'connected' && !isClosed) send();

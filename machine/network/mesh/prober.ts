@@ -17,8 +17,11 @@ export const missesMax = 3;
 /** A round with more probes is spread over the period, so that it does not block the daemon. */
 const probesPerStep = 10;
 
-/** Opens a socket for probes to the address. `onAnswer` is called for each answer until `close`. */
-export type OpenProbe = (address: string, onAnswer: () => void) => ProbeSocket;
+/**
+ * Opens a socket for probes to the address, and from `source` if that is given. `onAnswer` is called
+ * for each answer until `close`.
+ */
+export type OpenProbe = (address: string, onAnswer: () => void, source?: string) => ProbeSocket;
 
 export interface ProbeSocket {
   /** Sends a probe. `packetBytes` is the size with headers; by default the packet is small. */

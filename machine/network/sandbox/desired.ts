@@ -15,6 +15,8 @@ export interface Part extends Partial<SandboxState> {
   readonly creation?: Creation;
   /** Whether the part owns all links, routes, tunnel entries and rules that the reconciler reads. */
   readonly ownsAll?: boolean;
+  /** Whether the part owns all routing rules that the reconciler reads. */
+  readonly ownsRules?: boolean;
   readonly ownsRoute?: (route: Route) => boolean;
   readonly ownsAddress?: (address: Address) => boolean;
   readonly keepLink?: KeepLink;

@@ -11,6 +11,8 @@ export interface Ownership {
   readonly ownsLoopback: boolean;
   /** The routing rules that it manages. The default is `marks`, which includes tunnel entries. */
   readonly rules?: 'marks' | 'sources' | 'none';
+  /** With `sources`: only the rules that lead to this table, because others have rules here, too. */
+  readonly ruleTable?: number;
 }
 
 export interface ObservedState extends SandboxState {
@@ -36,7 +38,7 @@ export async function observeNodeLink(kernel: Kernel, link: string): Promise<San
 }
 
 export function ownState(snapshot: Snapshot, ownership: Ownership): ObservedState {
-  const { ownsDevice, ownsLoopback, rules = 'marks' } = ownership;
+  const { ownsDevice, ownsLoopback, rules = 'marks', ruleTable } = ownership;
   const isOwn = ({ device }: { readonly device?: string | undefined }): boolean =>
     device !== undefined && ownsDevice(device);
   const links = snapshot.links.filter(({ name }) => ownsDevice(name));
@@ -57,7 +59,9 @@ export function ownState(snapshot: Snapshot, ownership: Ownership): ObservedStat
     rules: snapshot.rules.flatMap(({ family, table, mark, mask, source, priority }): Rule[] => {
       if (rules === 'marks' && mark !== undefined) return [{ family, table, mark, mask }];
       const isForAddress = rules === 'sources' && source?.includes('/') === false;
-      return isForAddress ? [{ family, table, source, priority }] : [];
+      return isForAddress && table === (ruleTable ?? table)
+        ? [{ family, table, source, priority }]
+        : [];
     }),
   });
   return { ...state, hasIpv6: snapshot.hasIpv6 };

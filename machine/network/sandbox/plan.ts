@@ -104,7 +104,7 @@ function ownEntries(desired: Part & SandboxState, observed: SandboxState): Sandb
     routes: new Map([...sharedKeys(observed.routes, desired.routes), ...ownRoutes]),
     neighbours: sharedKeys(observed.neighbours, desired.neighbours),
     tunnels: sharedKeys(observed.tunnels, desired.tunnels),
-    rules: sharedKeys(observed.rules, desired.rules),
+    rules: desired.ownsRules ? observed.rules : sharedKeys(observed.rules, desired.rules),
   };
 }
 

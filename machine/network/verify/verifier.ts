@@ -123,9 +123,9 @@ export class Verifier {
     const gateway = joinTexts(await parts.gateway());
     const own = [...(await parts.overlays()), ...(await this.#lans())];
     const found = new Map(own.map(([id, text]) => [id, joinTexts([text])]));
-    await this.#addEncryption(found);
     const gatewayId = parts.gatewayId();
     if (gatewayId !== undefined) found.set(gatewayId, gateway);
+    await this.#addEncryption(found);
     for (const [id, text] of found) {
       const network = tables.table(id)?.name ?? id;
       const { repaired, remaining } = parseDifferences(text);
@@ -171,10 +171,10 @@ export class Verifier {
     this.#findings = new Map([...this.#findings].map(([id, now]) => [id, withRepairs(id, now)]));
   }
 
-  /** A fault of the WireGuard mesh is a fault of every encrypted network. */
+  /** A fault of the WireGuard mesh is a fault of every network with encrypted traffic. */
   async #addEncryption(found: Map<string, string>): Promise<void> {
     const { tables } = this.#deps;
-    const ids = [...found.keys()].filter((id) => tables.table(id)?.encrypted === true);
+    const ids = [...found.keys()].filter((id) => usesWireguard(tables.table(id)));
     if (ids.length === 0) return;
     const faults = await this.#encryption();
     for (const id of ids) found.set(id, joinTexts([faults, found.get(id) ?? '']));
@@ -198,6 +198,12 @@ export class Verifier {
       return explain(error);
     }
   }
+}
+
+/** The edge may use the mesh on a node that is on no encrypted network. */
+function usesWireguard(table: NetworkTable | undefined): boolean {
+  if (table === undefined) return false;
+  return table.encrypted || table.endpoints.some(({ isEncrypted }) => isEncrypted);
 }
 
 function joinTexts(texts: readonly string[]): string {

@@ -122,7 +122,7 @@ test('wireguard: node claims another node’s key → first holder stays the pee
 
 test('wireguard rules: any traffic → only tunnel packets use the interface', () => {
   assert.equal(
-    renderTable(wireguardRules('shoal-wg')),
+    renderTable(wireguardRules(must(desiredWireguard([secret], 'a', 1500), 'a mesh'), 'shoal-wg')),
     `table inet shoal_wg
 delete table inet shoal_wg
 table inet shoal_wg {
@@ -135,11 +135,14 @@ table inet shoal_wg {
   chain output {
     type filter hook output priority filter; policy accept;
     udp dport 4790 oifname != "shoal-wg" drop
+    ip saddr 169.254.2.1 oifname != "shoal-wg" oifname != "lo" drop
   }
   chain forward {
     type filter hook forward priority filter; policy accept;
     iifname "shoal-wg" drop
     oifname "shoal-wg" drop
+    ct status dnat accept
+    iifname "up0" ip daddr 169.254.2.0-169.254.168.255 ct direction reply drop
   }
 }
 `,

@@ -2,20 +2,30 @@
  * Computes the desired state of the node in the WireGuard mesh: one interface, one peer for each
  * node with which it shares an encrypted network, and rules that keep these networks' packets from
  * being sent unencrypted. Pure.
+ *
+ * The edge uses the mesh, too. It connects from the node's address in the mesh to a task's address
+ * on the gateway network. A routing rule for that source leads into the interface, and the replies
+ * find it by their destination.
  */
 
 import { isIP, isIPv6 } from 'node:net';
+import { parseIpBlock } from '#lib/ip/ip-block';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
 import { encryptedTunnelPort, wireguardPort } from '#proto/model/mesh/tunnel-ports';
 import { isWireguardKey } from '#proto/model/wireguard';
+import { edgePeers } from '../edge/peers.ts';
+import { hostLink } from '../names.ts';
 import { ownNode } from '../overlay/desired.ts';
 import type { Part } from '../sandbox/desired.ts';
 import type { NftTable } from '../sandbox/nft-table.ts';
-import { indexAddresses, indexRoutes } from '../sandbox/state.ts';
+import { indexAddresses, indexRoutes, indexRules } from '../sandbox/state.ts';
 import {
+  edgeRouteTable,
+  edgeRulePriority,
   wireguardAddress,
   wireguardNumberMax,
   wireguardOverheadBytes,
+  wireguardRange,
   wireguardTable,
 } from './numbers.ts';
 
@@ -24,8 +34,10 @@ export interface WireguardPeer {
   readonly publicKey: string;
   /** The node's data path address, which receives the encrypted packets. */
   readonly endpoint: string;
-  /** The only address that the peer may use inside the mesh. */
+  /** The peer's own address inside the mesh. */
   readonly address: string;
+  /** Its block on the gateway network, if this node's edge reaches tasks there through the mesh. */
+  readonly block?: string | undefined;
 }
 
 export interface DesiredWireguard {
@@ -33,6 +45,8 @@ export interface DesiredWireguard {
   readonly mtu: number;
   /** In the order of the nodes' numbers. */
   readonly peers: readonly WireguardPeer[];
+  /** The node's block on the gateway network, if the edges of peers reach tasks here. */
+  readonly block?: string | undefined;
 }
 
 /** What this node knows about keys beside the tables. */
@@ -46,9 +60,9 @@ export interface KnownKeys {
 const noKeys: KnownKeys = { own: '', holders: new Map() };
 
 /**
- * Undefined when the node is on no encrypted network. If several nodes claim the same key, only its
- * first holder becomes a peer. Otherwise a node could cut off another one by claiming its key,
- * although it could never read the packets.
+ * Undefined when the node is on no encrypted network, and its edge reaches none. If several nodes
+ * claim the same key, only its first holder becomes a peer. Otherwise a node could cut off another
+ * one by claiming its key, although it could never read the packets.
  */
 export function desiredWireguard(
   tables: readonly NetworkTable[],
@@ -57,6 +71,12 @@ export function desiredWireguard(
   { own: ownKey, holders }: KnownKeys = noKeys,
 ): DesiredWireguard | undefined {
   const encrypted = tables.filter(({ encrypted: isEncrypted }) => isEncrypted);
+  const gateway = tables.find((table) => table.gateway);
+  const { hosts, clients } = edgePeers(gateway, nodeId);
+  const ownRow = gateway && ownNode(gateway, nodeId);
+  if (gateway !== undefined && ownRow !== undefined && hosts.length + clients.length > 0)
+    encrypted.push({ ...gateway, nodes: [ownRow, ...hosts, ...clients] });
+  const blocks = new Map(hosts.map((node) => [node.nodeId, blockOf(node)]));
   const shared = encrypted
     .filter((table) => (ownNode(table, nodeId)?.number ?? Number.NaN) <= wireguardNumberMax)
     // Versions increase across all tables, so the newest table has the current row of a node.
@@ -75,13 +95,15 @@ export function desiredWireguard(
   return {
     address: wireguardAddress(own.number),
     mtu: underlayMtuBytes - wireguardOverheadBytes,
+    block: clients.length > 0 && ownRow !== undefined ? blockOf(ownRow) : undefined,
     peers: claims
       .filter((node) => byKey.get(node.wireguardKey) === node)
-      .map(({ hostname, wireguardKey, address, number }) => ({
+      .map(({ nodeId: id, hostname, wireguardKey, address, number }) => ({
         hostname,
         publicKey: wireguardKey,
         endpoint: address,
         address: wireguardAddress(number),
+        block: blocks.get(id),
       })),
   };
 }
@@ -91,13 +113,32 @@ function isUsable({ wireguardKey, address, number }: TableNode): boolean {
   return isWireguardKey(wireguardKey) && isIP(address) !== 0 && number <= wireguardNumberMax;
 }
 
+function blockOf({ gatewaySubnet }: TableNode): string | undefined {
+  return parseIpBlock(gatewaySubnet)?.family === 4 ? gatewaySubnet : undefined;
+}
+
+/** The addresses that the peer may use inside the mesh. */
+export function allowedIps({ address, block }: WireguardPeer): string[] {
+  return block === undefined ? [`${address}/32`] : [`${address}/32`, block];
+}
+
 /** The interface's address and routes. The kernel gives each interface a link-local address. */
 export function wireguardPart({ address, mtu, peers }: DesiredWireguard, link: string): Part {
+  const table = edgeRouteTable;
+  const toTasks = peers.flatMap(({ block }) =>
+    block === undefined ? [] : [{ destination: block, device: link, table }],
+  );
+  const rule = { family: 4, source: address, table, priority: edgeRulePriority } as const;
   return {
     namespace: undefined,
     links: new Map([[link, { isUp: true, mtu }]]),
     addresses: indexAddresses([{ device: link, address: `${address}/32` }]),
-    routes: indexRoutes(peers.map((peer) => ({ destination: peer.address, device: link }))),
+    routes: indexRoutes([
+      ...peers.map((peer) => ({ destination: peer.address, device: link })),
+      ...toTasks,
+    ]),
+    rules: indexRules(toTasks.length === 0 ? [] : [rule]),
+    ownsRules: true,
     ownsRoute: ({ device }) => device === link,
     ownsAddress: (each) => each.device === link && !each.address.startsWith('fe80:'),
   };
@@ -105,32 +146,44 @@ export function wireguardPart({ address, mtu, peers }: DesiredWireguard, link: s
 
 /** Renders the input of `wg syncconf`, which keeps the sessions of unchanged peers. */
 export function renderConfig({ peers }: DesiredWireguard, privateKey: string): string {
-  const sections = peers.map(({ publicKey, endpoint, address }) =>
-    [
+  const sections = peers.map((peer) => {
+    const { publicKey, endpoint } = peer;
+    return [
       '',
       '[Peer]',
       `PublicKey = ${publicKey}`,
-      `AllowedIPs = ${address}/32`,
+      `AllowedIPs = ${allowedIps(peer).join(', ')}`,
       `Endpoint = ${isIPv6(endpoint) ? `[${endpoint}]` : endpoint}:${wireguardPort}`,
       '',
-    ].join('\n'),
-  );
+    ].join('\n');
+  });
   const own = ['[Interface]', `PrivateKey = ${privateKey}`, `ListenPort = ${wireguardPort}`, ''];
   return [own.join('\n'), ...sections].join('');
 }
 
 /**
- * Tunnel packets of encrypted networks may use only the WireGuard interface, and nothing else may
- * use it. So containers, whose packets the node forwards, cannot send through it in the node's
- * name.
+ * Tunnel packets of encrypted networks and the edge's connections to their tasks may use only the
+ * WireGuard interface, and nothing else may use it. So containers, whose packets the node forwards,
+ * cannot send through it in the node's name.
+ *
+ * The rules that drop do not depend on the peers: a connection may outlast its route.
  */
-export function wireguardRules(link: string): NftTable {
+export function wireguardRules(
+  { address, block, peers }: DesiredWireguard,
+  link: string,
+): NftTable {
+  const isClient = peers.some((peer) => peer.block !== undefined);
+  const toTasks = [
+    `iifname "${link}" oifname "${hostLink}" ip daddr ${block} accept`,
+    `iifname "${hostLink}" oifname "${link}" ct direction reply accept`,
+  ];
   const hooks = new Map<string, readonly string[]>([
     [
       'input',
       [
         'type filter hook input priority filter; policy accept;',
         `udp dport ${encryptedTunnelPort} iifname != "${link}" drop`,
+        ...(isClient ? [`iifname "${link}" ct direction reply accept`] : []),
         `iifname "${link}" meta l4proto != udp drop`,
         `iifname "${link}" udp dport != ${encryptedTunnelPort} drop`,
       ],
@@ -140,14 +193,19 @@ export function wireguardRules(link: string): NftTable {
       [
         'type filter hook output priority filter; policy accept;',
         `udp dport ${encryptedTunnelPort} oifname != "${link}" drop`,
+        `ip saddr ${address} oifname != "${link}" oifname != "lo" drop`,
       ],
     ],
     [
       'forward',
       [
         'type filter hook forward priority filter; policy accept;',
+        ...(block === undefined ? [] : toTasks),
         `iifname "${link}" drop`,
         `oifname "${link}" drop`,
+        // Clients of published ports may have such an address, too.
+        'ct status dnat accept',
+        `iifname "${hostLink}" ip daddr ${wireguardRange} ct direction reply drop`,
       ],
     ],
   ]);

@@ -4,7 +4,8 @@
  */
 import { wireguardPort } from '#proto/model/mesh/tunnel-ports';
 import type { RunCommand } from '../command.ts';
-import type { DesiredWireguard, WireguardPeer } from './desired.ts';
+import { isSameList } from '../sandbox/nft-table.ts';
+import { allowedIps, type DesiredWireguard, type WireguardPeer } from './desired.ts';
 
 /** The interface as `wg` shows it, without the private key. */
 export interface WireguardDevice {
@@ -43,6 +44,11 @@ export function parseDump(text: string): WireguardDevice | undefined {
   };
 }
 
+/** The peer's own address among its allowed ones; empty if it has none. */
+export function meshAddressIn(allowed: string): string {
+  return /(?:^|,)(169\.254\.[\d.]+)\/32/.exec(allowed)?.[1] ?? '';
+}
+
 /** Describes the difference from the desired state; empty when there is none. */
 export function describeDevice(
   device: WireguardDevice,
@@ -53,10 +59,12 @@ export function describeDevice(
   const found: string[] = [];
   if (device.publicKey !== publicKey) found.push(`wrong WireGuard key of ${link}`);
   if (device.port !== wireguardPort) found.push(`wrong WireGuard port ${device.port}`);
-  for (const { hostname, publicKey: key, address } of desired.peers) {
+  for (const wants of desired.peers) {
+    const { hostname, publicKey: key } = wants;
     const peer = device.peers.get(key);
     // The endpoint may differ: WireGuard follows a peer to its current address.
-    const isRight = peer?.hasEndpoint === true && peer.allowed === `${address}/32`;
+    const allowed = peer?.allowed.split(',').sort();
+    const isRight = peer?.hasEndpoint === true && isSameList(allowed, allowedIps(wants).sort());
     if (!isRight)
       found.push(`${peer === undefined ? 'missing' : 'wrong'} WireGuard peer ${hostname}`);
   }

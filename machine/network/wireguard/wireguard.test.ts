@@ -8,9 +8,8 @@ import type { NetworkTable } from '#proto/gen/shoal';
 import { createNetworkTable, createTableNode } from '#proto/gen/shoal';
 import { NetworkExecutor } from '../executor.ts';
 import { RepairSchedule } from '../repair-schedule.ts';
-import { wireguardRules } from './desired.ts';
 import { WireguardKey } from './key.ts';
-import { wireguardNumberMax } from './numbers.ts';
+import { wireguardNumberMax, wireguardTable } from './numbers.ts';
 import type { WireguardMode } from './probe.ts';
 import { FakeNode } from './testing/fake-node.ts';
 import { NodeWireguard } from './wireguard.ts';
@@ -149,7 +148,7 @@ test('wireguard: changed by hand → reported and repaired; new handshakes where
   await wireguard.change();
   node.own.apply({
     kind: 'change-tables',
-    changes: [{ kind: 'delete-table', table: wireguardRules(link) }],
+    changes: [{ kind: 'delete-table', table: { family: 'inet', name: wireguardTable } }],
   });
   node.own.state = { ...node.own.state, routes: new Map() };
   assert.equal(

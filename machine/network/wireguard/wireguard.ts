@@ -1,6 +1,7 @@
 /**
  * Manages the node's part of the WireGuard mesh, which carries the tunnels of encrypted networks.
- * It exists while a table names an encrypted network for this node, and is repaired when it breaks.
+ * It exists while a table names an encrypted network for this node or its edge, and is repaired
+ * when it breaks.
  */
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
@@ -28,10 +29,10 @@ import {
   wireguardRules,
 } from './desired.ts';
 import type { WireguardKey } from './key.ts';
-import { wireguardNumberMax, wireguardTable } from './numbers.ts';
+import { edgeRouteTable, wireguardNumberMax, wireguardTable } from './numbers.ts';
 import type { WireguardMode } from './probe.ts';
 import { WireguardProgram } from './program.ts';
-import { describeDevice, newPeers, observeDevice } from './state.ts';
+import { describeDevice, meshAddressIn, newPeers, observeDevice } from './state.ts';
 
 /** How often to check `wireguard-go`: without it, all encrypted networks of the node are down. */
 const programPeriodMs = 2_000;
@@ -91,6 +92,10 @@ export class NodeWireguard {
    */
   #mayRemove = false;
   #isCleared = false;
+  /** Why the last change failed; empty if it did not. */
+  #failure = '';
+  /** The desired state of the last successful write. */
+  applied: DesiredWireguard | undefined;
 
   constructor(nodeId: string, options: WireguardOptions, deps: NodeWireguardDeps) {
     this.#nodeId = nodeId;
@@ -101,7 +106,7 @@ export class NodeWireguard {
     this.#reconciler = new Reconciler(
       {
         name: 'wireguard',
-        ownership: { ownsDevice, ownsLoopback: false, rules: 'none' },
+        ownership: { ownsDevice, ownsLoopback: false, rules: 'sources', ruleTable: edgeRouteTable },
         desired: () => this.#items(),
         written: () => this.#written(),
       },
@@ -122,7 +127,14 @@ export class NodeWireguard {
     await this.#reconciler.settled();
   }
 
-  /** Whether the node is on an encrypted network. */
+  /** Why the node cannot encrypt, as the rest of a sentence about it; empty if it can. */
+  get problem(): string {
+    const { mode } = this.#options;
+    if (mode.kind === 'none') return `has no WireGuard: ${mode.reason}`;
+    return this.#failure === '' ? '' : `could not set up WireGuard: ${this.#failure}`;
+  }
+
+  /** Whether the node is on an encrypted network, or its edge reaches one. */
   get isNeeded(): boolean {
     return this.#desired() !== undefined;
   }
@@ -165,8 +177,13 @@ export class NodeWireguard {
   }
 
   /** Resolves when the node has the desired state of this moment or a later one. */
-  change(): Promise<void> {
-    return this.#reconciler.change();
+  async change(): Promise<void> {
+    try {
+      await this.#reconciler.change();
+    } catch (error) {
+      this.#failure = explain(error);
+      throw error;
+    }
   }
 
   /** Compares with the kernel and repairs it. Resolves to what was wrong; empty if nothing was. */
@@ -186,7 +203,7 @@ export class NodeWireguard {
     if (this.#holders !== undefined || !this.isNeeded) return;
     const device = await observeDevice(this.#deps.run, this.#options.link);
     const peers = [...(device?.peers ?? [])];
-    this.#holders = new Map(peers.map(([key, { allowed }]) => [key, allowed.replace('/32', '')]));
+    this.#holders = new Map(peers.map(([key, { allowed }]) => [key, meshAddressIn(allowed)]));
   }
 
   #recordHolders({ peers }: DesiredWireguard): void {
@@ -207,14 +224,14 @@ export class NodeWireguard {
     const desired = this.#isCleared ? undefined : this.#desired();
     this.#writing = desired;
     if (desired !== undefined) {
-      const rules = { namespace: undefined, tables: [wireguardRules(link)] };
+      const rules = { namespace: undefined, tables: [wireguardRules(desired, link)] };
       return [rules, this.#device(desired), wireguardPart(desired, link)];
     }
     if (!this.#mayRemove && !this.#isCleared) return [];
     const removesTables = [{ family: 'inet', name: wireguardTable }];
     return [
       { key: 'stopped', faults: async () => [], apply: () => this.#program.stop() },
-      { namespace: undefined, removesLink: () => true, removesTables },
+      { namespace: undefined, removesLink: () => true, removesRules: true, removesTables },
     ];
   }
 
@@ -245,6 +262,8 @@ export class NodeWireguard {
     const peers = this.#newPeers.splice(0);
     const wasUp = this.#isUp;
     this.#isUp = desired !== undefined;
+    this.applied = desired;
+    this.#failure = '';
     if (desired === undefined) return;
     this.#recordHolders(desired);
     if (!wasUp) this.#programCheck?.wake();

@@ -15,6 +15,7 @@ import type { Kernel } from '#machine/network/kernel/kernel';
 import { openKernel } from '#machine/network/kernel/open';
 import type { OpenProbe } from '#machine/network/mesh/prober';
 import type { ProbeDeps } from '#machine/network/probe/probe';
+import type { WireguardKey } from '#machine/network/wireguard/key';
 import type { NetworkTable } from '#proto/gen/shoal';
 
 export const netnsDirectory = '/run/netns';
@@ -115,6 +116,8 @@ export class Host {
   readonly address: string;
   readonly address6: string;
   readonly prefix: string;
+  /** With a key, the host encrypts with `wireguard-go`. */
+  readonly key: WireguardKey | undefined;
   readonly #tables: SharedTables;
   readonly #openProbe: OpenProbe;
   readonly #hasEgressHook: boolean;
@@ -122,7 +125,14 @@ export class Host {
   readonly repairs: unknown[] = [];
   networks: ContainerNetworks;
 
-  constructor(number: number, tables: SharedTables, openProbe: OpenProbe, hasEgressHook = true) {
+  constructor(
+    number: number,
+    tables: SharedTables,
+    openProbe: OpenProbe,
+    hasEgressHook = true,
+    key?: WireguardKey,
+  ) {
+    this.key = key;
     this.number = number;
     this.nodeId = `node${number}`;
     this.netns = `${prefix}-h${number}`;
@@ -163,8 +173,8 @@ export class Host {
         hasEgressHook: this.#hasEgressHook,
         hasIpv6: true,
         encryption: {
-          mode: { kind: 'none', reason: 'the test gives it none' },
-          key: undefined,
+          mode: this.key ? { kind: 'program' } : { kind: 'none', reason: 'the test gives it none' },
+          key: this.key,
           link: `${prefix}w${this.number}`,
           underlayMtuBytes: 1500,
           pidFile: `/run/${this.prefix}wireguard.pid`,

@@ -9,8 +9,8 @@ const source = new URL('../../../machine/network/mesh/probe-socket.ts', import.m
 const program = `${transformSync(readFileSync(source, 'utf8'), { loader: 'ts' }).code}
   const sockets = [];
   process.on('disconnect', () => process.exit());
-  process.on('message', ({ id, order, value }) => {
-    if (order === 'open') sockets[id] = openProbe(value, () => process.send(id));
+  process.on('message', ({ id, order, value, source }) => {
+    if (order === 'open') sockets[id] = openProbe(value, () => process.send(id), source);
     else sockets[id][order](value);
   });`;
 
@@ -25,12 +25,12 @@ function start(netns: string): ChildProcess {
 export function probeFrom(netns: string): OpenProbe {
   const listeners: ((() => void) | undefined)[] = [];
   let child: ChildProcess | undefined;
-  return (address, onAnswer) => {
+  return (address, onAnswer, source) => {
     child ??= start(netns).on('message', (id) => listeners[Number(id)]?.());
     child.unref();
     child.channel?.unref();
     const id = listeners.push(onAnswer) - 1;
-    child.send({ id, order: 'open', value: address });
+    child.send({ id, order: 'open', value: address, source });
     return {
       ask: (packetBytes) => child?.send({ id, order: 'ask', value: packetBytes }),
       close: () => {

@@ -72,7 +72,10 @@ export class FakeNode {
       peers: new Map(
         peers.map((section) => [
           value(section, 'PublicKey'),
-          { allowed: value(section, 'AllowedIPs'), endpoint: value(section, 'Endpoint') },
+          {
+            allowed: value(section, 'AllowedIPs').replaceAll(' ', ''),
+            endpoint: value(section, 'Endpoint'),
+          },
         ]),
       ),
     };
