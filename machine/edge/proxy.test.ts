@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { accept } from './accept.ts';
+import { bundleOf } from './certificates.ts';
+import { commandsFor } from './commands.ts';
+import { freshLayout, type Layout, nextLayout } from './layout.ts';
+import { parseProcesses } from './master.ts';
+import { Program } from './program.ts';
+import { backendOf, certificateFor, desiredOf, routeOf } from './testing/samples.ts';
+
+const features = { hasIdleClose: true, hasWebSocketOption: true };
+const certificates = new Map<string, string>();
+const empty = freshLayout({ routes: [], challenges: new Map(), certificates });
+const seeded = { seed: 1, numRuns: 50 };
+
+test('accept: syntax in any text → left out with a problem, the rest is served', () => {
+  const good = routeOf('good.test', [backendOf('t')]);
+  for (const mark of [';', '\n', '\r', ' ', '\t', '\\', '"', '#', '%', '<<', '\0', 'é', ':']) {
+    const text = (start: string): string => `${start}${mark}evil`;
+    const cases = [
+      desiredOf([routeOf(text('a'))]),
+      desiredOf([routeOf(text('a/b'))]),
+      desiredOf([routeOf('a', [backendOf(text('t'))])]),
+      desiredOf([routeOf('a', [backendOf('t', { address: text('10.0.0.1') })])]),
+      desiredOf([routeOf('a', [backendOf('t', { source: text('10.0.0.1') })])]),
+      desiredOf([], { challenges: new Map([[text('a'), 'b']]) }),
+      desiredOf([], { challenges: new Map([['a', text('b')]]) }),
+      desiredOf([], { trustedProxies: [text('10.0.0.0/8')] }),
+    ];
+    for (const desired of cases) {
+      const { problems, ...rest } = accept({ ...desired, routes: [...desired.routes, good] });
+      assert.equal(problems.length, 1);
+      assert.doesNotMatch(JSON.stringify([rest, [...rest.challenges]]), /evil/);
+      assert.deepEqual(rest.routes.at(-1), good);
+    }
+  }
+});
+
+test('layout: any history → routes keep their slots and take no used or blocked one', () => {
+  const history = fc.array(fc.subarray(['a', 'b', 'c', 'd', 'e', 'f']), { minLength: 5 });
+  const check = (steps: string[][]): void => {
+    let served: Layout = { ...empty, slotCount: 6 };
+    for (const hosts of steps) {
+      const routes = hosts.map((host) => routeOf(host));
+      const next = nextLayout({ routes, challenges: new Map(), certificates }, served, [2]);
+      assert.equal(next === undefined, new Set([...hosts, ...served.pools.keys()]).size > 5);
+      if (next === undefined) continue;
+      const used = new Set([2, ...[...served.pools.values()].map(({ slot }) => slot)]);
+      for (const [key, { slot }] of next.pools) {
+        if (served.pools.has(key)) assert.equal(slot, served.pools.get(key)?.slot);
+        else assert.ok(slot < 6 && !used.has(slot));
+        used.add(slot);
+      }
+      served = next;
+    }
+  };
+  fc.assert(fc.property(history, check), seeded);
+});
+
+test('commands: two tasks swap their weights → one rises before the other falls', () => {
+  const [served, next] = [1, 0].map((weight) => {
+    const backends = [backendOf('blue', { weight }), backendOf('green', { weight: 1 - weight })];
+    return freshLayout({ routes: [routeOf('a', backends)], challenges: new Map(), certificates });
+  }) as [Layout, Layout];
+  const rest = { retired: new Set<string>(), pems: new Map<string, string>(), features };
+  assert.deepEqual(
+    commandsFor({ served, next, ...rest }).map(({ line }) => line.replace(/:\S+/, '')),
+    ['set server r0/green weight 1', 'set server r0/blue weight 0'],
+  );
+  assert.deepEqual(commandsFor({ served, next: served, ...rest }), []);
+});
+
+test('bundle: CRLF and text around the blocks → the clean bundle; a wrong key → refused', () => {
+  const { chain, key } = certificateFor('a.test');
+  const dirty = (pem: string): string => `note\n\n${pem}\nshow info\n`.replaceAll('\n', '\r\n');
+  assert.equal(bundleOf({ chain: dirty(chain), key: dirty(key) }), chain + key);
+  assert.throws(() => bundleOf({ chain, key: certificateFor('b').key }), /another certificate/);
+  assert.throws(() => bundleOf({ chain: key, key }), /no certificate/);
+});
+
+test('processes: with or without the column of HAProxy 2.4 → reloads and workers', () => {
+  const texts = [
+    '#<PID> <type> <reloads>\n7 master 3 [failed: 1]\n# workers\n9 worker 0\n8 worker 1\n',
+    '#<PID> <type> <relative PID> <reloads>\n7 master 0 3\n9 worker 1 0\n8 worker [was: 1] 1\n',
+  ];
+  for (const text of texts) assert.deepEqual(parseProcesses(text), { reloads: 3, workers: [9, 8] });
+});
+
+test('program: missing or too old → the error says what to install', async () => {
+  const run = async (): Promise<{ code: number; stdout: string; stderr: string }> => ({
+    code: 0,
+    stdout: 'HA-Proxy version 2.2.9-2 2023/04/10',
+    stderr: '',
+  });
+  await assert.rejects(new Program([], run).require(false), /apt-get install haproxy/);
+  await assert.rejects(new Program([process.execPath], run).require(false), /2.2.9 is too old/);
+});
