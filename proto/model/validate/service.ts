@@ -14,6 +14,7 @@ import {
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
 import { validateDependsOn } from '../depends-on.ts';
+import { parseFollowPolicy } from '../images/follow.ts';
 import { completionsMax, portMax, portsMax, replicasMax } from '../limits.ts';
 import { parseRebalancePolicy } from '../scaling/rebalance.ts';
 import { parseScalePolicy } from '../scaling/scale-policy.ts';
@@ -67,6 +68,7 @@ const topicChecks = [
   [settings.rebalance, parseRebalancePolicy],
   [settings.dependsOn, validateDependsOn],
   [settings.route, validateRoutes],
+  [settings.imageFollow, parseFollowPolicy],
 ] as const;
 
 function validateServiceSettings(spec: ServiceSpec, earlier: (ServiceSpec | undefined)[]): void {
