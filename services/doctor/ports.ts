@@ -7,6 +7,8 @@ const managerPort = 2377;
 const tunnelPort = 4789;
 export const encryptedPort = 51821;
 const encryptedTunnelPort = 4790;
+/** HTTP and HTTPS, on nodes that serve routes. */
+export const edgePorts: readonly number[] = [80, 443];
 
 export interface NeededPort extends NodePort {
   readonly use: string;

@@ -9,12 +9,13 @@ import {
   checkTime,
   describeLack,
 } from './checks/machine.ts';
+import { checkRoutes } from './checks/routes.ts';
 import { checkBenchmark, checkSwarm } from './checks/swarm.ts';
 import { type EntranceFacts, type Facts, type Finding, type Topic, topics } from './types.ts';
 
 const checks = [
   ...[checkKernel, checkFirewall, checkLinks, checkPeers, checkDocker, checkDisk, checkTime],
-  ...[checkNames, checkBuilds, checkSwarm, checkBenchmark],
+  ...[checkNames, checkBuilds, checkRoutes, checkSwarm, checkBenchmark],
 ];
 
 export function findingsOf(facts: Facts): readonly Finding[] {

@@ -1,5 +1,6 @@
 /** What `shoal doctor` reads of a machine, and what it reports. */
 import type { FirewallTable } from '#machine/network/firewall/verdict';
+import type { RoutesJson } from '#services/api-types/edge';
 import type { InfoJson } from '#services/api-types/node';
 
 /** Topics in the order of the report. */
@@ -12,6 +13,7 @@ export const topics = [
   'Time',
   'Names and registries',
   'Builds',
+  'Routes',
   'Swarm',
   'CIS Docker Benchmark, section 7',
 ] as const;
@@ -67,6 +69,15 @@ export interface Entrance {
   readonly isInTakeover?: boolean;
 }
 
+/** What the machine has for serving routes. */
+export interface Edge {
+  readonly hasHaproxy: boolean;
+  /** Whether the HAProxy of shoald runs. */
+  readonly isRunning: boolean;
+  /** The ports of routes on which something else listens. */
+  readonly takenPorts: readonly { readonly port: number; readonly owner: string }[];
+}
+
 /** Facts that need no daemon. */
 export interface Machine extends Entrance {
   readonly missingPrograms: readonly string[];
@@ -81,6 +92,7 @@ export interface Machine extends Entrance {
   readonly resolvConf: string;
   /** `version` is what `buildah --version` prints; undefined if it is not installed. */
   readonly builder: { readonly version: string | undefined; readonly hasNetavark: boolean };
+  readonly edge: Edge;
   /** The proxy of the user's environment; empty for none. */
   readonly shellProxy: string;
 }
@@ -121,4 +133,6 @@ export interface Facts extends EntranceFacts {
   readonly machine: Machine;
   readonly settings: SwarmSettings | undefined;
   readonly registries: readonly Reached[];
+  /** Only managers know the routes. */
+  readonly routes?: (RoutesJson & { readonly nowMs: number }) | undefined;
 }

@@ -2,10 +2,11 @@
 
 import type { Command } from 'commander';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
+import type { RoutesJson } from '#services/api-types/edge';
 import type { NetworkJson } from '#services/api-types/node';
 import { reachPeers, reachRegistries } from '#services/doctor/read/reach';
 import { findingsAtEntrance, findingsOf, renderReport } from '#services/doctor/report';
-import type { DaemonInfo, Finding, SwarmSettings } from '#services/doctor/types';
+import type { DaemonInfo, Facts, Finding, SwarmSettings } from '#services/doctor/types';
 import { ApiError, type Client } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -54,12 +55,28 @@ async function readSettings(
   }
 }
 
+/** Undefined on workers, without a leader, and with an older one. */
+async function readRoutes(
+  context: Context,
+  info: DaemonInfo | undefined,
+): Promise<Facts['routes']> {
+  if (info?.Swarm.ControlAvailable !== true) return undefined;
+  try {
+    const routes = await context.client().get<RoutesJson>('/shoal/v1/routes');
+    return { ...routes, nowMs: context.nowMs() };
+  } catch (error) {
+    if (error instanceof ApiError) return undefined;
+    throw error;
+  }
+}
+
 interface DoctorFlags {
   readonly json?: boolean;
   readonly peer: readonly string[];
 }
 
-async function examine({ client, machine, print }: Context, flags: DoctorFlags): Promise<void> {
+async function examine(context: Context, flags: DoctorFlags): Promise<void> {
+  const { client, machine, print } = context;
   if (!machine.isRoot()) {
     throw new Error('only root can test the kernel and read the firewall: use sudo');
   }
@@ -71,6 +88,7 @@ async function examine({ client, machine, print }: Context, flags: DoctorFlags):
     info,
     machine: await machine.readAll(info?.DockerRootDir ?? defaultDataRoot),
     settings: await readSettings(client(), info),
+    routes: await readRoutes(context, info),
     registries: info === undefined ? [] : await reachRegistries(info, machine.reach),
     peers: await reachPeers([...new Set([...managers, ...flags.peer])], machine.reach),
   };

@@ -7,7 +7,7 @@ import {
   type FirewallTable,
 } from '#machine/network/firewall/verdict';
 import { hostLink } from '#machine/network/names';
-import { neededPorts, swarmLink } from '../ports.ts';
+import { type NeededPort, neededPorts, swarmLink } from '../ports.ts';
 import type { EntranceFacts, Finding } from '../types.ts';
 
 const topic = 'Firewall';
@@ -90,25 +90,34 @@ function forwarding(tables: readonly FirewallTable[]) {
   };
 }
 
-export function checkFirewall({ machine, info }: EntranceFacts): Finding[] {
-  const { firewallTables: tables, firewallProblems, links } = machine;
+/** One finding for each of the ports that a firewall closes. */
+export function checkPorts(
+  { machine, info }: EntranceFacts,
+  ports: readonly NeededPort[],
+): Finding[] {
+  const { firewallTables: tables, links } = machine;
   const family = info?.Swarm.NodeAddr.includes(':') === true ? 6 : 4;
   const arrival = { family, link: swarmLink(links, info)?.name } as const;
+  return ports.flatMap((needed) =>
+    closedPorts(tables, [needed], needed.arrival ?? arrival).map(({ chain }): Finding => {
+      const manager = managerOf(chain, tables);
+      return {
+        topic,
+        level: needed.isRequired ? 'problem' : 'advice',
+        message:
+          `port ${needed.port}/${needed.protocol} is closed by the chain ${chain}: ${needed.use}` +
+          kept(manager),
+        fix: openPort(manager, chain, needed),
+      };
+    }),
+  );
+}
+
+export function checkFirewall(facts: EntranceFacts): Finding[] {
+  const { firewallTables: tables, firewallProblems } = facts.machine;
   return [
     ...firewallProblems.map((message): Finding => ({ topic, level: 'advice', message })),
-    ...neededPorts(info).flatMap((needed) =>
-      closedPorts(tables, [needed], needed.arrival ?? arrival).map(({ chain }): Finding => {
-        const manager = managerOf(chain, tables);
-        return {
-          topic,
-          level: needed.isRequired ? 'problem' : 'advice',
-          message:
-            `port ${needed.port}/${needed.protocol} is closed by the chain ${chain}: ${needed.use}` +
-            kept(manager),
-          fix: openPort(manager, chain, needed),
-        };
-      }),
-    ),
+    ...checkPorts(facts, neededPorts(facts.info)),
     ...droppingChains(tables, hostLink).map(forwarding(tables)),
   ];
 }

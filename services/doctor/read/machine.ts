@@ -17,6 +17,7 @@ import { netnsDirectory } from '#services/node/paths';
 import { takeoverFilePath } from '#services/node/takeover/settings-file';
 import type { Disk, Entrance, Link, Machine } from '../types.ts';
 import { readBuilder } from './builder.ts';
+import { readEdge } from './edge.ts';
 import { parseListeners } from './listeners.ts';
 import { type Reach, reach } from './reach.ts';
 import { runProgram } from './run-program.ts';
@@ -119,6 +120,7 @@ export async function readMachine(
     isTimeSynchronized: await isTimeSynchronized(run),
     resolvConf: await textOf('/etc/resolv.conf'),
     builder: await readBuilder(run),
+    edge: await readEdge(run),
     shellProxy: maskPassword(HTTPS_PROXY || https_proxy || ''),
   };
 }

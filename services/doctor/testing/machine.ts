@@ -22,6 +22,7 @@ export const healthyMachine: Machine = {
   isTimeSynchronized: true,
   resolvConf: 'nameserver 192.0.2.53\n',
   builder: { version: 'buildah version 1.28.2 (', hasNetavark: false },
+  edge: { hasHaproxy: true, isRunning: false, takenPorts: [] },
   isDockerRunning: false,
   shellProxy: '',
 };

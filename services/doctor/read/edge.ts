@@ -1,0 +1,40 @@
+/** Reads whether this machine has HAProxy, and what listens on the ports of routes. */
+import { existsSync } from 'node:fs';
+import { readdir, readFile, readlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { unlessMissing } from '#lib/errors';
+import { masterSocket } from '#machine/edge/master';
+import { Program, programPaths } from '#machine/edge/program';
+import { portOwner } from '#machine/edge/taken-ports';
+import type { RunCommand } from '#machine/network/command';
+import { edgePorts } from '../ports.ts';
+import type { Edge } from '../types.ts';
+
+function whileAlive<T>(reading: Promise<T>): Promise<T | undefined> {
+  return unlessMissing(reading, 'ESRCH', 'EACCES', 'EPERM');
+}
+
+/** Tells the daemon's HAProxy from that of the distribution, and from one in a container. */
+async function isProxyRunning(): Promise<boolean> {
+  const network = await readlink('/proc/self/ns/net');
+  for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
+    const line = (await whileAlive(readFile(`/proc/${pid}/cmdline`, 'utf8'))) ?? '';
+    const [program = '', ...args] = line.split('\0');
+    const directory = args.includes('-C') ? args[args.indexOf('-C') + 1] : undefined;
+    if (!program.endsWith('haproxy') || directory === undefined) continue;
+    if ((await whileAlive(readlink(`/proc/${pid}/ns/net`))) !== network) continue;
+    if (existsSync(join(directory, masterSocket))) return true;
+  }
+  return false;
+}
+
+export async function readEdge(run: RunCommand): Promise<Edge> {
+  const isRunning = await isProxyRunning();
+  const takenPorts: Edge['takenPorts'][number][] = [];
+  for (const port of isRunning ? [] : edgePorts) {
+    const owner = await portOwner(port);
+    if (owner !== undefined) takenPorts.push({ port, owner });
+  }
+  const hasHaproxy = (await new Program(programPaths(), run).version()) !== '';
+  return { hasHaproxy, isRunning, takenPorts };
+}
