@@ -69,6 +69,8 @@ describe('rights', () => {
     backend = site.api.backend;
     taskId = await site.deploy('bank');
     viewer = await site.user('vic', 'viewer');
+    // The first reader of the root makes the authority for routes, whatever the role.
+    await site.api.get('/shoal/v1/routes/ca');
   });
   after(() => site.stop());
 
