@@ -51,6 +51,8 @@ export interface ServiceRow extends StackedRow {
   readonly Routes?: readonly string[];
   /** The current or last release, without its preview token. */
   readonly Release?: ReleaseJson;
+  /** Why the service does not follow the tag of its image, if it should. */
+  readonly FollowProblem?: string;
   /** Set while a takeover has not moved the service to Shoal. */
   readonly RunsInDocker?: true;
 }

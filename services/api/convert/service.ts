@@ -13,6 +13,7 @@ import { isScheduled, nextDueMs } from '#proto/model/schedule/status';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import type { ReleaseJson } from '#services/api-types/edge';
 import { encodeOrEmpty } from './codec.ts';
+import { followJson } from './follow.ts';
 import { ifSet, metaJson } from './meta.ts';
 import { releaseJson } from './release.ts';
 import { autoscaleJson, rebalanceJson, specWithLiveReplicas } from './scaling.ts';
@@ -97,5 +98,6 @@ export function serviceJson(service: Service, status?: ServiceStatus) {
     ...ifSet('AutoscaleStatus', autoscaleJson(service)),
     ...ifSet('RebalanceStatus', service.rebalance && rebalanceJson(service.rebalance)),
     ...ifSet<'ReleaseStatus', ReleaseJson>('ReleaseStatus', releaseJson(service)),
+    ...ifSet('FollowStatus', followJson(service)),
   };
 }

@@ -14,6 +14,7 @@ import {
 import { stackOf } from '#proto/model/access/roles';
 import { routesOf } from '#proto/model/edge/routes';
 import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
+import { followStatusOf } from '#proto/model/images/follow';
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
 import { conditionsOf } from '#proto/model/node/conditions';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
@@ -108,6 +109,7 @@ function serviceRow(service: Service): ServiceRow {
     UpdateMessage: updateStatus?.message ?? '',
     ...(routes.length === 0 ? {} : { Routes: routes }),
     ...ifSet('Release', releaseJson(service)),
+    ...ifSet('FollowProblem', followStatusOf(service)?.problem),
     ...(service.isHeld ? { RunsInDocker: true } : {}),
   };
 }

@@ -41,3 +41,18 @@ export function prettyRelease({ ReleaseStatus: release }: ServiceJson, nowMs: nu
     ['Preview header', release.PreviewToken && `Shoal-Preview: ${release.PreviewToken}`],
   ]);
 }
+
+export function prettyFollowing({ Spec, FollowStatus }: ServiceJson, nowMs: number): string {
+  const period = Spec.Labels?.[settings.imageFollow.name];
+  if (period === undefined) return '';
+  const { Image, Digest, FoundAt, FailedDigests = [], Problem, RetryAt } = FollowStatus ?? {};
+  return block('Following', [
+    ['Tag', Image],
+    ['Every', period],
+    ['Newest digest', Digest],
+    ['Found', ago(nowMs, FoundAt)],
+    ['Failed digests', FailedDigests.join(' ')],
+    ['Problem', Problem],
+    ['Next attempt', RetryAt],
+  ]);
+}

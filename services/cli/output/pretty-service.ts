@@ -10,7 +10,7 @@ import type { ContainerSpecJson, ResourcesJson, UpdateConfigJson } from '#servic
 import { shmPath } from '../../parse/mount.ts';
 import { ago } from './human.ts';
 import { block, labelLines, lines, section } from './pretty.ts';
-import { prettyRelease, prettyRoutes } from './pretty-release.ts';
+import { prettyFollowing, prettyRelease, prettyRoutes } from './pretty-release.ts';
 
 const nanosPerCpu = 1e9;
 
@@ -237,6 +237,7 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     schedule(service, nowMs),
     updateStatus(service, nowMs),
     prettyRelease(service, nowMs),
+    prettyFollowing(service, nowMs),
     placement(service),
     rollout('Update', Spec.UpdateConfig),
     rollout('Rollback', Spec.RollbackConfig),

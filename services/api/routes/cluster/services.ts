@@ -18,6 +18,7 @@ import { hasRole } from '#proto/model/access/roles';
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
+import { followWarnings } from '../../convert/follow.ts';
 import { ifSet } from '../../convert/meta.ts';
 import { releaseWithTokenJson } from '../../convert/release.ts';
 import { scalingWarnings } from '../../convert/scaling.ts';
@@ -29,7 +30,7 @@ import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
 import { historyRoutes } from './history.ts';
 import { ingressOf } from './ingress.ts';
-import { refuseOlderLeader } from './policy.ts';
+import { refuseIgnoredFeatures, refuseOlderLeader } from './policy.ts';
 import { rebalanceRoutes } from './rebalance.ts';
 import { releaseRoutes } from './releases.ts';
 import { resolveService } from './resolve.ts';
@@ -100,6 +101,7 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const read = withSwapSettings(await readServiceSpec(deps, control, request), request);
   const spec = withRequestAuth(read, request);
   if (needsHostAccess(spec.task)) await refuseOlderLeader(control, request);
+  await refuseIgnoredFeatures(control, request, spec);
   const query = CreateServiceRequest.create({ spec });
   const { service } = await control.createService(query, callOptions(request));
   const { id } = must(service, 'control returns the created service');
@@ -118,6 +120,7 @@ function warningsJson(
     ...swapWarnings(spec, backend),
     ...pinWarnings.warningsOf(spec),
     ...scalingWarnings(spec, stored, before),
+    ...followWarnings(spec, stored),
   ];
   return warnings.length === 0 ? null : warnings;
 }
@@ -142,6 +145,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const sent = withStoredNotation(whole, current);
   const next = rollback === Rollback.NONE ? sent : current.previousSpec;
   if (needsHostAccess(next?.task)) await refuseOlderLeader(control, request);
+  if (next !== undefined) await refuseIgnoredFeatures(control, request, next, current.spec);
   const query = UpdateServiceRequest.create({
     serviceId: current.id,
     serviceVersion,

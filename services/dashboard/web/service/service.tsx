@@ -79,6 +79,7 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
       </PageHead>
       <ServiceFacts service={service} />
       <Notice tone="warn">{service.Autoscale?.Problem}</Notice>
+      <Notice tone="warn">{service.FollowProblem}</Notice>
       {isUnderWay(release) && <Release key={service.ID} service={service} release={release} />}
       <nav class="tabs" aria-label="Service">
         {offered.map((each, at) => (
