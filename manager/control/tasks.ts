@@ -1,7 +1,7 @@
 /** Lists tasks, and removes single ones. */
 import { slices } from '#lib/slices';
 import type { ReadTx } from '#manager/store/types';
-import type { ListTasksRequestFilters, Task } from '#proto/gen/swarm';
+import { type ListTasksRequestFilters, ReleaseStatusState, type Task } from '#proto/gen/swarm';
 import { matchesSpec } from '#proto/model/revision/revision';
 import { taskName } from '#proto/model/task-name';
 import { emptyOrIncludes, emptyOrSome, matchesFilters } from './filters.ts';
@@ -74,6 +74,8 @@ function matches(view: ReadTx, filters: ListTasksRequestFilters | undefined, tas
 function isUpToDate(view: ReadTx, task: Task): boolean {
   const service = view.service.get(task.serviceId);
   if (service === undefined) return false;
+  // Docker's clients report success once each slot runs such a task, which a canary has not earned.
+  if (service.release?.state === ReleaseStatusState.HOLDING) return false;
   const iteration = service.jobStatus?.jobIteration;
   if (iteration !== undefined) return task.jobIteration?.index === iteration.index;
   const defaultLog = view.cluster.all()[0]?.spec?.taskDefaults?.logDriver;

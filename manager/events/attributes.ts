@@ -17,6 +17,7 @@ import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { isTerminal, observedState, taskStateText } from '#proto/model/task-state';
+import { hasNewFigures, releaseAttributes } from './release.ts';
 
 type Attributes = Record<string, string>;
 
@@ -41,7 +42,10 @@ function imageOf(service: Service): string {
   return service.spec?.task?.container?.image ?? '';
 }
 
-function serviceAttributes(service: Service, previous: Service | undefined): Attributes {
+function serviceAttributes(
+  service: Service,
+  previous: Service | undefined,
+): Attributes | undefined {
   const attributes: Attributes = { name: service.spec?.annotations?.name ?? '' };
   if (previous === undefined) return attributes;
   addChange(attributes, 'image', imageOf(previous), imageOf(service));
@@ -53,7 +57,9 @@ function serviceAttributes(service: Service, previous: Service | undefined): Att
   const states = [updateStateText(previous.updateStatus), updateStateText(service.updateStatus)];
   addChange(attributes, 'updatestate', states[0] ?? '', states[1] ?? '');
   addChange(attributes, 'rebalancestate', rebalanceText(previous), rebalanceText(service));
-  return attributes;
+  Object.assign(attributes, releaseAttributes(service, previous));
+  const isNews = Object.keys(attributes).length > 1 || !hasNewFigures(service, previous);
+  return isNews ? attributes : undefined;
 }
 
 const availabilityTexts: Readonly<Record<Availability, string>> = {

@@ -2,6 +2,7 @@
  * Says why tasks of a service are not running, and what would help. It asks the scheduler's and the
  * orchestrator's own rules about the stored state, so it needs no records and works on any manager.
  */
+
 import { slices } from '#lib/slices';
 import { placementCheck } from '#manager/orchestrator/placement';
 import {
@@ -35,6 +36,7 @@ import {
   sliceSize,
 } from './finding.ts';
 import { type Explained, explainPending, explainSkippedNodes } from './placement.ts';
+import { sideOf } from './release.ts';
 import { explainTask } from './task.ts';
 import { explainUpdate } from './update.ts';
 
@@ -107,7 +109,7 @@ async function explainSlots(scope: Scope, slots: readonly Slot[]): Promise<Expla
     for (const slot of part) {
       for (const task of representatives(slot)) {
         if (isPending(task)) pending.push(task);
-        else add(explainTask(scope, task, slot), [task]);
+        else add(explainTask(scope, task, sideOf(scope.service, task, slot)), [task]);
       }
     }
   }

@@ -31,6 +31,7 @@ export interface Finding {
     | 'ended'
     | 'starting'
     | 'update'
+    | 'release'
     | 'takeover'
     | 'nodes';
   readonly needsAction: boolean;

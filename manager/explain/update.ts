@@ -1,14 +1,18 @@
 /** Explains an update that is under way, has paused, or was rolled back by itself. */
+
 import { listRevisions } from '#manager/history/revisions';
 import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
 import { type ServiceRevision, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { isSideBySide } from '#proto/model/release/release';
 import { type Finding, type Hint, hint, type Scope, serviceName } from './finding.ts';
+import { explainRelease } from './release.ts';
 
 const { COMPLETED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
 
 export function explainUpdate(scope: Scope): Finding | undefined {
   const { view, service } = scope;
+  if (isSideBySide(service)) return explainRelease(scope);
   const reason = service.updateStatus?.message ?? '';
   if (isUnderWay(service)) return { kind: 'update', needsAction: false, reason };
   const history = hint('See what changed', 'service', 'history', serviceName(scope));

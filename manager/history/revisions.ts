@@ -3,24 +3,39 @@
  * the two cannot disagree after a crash. Leaders of older versions record nothing; what the service
  * still tells about their changes is filled in.
  */
+
 import { must } from '#lib/assert';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import {
   ServiceRevisionCause as Cause,
+  type ReleaseStatus,
+  ReleaseStatusState,
   type Service,
   ServiceRevision,
   type ServiceSpec,
   type Version,
 } from '#proto/gen/swarm';
+import { openRelease } from '#proto/model/release/release';
+import { abortedRelease, completedRelease } from '#proto/model/release/transitions';
 import { isSameSpec, keptSpec, networkNamesOf } from './specs.ts';
-import { decodeRevision, pruneRevisions, putRevision, storedRevisions } from './storage.ts';
+import {
+  decodeRevision,
+  pruneRevisions,
+  putRevision,
+  storedRevision,
+  storedRevisions,
+} from './storage.ts';
 
 /** Oldest first. The last one is the current spec. */
 export function listRevisions(view: ReadTx, service: Service): readonly ServiceRevision[] {
   const revisions = storedRevisions(view, service.id).map(decodeRevision);
   revisions.push(...unrecorded(view, service, revisions.at(-1)));
   const current = must(revisions.pop(), 'the current spec is a revision');
-  return [...revisions, { ...current, rollout: service.updateStatus ?? current.rollout }];
+  revisions.push({ ...current, rollout: service.updateStatus ?? current.rollout });
+  const { release } = service;
+  return revisions.map((each) =>
+    each.number === release?.revision ? withRelease(each, release) : each,
+  );
 }
 
 /** `service` is the stored object. */
@@ -41,6 +56,7 @@ export interface SpecChange {
 export function recordChange(tx: WriteTx, change: SpecChange): void {
   const { before, after } = change;
   const last = closeLast(tx, change);
+  closeRelease(tx, change);
   if (!isSameSpec(last.spec, after.spec)) {
     putRevision(tx, after.id, {
       ...revisionOf(tx, after),
@@ -66,6 +82,25 @@ function closeLast(tx: WriteTx, { before, after, cause }: SpecChange): ServiceRe
   return last;
 }
 
+/** Saves the outcome of a release before the next one takes its place in the service. */
+function closeRelease(tx: WriteTx, { before, after }: SpecChange): void {
+  const { release } = before;
+  const next = after.release?.revision;
+  if (release === undefined || next === release.revision) return;
+  const revision = storedRevision(tx, before.id, release.revision);
+  if (revision === undefined) return;
+  let last = release;
+  if (release.state === ReleaseStatusState.PROMOTED) last = completedRelease(release);
+  if (release.state === ReleaseStatusState.HOLDING) {
+    last = abortedRelease(before, release, `replaced by the canary of revision ${next}`);
+  }
+  putRevision(tx, before.id, withRelease(revision, last));
+}
+
+function withRelease(revision: ServiceRevision, release: ReleaseStatus): ServiceRevision {
+  return { ...revision, release: { ...release, previewToken: '' } };
+}
+
 function revisionOf(tx: WriteTx, { spec, specVersion, meta }: Service): ServiceRevision {
   return { ...describe(tx, spec, specVersion), createdAt: meta?.updatedAt, actor: tx.actor };
 }
@@ -84,11 +119,13 @@ function isScaling({ before: { spec: old }, after: { spec }, cause }: SpecChange
   return isSameSpec(old, { ...spec, replicated: old?.replicated });
 }
 
-function restoredBy(view: ReadTx, { after, cause, restored }: SpecChange): number {
+function restoredBy(view: ReadTx, { before, after, cause, restored }: SpecChange): number {
   if (cause === Cause.UPDATE) return 0;
   if (restored !== undefined) return restored;
+  // The stable spec differs from its revision if the service was scaled during the release.
+  const stable = openRelease(before)?.stableRevision ?? 0;
   const revisions = storedRevisions(view, after.id).map(decodeRevision);
-  return revisions.findLast(({ spec }) => isSameSpec(spec, after.spec))?.number ?? 0;
+  return revisions.findLast(({ spec }) => isSameSpec(spec, after.spec))?.number ?? stable;
 }
 
 /** The previous and the current spec, as far as they came after the last stored revision. */

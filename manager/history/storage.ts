@@ -17,6 +17,20 @@ export function storedRevisions(view: ReadTx, serviceId: string): readonly Resou
   return view.resource.withIdPrefix(`${serviceId}@`);
 }
 
+/** Undefined if the revision is no longer kept. */
+export function storedRevision(
+  view: ReadTx,
+  serviceId: string,
+  number: number,
+): ServiceRevision | undefined {
+  const resource = view.resource.get(idOf(serviceId, number));
+  return resource && decodeRevision(resource);
+}
+
+function idOf(serviceId: string, number: number): string {
+  return `${serviceId}@${String(number).padStart(numberDigits, '0')}`;
+}
+
 export function serviceIdOf({ id }: Resource): string {
   return id.slice(0, id.lastIndexOf('@'));
 }
@@ -27,7 +41,7 @@ export function decodeRevision({ payload }: Resource): ServiceRevision {
 
 /** Creates or replaces the revision. */
 export function putRevision(tx: WriteTx, serviceId: string, revision: ServiceRevision): void {
-  const id = `${serviceId}@${String(revision.number).padStart(numberDigits, '0')}`;
+  const id = idOf(serviceId, revision.number);
   // The encoder returns a part of a shared buffer, which the store would keep alive.
   const value = new Uint8Array(ServiceRevision.encode(revision));
   const resource = Resource.create({

@@ -110,6 +110,21 @@ export class Draft {
     this.#steps.push([this.#create(key, task)]);
   }
 
+  /** A draft of its own for some of the tasks, which treats them as all tasks of `service`. */
+  side(service: Service, belongs: (task: Task) => boolean): Draft {
+    const tasks = this.info.tasks.filter(belongs);
+    const side = new Draft({ ...this.info, service, tasks }, this.#grouping);
+    side.hold(this.#waitReason);
+    return side;
+  }
+
+  /** Takes over the steps of a side. The slots of this draft do not show their effects. */
+  merge(side: Draft): void {
+    assert(Object.keys(side.#patch).length === 0, 'a side changes only its tasks');
+    for (const step of side.#steps) this.#steps.push(step);
+    this.wakeAt(side.#wakeAtMs);
+  }
+
   finish(): Plan {
     const patch = this.#patch;
     const steps: Change[][] =

@@ -41,6 +41,7 @@ export type ServicePatch = Partial<
     | 'jobStatus'
     | 'autoscale'
     | 'rebalance'
+    | 'release'
     | 'dependenciesMet'
   >
 >;

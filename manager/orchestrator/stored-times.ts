@@ -54,11 +54,13 @@ export class StoredTimes {
     const updateStatus = this.#translate(service.updateStatus, 'completedAt');
     const dependenciesMet = this.#translate(service.dependenciesMet, 'at');
     const jobStatus = this.#translate(service.jobStatus, 'lastExecution');
+    const release = this.#translate(service.release, 'stepStartedAt');
     const isRight =
+      release === service.release &&
       updateStatus === service.updateStatus &&
       dependenciesMet === service.dependenciesMet &&
       jobStatus === service.jobStatus;
-    return isRight ? service : { ...service, updateStatus, dependenciesMet, jobStatus };
+    return isRight ? service : { ...service, updateStatus, dependenciesMet, jobStatus, release };
   }
 
   node(node: Node): Node {

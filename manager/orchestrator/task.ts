@@ -3,6 +3,7 @@
  * container, and when that happened. Times are in milliseconds on the leader's present clock:
  * `clocks/stored-times.ts` has translated them for a plan.
  */
+
 import {
   type Node,
   NodeSpecAvailability,
@@ -12,6 +13,8 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
@@ -78,6 +81,12 @@ export function mustLeave(task: Task, nodeOf: NodeLookup): boolean {
 export function mayStillRun(task: Task, nodeOf: NodeLookup, nowMs: number): boolean {
   if (observedState(task) < TaskState.ASSIGNED || hasEnded(task)) return false;
   return !isLost(nodeOf(task.nodeId)) || nowMs < (shutdownDeadlineMs(task, nodeOf) ?? 0);
+}
+
+/** How long the task may finish the requests of its routes before it gets the stop signal. */
+export function drainMsOf({ routePorts }: Task, { spec }: Service): number {
+  if (Object.keys(routePorts).length === 0) return 0;
+  return readStored(spec?.annotations?.labels, settings.routeDrain);
 }
 
 /** When the container has stopped at the latest, if its machine is shutting down. */

@@ -2,7 +2,9 @@
  * The schema of each table: its indexes and whether names are unique. A new index needs one line
  * here and one in `Indexes`.
  */
-import type { NetworkAttachmentConfig, TaskSpec } from '#proto/gen/swarm';
+
+import type { NetworkAttachmentConfig, ServiceSpec, TaskSpec } from '#proto/gen/swarm';
+import { stableSpecOf } from '#proto/model/release/release';
 import { taskName } from '#proto/model/task-name';
 import { type Indexes, type Objects, slotKey, type TableName } from './types.ts';
 
@@ -37,6 +39,11 @@ function configIds(spec: TaskSpec | undefined): string[] {
   return [...(container?.configs ?? []).map((reference) => reference.configId), credentials];
 }
 
+/** During a release, a service also creates tasks from its stable spec. */
+function usedBy(idsOf: (spec: ServiceSpec | undefined) => readonly string[]): KeysOf<'service'> {
+  return (service) => distinct([...idsOf(service.spec), ...idsOf(stableSpecOf(service))]);
+}
+
 const ownName = (object: Objects['resource' | 'extension']): readonly string[] =>
   nameKey(object.annotations?.name);
 
@@ -52,11 +59,12 @@ export const schema: { readonly [T in TableName]: TableSchema<T> } = {
     uniqueName: true,
     indexes: {
       name: specName,
-      network: ({ spec }) =>
-        distinct([...networkTargets(spec?.task?.networks), ...networkTargets(spec?.networks)]),
-      secret: ({ spec }) =>
-        distinct((spec?.task?.container?.secrets ?? []).map((reference) => reference.secretId)),
-      config: ({ spec }) => distinct(configIds(spec?.task)),
+      network: usedBy((spec) => [
+        ...networkTargets(spec?.task?.networks),
+        ...networkTargets(spec?.networks),
+      ]),
+      secret: usedBy((spec) => (spec?.task?.container?.secrets ?? []).map((one) => one.secretId)),
+      config: usedBy((spec) => configIds(spec?.task)),
     },
   },
   task: {

@@ -12,6 +12,7 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { openRelease } from '#proto/model/release/release';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { serviceModeOf } from '#proto/model/spec-defaults';
@@ -29,7 +30,7 @@ export function statusOf(
   return ListServiceStatusesResponseServiceStatus.create({
     serviceId,
     desiredTasks: desiredCount(service, counted),
-    runningTasks: counted.filter((task) => isRunning(view, task)).length,
+    runningTasks: runningCount(view, service, counted),
     completedTasks: completedCount(service, counted),
   });
 }
@@ -51,6 +52,13 @@ function desiredCount(service: Service, tasks: readonly Task[]): number {
         );
       }).length;
   }
+}
+
+/** A slot counts once during a release, although it may run a stable task and a canary. */
+function runningCount(view: ReadTx, service: Service, tasks: readonly Task[]): number {
+  const running = tasks.filter((task) => isRunning(view, task));
+  if (openRelease(service) === undefined) return running.length;
+  return new Set(running.map(({ slot }) => slot)).size;
 }
 
 /** Ignores a task whose node is down, although its last reported state is RUNNING. */

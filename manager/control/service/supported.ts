@@ -2,6 +2,7 @@
  * Refuses options that this version does not support yet, so that they neither block a service nor
  * are ignored. Each error names an alternative.
  */
+
 import { isShoalError, ShoalError } from '#lib/errors';
 import {
   type ContainerSpec,
@@ -11,6 +12,10 @@ import {
   type TaskSpec,
 } from '#proto/gen/swarm';
 import { logSettingsOf } from '#proto/model/logging/log-driver';
+import { obstacleOf } from '#proto/model/release/obstacles';
+import { releasePolicyOf } from '#proto/model/release/release';
+import { invalidLabel } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
 import { refuseNew } from '#proto/model/validate/common';
 import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
 
@@ -22,6 +27,19 @@ export function refuseUnsupported(spec: ServiceSpec, before?: ServiceSpec): void
 function* refusals(spec: ServiceSpec): Generator<ShoalError> {
   if (spec.task !== undefined) yield* taskRefusals(spec.task);
   if (spec.task?.container !== undefined) yield* containerRefusals(spec.task.container);
+  yield* releaseRefusals(spec);
+}
+
+function* releaseRefusals(spec: ServiceSpec): Generator<ShoalError> {
+  const { release, releasePromote } = settings;
+  // An update has taken this label out.
+  if (spec.annotations?.labels[releasePromote.name] !== undefined) {
+    yield invalidLabel(releasePromote.name, 'a new service has no release to promote');
+  }
+  const obstacle = releasePolicyOf(spec) && obstacleOf(spec);
+  if (obstacle === undefined) return;
+  const advice = `${obstacle.remedy}, or update it without releases (--release none)`;
+  yield invalidLabel(release.name, `${obstacle.reason}: ${advice}`);
 }
 
 function unsupported(what: string, instead: string): ShoalError {

@@ -2,11 +2,13 @@
  * Updates a service to a new spec, or rolls it back to the previous one. Each change gets a new
  * revision, keeps the old spec for a rollback and ends an update that is still running. It is one
  * transaction of `manager/store/store.ts`. Its commit wakes
- * `manager/orchestrator/service-loop.ts`, which changes the tasks.
+ * `manager/orchestrator/service-loop.ts`, which changes the tasks. `release.ts` has the exceptions
+ * for services with releases.
  */
 
 import { ShoalError } from '#lib/errors';
 import { listRevisions, recordChange } from '#manager/history/revisions';
+import { isSameSpec } from '#manager/history/specs';
 import {
   ContainerSpecPullOptions,
   type Meta,
@@ -35,7 +37,9 @@ import { refuseOverCapacity } from './capacity.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
+import { promoted, takePromotion } from './promotion.ts';
 import { refuseMissingData } from './references.ts';
+import { type ReleaseScope, withRelease } from './release.ts';
 import { isRepetition } from './repetition.ts';
 import { refuseUnsupported } from './supported.ts';
 import { recordApprovals } from './volume-approvals.ts';
@@ -60,12 +64,13 @@ async function replaceSpec(
   meta: Meta,
   request: UpdateServiceRequest,
 ): Promise<Service> {
-  const { spec, restoredRevision: restored } = request;
+  const { spec: sent, restoredRevision: restored } = request;
   const { view } = deps.store;
   const stored = view.service.get(id);
   const revisions = stored && restored !== 0 ? listRevisions(view, stored) : [];
   const target = revisions.find(({ number }) => number === restored);
-  validateServiceSpec(spec, stored?.spec, target?.spec);
+  validateServiceSpec(sent, stored?.spec, target?.spec);
+  const { spec, revision } = takePromotion(sent);
   await awaitVolumeReports(deps, spec, stored?.spec);
   return deps.store.update((tx) => {
     const service = requireStored(tx, 'service', id);
@@ -89,13 +94,14 @@ async function replaceSpec(
     const next = withAuth(attached, service, request.registryAuthFrom);
     const seen = versionToUpdate(service, meta);
     const nowMs = deps.clock.now();
+    const scope = { view: tx, random: deps.random, nowMs, isRollback: restored !== 0 };
+    const isSame =
+      revision === undefined
+        ? restored === 0 && isRepetition(tx, service, next)
+        : isSameSpec(service.spec, withAutoscaling(next, service).spec);
+    const changed = isSame ? repeated(service, next, nowMs) : withNewSpec(scope, service, next);
     const updated =
-      restored === 0 && isRepetition(tx, service, next)
-        ? repeated(service, next, nowMs)
-        : {
-            ...withNewSpec(service, next, nowMs),
-            updateStatus: restored === 0 ? undefined : rollbackStarted(next, nowMs),
-          };
+      revision === undefined ? changed : promoted(tx, changed, { revision, seen: meta, nowMs });
     if (updated === service && isCurrent(service, seen)) return service;
     const after = tx.update('service', { ...updated, meta: seen });
     const cause = restored === 0 ? ServiceRevisionCause.UPDATE : ServiceRevisionCause.ROLLBACK;
@@ -132,11 +138,8 @@ function rollBack(
     refuseOverCapacity(tx, deps, spec, service);
     const nowMs = deps.clock.now();
     const seen = versionToUpdate(service, meta);
-    const after = tx.update('service', {
-      ...withNewSpec(service, spec, nowMs),
-      meta: seen,
-      updateStatus: rollbackStarted(spec, nowMs),
-    });
+    const scope = { view: tx, random: deps.random, nowMs, isRollback: true };
+    const after = tx.update('service', { ...withNewSpec(scope, service, spec), meta: seen });
     recordChange(tx, { before: service, after, cause: ServiceRevisionCause.ROLLBACK });
     return after;
   });
@@ -191,15 +194,17 @@ function versionToUpdate(service: Service, meta: Meta): Meta {
 }
 
 /** Replaces the spec. Its revision is the object's version before the change, hence unique. */
-function withNewSpec(service: Service, spec: ServiceSpec, nowMs: number): Service {
-  return {
+function withNewSpec(scope: ReleaseScope, service: Service, spec: ServiceSpec): Service {
+  const { nowMs, isRollback } = scope;
+  return withRelease(scope, service, {
     ...service,
     ...withAutoscaling(spec, service),
     specVersion: service.meta?.version,
     previousSpec: service.spec,
     previousSpecVersion: service.specVersion,
     jobStatus: updatedJobStatus(service, spec, nowMs),
-  };
+    updateStatus: isRollback ? rollbackStarted(spec, nowMs) : undefined,
+  });
 }
 
 function refuseIdentityChange(service: Service, spec: ServiceSpec): void {

@@ -2,7 +2,9 @@
  * Decides which tasks the reaper deletes: removed tasks that have stopped, and the oldest of a
  * slot's history. Also retires the tasks of deleted services.
  */
+
 import { type Cluster, type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { isSideBySide } from '#proto/model/release/release';
 import {
   defaultTaskHistoryLimit,
   restartPolicyOf,
@@ -54,6 +56,11 @@ export function planOrphans(tasks: readonly Task[], nodeOf: NodeLookup): Reaping
  */
 export function historyLimit(service: Service | undefined, cluster: Cluster | undefined): number {
   const { maxAttempts } = restartPolicyOf(service?.spec?.task);
+  if (service !== undefined && isSideBySide(service)) {
+    // Only the stable tasks are restarted, and a canary shares their slot.
+    const stableAttempts = restartPolicyOf(service.previousSpec?.task).maxAttempts;
+    if (maxAttempts > 0 || stableAttempts > 0) return stableAttempts + 1 + defaultTaskHistoryLimit;
+  }
   if (maxAttempts > 0) return maxAttempts + 1;
   const limit = taskHistoryLimitOf(cluster);
   if (limit < 0) return Number.POSITIVE_INFINITY;

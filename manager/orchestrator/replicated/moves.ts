@@ -43,6 +43,13 @@ export function advanceMoves(draft: Draft): readonly number[] {
   return status.moves.map(({ slot }) => slot);
 }
 
+/** For a release, which keeps one of the two tasks of each move. */
+export function dropMoves(draft: Draft): void {
+  const { rebalance } = draft.service;
+  if (rebalance === undefined || rebalance.moves.length === 0) return;
+  draft.patchService({ rebalance: { ...rebalance, moves: [] } });
+}
+
 /** Updates and the removal of replicas go first. */
 function mayMove(draft: Draft): boolean {
   const { service } = draft;

@@ -1,7 +1,55 @@
-/** Chooses the slots to keep when a service has too many, and the numbers of new ones. */
+/** The scaling part of a plan: chooses the slots to keep, and the numbers of new ones. */
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
-import { activeTasks, type Slot } from '../slot.ts';
+import type { Draft } from '../draft.ts';
+import { isFilled } from '../filled.ts';
+import { firstDesiredState } from '../restart/delay.ts';
+import { activeTasks, representatives, type Slot, type SlotKey } from '../slot.ts';
+
+/** Adds and removes slots to match `replicas`, and returns the remaining ones. Pinned slots go last. */
+export function scale(
+  draft: Draft,
+  replicas: number,
+  isPinned: (slot: Slot) => boolean = () => false,
+): SlotKey[] {
+  const slots = draft.slots();
+  const filled = slots.filter((slot) => isFilled(draft, slot));
+  const kept = filled.length > replicas ? pinnedFirst(filled, isPinned).slice(0, replicas) : filled;
+  const keptSlots = new Set(kept);
+  for (const slot of slots) {
+    if (!keptSlots.has(slot)) removeSlot(draft, slot);
+  }
+  const numbers = new Set(kept.map(({ key }) => key.slot));
+  const added = freeNumbers(
+    numbers,
+    Math.max(0, replicas - kept.length),
+    draft.service.dockerSlots,
+  );
+  for (const number of added) {
+    const key = { slot: number, nodeId: '' };
+    const desired = firstDesiredState(draft.slotAt(key), draft.info, 0);
+    draft.replace([], TaskState.REMOVE, key, desired);
+  }
+  return draft
+    .slots()
+    .filter(isPresent)
+    .map(({ key }) => key);
+}
+
+function pinnedFirst(slots: readonly Slot[], isPinned: (slot: Slot) => boolean): Slot[] {
+  const ordered = chooseSlotsToKeep(slots, slots.length);
+  return [...ordered.filter(isPinned), ...ordered.filter((slot) => !isPinned(slot))];
+}
+
+function isPresent(slot: Slot): boolean {
+  return representatives(slot).length > 0;
+}
+
+/** Retires the tasks of the slot. The reaper deletes them once they have stopped. */
+function removeSlot(draft: Draft, slot: Slot): void {
+  const tasks = slot.tasks.filter((task) => task.desiredState < TaskState.REMOVE);
+  draft.setDesired(tasks, TaskState.REMOVE);
+}
 
 /**
  * Keeps `count` slots, preferring those that run and are spread over the nodes. Removes first the

@@ -10,6 +10,7 @@ import type { PlanInput } from '../plan.ts';
 import { compareAge, type Slot } from '../slot.ts';
 import {
   createdAtMs,
+  drainMsOf,
   hasEnded,
   isActive,
   mayStillRun,
@@ -79,12 +80,15 @@ export function delayAfter(ended: Task, next: Task, nodeOf: NodeLookup): number 
 export function stopDeadlineMs(
   task: Task,
   slot: Slot,
-  { nodeOf, nowMs, leadsSinceMs }: Pick<PlanInput, 'nodeOf' | 'nowMs' | 'leadsSinceMs'>,
+  info: Pick<PlanInput, 'service' | 'nodeOf' | 'nowMs' | 'leadsSinceMs'>,
 ): number {
+  const { service, nodeOf, nowMs, leadsSinceMs } = info;
+  const stopping = stoppingTasks(slot, nodeOf, nowMs);
+  const drainMs = Math.max(0, ...stopping.map((other) => drainMsOf(other, service)));
   const graces = slot.tasks.map(({ spec }) => stopGraceMs(spec));
   const sinceMs = Math.max(createdAtMs(task, nowMs), leadsSinceMs);
-  const limitMs = sinceMs + Math.max(stopWaitMs, ...graces);
+  const limitMs = sinceMs + drainMs + Math.max(stopWaitMs, ...graces);
   // A container's end is not reported if its machine shuts down.
-  const ends = stoppingTasks(slot, nodeOf, nowMs).map((other) => shutdownDeadlineMs(other, nodeOf));
+  const ends = stopping.map((other) => shutdownDeadlineMs(other, nodeOf));
   return Math.min(limitMs, Math.max(0, ...ends.map((endMs) => endMs ?? limitMs)));
 }

@@ -4,10 +4,13 @@
  * replacement has taken over. This must happen before the node gets its assignments: an agent that
  * has been told to stop a task never resumes it.
  */
+
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { slotKey } from '#manager/store/types';
 import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
 import { tasksThatFit } from '#proto/model/limits';
+import { isCanary, isDiscarded, isSideBySide } from '#proto/model/release/release';
+import { isServing } from '#proto/model/release/transitions';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { observedState } from '#proto/model/task-state';
@@ -59,7 +62,7 @@ function planLostTask(
   const settled = { ...task, isLost: false };
   const service = view.service.get(task.serviceId);
   if (service === undefined || !isWanted(view, service, task)) return [settled];
-  const later = laterTasks(view, task);
+  const later = laterTasks(view, service, task);
   const runs = running?.has(task.id) ?? observedState(task) >= TaskState.STARTING;
   if (!runs && !(isStarting && mayStillStart(service, later))) return [settled];
   if (later.some((other) => hasTakenOver(view, service, task, other))) return [settled];
@@ -71,9 +74,20 @@ function planLostTask(
 
 function isWanted(view: ReadTx, service: Service, task: Task): boolean {
   if (task.desiredState !== TaskState.SHUTDOWN || hasEnded(task)) return false;
-  if (service.isHeld) return false;
+  if (service.isHeld || isOutlived(view, service, task)) return false;
   if (service.pendingDelete || !isOfIteration(service, task)) return false;
   return !mustDrain(view.node.get(task.nodeId));
+}
+
+/** Whether a release has ended the task's side while its node was down. */
+function isOutlived(view: ReadTx, service: Service, task: Task): boolean {
+  if (isDiscarded(service, task)) return true;
+  if (service.release === undefined || isSideBySide(service)) return false;
+  if (hasCurrentSpec(service, task)) return false;
+  // The task that has taken over may be older than this one.
+  return view.task
+    .where('slot', slotKey(task.serviceId, task.slot))
+    .some((other) => isServing(other) && hasCurrentSpec(service, other));
 }
 
 /**
@@ -86,15 +100,21 @@ function mayStillStart(service: Service, later: readonly Task[]): boolean {
   return !isJob(service.spec) && !later.some(isOnNode);
 }
 
-/** The younger tasks of the slot. The slots of a global service are its nodes. */
-function laterTasks(view: ReadTx, task: Task): Task[] {
-  const { spec } = view.service.get(task.serviceId) ?? {};
+/**
+ * The younger tasks of the slot, during a release those of the task's side. The slots of a global
+ * service are its nodes.
+ */
+function laterTasks(view: ReadTx, service: Service, task: Task): Task[] {
+  const { spec } = service;
+  const isMate = (other: Task): boolean =>
+    !isSideBySide(service) || isCanary(service, other) === isCanary(service, task);
   const mates =
     spec?.global === undefined && spec?.globalJob === undefined
       ? view.task.where('slot', slotKey(task.serviceId, task.slot))
       : view.task.where('node', task.nodeId).filter((other) => other.serviceId === task.serviceId);
   return mates.filter(
-    (other) => other.desiredState < TaskState.REMOVE && compareAge(task, other) < 0,
+    (other) =>
+      other.desiredState < TaskState.REMOVE && compareAge(task, other) < 0 && isMate(other),
   );
 }
 

@@ -1,11 +1,13 @@
 /**
  * Checks the invariants of a service's tasks after every commit: desired states only move forward,
  * there are no more tasks than requested, a slot has one active task except during a start-first
- * update or a move, and a task does not start while its predecessor may still run.
+ * update, a release or a move, and a task does not start while its predecessor may still run.
  */
+
 import { assert, must } from '#lib/assert';
 import type { Change, Commit, ReadTx } from '#manager/store/types';
 import { type Service, type Task, TaskState, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
+import { isCanary, isDiscarded, isSideBySide } from '#proto/model/release/release';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { isBetweenRuns } from '#proto/model/schedule/status';
@@ -44,7 +46,8 @@ function checkCounts(view: ReadTx, service: Service, commit: Commit): void {
   const isReplicated = serviceModeOf(service.spec) === 'replicated';
   const slots = [...groupSlots(tasks, isReplicated ? 'by-number' : 'by-node').values()];
   const orders = [service.spec?.update?.order, service.spec?.rollback?.order];
-  const startsFirst = orders.includes(UpdateConfigUpdateOrder.START_FIRST);
+  const startsFirst =
+    orders.includes(UpdateConfigUpdateOrder.START_FIRST) || service.release !== undefined;
   const moving = service.rebalance?.moves.map(({ slot }) => slot) ?? [];
   for (const slot of slots) checkSlot(slot, startsFirst || moving.includes(slot.key.slot));
   if (!isReplicated) return;
@@ -101,10 +104,14 @@ function mayRunNow({ desiredState }: Task): boolean {
 }
 
 function slotMates(view: ReadTx, task: Task): Task[] {
-  const mode = serviceModeOf(view.service.get(task.serviceId)?.spec);
+  const service = view.service.get(task.serviceId);
+  const mode = serviceModeOf(service?.spec);
   const isByNode = mode === 'global' || mode === 'global-job';
   return view.task.where('service', task.serviceId).filter((other) => {
     if (other.id === task.id || other.slot !== task.slot) return false;
+    if (service !== undefined && isSideBySide(service)) {
+      return !isDiscarded(service, other) && isCanary(service, other) === isCanary(service, task);
+    }
     return !isByNode || other.nodeId === task.nodeId;
   });
 }

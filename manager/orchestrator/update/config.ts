@@ -1,5 +1,13 @@
 /** The configuration of a service's current update or rollback. */
-import { type Service, UpdateStatusUpdateState } from '#proto/gen/swarm';
+import {
+  ReleaseStatusState,
+  type Service,
+  UpdateConfigFailureAction,
+  UpdateConfigUpdateOrder,
+  UpdateStatusUpdateState,
+} from '#proto/gen/swarm';
+import { obstacleOf } from '#proto/model/release/obstacles';
+import { openRelease } from '#proto/model/release/release';
 import {
   type EffectiveUpdateConfig,
   rollbackConfigOf,
@@ -10,7 +18,24 @@ export function isRollback(service: Service): boolean {
   return service.updateStatus?.state === UpdateStatusUpdateState.ROLLBACK_STARTED;
 }
 
-/** The configuration of the running update or rollback, or of the next update. */
+/**
+ * The configuration of the running update or rollback, or of the next update. A release and its
+ * abort are start-first, and any failure aborts a release.
+ */
 export function updateConfig(service: Service): EffectiveUpdateConfig {
-  return isRollback(service) ? rollbackConfigOf(service.spec) : updateConfigOf(service.spec);
+  const order = UpdateConfigUpdateOrder.START_FIRST;
+  if (isRollback(service)) {
+    const config = rollbackConfigOf(service.spec);
+    return abortsRelease(service) ? { ...config, order } : config;
+  }
+  const config = updateConfigOf(service.spec);
+  if (openRelease(service) === undefined) return config;
+  const failureAction = UpdateConfigFailureAction.ROLLBACK;
+  return { ...config, order, failureAction, maxFailureRatio: 0 };
+}
+
+/** Whether the current spec has aborted a release, and is one that can run beside the canary. */
+function abortsRelease({ release, specVersion, spec }: Service): boolean {
+  if (release?.state !== ReleaseStatusState.ABORTED) return false;
+  return release.abortSpecVersion?.index === specVersion?.index && obstacleOf(spec) === undefined;
 }

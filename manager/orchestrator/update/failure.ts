@@ -55,7 +55,8 @@ function firstFailure(
 ): Failure | undefined {
   for (const task of attempts) {
     if (endedEarly(draft, task, monitorMs)) return { task, reason: task.status?.err ?? '' };
-    if (isLate(draft, slot, task)) return { task, reason: lateReason(draft, task) };
+    const late = lateFailure(draft, slot, task);
+    if (late !== undefined) return late;
   }
   return undefined;
 }
@@ -82,6 +83,11 @@ function endedEarly(draft: Draft, task: Task, monitorMs: number): boolean {
   // too long to decide, assume that it did not fail. With a bad spec, its replacement will fail,
   // too.
   return reportedAtMs(task) - createdAtMs(task, draft.info.nowMs) <= monitorMs;
+}
+
+/** The failure of a task that does not run by its deadline. */
+export function lateFailure(draft: Draft, slot: Slot, task: Task): Failure | undefined {
+  return isLate(draft, slot, task) ? { task, reason: lateReason(draft, task) } : undefined;
 }
 
 function isLate(draft: Draft, slot: Slot, task: Task): boolean {

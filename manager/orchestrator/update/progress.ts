@@ -12,6 +12,7 @@ import { reportWaitMs, stopWaitMs, updateProgressDeadlineMs } from '../limits.ts
 import { representatives, type Slot } from '../slot.ts';
 import {
   createdAtMs,
+  drainMsOf,
   endedByItself,
   hasEnded,
   isActive,
@@ -81,13 +82,14 @@ export function preferred(tasks: readonly Task[]): Task | undefined {
 
 /**
  * When an attempt that does not run yet counts as failed. The deadline allows for the predecessor's
- * grace period, for a new leader that lacks the latest task states, and for other services that
- * this one waited for.
+ * drain and grace period, for a new leader that lacks the latest task states, and for other services
+ * that this one waited for.
  */
 export function progressDeadlineMs({ info, service }: Draft, task: Task, slot: Slot): number {
   const told = slot.tasks.filter((other) => other.id !== task.id && !isActive(other));
   const graceMs = Math.max(0, ...told.map(({ spec }) => stopGraceMs(spec)));
-  const waitMs = updateProgressDeadlineMs + Math.max(0, graceMs - stopWaitMs);
+  const drainMs = Math.max(0, ...told.map((other) => drainMsOf(other, service)));
+  const waitMs = updateProgressDeadlineMs + drainMs + Math.max(0, graceMs - stopWaitMs);
   const releasedMs = msOfTimestamp(service.dependenciesMet?.at);
   const sinceMs = Math.max(createdAtMs(task, info.nowMs), releasedMs);
   return Math.max(sinceMs + waitMs, info.leadsSinceMs + reportWaitMs);

@@ -2,8 +2,11 @@
  * The update status of a service. States and messages are those of Swarm, which tools may parse,
  * with a reason added at the end.
  */
+
 import type { Timestamp } from '#proto/gen/google';
 import { type Service, type Task, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
+import { openRelease } from '#proto/model/release/release';
+import { abortedRelease, completedRelease } from '#proto/model/release/transitions';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { timestampOfMs } from '#proto/model/time';
 import type { ServicePatch } from '../plan.ts';
@@ -46,7 +49,9 @@ export function started(nowMs: number): ServicePatch {
 
 export function completed(service: Service, nowMs: number): ServicePatch {
   const rollback = isRollback(service);
+  const release = openRelease(service);
   return {
+    ...(release && { release: completedRelease(release) }),
     updateStatus: UpdateStatus.create({
       state: rollback
         ? UpdateStatusUpdateState.ROLLBACK_COMPLETED
@@ -74,8 +79,10 @@ export function paused(service: Service, failure: Failure, note = ''): ServicePa
  * Returns the service to its previous spec. The revision gets a new number, which tells the tasks
  * that the rollback creates from those that still have the old revision.
  */
-export function rolledBack(service: Service, failure: Failure, nowMs: number): ServicePatch {
+export function rolledBack(service: Service, cause: string, nowMs: number): ServicePatch {
+  const release = openRelease(service);
   return {
+    ...(release && { release: abortedRelease(service, release, `aborted ${cause}`) }),
     ...withAutoscaling(service.previousSpec, service),
     specVersion: service.meta?.version,
     previousSpec: undefined,
@@ -83,7 +90,7 @@ export function rolledBack(service: Service, failure: Failure, nowMs: number): S
     updateStatus: UpdateStatus.create({
       state: UpdateStatusUpdateState.ROLLBACK_STARTED,
       startedAt: timestampOfMs(nowMs),
-      message: `update rolled back ${causeOf(failure)}`,
+      message: `update rolled back ${cause}`,
     }),
   };
 }
@@ -101,7 +108,7 @@ function startOf(service: Service): Timestamp | undefined {
   return service.updateStatus?.startedAt;
 }
 
-function causeOf({ task, reason }: Failure): string {
+export function causeOf({ task, reason }: Failure): string {
   const text = `due to failure or early termination of task ${task.id}`;
   return reason === '' ? text : `${text}: ${reason}`;
 }

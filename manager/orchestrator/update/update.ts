@@ -16,6 +16,7 @@ import { monitoringOf } from './monitor.ts';
 import { type Progress, preferred, progressOf } from './progress.ts';
 import type { Failure } from './status.ts';
 import {
+  causeOf,
   completed,
   isPaused,
   isUnderWay,
@@ -57,7 +58,7 @@ function handleFailure(
     draft.patchService(paused(service, failure, ' (there is no previous spec to roll back to)'));
     return false;
   }
-  draft.patchService(rolledBack(service, failure, info.nowMs));
+  draft.patchService(rolledBack(service, causeOf(failure), info.nowMs));
   return true;
 }
 

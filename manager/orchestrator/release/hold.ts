@@ -1,0 +1,123 @@
+/**
+ * The plan of a service while a canary runs beside its stable tasks: keeps both sides filled, gives
+ * the canary the share of the step once its tasks are ready, and passes the step when that is due.
+ */
+import { must } from '#lib/assert';
+import { durationText } from '#lib/text/units';
+import {
+  type ReleaseStatus,
+  ReleaseStatusState,
+  ReleaseVerdictResult,
+  type Task,
+} from '#proto/gen/swarm';
+import { routesOf } from '#proto/model/edge/routes';
+import { canaryCount, type ReleasePolicy, releasePolicyOf } from '#proto/model/release/release';
+import { currentStep, isServing, passedStep, replacing } from '#proto/model/release/transitions';
+import { desiredReplicas } from '#proto/model/scaling/replicas';
+import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
+import { awaitedByUpdate } from '../depends-on/wait.ts';
+import type { Draft } from '../draft.ts';
+import { progressDeadlineMs } from '../update/progress.ts';
+import { waitingPatch } from '../update/status.ts';
+import { canarySide, keepCanaries, keepStable, removeLeftovers, stableSide } from './sides.ts';
+
+const nsPerMs = 1e6;
+
+export function holdRelease(draft: Draft): void {
+  const { service, info } = draft;
+  const policy = releasePolicyOf(service.spec);
+  if (policy === undefined) {
+    // The user has turned releases off, so the ordinary update finishes this one.
+    draft.patchService({ release: replacing(releaseOf(draft)) });
+    return;
+  }
+  const replicas = desiredReplicas(service);
+  const count = canaryCount(currentStep(releaseOf(draft), policy), replicas);
+  const awaited = awaitedByUpdate(service, info.others);
+  const canary = canarySide(draft);
+  const stable = stableSide(draft);
+  const keys = keepStable(stable, canary, replicas);
+  const canaries = keepCanaries(canary, keys, { count, mayAdd: awaited === '' });
+  draft.merge(stable);
+  draft.merge(canary);
+  removeLeftovers(draft, keys);
+  const starting = canaries.filter((task) => !isServing(task));
+  for (const task of starting) {
+    const slot = draft.slotAt({ slot: task.slot, nodeId: '' });
+    draft.wakeAt(progressDeadlineMs(draft, task, slot));
+  }
+  if (starting.length === canaries.length) withdrawTraffic(draft);
+  if (count === 0) report(draft, 'replicas: the service is scaled to 0');
+  else if (canaries.length < count) report(draft, awaited);
+  else if (starting.length > 0) report(draft, awaitedStart(starting));
+  else advance(draft, policy);
+}
+
+function releaseOf({ service }: Draft): ReleaseStatus {
+  return must(service.release, 'the service has a release');
+}
+
+/**
+ * Without a running canary, the step starts again once there is one. Until then the stable tasks
+ * serve, even if the canary had all traffic.
+ */
+function withdrawTraffic(draft: Draft): void {
+  const release = releaseOf(draft);
+  if (release.percent === 0 && release.stepStartedAt === undefined) return;
+  draft.patchService({
+    release: { ...release, percent: 0, stepStartedAt: undefined, verdict: undefined },
+  });
+}
+
+function awaitedStart(starting: readonly Task[]): string {
+  const stuck = starting.find(({ status }) => (status?.err ?? '') !== '');
+  const reason = stuck === undefined ? '' : `: task ${stuck.id}: ${stuck.status?.err}`;
+  return `the canary to start${reason}`;
+}
+
+/** All canaries of the step are ready. */
+function advance(draft: Draft, policy: ReleasePolicy): void {
+  const { nowMs } = draft.info;
+  if (releaseOf(draft).stepStartedAt === undefined) {
+    const { percent } = currentStep(releaseOf(draft), policy);
+    const stepStartedAt = timestampOfMs(nowMs);
+    draft.patchService({
+      release: { ...releaseOf(draft), percent, stepStartedAt, verdict: undefined },
+    });
+  }
+  const awaited = awaitedEnd(draft, policy);
+  if (awaited !== '') report(draft, awaited);
+  else draft.patchService({ release: passedStep(draft.service, releaseOf(draft), policy, nowMs) });
+}
+
+/** What the step that has started still waits for; empty if it has passed. */
+function awaitedEnd(draft: Draft, policy: ReleasePolicy): string {
+  const release = releaseOf(draft);
+  const { percent, holdMs } = currentStep(release, policy);
+  const step = `step ${release.step + 1} of ${policy.steps.length}`;
+  if (holdMs === undefined) {
+    return policy.isBlueGreen ? 'a promotion' : `a promotion of ${step} (${percent}%)`;
+  }
+  const isKeeping = release.state === ReleaseStatusState.PROMOTED;
+  const endMs = msOfTimestamp(release.stepStartedAt) + holdMs;
+  if (draft.info.nowMs < endMs) {
+    draft.wakeAt(endMs);
+    const time = durationText(holdMs * nsPerMs);
+    return isKeeping
+      ? `the end of the ${time} for which the old tasks are kept`
+      : `the end of ${step} (${percent}% for ${time})`;
+  }
+  const judgesTraffic = policy.check === 'traffic' && routesOf(draft.service.spec).length > 0;
+  if (isKeeping || (!judgesTraffic && policy.query === undefined)) return '';
+  const verdict = release.verdict?.step === release.step ? release.verdict : undefined;
+  if (verdict?.result === ReleaseVerdictResult.PASSING) return '';
+  return `the check of ${step} (${percent}%): ${verdict?.message || 'it has no result yet'}`;
+}
+
+function report(draft: Draft, awaited: string): void {
+  const release = releaseOf(draft);
+  const message = `waiting for ${awaited}`;
+  if (release.message !== message) draft.patchService({ release: { ...release, message } });
+  const patch = waitingPatch(draft.service, awaited);
+  if (patch !== undefined) draft.patchService(patch);
+}

@@ -1,0 +1,113 @@
+/**
+ * Keeps the two sides of a release filled. Each side is a draft with only its own tasks, so the rules
+ * for restarts and scaling apply to it as to a service without a release.
+ */
+import { type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { isCanary, isDiscarded } from '#proto/model/release/release';
+import { isServing } from '#proto/model/release/transitions';
+import type { Draft } from '../draft.ts';
+import { scale } from '../replicated/scale.ts';
+import { replaceTasks, restartTasks, startHeldTasks } from '../restart/restart.ts';
+import { activeTasks, type Slot, type SlotKey } from '../slot.ts';
+import { isActive } from '../task.ts';
+import { adoptSpec } from '../update/adopt.ts';
+import { isDirty } from '../update/dirty.ts';
+import { preferred } from '../update/progress.ts';
+
+export function canarySide(draft: Draft): Draft {
+  const { service } = draft;
+  return draft.side(service, (task) => isCanary(service, task));
+}
+
+/** The service as it would be without the release, but with the replicas that it has now. */
+export function stableSide(draft: Draft): Draft {
+  const { service } = draft;
+  const stable: Service = {
+    ...service,
+    spec: service.previousSpec,
+    specVersion: service.previousSpecVersion,
+    updateStatus: undefined,
+  };
+  return draft.side(stable, (task) => !isCanary(service, task) && !isDiscarded(service, task));
+}
+
+/** Stops the tasks that belong to neither side. This must precede all parts that replace tasks. */
+export function retireDiscarded(draft: Draft): void {
+  if (draft.service.release?.isSideBySide !== true) return;
+  for (const slot of draft.slots()) {
+    const tasks = activeTasks(slot).filter((task) => isDiscarded(draft.service, task));
+    draft.setDesired(tasks, TaskState.SHUTDOWN);
+  }
+}
+
+/** Gives each of `replicas` slots one stable task, and returns these slots. */
+export function keepStable(stable: Draft, canary: Draft, replicas: number): readonly SlotKey[] {
+  for (const { key } of stable.slots()) {
+    keepOne(stable, key);
+    restartTasks(stable, key, true);
+  }
+  const hasCanary = ({ key }: Slot): boolean => activeTasks(canary.slotAt(key)).length > 0;
+  const keys = scale(stable, replicas, hasCanary);
+  for (const key of keys) startHeldTasks(stable, key);
+  return keys;
+}
+
+/** The update or move that the release has interrupted may have left two tasks in the slot. */
+function keepOne(side: Draft, key: SlotKey): void {
+  const active = activeTasks(side.slotAt(key));
+  if (active.length < 2) return;
+  const current = active.filter((task) => isServing(task) && !isDirty(side, task));
+  const kept = preferred(current) ?? preferred(active);
+  const others = active.filter((task) => task !== kept);
+  side.setDesired(others, TaskState.SHUTDOWN);
+}
+
+/**
+ * Gives `count` of these slots a canary, and returns the canaries. Surplus ones are removed, so that
+ * the update does not take them for attempts later.
+ */
+export function keepCanaries(
+  canary: Draft,
+  keys: readonly SlotKey[],
+  { count, mayAdd }: { readonly count: number; readonly mayAdd: boolean },
+): readonly Task[] {
+  adoptSpec(canary);
+  const rank = (key: SlotKey): number => {
+    const active = activeTasks(canary.slotAt(key));
+    return Number(active.length > 0) + Number(active.some(isServing));
+  };
+  const chosen = keys
+    .map((key) => ({ key, rank: rank(key) }))
+    .sort((left, right) => right.rank - left.rank)
+    .slice(0, count)
+    .map(({ key }) => key);
+  const numbers = new Set(chosen.map(({ slot }) => slot));
+  for (const slot of canary.slots()) {
+    if (!numbers.has(slot.key.slot)) removeAll(canary, slot.tasks);
+  }
+  for (const key of chosen) {
+    keepOne(canary, key);
+    restartTasks(canary, key, true);
+    const active = activeTasks(canary.slotAt(key));
+    // A new placement or reservation may exclude the node of a canary.
+    const mustMove = active.some((task) => isDirty(canary, task));
+    if (mustMove || (active.length === 0 && mayAdd)) replaceTasks(canary, key, active);
+    startHeldTasks(canary, key);
+  }
+  return chosen.flatMap((key) => canary.slotAt(key).tasks.filter(isActive));
+}
+
+/** Removes the discarded tasks of slots that the service no longer has. */
+export function removeLeftovers(draft: Draft, keys: readonly SlotKey[]): void {
+  const numbers = new Set(keys.map(({ slot }) => slot));
+  for (const { key, tasks } of draft.slots()) {
+    if (numbers.has(key.slot)) continue;
+    const discarded = tasks.filter((task) => isDiscarded(draft.service, task));
+    removeAll(draft, discarded);
+  }
+}
+
+function removeAll(draft: Draft, tasks: readonly Task[]): void {
+  const present = tasks.filter(({ desiredState }) => desiredState < TaskState.REMOVE);
+  draft.setDesired(present, TaskState.REMOVE);
+}
