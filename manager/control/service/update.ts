@@ -22,6 +22,7 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { openRelease } from '#proto/model/release/release';
 import { isJob } from '#proto/model/revision/iteration';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { updatedJobStatus } from '#proto/model/schedule/status';
@@ -41,6 +42,7 @@ import { promoted, takePromotion } from './promotion.ts';
 import { refuseMissingData } from './references.ts';
 import { type ReleaseScope, withRelease } from './release.ts';
 import { isRepetition } from './repetition.ts';
+import { refuseBadRoutes } from './routes.ts';
 import { refuseUnsupported } from './supported.ts';
 import { recordApprovals } from './volume-approvals.ts';
 import { awaitVolumeReports, refuseChangedVolumeOptions } from './volume-options.ts';
@@ -90,6 +92,7 @@ async function replaceSpec(
     });
     const attached = withNetworkIds(tx, spec);
     refuseAgainstPolicy(tx, attached, service.spec);
+    refuseBadRoutes(tx, { spec: attached, stored: service, rights: request.volumeRights });
     refuseOverCapacity(tx, deps, attached, service);
     const next = withAuth(attached, service, request.registryAuthFrom);
     const seen = versionToUpdate(service, meta);
@@ -135,6 +138,8 @@ function rollBack(
       isRollback: true,
     });
     const spec = withNetworkIds(tx, previousSpec);
+    // Nothing may keep a release from being aborted.
+    if (!openRelease(service)) refuseBadRoutes(tx, { spec, stored: service, rights });
     refuseOverCapacity(tx, deps, spec, service);
     const nowMs = deps.clock.now();
     const seen = versionToUpdate(service, meta);

@@ -167,6 +167,7 @@ test('release: a node returns → its stable task goes on, but not the canary of
   const cluster = await holding({ replicas: 1, steps: '50%:manual' });
   const bounce = async ({ id, nodeId }: Task, meanwhile: () => Promise<void>): Promise<void> => {
     cluster.behave = () => 'stuck';
+    cluster.silent.add(nodeId);
     await cluster.setNode(nodeId, { state: NodeStatusState.DOWN });
     await cluster.step();
     await meanwhile();
