@@ -112,7 +112,7 @@ test('release: a failed verdict → an abort with the figures in history and eve
     reasons.push(...events.filter((it) => it.type === 'service').map((it) => it.attributes.reason));
   });
   await cluster.judge(UNDECIDED, '3 requests');
-  assert.deepEqual(reasons, [], 'new figures are no event');
+  assert.equal(reasons.length, 0, 'new figures are no event');
   await cluster.judge(FAILED, '30 of 600 requests failed');
   await cluster.step();
   assert.deepEqual([idsOf(cluster, 'app:1'), idsOf(cluster, 'app:2')], [stable, []]);

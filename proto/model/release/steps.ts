@@ -40,7 +40,9 @@ export function parseSteps(text: string): readonly ReleaseStep[] {
 }
 
 function parseStep(step: string): ReleaseStep {
-  const [, share, hold = ''] = /^(\d+(?:\.\d+)?)\s*%\s*(?::\s*(.*))?$/.exec(step) ?? [];
+  const [head = '', ...rest] = step.split(':');
+  const share = /^(\d+(?:\.\d+)?) ?%$/.exec(head.trim())?.[1];
+  const hold = rest.join(':').trim();
   if (share === undefined) throw new Error(`${quoted(step)} is not a step: write ${stepsSyntax}`);
   const percent = Number(share);
   if (!Number.isInteger(percent) || percent < 1 || percent > 100) {

@@ -1,4 +1,5 @@
 /** A test cluster with one service, `web`, which is changed through the real control API. */
+import { createControl } from '#manager/control/control';
 import { must } from '#lib/assert';
 import { addCluster, context, createFixture, serviceSpec } from '#manager/control/testing/fixture';
 import type { ControlHandlers } from '#manager/control/types';
@@ -53,11 +54,12 @@ export function edited(spec: ServiceSpec, edit: Edit): ServiceSpec {
 }
 
 export class ReleaseCluster extends TestCluster {
-  readonly control: Required<ControlHandlers> = createFixture({
+  readonly control: Required<ControlHandlers> = createControl({
+    ...createFixture().deps,
     store: this.store,
     clock: this.clock,
     random: this.random,
-  }).control;
+  }) as Required<ControlHandlers>;
   id = '';
 
   /** Three nodes, and `web` with all replicas of `app:1` running. */
