@@ -35,6 +35,7 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
   resources: resourceConditions,
   plugin: feature('needs a driver', 'Choose another driver, or install this one on'),
   networks: feature("needs the swarm's networks", 'Run a current shoald on'),
+  routes: feature('has routes', 'Run a current shoald on'),
   encryption: feature('needs encrypted networks', 'Set up WireGuard; see "shoal doctor" on'),
   macvlan: feature('needs macvlan networks', 'Load the kernel module macvlan on'),
   'image-mounts': feature('needs mounts of type image', 'Run a current shoald on'),

@@ -35,6 +35,7 @@ import {
   serviceName,
   sliceSize,
 } from './finding.ts';
+import { explainFollowing } from './follow.ts';
 import { type Explained, explainPending, explainSkippedNodes } from './placement.ts';
 import { sideOf } from './release.ts';
 import { explainTask } from './task.ts';
@@ -47,7 +48,7 @@ export async function explainService(
 ): Promise<GetServiceExplanationResponse> {
   if (scope.service.isHeld) return explainHold(scope);
   const slots = wantedSlots(scope);
-  const general = [explainUpdate(scope), skippedNodes(scope, slots)];
+  const general = [explainUpdate(scope), explainFollowing(scope), skippedNodes(scope, slots)];
   const all = [
     ...(await explainSlots(scope, slots)),
     ...general.flatMap((finding) => (finding === undefined ? [] : { finding, tasks: [] })),

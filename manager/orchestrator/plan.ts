@@ -46,7 +46,7 @@ export type ServicePatch = Partial<
   >
 >;
 
-export type Adoption = Partial<Pick<Task, 'spec' | 'endpoint'>>;
+export type Adoption = Partial<Pick<Task, 'spec' | 'endpoint' | 'routePorts'>>;
 
 export type Change =
   | { readonly kind: 'create-task'; readonly task: Task }

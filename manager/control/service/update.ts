@@ -35,6 +35,7 @@ import { isCurrent, requireId, requireStored, requireVersion } from '../request.
 import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps } from '../types.ts';
 import { refuseOverCapacity } from './capacity.ts';
+import { withFollowedImage } from './followed-image.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
@@ -94,7 +95,8 @@ async function replaceSpec(
     refuseAgainstPolicy(tx, attached, service.spec);
     refuseBadRoutes(tx, { spec: attached, stored: service, rights: request.volumeRights });
     refuseOverCapacity(tx, deps, attached, service);
-    const next = withAuth(attached, service, request.registryAuthFrom);
+    const followed = restored === 0 ? withFollowedImage(attached, service) : attached;
+    const next = withAuth(followed, service, request.registryAuthFrom);
     const seen = versionToUpdate(service, meta);
     const nowMs = deps.clock.now();
     const scope = { view: tx, random: deps.random, nowMs, isRollback: restored !== 0 };

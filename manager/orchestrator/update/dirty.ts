@@ -1,5 +1,6 @@
 /** Decides whether a task has to be replaced to match its service's current spec. */
 import { PortConfigPublishMode, type Task } from '#proto/gen/swarm';
+import { hasRoutes } from '#proto/model/edge/routes';
 import { hasSameHostPorts } from '#proto/model/revision/container-identity';
 import type { Draft } from '../draft.ts';
 import { specVersionOf } from '../task.ts';
@@ -14,13 +15,15 @@ export function isDirty(draft: Draft, task: Task): boolean {
 
 /**
  * Whether the task's container can have the ports that its service publishes now. Ingress ports
- * need a node in the mesh, which a Docker Engine worker is not.
+ * need a node in the mesh, which a Docker Engine worker is not. Routes need a node that knows them.
  */
 export function fitsEndpoint({ service, info }: Draft, task: Task): boolean {
   const requested = service.spec?.endpoint;
   if (!hasSameHostPorts(task.endpoint?.spec, requested)) return false;
+  const node = info.nodeOf(task.nodeId);
+  if (node === undefined) return true;
+  if (hasRoutes(service.spec) && node.description?.edge === undefined) return false;
   const { INGRESS } = PortConfigPublishMode;
   if (!(requested?.ports ?? []).some(({ publishMode }) => publishMode === INGRESS)) return true;
-  const node = info.nodeOf(task.nodeId);
-  return node === undefined || node.description?.networkTables === true;
+  return node.description?.networkTables === true;
 }
