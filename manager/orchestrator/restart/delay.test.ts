@@ -8,6 +8,7 @@ import {
   NodeSpecAvailability,
   NodeStatus,
   NodeStatusState,
+  Service,
   TaskState,
 } from '#proto/gen/swarm';
 import { durationOfMs, timestampOfMs } from '#proto/model/time';
@@ -109,23 +110,40 @@ test('predecessor: a long grace period → waited for longer than a minute', () 
   const container = ContainerSpec.create({ stopGracePeriod: durationOfMs(300_000) });
   const slot = makeSlot({ ...before, state: RUNNING, spec: { container } }, held);
   const task = must(slot.tasks.at(-1), 'the held task');
-  assert.equal(stopDeadlineMs(task, slot, { service: Service.create(), nodeOf, nowMs: 0, leadsSinceMs: 0 }), 301_000);
+  assert.equal(
+    stopDeadlineMs(task, slot, { service: Service.create(), nodeOf, nowMs: 0, leadsSinceMs: 0 }),
+    301_000,
+  );
   const usual = makeSlot({ ...before, state: RUNNING }, held);
-  assert.equal(stopDeadlineMs(task, usual, { service: Service.create(), nodeOf, nowMs: 0, leadsSinceMs: 0 }), 61_000);
+  assert.equal(
+    stopDeadlineMs(task, usual, { service: Service.create(), nodeOf, nowMs: 0, leadsSinceMs: 0 }),
+    61_000,
+  );
 });
 
 test('predecessor: a new leader whose clock is an hour ahead → waited for a minute again', () => {
   const slot = makeSlot({ ...before, state: RUNNING }, held);
   const task = must(slot.tasks.at(-1), 'the held task');
   const nowMs = 3_600_000;
-  assert.equal(stopDeadlineMs(task, slot, { service: Service.create(), nodeOf, nowMs, leadsSinceMs: nowMs }), nowMs + 60_000);
+  assert.equal(
+    stopDeadlineMs(task, slot, { service: Service.create(), nodeOf, nowMs, leadsSinceMs: nowMs }),
+    nowMs + 60_000,
+  );
 });
 
 test('predecessor: its machine shuts down → waited for until it must have stopped', () => {
   const slot = makeSlot({ ...before, state: RUNNING, node: 'shutting down' }, held);
   const task = must(slot.tasks.at(-1), 'the held task');
   const endMs = 1_000 + machineStopSlackMs + 10_000;
-  assert.equal(stopDeadlineMs(task, slot, { service: Service.create(), nodeOf, nowMs: 2_000, leadsSinceMs: 0 }), endMs);
+  assert.equal(
+    stopDeadlineMs(task, slot, {
+      service: Service.create(),
+      nodeOf,
+      nowMs: 2_000,
+      leadsSinceMs: 0,
+    }),
+    endMs,
+  );
   assert.equal(stoppingTasks(slot, nodeOf, endMs - 1).length, 1);
   assert.equal(stoppingTasks(slot, nodeOf, endMs).length, 0);
 });
