@@ -10,6 +10,7 @@ import {
   hostAccessFilter,
   imageMountsFilter,
   lanFilter,
+  routesFilter,
   swapFilter,
   tablesFilter,
 } from './filters/abilities.ts';
@@ -31,6 +32,7 @@ export const filterMakers = {
   resources: resourceFilter,
   plugin: pluginFilter,
   networks: tablesFilter,
+  routes: routesFilter,
   encryption: encryptionFilter,
   macvlan: lanFilter,
   'image-mounts': imageMountsFilter,

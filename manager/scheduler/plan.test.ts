@@ -243,6 +243,21 @@ describe('schedule', () => {
     });
   });
 
+  test('routes → only nodes that know them; if there are none, explained', () => {
+    const old = makeNode('a');
+    const edge = { haproxyVersion: '' };
+    const able = {
+      ...makeNode('b'),
+      description: NodeDescription.create({ ...old.description, edge }),
+    };
+    const routed = tasks(2).map((task) => ({ ...task, routePorts: { 'a.test': 80 } }));
+    assert.deepEqual(plan(routed, makeSet([old, able])), { b: 2 });
+    assert.deepEqual(plan([makeTask('plain'), ...routed], makeSet([old])), {
+      a: 1,
+      'no suitable node (routes need a newer shoald on 1 node)': 2,
+    });
+  });
+
   test('swappiness → only nodes that know it; if there are none, explained', () => {
     const withCgroups = (id: string, cgroupVersion: number) => {
       const node = makeNode(id);

@@ -5,6 +5,7 @@
  */
 import { groupBy } from '#lib/collections';
 import type { Task } from '#proto/gen/swarm';
+import { isRouted } from '#proto/model/edge/routes';
 import { neededBy, policyObjection } from '#proto/model/host-access/policy';
 import type { Permission } from '#proto/model/settings/table';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
@@ -24,10 +25,11 @@ export function revisionOf(task: Task): string {
     : `${task.serviceId}@${task.specVersion.index}`;
 }
 
-/** A task keeps its revision when it takes over the ports, placement or resources of a later one. */
+/** A task keeps its revision when it adopts the ports, routes, placement or resources of another. */
 function requirementsOf(task: Task): string {
   const { endpoint, spec } = task;
-  return JSON.stringify([revisionOf(task), endpoint?.ports, spec?.placement, spec?.resources]);
+  const adopted = [endpoint?.ports, isRouted(task), spec?.placement, spec?.resources];
+  return JSON.stringify([revisionOf(task), ...adopted]);
 }
 
 /** Decides about a task that was created for one node (global services). */

@@ -9,6 +9,7 @@ import {
   type PluginDescription,
   type Task,
 } from '#proto/gen/swarm';
+import { isRouted } from '#proto/model/edge/routes';
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#proto/model/network';
 import { hasSwapSettings, isTooOldForSwap } from '#proto/model/node/swap';
@@ -40,6 +41,12 @@ export function tablesFilter({ networks, endpoint }: Task): Filter | undefined {
   const spansNodes = networks.some(({ network }) => network !== undefined && !isNodeLocal(network));
   if (!spansNodes && !endpoint?.ports.some(isMesh)) return undefined;
   return requiring((node) => node?.networkTables === true, 'networks of the swarm not possible');
+}
+
+/** The node needs no HAProxy, but it must wait until the task listens, and drain its requests. */
+export function routesFilter(task: Task): Filter | undefined {
+  if (!isRouted(task)) return undefined;
+  return requiring((node) => node?.edge !== undefined, 'routes need a newer shoald');
 }
 
 export function encryptionFilter({ networks }: Task): Filter | undefined {
