@@ -10,10 +10,16 @@ import type { Draft } from '../draft.ts';
 import { placementCheck } from '../placement.ts';
 import { activeTasks, compareAge } from '../slot.ts';
 import { hasEnded, isActive, specVersionOf } from '../task.ts';
+import { adoptRoutes } from './adopt-routes.ts';
 import { fitsEndpoint } from './dirty.ts';
 import type { SpecDifference } from './spec-comparer.ts';
 
 export function adoptSpec(draft: Draft): void {
+  adoptTaskSpec(draft);
+  adoptRoutes(draft);
+}
+
+function adoptTaskSpec(draft: Draft): void {
   const { service, info } = draft;
   const version = specVersionOf(service);
   const older = info.tasks.filter((task) => specVersionOf(task) !== version && !hasEnded(task));
