@@ -48,7 +48,7 @@ test('doctor: a worker serves routes behind a firewall → the commands that ope
   );
 });
 
-test('doctor: certificates → advice in time for whoever renews them, a problem once expired', () => {
+test('doctor: certificates → advice in time for a renewal, a problem once expired', () => {
   assert.equal(levelsOf(check({}, [route('acme', 3), route('secret', 15)])), '');
   assert.equal(check({}, [route('secret', 13)])[0]?.fix, 'shoal secret update tls FILE');
   assert.equal(

@@ -4,7 +4,7 @@ import { holdText, isBlueGreen } from '#services/service-spec/release-text';
 import type { Health, Tone } from './health.ts';
 import { ageText } from './text.ts';
 
-/** Undefined for a wildcard, which is no address. */
+/** Undefined for a wildcard, which is not an address. */
 export function routeUrl(route: string): string | undefined {
   return route.startsWith('*') ? undefined : `https://${route}`;
 }
