@@ -2,7 +2,7 @@
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import type { ServiceJson } from '#services/api-types/cluster';
-import { figuresText, isUnderWay, stepText } from '#services/service-spec/release-text';
+import { figuresText, stepText } from '#services/service-spec/release-text';
 import { ago } from './human.ts';
 import { block, lines, section } from './pretty.ts';
 
@@ -33,7 +33,7 @@ export function prettyRelease({ ReleaseStatus: release }: ServiceJson, nowMs: nu
     ['Stable image', StableImage],
     ['Step', isHolding ? stepText(release).replace(/^step /, '') : undefined],
     ['Step started', isHolding ? ago(nowMs, release.StepStartedAt) : undefined],
-    ['Canary traffic', isUnderWay(release) ? `${release.Percent}%` : undefined],
+    ['Canary traffic', isHolding || release.KeepsOldTasks ? `${release.Percent}%` : undefined],
     ['Verdict', Verdict?.Result],
     ['Canary', Verdict?.Canary && figuresText(Verdict.Canary)],
     ['Stable', Verdict?.Stable && figuresText(Verdict.Stable)],
