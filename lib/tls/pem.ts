@@ -6,7 +6,7 @@ import { ShoalError } from '#lib/errors';
 
 const lineChars = 64;
 
-export type PemLabel = 'CERTIFICATE' | 'CERTIFICATE REQUEST';
+export type PemLabel = 'CERTIFICATE' | 'CERTIFICATE REQUEST' | `${'' | 'RSA ' | 'EC '}PRIVATE KEY`;
 
 export function pemOf(label: PemLabel, der: ArrayBuffer | Uint8Array): string {
   const base64 = Buffer.from(der instanceof ArrayBuffer ? new Uint8Array(der) : der).toString(

@@ -2557,14 +2557,10 @@ export interface HostCertificate {
   readonly challenge: HttpChallenge | undefined;
   /** The name of the secret, or the URL of the ACME directory. */
   readonly source: string;
-  /** The version of the secret that the certificate was read from. */
-  readonly secretId: string;
   /** Since when no route has this host. The certificate is kept for a while, in case it returns. */
   readonly unroutedAt: Timestamp | undefined;
   /** Absent while the host needs no certificate from an ACME authority. */
   readonly acme: AcmeProgress | undefined;
-  /** The ACME profile that the certificate was ordered with. */
-  readonly profile: string;
   /** When to replace a certificate from an ACME authority. */
   readonly renewal: Renewal | undefined;
 }
@@ -2580,10 +2576,8 @@ export interface AcmeProgress {
   /** Failed attempts since the last certificate. */
   readonly failures: number;
   readonly retryAt: Timestamp | undefined;
-  /** The authority has asked to wait until `retry_at`. This holds until the directory changes. */
+  /** The directory whose authority has asked to wait until `retry_at`, whatever the other settings. */
   readonly limitedBy: string;
-  /** Failed checks of the host's name since the last attempt. These do not involve the authority. */
-  readonly failedChecks: number;
   readonly order: AcmeOrder | undefined;
   /** A record that may be in the DNS, and has to be removed. */
   readonly record: DnsChallenge | undefined;
@@ -2601,7 +2595,6 @@ export interface AcmeOrder {
   readonly key: string;
   /** The URL of the account that owns the order. */
   readonly accountUrl: string;
-  readonly profile: string;
 }
 export declare const AcmeOrder: MessageType<AcmeOrder>;
 export declare function createAcmeOrder(init?: Partial<AcmeOrder>): AcmeOrder;

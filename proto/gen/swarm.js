@@ -6921,7 +6921,7 @@ export function readKeyRotation(r, end) {
 export const KeyRotation = messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
 export function createHostCertificate(init) {
-  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, source: '', secretId: '', unroutedAt: undefined, acme: undefined, profile: '', renewal: undefined, ...init };
+  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, source: '', unroutedAt: undefined, acme: undefined, renewal: undefined, ...init };
 }
 export function writeHostCertificate(m, w) {
   if (m.host !== '') w.uint32(10).string(m.host);
@@ -6933,11 +6933,9 @@ export function writeHostCertificate(m, w) {
   if (m.error !== '') w.uint32(58).string(m.error);
   if (m.challenge !== undefined) writeHttpChallenge(m.challenge, w.uint32(66).fork()).ldelim();
   if (m.source !== '') w.uint32(74).string(m.source);
-  if (m.secretId !== '') w.uint32(82).string(m.secretId);
-  if (m.unroutedAt !== undefined) writeTimestamp(m.unroutedAt, w.uint32(90).fork()).ldelim();
-  if (m.acme !== undefined) writeAcmeProgress(m.acme, w.uint32(98).fork()).ldelim();
-  if (m.profile !== '') w.uint32(106).string(m.profile);
-  if (m.renewal !== undefined) writeRenewal(m.renewal, w.uint32(114).fork()).ldelim();
+  if (m.unroutedAt !== undefined) writeTimestamp(m.unroutedAt, w.uint32(82).fork()).ldelim();
+  if (m.acme !== undefined) writeAcmeProgress(m.acme, w.uint32(90).fork()).ldelim();
+  if (m.renewal !== undefined) writeRenewal(m.renewal, w.uint32(98).fork()).ldelim();
   return w;
 }
 export function readHostCertificate(r, end) {
@@ -6982,22 +6980,14 @@ export function readHostCertificate(r, end) {
         break;
       }
       case 10: {
-        m.secretId = r.string();
-        break;
-      }
-      case 11: {
         m.unroutedAt = readTimestamp(r, readEnd(r));
         break;
       }
-      case 12: {
+      case 11: {
         m.acme = readAcmeProgress(r, readEnd(r));
         break;
       }
-      case 13: {
-        m.profile = r.string();
-        break;
-      }
-      case 14: {
+      case 12: {
         m.renewal = readRenewal(r, readEnd(r));
         break;
       }
@@ -7010,17 +7000,16 @@ export function readHostCertificate(r, end) {
 export const HostCertificate = messageType('docker.swarmkit.v1.HostCertificate', createHostCertificate, writeHostCertificate, readHostCertificate);
 
 export function createAcmeProgress(init) {
-  return { settingsDigest: '', failures: 0, retryAt: undefined, limitedBy: '', failedChecks: 0, order: undefined, record: undefined, unreachableAt: undefined, ...init };
+  return { settingsDigest: '', failures: 0, retryAt: undefined, limitedBy: '', order: undefined, record: undefined, unreachableAt: undefined, ...init };
 }
 export function writeAcmeProgress(m, w) {
   if (m.settingsDigest !== '') w.uint32(10).string(m.settingsDigest);
   if (m.failures !== 0) w.uint32(16).uint32(m.failures);
   if (m.retryAt !== undefined) writeTimestamp(m.retryAt, w.uint32(26).fork()).ldelim();
   if (m.limitedBy !== '') w.uint32(34).string(m.limitedBy);
-  if (m.failedChecks !== 0) w.uint32(40).uint32(m.failedChecks);
-  if (m.order !== undefined) writeAcmeOrder(m.order, w.uint32(50).fork()).ldelim();
-  if (m.record !== undefined) writeDnsChallenge(m.record, w.uint32(58).fork()).ldelim();
-  if (m.unreachableAt !== undefined) writeTimestamp(m.unreachableAt, w.uint32(66).fork()).ldelim();
+  if (m.order !== undefined) writeAcmeOrder(m.order, w.uint32(42).fork()).ldelim();
+  if (m.record !== undefined) writeDnsChallenge(m.record, w.uint32(50).fork()).ldelim();
+  if (m.unreachableAt !== undefined) writeTimestamp(m.unreachableAt, w.uint32(58).fork()).ldelim();
   return w;
 }
 export function readAcmeProgress(r, end) {
@@ -7045,18 +7034,14 @@ export function readAcmeProgress(r, end) {
         break;
       }
       case 5: {
-        m.failedChecks = r.uint32();
-        break;
-      }
-      case 6: {
         m.order = readAcmeOrder(r, readEnd(r));
         break;
       }
-      case 7: {
+      case 6: {
         m.record = readDnsChallenge(r, readEnd(r));
         break;
       }
-      case 8: {
+      case 7: {
         m.unreachableAt = readTimestamp(r, readEnd(r));
         break;
       }
@@ -7069,13 +7054,12 @@ export function readAcmeProgress(r, end) {
 export const AcmeProgress = messageType('docker.swarmkit.v1.AcmeProgress', createAcmeProgress, writeAcmeProgress, readAcmeProgress);
 
 export function createAcmeOrder(init) {
-  return { url: '', key: '', accountUrl: '', profile: '', ...init };
+  return { url: '', key: '', accountUrl: '', ...init };
 }
 export function writeAcmeOrder(m, w) {
   if (m.url !== '') w.uint32(10).string(m.url);
   if (m.key !== '') w.uint32(18).string(m.key);
   if (m.accountUrl !== '') w.uint32(26).string(m.accountUrl);
-  if (m.profile !== '') w.uint32(34).string(m.profile);
   return w;
 }
 export function readAcmeOrder(r, end) {
@@ -7093,10 +7077,6 @@ export function readAcmeOrder(r, end) {
       }
       case 3: {
         m.accountUrl = r.string();
-        break;
-      }
-      case 4: {
-        m.profile = r.string();
         break;
       }
       default:

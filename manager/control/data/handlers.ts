@@ -7,13 +7,18 @@ import { Config, Secret } from '#proto/gen/swarm';
 import { validateConfigSpec, validateSecretSpec } from '#proto/model/validate/data';
 import { redactSecret } from '../redact.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
+import { refuseBadReplacement, refuseUsedForCertificates } from './certificate-checks.ts';
 import { DataObjects } from './objects.ts';
 
 type Verb = 'get' | 'create' | 'update' | 'remove';
 type DataMethods = `${Verb}${'Secret' | 'Config'}` | 'listSecrets' | 'listConfigs';
 
-export function dataHandlers({ store, random }: ControlDeps): Pick<ControlHandlers, DataMethods> {
-  const secrets = new DataObjects('secret', store);
+export function dataHandlers(deps: ControlDeps): Pick<ControlHandlers, DataMethods> {
+  const { store, clock, random } = deps;
+  const secrets = new DataObjects('secret', store, {
+    beforeReplace: (view, next) => refuseBadReplacement(view, next, clock.now()),
+    beforeRemove: refuseUsedForCertificates,
+  });
   const configs = new DataObjects('config', store);
   return {
     getSecret: async ({ secretId }) => ({ secret: redactSecret(secrets.get(secretId)) }),

@@ -35,11 +35,19 @@ function matcher(filters: CommonFilters | undefined): (object: Objects[DataKind]
   };
 }
 
+/** Further reasons to refuse a change. They run in its transaction. */
+export interface DataChecks<K extends DataKind> {
+  readonly beforeReplace?: (view: ReadTx, next: Objects[K]) => void;
+  readonly beforeRemove?: (view: ReadTx, object: Objects[K]) => void;
+}
+
 export class DataObjects<K extends DataKind> {
   readonly #kind: K;
   readonly #store: Store;
+  readonly #checks: DataChecks<K>;
 
-  constructor(kind: K, store: Store) {
+  constructor(kind: K, store: Store, checks: DataChecks<K> = {}) {
+    this.#checks = checks;
     this.#kind = kind;
     this.#store = store;
   }
@@ -68,7 +76,10 @@ export class DataObjects<K extends DataKind> {
       if (holder === undefined) return tx.create(this.#kind, object);
       // Names are unique ignoring case, but services look for the exact name.
       const isSameName = holder.spec?.annotations?.name === name && !isInternal(holder);
-      if (mayReplace && isSameName) return replaceData(tx, this.#kind, holder, object);
+      if (mayReplace && isSameName) {
+        this.#checks.beforeReplace?.(tx, object);
+        return replaceData(tx, this.#kind, holder, object);
+      }
       throw new ShoalError('already_exists', `${this.#kind} ${name} already exists`);
     });
     // The name has become free, but the object did not fit into the same transaction.
@@ -94,6 +105,7 @@ export class DataObjects<K extends DataKind> {
     await this.#store.update((tx) => {
       const object = this.#find(tx, id);
       refuseUsed(tx, this.#kind, object);
+      this.#checks.beforeRemove?.(tx, object);
       tx.remove(this.#kind, object.id);
     });
   }

@@ -1,0 +1,53 @@
+/** Reads the certificate of a route from the secret that its service names. */
+import { isShoalError } from '#lib/errors';
+import { printable } from '#lib/text/printable';
+import { type Bundle, coversHost, pemText, readBundle } from '#lib/tls/bundle';
+import type { Secret } from '#proto/gen/swarm';
+
+export interface SecretsView {
+  readonly secret: { where(index: 'name', key: string): readonly Secret[] };
+}
+
+const shownNamesMax = 5;
+
+/** The newest version has the name. */
+export function secretNamed(view: SecretsView, name: string): Secret | undefined {
+  return view.secret
+    .where('name', name.toLowerCase())
+    .find(({ spec, internal }) => !internal && spec?.annotations?.name === name);
+}
+
+const bundles = new WeakMap<Secret, Bundle | string>();
+
+function read({ spec }: Secret): Bundle | string {
+  try {
+    return readBundle(pemText(spec?.data ?? new Uint8Array(0)));
+  } catch (error) {
+    if (!isShoalError(error)) throw error;
+    return `secret ${spec?.annotations?.name} cannot serve as a certificate: ${error.message}`;
+  }
+}
+
+/** Returns the content of the secret, or why it is unusable. Reads each secret once. */
+export function bundleIn(secret: Secret): Bundle | string {
+  const bundle = bundles.get(secret) ?? read(secret);
+  bundles.set(secret, bundle);
+  return bundle;
+}
+
+/** Returns the certificate for `host`, or why there is none. Does not look at its validity. */
+export function secretCertificate(view: SecretsView, name: string, host: string): Bundle | string {
+  const secret = secretNamed(view, name);
+  if (secret === undefined) {
+    return `secret ${printable(name, 100)} does not exist: create it from a PEM file with the certificate and its key`;
+  }
+  const bundle = bundleIn(secret);
+  if (typeof bundle === 'string' || coversHost(bundle, host)) return bundle;
+  const { names } = bundle;
+  const more = names.length > shownNamesMax ? ` and ${names.length - shownNamesMax} more` : '';
+  const actual =
+    names.length === 0
+      ? 'it has no DNS names (subjectAltName), and clients ignore the common name'
+      : `it is for ${printable(names.slice(0, shownNamesMax).join(', '))}${more}`;
+  return `the certificate in secret ${name} is not for ${host}: ${actual}`;
+}
