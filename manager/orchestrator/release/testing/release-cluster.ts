@@ -4,6 +4,7 @@ import { must } from '#lib/assert';
 import { addCluster, context, createFixture, serviceSpec } from '#manager/control/testing/fixture';
 import type { ControlHandlers } from '#manager/control/types';
 import { listRevisions } from '#manager/history/revisions';
+import type { MemoryStore } from '#manager/store/store';
 import {
   ContainerSpec,
   CreateServiceRequest,
@@ -72,7 +73,7 @@ export class ReleaseCluster extends TestCluster {
 
   static async empty(seed = 1): Promise<ReleaseCluster> {
     const cluster = new ReleaseCluster(seed);
-    await addCluster(cluster.store);
+    await addCluster(cluster.store as MemoryStore);
     await cluster.addNodes('n1', 'n2', 'n3');
     await cluster.store.update((tx) => {
       for (const node of tx.node.all()) {
