@@ -20,6 +20,7 @@ import {
 } from '#proto/model/heartbeat';
 import { managerSubsystem } from '#proto/model/unlock-key';
 import { validateClusterSpec } from '#proto/model/validate/cluster';
+import { refuseBadAcmeSettings } from './data/certificate-checks.ts';
 import { matchesFilters } from './filters.ts';
 import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
 import { redactCluster } from './redact.ts';
@@ -77,6 +78,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     const caConfig = withoutReplacedRoot(requested, authority !== cluster.rootCa);
     const newSpec = storedSpec(spec, cluster.spec, caConfig);
     refuseEdgeOnTakenPorts(tx, newSpec);
+    refuseBadAcmeSettings(tx, newSpec, cluster.spec);
     return tx.update('cluster', {
       ...cluster,
       meta,

@@ -212,6 +212,12 @@ test('routes: two certificates for one host → refused', async () => {
   assert.throws(() => check(withSecret('api', 'a.test/api', 'two')), refused('takes it from one'));
 });
 
+test('routes: a missing secret for a certificate → refused at creation', async () => {
+  const swarm = await Swarm.start();
+  const spec = specOf('web', 'a.test', {}, { 'shoal.route.certificate': 'absent' });
+  await assert.rejects(swarm.create(spec), errorWith('invalid_argument', 'absent'));
+});
+
 test('routes: port 80 or 443 is published → refused, whichever comes first', async () => {
   const swarm = await Swarm.start();
   const both = specOf('web', 'a.test', publishing({ publishedPort: 80 }));

@@ -21,6 +21,7 @@ import { newJobStatus } from '#proto/model/schedule/status';
 import { withDefaults } from '#proto/model/spec-defaults';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import type { ReadTx, TableView } from '../../store/types.ts';
+import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
 import { emptyOrIncludes, matchesAnnotations } from '../filters.ts';
 import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
@@ -107,6 +108,7 @@ function createService(
     recordApprovals(tx, id, { before: undefined, after: spec.task, rights, isRollback: false });
     const attached = withNetworkIds(tx, spec);
     refuseBadRoutes(tx, { spec: attached, stored: undefined, rights });
+    refuseBadRouteCertificate(tx, attached, undefined, clock.now());
     refuseOverCapacity(tx, deps, attached);
     // The first spec has version 0, so each update has a higher one.
     const specVersion = { index: 0 };
