@@ -164,6 +164,17 @@ export function fingerprintOf(der: Uint8Array): string {
   return createHash('sha256').update(der).digest('hex');
 }
 
+/** Identifies a certificate in ACME (RFC 9773). Undefined if it does not name its issuer's key. */
+export function renewalIdOf(certPem: string): string | undefined {
+  const { tbsCertificate } = AsnConvert.parse(derOf('CERTIFICATE', certPem), asn1.Certificate);
+  const { extensions = [], serialNumber: serial } = tbsCertificate;
+  const found = extensions.find(({ extnID }) => extnID === asn1.id_ce_authorityKeyIdentifier);
+  const issuer = found && AsnConvert.parse(found.extnValue.buffer, asn1.AuthorityKeyIdentifier);
+  if (issuer?.keyIdentifier === undefined) return undefined;
+  const parts = [issuer.keyIdentifier.buffer, serial];
+  return parts.map((part) => Buffer.from(part).toString('base64url')).join('.');
+}
+
 function single(value: string | string[] | undefined): string {
   return typeof value === 'string' ? value : '';
 }

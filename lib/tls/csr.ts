@@ -3,9 +3,19 @@
  * signature proves that the sender has the private key.
  */
 import { createPublicKey, sign, verify } from 'node:crypto';
-import { CertificationRequest, CertificationRequestInfo } from '@peculiar/asn1-csr';
-import { AsnConvert } from '@peculiar/asn1-schema';
-import { AlgorithmIdentifier, SubjectPublicKeyInfo } from '@peculiar/asn1-x509';
+import { Attributes, CertificationRequest, CertificationRequestInfo } from '@peculiar/asn1-csr';
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
+import {
+  AlgorithmIdentifier,
+  Attribute,
+  Extension,
+  Extensions,
+  GeneralName,
+  id_ce_subjectAltName,
+  Name,
+  SubjectAlternativeName,
+  SubjectPublicKeyInfo,
+} from '@peculiar/asn1-x509';
 import { ShoalError } from '#lib/errors';
 import { privateKeyOf, publicKeyDer } from './keys.ts';
 import { nameOf, type Subject } from './names.ts';
@@ -22,11 +32,30 @@ const hashOfAlgorithm: ReadonlyMap<string, string> = new Map([
 /** Ample: a request with a 4096-bit RSA key has about 2 KiB. */
 const csrCharsMax = 16_384;
 const rsaBitsMin = 2_048;
+const extensionRequestOid = '1.2.840.113549.1.9.14';
 
 export function createCsr(keyPem: string, subject: Subject): string {
+  return pemOf('CERTIFICATE REQUEST', signedCsr(keyPem, nameOf(subject), []));
+}
+
+/** Returns a request in DER. Its subject is empty, because a host may be too long for one. */
+export function createHostCsr(keyPem: string, host: string): Buffer {
+  const names = new SubjectAlternativeName([new GeneralName({ dNSName: host })]);
+  const extension = new Extension({
+    extnID: id_ce_subjectAltName,
+    critical: true,
+    extnValue: new OctetString(AsnConvert.serialize(names)),
+  });
+  const values = [AsnConvert.serialize(new Extensions([extension]))];
+  const attribute = new Attribute({ type: extensionRequestOid, values });
+  return Buffer.from(signedCsr(keyPem, new Name(), [attribute]));
+}
+
+function signedCsr(keyPem: string, subject: Name, attributes: Attribute[]): ArrayBuffer {
   const key = privateKeyOf(keyPem);
   const info = new CertificationRequestInfo({
-    subject: nameOf(subject),
+    subject,
+    attributes: new Attributes(attributes),
     subjectPKInfo: AsnConvert.parse(publicKeyDer(key), SubjectPublicKeyInfo),
   });
   const signature = sign('sha256', Buffer.from(AsnConvert.serialize(info)), key);
@@ -35,7 +64,7 @@ export function createCsr(keyPem: string, subject: Subject): string {
     signatureAlgorithm: new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 }),
     signature: new Uint8Array(signature).buffer,
   });
-  return pemOf('CERTIFICATE REQUEST', AsnConvert.serialize(request));
+  return AsnConvert.serialize(request);
 }
 
 /**
