@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Demonstrates Shoal on this machine: starts five hosts, forms a swarm, scales and updates a
-# service, kills the leader and a worker. Leaves the cluster running. Can be run again at any time.
+# service, kills the leader and a worker, serves the service by HTTPS and tries a bad release. Leaves
+# the cluster running. Can be run again at any time.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
@@ -20,6 +21,8 @@ LAB_STATE=${SHOAL_LAB:-/tmp/shoal-lab}
 HOSTS=(m1 m2 m3 w1 w2)
 # A rolling update of ten tasks takes seconds, so something is stuck if it takes longer than this.
 WAIT_SECONDS=60
+NAME=web.localhost
+ROOT_CERTIFICATE=$LAB_STATE/route-ca.pem
 
 title() { printf '\n\033[1m== %s\033[0m\n' "$*"; }
 
@@ -69,7 +72,7 @@ prepare() {
   require_node
   ensure_packages
   build_if_stale
-  step 'building the demo images whoami:1 and whoami:2 from busybox'
+  step 'building the demo images whoami:1 to whoami:3 from busybox'
   IMAGES=$(mktemp -d)
   trap 'rm -rf -- "$IMAGES"' EXIT
   "$INFRA_DIR/images/whoami.sh" "$IMAGES"
@@ -81,7 +84,7 @@ bring_up() {
   title '3. The images, loaded on every host (no registry needed)'
   local host pids=() pid
   for host in "${HOSTS[@]}"; do
-    (for version in 1 2; do
+    (for version in 1 2 3; do
       quietly "$host" image load --quiet --input "$IMAGES/whoami-$version.tar" >/dev/null
     done) &
     pids+=("$!")
@@ -135,12 +138,45 @@ worker_is_down() {
   quietly m1 node ls --format '{{.Hostname}} {{.Status}}' 2>/dev/null | grep -q '^w2 Down'
 }
 
+# fetch [CURL_ARGS...]: asks the route on w1, trusting only the swarm's own authority.
+fetch() {
+  "$LAB" exec w1 -- curl --silent --fail --noproxy '*' --cacert "$ROOT_CERTIFICATE" "$@"
+}
+
+route_answers() { fetch --output /dev/null "https://$NAME"; }
+
+serve_https() {
+  title '9. From a name to HTTPS in one flag'
+  shoal m1 service update --route-add "$NAME" web
+  quietly m1 route ca >"$ROOT_CERTIFICATE"
+  wait_until "$WAIT_SECONDS" route_answers || die "https://$NAME does not answer"
+  shoal m1 route ls
+  printf '\033[2m[w1]\033[0m curl https://%s\n' "$NAME"
+  fetch "https://$NAME"
+}
+
+release_badly() {
+  title '10. A bad release gets 10% of the requests, and aborts itself'
+  local visitors is_aborted=0
+  # The visitors stop when the file is removed, also if the demo fails.
+  : >"$IMAGES/visiting"
+  while [[ -e $IMAGES/visiting ]]; do fetch "https://$NAME/?[1-50]" >/dev/null || true; done &
+  visitors=$!
+  shoal m1 service update --image whoami:3 --release 10%:1m,50%:1m web || is_aborted=1
+  rm "$IMAGES/visiting"
+  wait "$visitors"
+  ((is_aborted)) || die 'the bad release was not aborted'
+  shoal m1 service history web
+}
+
 explain() {
   title 'Done: the cluster is up'
   shoal m1 node ls
   shoal m1 service ls
   cat <<EOF
 
+The service answers at https://$NAME on every host:
+  $LAB exec w1 -- curl --cacert $ROOT_CERTIFICATE https://$NAME
 Play with it:
   docker -H unix://$LAB_STATE/m1/docker.sock service scale web=20
   node $ROOT/dist/services/cli/main.js -H unix://$LAB_STATE/m2/docker.sock service ps web
@@ -161,6 +197,8 @@ main() {
   run_service
   lose_leader
   lose_worker
+  serve_https
+  release_badly
   explain
   printf '\nThe demo took %d s.\n' $((SECONDS - began))
 }

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Builds the images of the demo from this machine's static busybox, without a network:
-#   whoami.sh DIR   ->  DIR/whoami-1.tar, DIR/whoami-2.tar, DIR/busybox.tar  (for `docker load`)
+#   whoami.sh DIR   ->  DIR/whoami-1.tar to DIR/whoami-3.tar, DIR/busybox.tar  (for `docker load`)
 # The web server of whoami answers on port 80 with its hostname, version and the client's address.
+# Version 3 is a bad release: it fails about a third of its requests.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 IMAGES_DIR=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
@@ -33,7 +34,7 @@ build_all() {
   chmod 755 "$work/www" "$work/www/cgi-bin"
   install -m 755 "$IMAGES_DIR/whoami/serve" "$work/bin/serve"
   install -m 755 "$IMAGES_DIR/whoami/index.cgi" "$work/www/cgi-bin/index.cgi"
-  for version in 1 2; do
+  for version in 1 2 3; do
     image_pack "$work" "$(whoami_config "$version")" "whoami:$version" "$target/whoami-$version.tar"
   done
 }
