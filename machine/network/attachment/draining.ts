@@ -24,9 +24,9 @@ export type StoppingTask = Pick<Task, 'status' | 'endpoint' | 'routePorts'>;
 
 /**
  * Resolves when no node sends new connections to the task any more: at once if none did, and after
- * `drainMs`, or the longer time of its routes, in any case. During a change of the leader it keeps waiting, because other nodes may
- * not know yet. `task` is the managers' view. It counts where this node's tables may be older than
- * those of other nodes, or were lost.
+ * `drainMs`, or the longer time of its routes, in any case. During a change of the leader it keeps
+ * waiting, because other nodes may not know yet. `task` is the managers' view. It counts where this
+ * node's tables may be older than those of other nodes, or were lost.
  */
 export function waitForDrain(
   deps: DrainDeps,
