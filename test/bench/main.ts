@@ -11,6 +11,7 @@ const usage = `usage: npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT
   events      a consumer of events while the leader is killed every 10 s for 5 minutes
   power-cuts  50 power cuts amid writes; fails if an acknowledged object is lost
   takeover    the interruption of a group that moves from Docker; 'check' with 1,000 services
+  edge        HTTPS requests and updates under load, compared with Traefik; 1,000 routes
   scheduler   placement of many tasks on many nodes, in memory
   dashboard   the page in Chromium with 1,000 nodes and 10,000 tasks
   autoscale   the autoscaler's damping and its alternatives, in a simulation
@@ -30,6 +31,7 @@ const suites: Readonly<Record<string, (options: BenchOptions) => Promise<boolean
   events: async (options) => (await import('./events.ts')).runEvents(options),
   'power-cuts': async (options) => (await import('./power-cuts/suite.ts')).runPowerCuts(options),
   takeover: async (options) => (await import('./takeover/suite.ts')).runTakeover(options),
+  edge: async (options) => (await import('./edge/suite.ts')).runEdge(options),
   scheduler: async (options) => (await import('./scheduler/suite.ts')).runScheduler(options),
   autoscale: async (options) => (await import('./autoscale.ts')).runAutoscale(options),
   scale: async (options) => (await import('./scale/suite.ts')).runScale(options),

@@ -1,0 +1,112 @@
+/** `npm run bench -- edge`: the edge beside Traefik, in front of the same tasks. */
+import { spawnSync } from 'node:child_process';
+import { EdgeLab } from '../../e2e/edge/edge-lab.ts';
+import { labScript } from '../../e2e/support/lab-folder.ts';
+import { ratioAtMost, valueAtMost } from '../../measure/goal.ts';
+import type { BenchOptions } from '../../measure/options.ts';
+import { type Metric, renderReport } from '../../measure/report.ts';
+import { SampleCollector } from '../../measure/sample-collector.ts';
+import { skipWithoutClients } from '../../support/current-clients.ts';
+import { downAtExit } from '../shutdown.ts';
+import { type Frontend, startEdge, startTraefik } from './proxies.ts';
+import { cpuPerRequest, protocols, updateUnderLoad } from './requests.ts';
+import { addRoutes, memoryOf, timeNewRoute } from './routes.ts';
+
+const full = { rounds: 3, requests: 30_000, updates: 20, routes: 1_000 };
+const brief = { rounds: 1, requests: 3_000, updates: 2, routes: 100 };
+type Sizes = typeof full;
+
+function metricsOf({ updates, routes }: Sizes): Metric[] {
+  const cpu = Object.keys(protocols).map((id) => ({
+    id,
+    what: `processor time per HTTPS request, ${id}`,
+    unit: 'µs',
+    goal: ratioAtMost(0.5),
+  }));
+  return [
+    ...cpu,
+    { id: 'failed', what: `failed requests in ${updates} updates`, unit: '', goal: valueAtMost(0) },
+    { id: 'sent', what: '  of', unit: '' },
+    { id: 'new', what: 'a new route answers on all nodes', unit: 's', goal: valueAtMost(1) },
+    { id: 'new among', what: `  among ${routes} routes`, unit: 's', goal: valueAtMost(1) },
+    { id: 'memory', what: `${routes} routes on a worker`, unit: 'MB', goal: valueAtMost(100) },
+    { id: 'proxy', what: '  HAProxy', unit: 'MB' },
+    { id: 'daemon', what: '  growth of shoald', unit: 'MB' },
+  ];
+}
+
+interface Side {
+  readonly proxy: Frontend;
+  readonly results: SampleCollector;
+}
+
+async function measureRequests(lab: EdgeLab, sides: readonly Side[], sizes: Sizes): Promise<void> {
+  // Round 0 warms the application and the proxies up.
+  for (let round = 0; round <= sizes.rounds; round++) {
+    for (const [id, flags] of Object.entries(protocols)) {
+      for (const { proxy, results } of sides) {
+        const micros = await cpuPerRequest(lab, proxy, flags, sizes.requests);
+        if (round > 0) results.add({ [id]: micros });
+      }
+    }
+  }
+}
+
+async function measureUpdates(lab: EdgeLab, sides: readonly Side[], sizes: Sizes): Promise<void> {
+  const proxies = sides.map(({ proxy }) => proxy);
+  const tallies = await updateUnderLoad(lab, proxies, sizes.updates);
+  for (const [index, { failed, requests }] of tallies.entries()) {
+    sides[index]?.results.add({ failed, sent: requests });
+  }
+  for (const failure of tallies[0]?.failures ?? []) process.stdout.write(`${failure}\n`);
+}
+
+async function measureRoutes(
+  lab: EdgeLab,
+  { proxy, results }: Side,
+  { rounds, routes }: Sizes,
+  idleDaemonMB: number,
+): Promise<void> {
+  for (let round = 0; round < rounds; round++) {
+    results.add({ new: await timeNewRoute(lab, proxy, `first-${round}.internal`) });
+  }
+  await addRoutes(lab, proxy, routes);
+  for (let round = 0; round < rounds; round++) {
+    results.add({ 'new among': await timeNewRoute(lab, proxy, `later-${round}.internal`) });
+  }
+  const { proxyMB, daemonMB } = memoryOf(lab, 'w1');
+  const growthMB = daemonMB - idleDaemonMB;
+  results.add({ memory: proxyMB + growthMB, proxy: proxyMB, daemon: growthMB });
+}
+
+export async function runEdge({ quick, rounds, only, alone }: BenchOptions): Promise<boolean> {
+  const sizes = { ...(quick ? brief : full), ...(rounds === undefined ? {} : { rounds }) };
+  const [own, peer] = [new SampleCollector(), new SampleCollector()];
+  const report = (): void => {
+    const table = renderReport({
+      metrics: metricsOf(sizes),
+      own: { title: 'Shoal', samples: own.samples },
+      peer: { title: 'Traefik', samples: peer.samples },
+    });
+    process.stdout.write(`${table}\n`);
+  };
+  const lab = new EdgeLab(1, 2);
+  const env = { ...process.env, ...lab.environment };
+  const release = downAtExit([{ downNow: () => spawnSync(labScript, ['down'], { env }) }], report);
+  try {
+    await lab.start();
+    const { daemonMB } = memoryOf(lab, 'w1');
+    const edge = { proxy: await startEdge(lab), results: own };
+    const sides = [edge];
+    if (skipWithoutClients) process.stdout.write(`no Traefik: ${skipWithoutClients}\n`);
+    else if (!alone) sides.push({ proxy: await startTraefik(lab), results: peer });
+    if ('requests'.includes(only)) await measureRequests(lab, sides, sizes);
+    if ('updates'.includes(only)) await measureUpdates(lab, sides, sizes);
+    if ('routes'.includes(only)) await measureRoutes(lab, edge, sizes, daemonMB);
+    report();
+    return true;
+  } finally {
+    release();
+    await lab.down();
+  }
+}

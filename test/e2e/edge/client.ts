@@ -1,0 +1,135 @@
+/** Clients of the edge: single requests, steady load and WebSockets. */
+import { once } from 'node:events';
+import * as http from 'node:http';
+import * as https from 'node:https';
+import type { Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { type PeerCertificate, TLSSocket } from 'node:tls';
+
+const timeoutMs = 30_000;
+const failuresKeptMax = 10;
+
+export interface Ask {
+  /** See `EdgeLab.gate`. */
+  readonly gate: string;
+  readonly host: string;
+  /** The root to trust. Without it, the request is not encrypted. */
+  readonly ca?: string;
+  readonly path?: string;
+  /** Makes it a POST, which a proxy must not repeat. */
+  readonly body?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly agent?: http.Agent;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: http.IncomingHttpHeaders;
+  readonly body: string;
+  readonly certificate: PeerCertificate | undefined;
+}
+
+/** What the application answers. */
+export interface Echo {
+  readonly version: string;
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+function send({ gate, host, ca, path = '/', body, headers, agent }: Ask): http.ClientRequest {
+  const options = {
+    socketPath: gate,
+    path,
+    method: body === undefined ? 'GET' : 'POST',
+    headers: { host, ...headers },
+    agent: agent ?? false,
+    timeout: timeoutMs,
+  };
+  const request = ca ? https.request({ ...options, ca, servername: host }) : http.request(options);
+  return request.on('timeout', () => request.destroy(new Error('no answer'))).end(body);
+}
+
+export async function ask(what: Ask): Promise<Answer> {
+  const [response] = (await once(send(what), 'response')) as [http.IncomingMessage];
+  const { statusCode: status = 0, headers, socket } = response;
+  const isNew = socket instanceof TLSSocket && what.agent === undefined;
+  const certificate = isNew ? socket.getPeerCertificate() : undefined;
+  return { status, headers, certificate, body: await text(response) };
+}
+
+/** Throws unless the application answers with status 200. */
+export async function echo(what: Ask): Promise<Echo> {
+  const { status, body } = await ask(what);
+  if (status !== 200) throw new Error(`status ${status}: ${body}`);
+  return JSON.parse(body);
+}
+
+export interface Tally {
+  requests: number;
+  failed: number;
+  /** The first failures. */
+  readonly failures: string[];
+  /** Successful requests, by the version of the application. */
+  readonly versions: Record<string, number>;
+}
+
+/** Clients that each send one request after the other, and keep their connections open. */
+export class Load {
+  readonly tally: Tally = { requests: 0, failed: 0, failures: [], versions: {} };
+  readonly #clients: Promise<unknown>;
+  #left: number;
+
+  constructor(clients: readonly Ask[], requests = Number.POSITIVE_INFINITY) {
+    this.#left = requests;
+    this.#clients = Promise.all(clients.map((client) => this.#run(client)));
+  }
+
+  async finished(): Promise<Tally> {
+    await this.#clients;
+    return this.tally;
+  }
+
+  stop(): Promise<Tally> {
+    this.#left = 0;
+    return this.finished();
+  }
+
+  async #run(client: Ask): Promise<void> {
+    const { tally } = this;
+    const agent = new (client.ca ? https : http).Agent({ keepAlive: true });
+    while (this.#left-- > 0) {
+      try {
+        const { version } = await echo({ ...client, agent });
+        tally.versions[version] = (tally.versions[version] ?? 0) + 1;
+      } catch (error) {
+        if (tally.failed++ < failuresKeptMax) tally.failures.push(`${client.gate}: ${error}`);
+        // A failure takes as long as an answer, so that the failed share is a share of the time.
+        const waitMs = Number(/ms=(\d+)/.exec(client.path ?? '')?.[1] ?? 0);
+        await new Promise((resolve) => setTimeout(resolve, waitMs));
+      }
+      tally.requests++;
+    }
+    agent.destroy();
+  }
+}
+
+/** Opens a WebSocket, on which the application returns all bytes. */
+export async function openWebSocket(what: Ask): Promise<Socket> {
+  const headers = {
+    connection: 'Upgrade',
+    upgrade: 'websocket',
+    'sec-websocket-version': '13',
+    'sec-websocket-key': Buffer.alloc(16).toString('base64'),
+  };
+  const signal = AbortSignal.timeout(timeoutMs);
+  const [, socket] = await once(send({ ...what, headers }), 'upgrade', { signal });
+  return socket.setTimeout(0).on('error', () => socket.destroy());
+}
+
+/** Throws if the WebSocket has been closed. */
+export async function ping(socket: Socket): Promise<string> {
+  if (socket.destroyed || socket.readableEnded) throw new Error('the WebSocket is closed');
+  socket.write('ping');
+  const [data] = await once(socket, 'data', { signal: AbortSignal.timeout(timeoutMs) });
+  return String(data);
+}

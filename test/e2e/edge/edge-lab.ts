@@ -1,0 +1,90 @@
+/** A lab with an application for routes. A test reaches its nodes' ports through unix sockets. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildImages } from '../support/images.ts';
+import { Lab } from '../support/lab.ts';
+import { waitFor } from '../support/wait.ts';
+
+export const switchAddress = '10.77.0.254';
+export const publishedPort = 8000;
+/** For a proxy that a benchmark compares with. */
+export const peerPort = 8443;
+
+const testdata = join(import.meta.dirname, 'testdata');
+const deadlineMs = 60_000;
+
+/** The application runs with this machine's Node.js, which saves an image of 100 MB. */
+const mounts = [process.execPath, testdata, '/lib', '/lib64', '/usr/lib']
+  .filter((path) => existsSync(path))
+  .flatMap((path) => ['--mount', `type=bind,src=${path},dst=${path},readonly`]);
+
+/** The end of a `service create` that runs `testdata/app.mjs`. */
+export const app = [...mounts, 'busybox', process.execPath, join(testdata, 'app.mjs')];
+
+export class EdgeLab extends Lab {
+  readonly hosts: readonly string[];
+  readonly #managers: number;
+
+  constructor(managers: number, workers: number) {
+    super();
+    const names = (prefix: string, length: number): string[] =>
+      Array.from({ length }, (_, index) => `${prefix}${index + 1}`);
+    this.hosts = [...names('m', managers), ...names('w', workers)];
+    this.#managers = managers;
+  }
+
+  address(host: string): string {
+    return `10.77.0.${(host.startsWith('m') ? 10 : 20) + Number(host.slice(1))}`;
+  }
+
+  /** The unix socket that leads to a port of a host. Connections come from the switch. */
+  gate(host: string, port: number): string {
+    return join(this.directory, `${this.address(host)}:${port}`);
+  }
+
+  async start(): Promise<void> {
+    const workers = this.hosts.length - this.#managers;
+    await this.up('--managers', `${this.#managers}`, '--workers', `${workers}`);
+    await buildImages(this.images);
+    const archive = join(this.images, 'busybox.tar');
+    await Promise.all(this.hosts.map((host) => this.mustDocker(host, 'load', '-qi', archive)));
+    const targets = this.hosts.flatMap((host) =>
+      [80, 443, publishedPort, peerPort].map((port) => `${this.address(host)}:${port}`),
+    );
+    const gate = [process.execPath, join(testdata, 'gate.mjs'), this.directory, ...targets];
+    await this.spawn('switch', 'gate', ...gate);
+    await waitFor('the gate', deadlineMs, async () =>
+      targets.every((target) => existsSync(join(this.directory, target))),
+    );
+  }
+
+  /** Starts a program that ends with its host, and logs to `logOf(name)`. Returns its pid there. */
+  async spawn(host: string, name: string, ...command: readonly string[]): Promise<string> {
+    const script = 'setsid "$@" >>"$0" 2>&1 </dev/null & echo $!';
+    return (await this.mustExec(host, 'sh', '-c', script, this.logOf(name), ...command)).trim();
+  }
+
+  logOf(name: string): string {
+    return join(this.directory, `${name}.log`);
+  }
+
+  async mustExec(host: string, ...command: readonly string[]): Promise<string> {
+    const { code, stdout, stderr } = await this.exec(host, ...command);
+    if (code === 0) return stdout;
+    throw new Error(`${command.join(' ')} on ${host} exited with ${code}\n${stdout}${stderr}`);
+  }
+
+  /** Runs `shoal` with the words of `line` and then `args`. Throws if it fails. */
+  async mustShoal(host: string, line: string, ...args: readonly string[]): Promise<string> {
+    const { code, stdout, stderr } = await this.shoal(host, ...line.split(' '), ...args);
+    if (code === 0) return stdout;
+    throw new Error(`shoal ${line} on ${host} exited with ${code}\n${stdout}${stderr}`);
+  }
+
+  /** Creates a service with the application, and waits until it runs. */
+  createApp(name: string, flags: string): Promise<string> {
+    const quick = '--update-monitor 1s --rollback-monitor 1s --restart-delay 0s';
+    const line = `service create --name ${name} --no-resolve-image ${quick} ${flags}`;
+    return this.mustShoal('m1', line, ...app);
+  }
+}

@@ -1,0 +1,38 @@
+// An application that makes updates hard: it listens late, and exits at once on SIGTERM.
+// Port 8080 speaks HTTP/1.1 and echoes on WebSockets; port 9090 answers like a gRPC server.
+import { createHash } from 'node:crypto';
+import { createServer } from 'node:http';
+import { createServer as createHttp2Server } from 'node:http2';
+
+const { VERSION = '1', LISTEN_AFTER_MS = '0', FAIL_EVERY = '0' } = process.env;
+const kibibyte = 'x'.repeat(1024);
+let count = 0;
+
+const server = createServer((request, response) => {
+  const { url, headers } = request;
+  if (url === '/1k') return response.end(kibibyte);
+  const waitMs = Number(/[?&]ms=(\d+)/.exec(url)?.[1] ?? 0);
+  response.statusCode = ++count % Number(FAIL_EVERY) === 0 ? 500 : 200;
+  const answer = () => response.end(JSON.stringify({ version: VERSION, url, headers }));
+  request.resume().on('end', () => (waitMs > 0 ? setTimeout(answer, waitMs) : answer()));
+});
+server.keepAliveTimeout = 600_000;
+server.on('upgrade', ({ headers }, socket) => {
+  const key = `${headers['sec-websocket-key']}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`;
+  const accept = createHash('sha1').update(key).digest('base64');
+  const head = `Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: ${accept}`;
+  socket.write(`HTTP/1.1 101 Switching Protocols\r\n${head}\r\n\r\n`);
+  socket.on('error', () => socket.destroy()).pipe(socket);
+});
+
+const grpc = createHttp2Server().on('stream', (stream) => {
+  stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
+  stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
+  stream.on('error', () => stream.destroy()).pipe(stream);
+});
+
+process.on('SIGTERM', () => process.exit(0));
+setTimeout(() => {
+  server.listen(8080);
+  grpc.listen(9090);
+}, Number(LISTEN_AFTER_MS));
