@@ -68,6 +68,11 @@ export class Certificates {
     return fresh.context;
   }
 
+  /** The roots that the node trusts for any server, PEM. */
+  async roots(): Promise<readonly string[]> {
+    return rootsIn(await this.#store());
+  }
+
   async #store(): Promise<VersionedFile | undefined> {
     const { authoritiesFile } = this.#options;
     for (const path of authoritiesFile === '' ? authoritiesFiles : [authoritiesFile]) {
@@ -76,6 +81,10 @@ export class Certificates {
     }
     return undefined;
   }
+}
+
+async function rootsIn(store: VersionedFile | undefined): Promise<readonly string[]> {
+  return store === undefined ? rootCertificates : [await readFile(store.path, 'utf8')];
 }
 
 async function contextOf(
@@ -93,10 +102,8 @@ async function contextOf(
   try {
     const [ca, cert, key] = await Promise.all([readAll('.crt'), readAll('.cert'), readAll('.key')]);
     if (cert.length !== key.length) throw new Error('each .cert needs its .key');
-    const systemAuthorities =
-      store === undefined ? rootCertificates : [await readFile(store.path, 'utf8')];
     return createSecureContext({
-      ca: [...systemAuthorities, ...ca],
+      ca: [...(await rootsIn(store)), ...ca],
       ...(cert.length === 0 && key.length === 0 ? {} : { cert, key }),
     });
   } catch (cause) {
