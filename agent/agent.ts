@@ -21,6 +21,7 @@ import { managerCalls } from './calls/manager-calls.ts';
 import { Relay } from './calls/relay.ts';
 import { Describer } from './description/describer.ts';
 import { describeNode } from './description/node-description.ts';
+import { NodeEdge } from './edge/edge.ts';
 import { DependencyStore } from './secrets/dependency-store.ts';
 import { SavedDependencies } from './secrets/saved-dependencies.ts';
 import type { ManagerAddress } from './session/remotes.ts';
@@ -72,7 +73,7 @@ export class Agent {
   readonly #relay: Relay<typeof AgentService>;
   #parts: Parts | undefined;
   #starting: Promise<void> | undefined;
-  /** Reads the saved tables and the volumes, once for all attempts to start. */
+  /** Reads the saved tables, keys and volumes, once for all attempts to start. */
   #loading: Promise<unknown> | undefined;
   /** Resolves when `start` has ended, even with an error. Assignments wait for it. */
   readonly #started = deferred<void>();
@@ -80,6 +81,7 @@ export class Agent {
   #node: Node | undefined;
   #reporting: Promise<void> | undefined;
   #stopWatching: () => void = () => undefined;
+  readonly edge: NodeEdge;
   /** Repeats a start that has failed. Pause it while the node leaves its swarm. */
   readonly retries: StartRetries;
 
@@ -88,8 +90,16 @@ export class Agent {
     this.#options = options;
     this.#deps = deps;
     this.#dependencies = new DependencyStore(new SavedDependencies(options.dataRoot, deps));
+    this.#tables = this.#makeTables();
+    this.edge = new NodeEdge(options, {
+      ...deps,
+      proxy: deps.machine.edgeProxy,
+      tables: this.#tables,
+      isLeader: (managerId) => this.#hasSessionWith(managerId),
+    });
     this.#describer = new Describer({
       ...deps,
+      prepare: () => this.edge.lookForProgram(),
       describe: () => this.#describe(),
       onChange: (description) => this.#session.describe(description),
     });
@@ -99,7 +109,6 @@ export class Agent {
       runningTasks: () => runningTasks(deps),
       startingTasks: () => this.#parts?.worker.startingTasks() ?? [],
     });
-    this.#tables = this.#makeTables();
     this.#relay = this.#makeRelay();
     this.#orphans = new ReconcileLoop({ ...deps, round: () => this.#orphanRound() });
     this.retries = new StartRetries({ ...deps, attempt: () => this.#startAgain() });
@@ -145,7 +154,11 @@ export class Agent {
     const { networks } = this.#deps.machine;
     const endMs = this.#deps.clock.monotonic() + patienceMs;
     this.#relay.start();
-    this.#loading = Promise.all([this.#tables.start(), this.#describer.readVolumes()]);
+    this.#loading = Promise.all([
+      this.#tables.start(),
+      this.#describer.readVolumes(),
+      this.edge.load(),
+    ]);
     const [abilities] = await Promise.all([
       this.#insist(endMs, () => networks.probe(this.#options.dataPathAddress)),
       this.#loading,
@@ -213,6 +226,7 @@ export class Agent {
     });
     this.#reporting = parts.reporter.run(this.#stop.signal).catch(this.#deps.onBroken);
     this.#orphans.start();
+    this.edge.start(networks.edge);
     this.#describer.start();
     if (this.#session.state.manager !== undefined) this.#reportToSession(parts);
   }
@@ -237,7 +251,7 @@ export class Agent {
     await this.#relay.stop();
     await this.#session.stop();
     await Promise.all([this.#orphans.stop(), this.#describer.stop(), this.#reporting]);
-    await this.#parts?.worker.stop();
+    await Promise.all([this.#parts?.worker.stop(), this.edge.stop()]);
     await this.#deps.machine.networks.suspend();
     await this.#tables.stop();
   }
@@ -328,10 +342,12 @@ export class Agent {
   #listener(): ConstructorParameters<typeof Session>[1]['listener'] {
     return {
       onConnected: () => {
+        this.edge.sessionChanged();
         this.#relay.sessionChanged();
         if (this.#parts !== undefined) this.#reportToSession(this.#parts);
       },
       onDisconnected: () => {
+        this.edge.sessionChanged();
         this.#relay.sessionChanged();
         this.#parts?.reporter.disconnected();
         this.#tables.sessionChanged();
@@ -349,6 +365,13 @@ export class Agent {
         if (message.type === AssignmentsMessageType.COMPLETE) this.#orphans.wake();
       },
     };
+  }
+
+  /** The list of managers may lack the id of the one that has the session. */
+  #hasSessionWith(managerId: string): boolean {
+    const { manager } = this.#session.state;
+    const known = this.managers.find(({ address }) => address === manager)?.nodeId;
+    return manager !== undefined && (!known || known === managerId);
   }
 
   #applyNode(node: Node): void {
@@ -387,7 +410,7 @@ export class Agent {
         underlayMtu: this.#abilities?.underlayMtuBytes ?? 0,
         lacks: this.warnings,
       }),
-      report: () => this.#parts?.networks.report() ?? nothingToReport,
+      report: () => this.edge.confirm(this.#parts?.networks.report() ?? nothingToReport),
       verify: async () => this.networks?.verifyForManager(),
     });
   }
@@ -406,6 +429,7 @@ export class Agent {
       handlers: managerCalls(this.#options.nodeId, {
         ...this.#deps,
         tables: this.#tables,
+        edge: this.edge,
         networks: () => this.networks,
         tasks: () => this.tasks(),
         whenStarted: (signal) => abortable(this.#started.promise, signal),
@@ -425,12 +449,18 @@ export class Agent {
       gatewayIpv6: this.#abilities?.probe.hasIpv6 === true,
     });
     const { cgroupVersion } = this.#deps.runtime.features;
-    return { ...description, cgroupVersion, tlsInfo: this.#deps.tlsInfo?.() };
+    return {
+      ...description,
+      cgroupVersion,
+      edge: this.edge.support,
+      tlsInfo: this.#deps.tlsInfo?.(),
+    };
   }
 
   /** Call when the node has a new certificate and key. The managers get the certificate's facts. */
   identityRenewed(): void {
     this.#describer.wake();
+    this.edge.identityRenewed();
     if (!this.#stop.signal.aborted) void this.#dependencies.saveAgain();
   }
 }

@@ -37,7 +37,14 @@ export interface AgentOptions {
 /** The parts of the machine that an agent uses. */
 export type AgentMachine = Pick<
   MachineCore,
-  'runtime' | 'networks' | 'volumes' | 'volumeArchives' | 'taskFiles' | 'containers' | 'standalone'
+  | 'runtime'
+  | 'networks'
+  | 'edgeProxy'
+  | 'volumes'
+  | 'volumeArchives'
+  | 'taskFiles'
+  | 'containers'
+  | 'standalone'
 >;
 
 export interface AgentDeps extends DefaultsDeps {

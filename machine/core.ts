@@ -11,6 +11,7 @@ import { type BridgeStatus, bridgesOf } from './containers/standalone/on-bridges
 import { Standalone } from './containers/standalone/standalone.ts';
 import type { StandaloneRecord } from './containers/standalone/types.ts';
 import { TaskFiles } from './containers/task-files.ts';
+import type { EdgeProxy } from './edge/types.ts';
 import type { ContainerStatus } from './network/attachment/container-status.ts';
 import type { NetworksDeps, NetworksOptions } from './network/attachment/networks-deps.ts';
 import { Networks } from './network/networks.ts';
@@ -27,6 +28,7 @@ export interface MachineCoreOptions extends NetworksOptions {
 export interface MachineCoreDeps
   extends Omit<NetworksDeps, 'presence'>,
     Pick<MountParts, 'refuseDockerUsers'> {
+  readonly edgeProxy: EdgeProxy;
   hostname(): string;
   /** Reads a file in /proc or of a cgroup; empty if it does not exist. */
   readKernelFile(path: string): string;
@@ -43,6 +45,8 @@ export interface MachineContainerStatus extends ContainerStatus {
 export interface MachineCore {
   readonly runtime: Runtime;
   readonly networks: Networks;
+  /** Serves the routes of a swarm. It runs only while there are some. */
+  readonly edgeProxy: EdgeProxy;
   readonly volumes: LocalVolumes;
   readonly volumeArchives: VolumeArchives;
   /** All containers, those of tasks included. */
@@ -74,7 +78,7 @@ export async function openMachineCore(
   const tasks = (): readonly Task[] => networks.swarm?.tasks().map(({ task }) => task) ?? [];
   const holdVolumes = (names: readonly string[]) => volumes.hold(names);
   return {
-    ...{ runtime: deps.runtime, networks, volumes, standalone, tasks },
+    ...{ runtime: deps.runtime, edgeProxy: deps.edgeProxy, networks, volumes, standalone, tasks },
     volumeArchives: new VolumeArchives({ ...all, tasks, sync: syncFileSystem }),
     containers: new NodeContainers({ ...all, holdVolumes, own: standalone }),
     taskFiles: new TaskFiles(options, all),
@@ -87,6 +91,7 @@ export async function openMachineCore(
     },
     stop: async () => {
       await standalone.stop();
+      await deps.edgeProxy.close();
       await networks.close();
       await unmounter.stop();
     },

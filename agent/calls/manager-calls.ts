@@ -1,4 +1,4 @@
-/** The calls that a node answers for managers: archives, images, logs, exec and verification. */
+/** The calls that a node answers for managers: archives, images, logs, exec, verification, the edge. */
 
 import type { Handlers } from '#lib/rpc/types';
 import { fileCalls } from '#machine/containers/archive/file-calls';
@@ -6,6 +6,7 @@ import type { ContainerNetworks } from '#machine/network/container-networks';
 import type { Runtime } from '#machine/runtime/types';
 import type { AgentService } from '#proto/gen/shoal';
 import { isTerminal } from '#proto/model/task-state';
+import type { NodeEdge } from '../edge/edge.ts';
 import { imageCalls } from '../images/image-calls.ts';
 import { logCalls } from '../logs/log-calls.ts';
 import type { NodeTables } from '../tables/tables.ts';
@@ -19,6 +20,7 @@ import { archiveCalls } from './volume-calls.ts';
 export interface ManagerCallsDeps extends AgentDeps {
   readonly runtime: Runtime;
   readonly tables: NodeTables;
+  readonly edge: Pick<NodeEdge, 'serve'>;
   readonly networks: () => ContainerNetworks | undefined;
   readonly tasks: () => readonly AssignedTask[];
   /** Resolves when the agent has resumed its tasks. */
@@ -40,5 +42,6 @@ export function managerCalls(
     ...taskCalls({ ...deps, containerIdOf, nodeId }),
     ...fileCalls({ ...deps, containerIdOf, files: containers.files }),
     ...verifyCalls(deps),
+    serveEdge: (updates, context) => deps.edge.serve(updates, context),
   };
 }

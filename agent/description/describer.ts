@@ -15,6 +15,8 @@ const describePeriodMs = 20_000;
 export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
   readonly random: Random;
   readonly conditions?: Pick<NodeConditions, 'all' | 'watch'>;
+  /** Reads what `describe` cannot read synchronously. Never rejects. */
+  prepare?(): Promise<void>;
   /** Describes the node without its volumes and conditions. */
   describe(): NodeDescription;
   onChange(description: NodeDescription): void;
@@ -74,6 +76,7 @@ export class Describer {
   }
 
   async #round(): Promise<number> {
+    await this.#deps.prepare?.();
     const volumesDueAtMs = await this.#volumes.refresh();
     const before = this.#current;
     const description = this.#describe();

@@ -7,6 +7,7 @@ import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { type MachineCore, type MachineCoreDeps, openMachineCore } from '../core.ts';
+import { ModelProxy } from '../edge/testing/model-proxy.ts';
 import { ModelKernel } from '../network/kernel/testing/model-kernel.ts';
 import { Directory } from '../network/resolver/directory/directory.ts';
 import { memoryResolver } from '../network/resolver/testing/memory-resolver.ts';
@@ -24,6 +25,7 @@ export const modelPlaces = {
 export class ModelHost {
   readonly runtime: FakeRuntime;
   readonly kernel = new ModelKernel();
+  readonly edgeProxy = new ModelProxy();
   readonly memory = new MemoryDisk({ tmpfs: modelPlaces.execRoot });
   readonly disk = this.memory.mount();
   /** What the resolver knows. */
@@ -41,6 +43,7 @@ export class ModelHost {
       log: nullLogger,
       runtime: this.runtime,
       kernel: this.kernel,
+      edgeProxy: this.edgeProxy,
       disk: this.disk,
       runCommand: async () => {
         this.programs++;

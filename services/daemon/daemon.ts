@@ -22,6 +22,8 @@ import { readVersion } from '#lib/version';
 import { DiskWatch } from '#machine/conditions/disk-watch';
 import { NodeConditions } from '#machine/conditions/node-conditions';
 import { Reserve } from '#machine/conditions/reserve';
+import { Haproxy } from '#machine/edge/haproxy';
+import { nothingToServe } from '#machine/edge/nothing';
 import { type Machine, type MachineDeps, openMachine } from '#machine/machine';
 import { runCommand, startDetached } from '#machine/network/command';
 import { DockerFirewall } from '#machine/network/firewall/docker-firewall';
@@ -92,6 +94,7 @@ export class Daemon {
       ...deps,
       ...{ conditions, diskWatch, runCommand, startDetached, openProbe, hostname },
       kernel,
+      edgeProxy: new Haproxy({ directory: `${flags.execRoot}/edge` }, deps),
       dockerFirewall: new DockerFirewall({ ...deps, kernel, runCommand, readProcNet, hasChain }),
       ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,
@@ -257,6 +260,7 @@ export class Daemon {
     await this.#api?.stop();
     this.#archive?.detach();
     await this.#swarm?.stop();
+    if (containersEndWithinMs !== undefined) await this.#endProxy();
     await this.#machine?.stop();
     const runtime = this.#machine?.runtime;
     if (containersEndWithinMs !== undefined && runtime !== undefined) {
@@ -267,6 +271,13 @@ export class Daemon {
     await this.#archive?.stop(containersEndWithinMs !== undefined);
     await runtime?.close();
     await this.#deps.diskWatch.stop();
+  }
+
+  /** Clients and outside balancers then try another node, instead of tasks that are ending. */
+  async #endProxy(): Promise<void> {
+    await this.#machine?.edgeProxy.apply(nothingToServe).catch((error: unknown) => {
+      this.#deps.log.warn('the proxy of the edge has not ended', { reason: explain(error) });
+    });
   }
 
   /** The stop grace period of each container, by id. */

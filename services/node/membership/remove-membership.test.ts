@@ -6,6 +6,8 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { TaskFiles } from '#machine/containers/task-files';
+import { nothingToServe } from '#machine/edge/nothing';
+import { ModelProxy } from '#machine/edge/testing/model-proxy';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
 import { LocalVolumes } from '#machine/volumes/volumes';
 import { NodeLock } from '../lock/node-lock.ts';
@@ -24,6 +26,7 @@ function setUp() {
   const machine = {
     runtime,
     volumes,
+    edgeProxy: new ModelProxy(),
     taskFiles: new TaskFiles(paths, {
       ...parts,
       runtime,
@@ -64,6 +67,18 @@ test('node: leaves while a tunnel cannot be removed → fails and keeps its stat
   await assert.rejects(removeSwarm(paths, deps, false), /networks.*no memory.*leave" again/);
   assert.deepEqual(memory.paths(), [paths.nodeState]);
   await removeSwarm(paths, deps, true);
+  assert.deepEqual(memory.paths(), []);
+});
+
+test('node: leaves while it serves routes → the proxy ends and no keys stay', async (t) => {
+  const { memory, machine, deps } = setUp();
+  memory.place('/data/worker/edge', 'keys');
+  await machine.edgeProxy.apply({ ...nothingToServe, challenges: new Map([['token', 'answer']]) });
+  const stuck = new ShoalError('unavailable', 'it hangs');
+  t.mock.method(machine.edgeProxy, 'apply', () => Promise.reject(stuck), { times: 1 });
+  await assert.rejects(removeSwarm(paths, deps, false), /proxy may still.*it hangs.*leave" again/);
+  await removeSwarm(paths, deps, false);
+  assert.equal(await machine.edgeProxy.isRunning(), false);
   assert.deepEqual(memory.paths(), []);
 });
 

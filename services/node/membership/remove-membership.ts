@@ -5,6 +5,8 @@ import type { Disk } from '#lib/disk/disk';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { TaskFiles } from '#machine/containers/task-files';
+import { nothingToServe } from '#machine/edge/nothing';
+import type { EdgeProxy } from '#machine/edge/types';
 import type { Runtime } from '#machine/runtime/types';
 import { taskIdLabel } from '#proto/model/task-name';
 import { certificateName } from '../identity/files.ts';
@@ -71,13 +73,14 @@ export interface RemoveSwarmDeps extends RemoveMembershipDeps {
   readonly log: Logger;
   readonly machine: RemoveMembershipDeps['machine'] & {
     readonly runtime: Runtime;
+    readonly edgeProxy: Pick<EdgeProxy, 'apply'>;
     readonly taskFiles: Pick<TaskFiles, 'removeStrays'>;
     readonly standalone: { has(id: string): boolean };
     readonly networks: { leave(): Promise<void>; removeTunnels(): Promise<void> };
   };
 }
 
-/** Removes the containers, networks and files of the swarm from a node that has stopped. */
+/** Removes the proxy, containers, networks and files of the swarm from a node that has stopped. */
 export async function removeSwarm(
   paths: Paths,
   deps: RemoveSwarmDeps,
@@ -88,6 +91,10 @@ export async function removeSwarm(
     if (!mayKeepRemnants) throw error;
     log.error('this node leaves by force', { reason: explain(error) });
   };
+  await machine.edgeProxy.apply(nothingToServe).catch((error: unknown) => {
+    const why = `the proxy may still serve the routes of the swarm (${explain(error)})`;
+    failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
+  });
   await removeTaskContainers(machine).catch(failed);
   await machine.networks.leave();
   await machine.networks.removeTunnels().catch((error: unknown) => {

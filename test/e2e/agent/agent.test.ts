@@ -18,6 +18,7 @@ import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import { type MachineCore, openMachineCore } from '#machine/core';
+import { ModelProxy } from '#machine/edge/testing/model-proxy';
 import type { RunCommand } from '#machine/network/command';
 import { runCommand, startDetached } from '#machine/network/command';
 import { openProbe } from '#machine/network/mesh/probe-socket';
@@ -85,6 +86,7 @@ async function newAgent(managers: readonly string[]): Promise<Agent> {
     { ...places, apiSocket: '' },
     {
       hostname: () => 'host1',
+      edgeProxy: new ModelProxy(),
       readKernelFile: () => '',
       openProbe,
       placeResolver: resolverOnHost(),

@@ -1,5 +1,6 @@
 /** What a simulated host gives to its daemon in place of Linux. */
 import type { NetworkInterfaceInfo } from 'node:os';
+import type { EdgeProxy } from '#machine/edge/types';
 import type { Kernel } from '#machine/network/kernel/kernel';
 import type { Watch } from '#machine/network/kernel/watch';
 import type { OpenProbe } from '#machine/network/mesh/prober';
@@ -12,6 +13,7 @@ import { runtimeOf } from './host-runtime.ts';
 import { type Boundary, inProcess } from './in-process.ts';
 
 const kernelLatencyMs = 4;
+const proxyLatencyMs = 40;
 
 /** A watch reports only while its process is awake, and ends with it. */
 function watchOf({ kernel }: SimHost, process: SimProcess): Watch {
@@ -45,6 +47,23 @@ function kernelOf(host: SimHost, { process, before }: Omit<Boundary, 'latencyMs'
     watch: watchOf(host, process),
     openSocket: () => host.kernel.openSocket(),
   };
+}
+
+/** A proxy without routes answers at once, as the real one does: it has no process to ask. */
+function proxyOf({ edgeProxy, random }: SimHost, process: SimProcess): EdgeProxy {
+  const isSlow = (method: string): boolean =>
+    edgeProxy.served !== undefined && ['apply', 'busyTasks', 'takeTraffic'].includes(method);
+  return inProcess<EdgeProxy>(edgeProxy, {
+    process,
+    before: () => undefined,
+    latencyMs: (method) => (isSlow(method) ? random.fraction() * proxyLatencyMs : undefined),
+  });
+}
+
+/** Every container listens on port 80 of all its addresses. */
+function kernelFileOf(path: string): string {
+  if (!/^\/proc\/\d+\/net\/tcp$/.test(path)) return '';
+  return 'sl local_address rem_address st\n0: 00000000:0050 00000000:0000 0A 0:0 0:0 0 0 0 1\n';
 }
 
 function gatewayOf({ kernel }: SimHost): SandboxState {
@@ -101,6 +120,7 @@ export function hostDeps(host: SimHost, process: SimProcess) {
     disks: host.disk.space,
     runtime: runtimeOf(host.runtime, host.random, { process, before }),
     kernel: kernelOf(host, { process, before }),
+    edgeProxy: proxyOf(host, process),
     transport: stacks.transport(host.address, process),
     openProbe: probesOf(host, process),
     placeResolver: memoryResolver(host.names),
@@ -114,6 +134,6 @@ export function hostDeps(host: SimHost, process: SimProcess) {
     }),
     readProcNet: async (name: string) => procNetOf(host, name),
     readResolvConf: () => '',
-    readKernelFile: () => '',
+    readKernelFile: kernelFileOf,
   };
 }

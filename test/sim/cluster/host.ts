@@ -1,9 +1,10 @@
 /**
- * A simulated host. Its disk, runtime and kernel outlive its daemon. Call the methods that end or
- * start a daemon from an action, never from a listener: a process must not die in mid-statement.
+ * A simulated host. Its disk, runtime, kernel and proxy outlive its daemon. Call the methods that end
+ * or start a daemon from an action, never from a listener: a process must not die in mid-statement.
  */
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
+import { ModelProxy } from '#machine/edge/testing/model-proxy';
 import type { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
 import { Directory } from '#machine/network/resolver/directory/directory';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
@@ -36,6 +37,7 @@ export class SimHost {
   readonly disk: HostDisk;
   readonly runtime: FakeRuntime;
   kernel: ModelKernel;
+  readonly edgeProxy = new ModelProxy();
   /** What the resolver knows. It runs in a process of its own. */
   names = new Directory();
   daemon: SimDaemon | undefined;
@@ -101,6 +103,7 @@ export class SimHost {
   kill(): void {
     this.daemon?.process.kill();
     this.daemon = undefined;
+    void this.edgeProxy.close();
     this.deps.stacks.drop(this.address, !this.hasPower);
   }
 
@@ -109,6 +112,7 @@ export class SimHost {
     this.deps.world.links.dark.add(this.address);
     this.kill();
     this.runtime.powerOff();
+    this.edgeProxy.crash();
     this.kernel = bootKernel(this.address, this.random);
     this.names = new Directory();
     this.disk.memory.powerCut(this.random);

@@ -1,0 +1,37 @@
+/** The certificates, challenges and settings that the leader has sent to this node's edge. Pure. */
+import type { EdgeDesired } from '#machine/edge/types';
+import { EdgeUpdate } from '#proto/gen/shoal';
+
+export interface EdgeKeys extends Omit<EdgeDesired, 'routes'> {
+  readonly isServing: boolean;
+}
+
+export const noKeys: EdgeKeys = {
+  isServing: false,
+  certificates: new Map(),
+  challenges: new Map(),
+  trustedProxies: [],
+};
+
+export function withUpdate(before: EdgeKeys, update: EdgeUpdate): EdgeKeys {
+  // A node that does not serve keeps no keys.
+  if (update.settings?.isServing === false) return noKeys;
+  const certificates = new Map(before.certificates);
+  for (const { host, chain, key } of update.setCertificates) certificates.set(host, { chain, key });
+  for (const host of update.removedCertificates) certificates.delete(host);
+  const challenges = new Map([...before.challenges, ...Object.entries(update.setChallenges)]);
+  for (const token of update.removedChallenges) challenges.delete(token);
+  const { isServing, trustedProxies } = update.settings ?? before;
+  return { isServing, trustedProxies, certificates, challenges };
+}
+
+/** The update that leads from `noKeys` to `keys`. */
+export function asUpdate(keys: EdgeKeys): EdgeUpdate {
+  const { isServing, trustedProxies, certificates, challenges } = keys;
+  return EdgeUpdate.create({
+    settings: { isServing, trustedProxies },
+    setCertificates: [...certificates].map(([host, certificate]) => ({ host, ...certificate })),
+    setChallenges: Object.fromEntries(challenges),
+    isComplete: true,
+  });
+}

@@ -1,0 +1,108 @@
+/** Derives the routes and backends of the proxy from the table of the gateway network. Pure. */
+import { backendWeightMax, type EdgeBackend, type EdgeRoute } from '#machine/edge/types';
+import type { EdgeNetworks } from '#machine/network/edge/paths';
+import {
+  EndpointState,
+  type NetworkTable,
+  type TableEndpoint,
+  type TableService,
+} from '#proto/gen/shoal';
+import { routeKey } from '#proto/model/edge/route';
+import { isRouted, portFor } from '#proto/model/edge/routes';
+import { sideWeights } from '#proto/model/release/weights';
+
+export type Paths = Pick<EdgeNetworks, 'pathTo' | 'silentNodes'>;
+
+export interface EdgePlan {
+  readonly routes: readonly EdgeRoute[];
+  /** By route key: why this node cannot reach a ready task. */
+  readonly problems: ReadonlyMap<string, string>;
+  /** The tasks that are about to stop, and wait for their requests. */
+  readonly draining: readonly string[];
+}
+
+export const noPlan: EdgePlan = { routes: [], problems: new Map(), draining: [] };
+
+const { ENDPOINT_READY, ENDPOINT_STANDBY, ENDPOINT_DRAINING } = EndpointState;
+
+export function hasRoutes(table: NetworkTable): boolean {
+  return table.services.some(({ routes }) => routes.length > 0);
+}
+
+export function planEdge(table: NetworkTable, paths: Paths): EdgePlan {
+  const byService = new Map<string, TableEndpoint[]>();
+  const routed = table.endpoints.filter(isRouted);
+  for (const endpoint of routed) {
+    const known = byService.get(endpoint.serviceId) ?? [];
+    known.push(endpoint);
+    byService.set(endpoint.serviceId, known);
+  }
+  const routes = new Map<string, EdgeRoute>();
+  const problems = new Map<string, string>();
+  for (const service of table.services) {
+    for (const { host, path, isH2c, allowsHttp } of service.routes) {
+      const key = routeKey({ host, path });
+      if (routes.has(key)) continue;
+      const { targets, problem } = targetsOf(key, byService.get(service.serviceId) ?? [], paths);
+      if (problem !== undefined) problems.set(key, problem);
+      const backends = backendsOf(service, targets, paths.silentNodes);
+      const previewToken = service.release?.previewToken ?? '';
+      routes.set(key, { host, path, isH2c, allowsHttp, previewToken, backends });
+    }
+  }
+  const draining = routed.filter(({ state }) => state === ENDPOINT_DRAINING);
+  return { routes: [...routes.values()], problems, draining: draining.map(({ taskId }) => taskId) };
+}
+
+interface Target extends Pick<EdgeBackend, 'address' | 'source' | 'port'> {
+  readonly endpoint: TableEndpoint;
+}
+
+/** Includes tasks that are not ready: one that has become unhealthy may still have requests. */
+function targetsOf(
+  key: string,
+  endpoints: readonly TableEndpoint[],
+  paths: Paths,
+): { readonly targets: readonly Target[]; readonly problem: string | undefined } {
+  const targets: Target[] = [];
+  let problem: string | undefined;
+  for (const endpoint of endpoints) {
+    const port = portFor(endpoint, key);
+    if (port === undefined) continue;
+    const path = paths.pathTo(endpoint);
+    if ('address' in path) targets.push({ ...path, port, endpoint });
+    else if (endpoint.state === ENDPOINT_READY) {
+      problem ??= `task ${endpoint.names[0] ?? endpoint.taskId} gets no requests: ${path.reason}`;
+    }
+  }
+  return { targets, problem };
+}
+
+function backendsOf(
+  { release }: TableService,
+  targets: readonly Target[],
+  silentNodes: ReadonlySet<string>,
+): EdgeBackend[] {
+  const inState = (...states: EndpointState[]): TableEndpoint[] =>
+    targets.map(({ endpoint }) => endpoint).filter(({ state }) => states.includes(state));
+  const ready = answering(inState(ENDPOINT_READY), silentNodes);
+  const canaries = inState(ENDPOINT_READY, ENDPOINT_STANDBY).filter(({ isCanary }) => isCanary);
+  const previews = answering(release === undefined ? [] : canaries, silentNodes);
+  const canary = [...ready].filter(({ isCanary }) => isCanary).length;
+  const weights = sideWeights(release, { canary, stable: ready.size - canary }, backendWeightMax);
+  return targets.map(({ endpoint, ...target }) => ({
+    taskId: endpoint.taskId,
+    ...target,
+    weight: ready.has(endpoint) ? weights[endpoint.isCanary ? 'canary' : 'stable'] : 0,
+    isPreview: previews.has(endpoint),
+  }));
+}
+
+/** If all nodes are silent, the probes may be wrong, and trying is better than refusing. */
+function answering(
+  endpoints: readonly TableEndpoint[],
+  silentNodes: ReadonlySet<string>,
+): ReadonlySet<TableEndpoint> {
+  const alive = endpoints.filter(({ nodeId }) => !silentNodes.has(nodeId));
+  return new Set(alive.length > 0 ? alive : endpoints);
+}

@@ -1,0 +1,251 @@
+/**
+ * Keeps the proxy in the state that the gateway table and the keys ask for. It also watches the
+ * requests of draining tasks, and collects the traffic.
+ */
+import type { Clock } from '#lib/clock';
+import { explain, messageOf } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import { ReconcileLoop } from '#lib/reconcile-loop';
+import { nothingToServe } from '#machine/edge/nothing';
+import type { EdgeProxy } from '#machine/edge/types';
+import type { EdgeNetworks } from '#machine/network/edge/paths';
+import type { NetworkReport } from '#machine/network/table-source';
+import type { EdgeTraffic, NetworkTable } from '#proto/gen/shoal';
+import { deepEqual } from '#proto/model/equal';
+import type { EdgeKeys } from './keys.ts';
+import { type EdgePlan, hasRoutes, noPlan, planEdge } from './plan.ts';
+import type { Outcome } from './status.ts';
+import { keptMs, NodeTraffic } from './traffic.ts';
+
+export const trafficPeriodMs = 2_000;
+/** How often a proxy that has failed is tried again: the port may be free, or HAProxy installed. */
+export const retryPeriodMs = 3_000;
+/** A proxy that keeps crashing is started at most this often. */
+export const restartPeriodMs = 1_000;
+/** The state is applied again after this time, in case someone else has changed the proxy. */
+export const repairPeriodMs = 30_000;
+/** Most requests end within milliseconds; streams are asked about less and less often. */
+const busyPoll = { firstMs: 25, capMs: 1_000 };
+
+export interface ProxyLoopDeps {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly proxy: EdgeProxy;
+  readonly networks: EdgeNetworks;
+  /** Undefined while they are unknown. */
+  keys(): EdgeKeys | undefined;
+  /** The proxy has applied `keys` or refused them. */
+  onOutcome(outcome: Outcome, keys: EdgeKeys | undefined): void;
+  onTraffic(entries: readonly EdgeTraffic[]): void;
+  /** Called when `confirm` may give another result. */
+  onConfirmed(): void;
+}
+
+/** The table that the proxy follows, and the draining tasks that still have its requests. */
+interface Confirmed {
+  readonly version: number;
+  readonly busyTasks: readonly string[];
+}
+
+export class ProxyLoop {
+  readonly traffic = new NodeTraffic();
+  readonly #deps: ProxyLoopDeps;
+  readonly #loop: ReconcileLoop;
+  /** True until the first look, because the proxy of an earlier daemon may run. */
+  #mayRun = true;
+  /** Whether the proxy has ended and removed its files. */
+  #isCleared = false;
+  #isChanged = true;
+  #outcome: Outcome | undefined;
+  #confirmed: Confirmed | undefined;
+  #busyPollMs = busyPoll.firstMs;
+  /** These three are times of the monotonic clock. */
+  #applyAtMs = Number.POSITIVE_INFINITY;
+  #startedAtMs = Number.NEGATIVE_INFINITY;
+  #trafficAtMs = 0;
+
+  constructor(deps: ProxyLoopDeps) {
+    this.#deps = deps;
+    const { clock, log, networks, proxy } = deps;
+    const subscribe = (): (() => void) => {
+      const ends = [networks.onChange(() => this.changed()), proxy.onExit(() => this.#exited())];
+      return () => {
+        for (const end of ends) end();
+      };
+    };
+    this.#loop = new ReconcileLoop({ clock, log, subscribe, round: () => this.#round() });
+  }
+
+  start(): void {
+    this.#loop.start();
+  }
+
+  /** The proxy keeps serving. */
+  stop(): Promise<void> {
+    return this.#loop.stop();
+  }
+
+  changed(): void {
+    this.#isChanged = true;
+    this.#loop.wake();
+  }
+
+  /** Undefined if this node has no routes to serve. */
+  get isUp(): boolean | undefined {
+    if (this.#outcome === undefined || this.#outcome.plan.routes.length === 0) return undefined;
+    return this.#mayRun && this.#outcome.failure === undefined;
+  }
+
+  /**
+   * Holds back the version of the gateway table until the proxy has applied it, so that a task does
+   * not stop while this node sends it requests.
+   */
+  confirm(report: NetworkReport): NetworkReport {
+    if (!this.#mayRun) return report;
+    const applied = new Map(report.applied);
+    const gatewayId = this.#deps.networks.table?.networkId;
+    // Without the id of the gateway network, any of the versions may be its one.
+    if (gatewayId === undefined) return { ...report, applied: new Map() };
+    const inKernel = applied.get(gatewayId);
+    if (inKernel === undefined || this.#confirmed === undefined) applied.delete(gatewayId);
+    else applied.set(gatewayId, Math.min(inKernel, this.#confirmed.version));
+    return { ...report, applied, busyTasks: this.#confirmed?.busyTasks ?? [] };
+  }
+
+  #exited(): void {
+    this.#deps.log.warn('the proxy of the edge has ended: starting it again');
+    this.#setMayRun(false);
+    this.#applyAtMs = this.#startedAtMs + restartPeriodMs;
+    this.#loop.wake();
+  }
+
+  async #round(): Promise<number> {
+    const { clock } = this.#deps;
+    if (this.#isChanged || clock.monotonic() >= this.#applyAtMs) await this.#apply();
+    else await this.#watchBusyTasks();
+    if (clock.monotonic() >= this.#trafficAtMs) await this.#takeTraffic();
+    const nowMs = clock.monotonic();
+    const isBusy = this.#mayRun && (this.#confirmed?.busyTasks.length ?? 0) > 0;
+    // Without routes, a rare round only lets the totals of former routes expire.
+    if (!this.#mayRun) this.#applyAtMs = Math.min(this.#applyAtMs, nowMs + keptMs);
+    const delayMs = Math.min(
+      this.#applyAtMs - nowMs,
+      this.#mayRun ? this.#trafficAtMs - nowMs : keptMs,
+      isBusy ? this.#busyPollMs : keptMs,
+    );
+    return clock.now() + delayMs;
+  }
+
+  async #apply(): Promise<void> {
+    const { clock, networks } = this.#deps;
+    const isDue = clock.monotonic() >= this.#applyAtMs;
+    const { table } = networks;
+    const keys = this.#deps.keys();
+    const plan = planOf(table, keys, networks);
+    this.#isChanged = false;
+    if (table !== undefined) this.traffic.follow(table, clock.monotonic());
+    if (plan === undefined) {
+      // Unknown is not empty: a proxy that runs keeps what it has.
+      this.#applyAtMs = Number.POSITIVE_INFINITY;
+      if (this.#mayRun) this.#setMayRun(await this.#isRunning());
+      return;
+    }
+    const isWanted = keys !== undefined && (plan.routes.length > 0 || keys.challenges.size > 0);
+    const change = isWanted ? this.#serve(plan, keys, isDue) : this.#clear();
+    const outcome = await change.catch((error: unknown) => this.#failed(plan, error));
+    if (!deepEqual(outcome.omissions, this.#outcome?.omissions ?? [])) {
+      for (const reason of outcome.omissions) this.#deps.log.warn(reason);
+    }
+    this.#outcome = outcome;
+    this.#deps.onOutcome(outcome, keys);
+    if (table === undefined || (outcome.failure !== undefined && this.#mayRun)) {
+      await this.#watchBusyTasks();
+      return;
+    }
+    this.#busyPollMs = busyPoll.firstMs;
+    this.#setConfirmed({ version: table.version, busyTasks: await this.#busyOf(plan.draining) });
+  }
+
+  async #serve(plan: EdgePlan, keys: EdgeKeys, isDue: boolean): Promise<Outcome> {
+    const { clock, proxy } = this.#deps;
+    const failure = this.#outcome?.failure;
+    // A start is costly, so changes of the table do not repeat one that has failed.
+    if (!this.#mayRun && failure !== undefined && !isDue) return { plan, failure, omissions: [] };
+    if (!this.#mayRun) this.#startedAtMs = clock.monotonic();
+    this.#mayRun = true;
+    this.#isCleared = false;
+    this.#applyAtMs = clock.monotonic() + repairPeriodMs;
+    const { certificates, challenges, trustedProxies } = keys;
+    const desired = { routes: plan.routes, certificates, challenges, trustedProxies };
+    return { plan, failure: undefined, omissions: await proxy.apply(desired) };
+  }
+
+  async #clear(): Promise<Outcome> {
+    if (!this.#isCleared) await this.#deps.proxy.apply(nothingToServe);
+    this.#isCleared = true;
+    this.#applyAtMs = Number.POSITIVE_INFINITY;
+    this.#setMayRun(false);
+    return { plan: noPlan, failure: undefined, omissions: [] };
+  }
+
+  /** Whatever is wrong with the proxy, the node must keep running its tasks. */
+  async #failed(plan: EdgePlan, error: unknown): Promise<Outcome> {
+    this.#setMayRun(await this.#isRunning());
+    this.#applyAtMs = this.#deps.clock.monotonic() + retryPeriodMs;
+    return { plan, failure: messageOf(error), omissions: [] };
+  }
+
+  #isRunning(): Promise<boolean> {
+    return this.#deps.proxy.isRunning().catch(() => true);
+  }
+
+  /** A task that has had no request since its weight fell to 0 gets none later. */
+  async #watchBusyTasks(): Promise<void> {
+    const confirmed = this.#confirmed;
+    if (confirmed === undefined || confirmed.busyTasks.length === 0) return;
+    this.#busyPollMs = Math.min(busyPoll.capMs, this.#busyPollMs * 1.5);
+    this.#setConfirmed({ ...confirmed, busyTasks: await this.#busyOf(confirmed.busyTasks) });
+  }
+
+  /** In doubt the tasks are busy; the leader ends their drain at its deadline. */
+  async #busyOf(taskIds: readonly string[]): Promise<readonly string[]> {
+    if (!this.#mayRun || taskIds.length === 0) return [];
+    return this.#deps.proxy.busyTasks(taskIds).catch(() => taskIds);
+  }
+
+  async #takeTraffic(): Promise<void> {
+    const { clock, proxy, log } = this.#deps;
+    this.#trafficAtMs = clock.monotonic() + trafficPeriodMs;
+    if (!this.#mayRun || this.#deps.networks.table === undefined) return;
+    const taken = await proxy.takeTraffic().catch((error: unknown) => {
+      log.debug('the proxy has not reported its traffic', { reason: explain(error) });
+      return [];
+    });
+    const entries = this.traffic.count(taken);
+    if (entries.length > 0) this.#deps.onTraffic(entries);
+  }
+
+  #setMayRun(mayRun: boolean): void {
+    if (mayRun === this.#mayRun) return;
+    this.#mayRun = mayRun;
+    this.#deps.onConfirmed();
+  }
+
+  #setConfirmed(confirmed: Confirmed): void {
+    if (deepEqual(confirmed, this.#confirmed)) return;
+    this.#confirmed = confirmed;
+    if (this.#mayRun) this.#deps.onConfirmed();
+  }
+}
+
+/** Undefined if it is unknown what the proxy should serve. */
+function planOf(
+  table: NetworkTable | undefined,
+  keys: EdgeKeys | undefined,
+  networks: EdgeNetworks,
+): EdgePlan | undefined {
+  if (keys?.isServing === false) return noPlan;
+  if (table === undefined) return undefined;
+  if (!hasRoutes(table)) return noPlan;
+  return keys && planEdge(table, networks);
+}

@@ -1,0 +1,57 @@
+/** Turns the result of the proxy's last change into a report and a condition of the node. Pure. */
+import { printable } from '#lib/text/printable';
+import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
+import { routeProblemsMax } from '#proto/model/edge/report-limits';
+import { routeKey } from '#proto/model/edge/route';
+import type { EdgeStatus } from './leader-call.ts';
+import type { EdgePlan } from './plan.ts';
+
+export interface Outcome {
+  readonly plan: EdgePlan;
+  /** Why the proxy has refused the plan; undefined if it has applied it. */
+  readonly failure: string | undefined;
+  /** The proxy's reasons for leaving out single routes or certificates. */
+  readonly omissions: readonly string[];
+}
+
+export function statusOf(outcome: Outcome): Omit<EdgeStatus, 'appliedVersion'> {
+  const { plan, failure, omissions } = outcome;
+  if (failure !== undefined) {
+    return { isFailing: true, problem: printable(failure), routeProblems: {} };
+  }
+  const problems = new Map([...plan.problems, ...omissionsByRoute(outcome)]);
+  const shown = [...problems].slice(0, routeProblemsMax);
+  const summaries = [
+    ...(plan.problems.size > 0 ? ['it does not reach all tasks of its routes'] : []),
+    ...(omissions.length > 0 ? ['its proxy has left out routes or certificates'] : []),
+  ];
+  return {
+    isFailing: false,
+    problem: summaries.join(', and '),
+    routeProblems: Object.fromEntries(shown.map(([key, text]) => [key, printable(text)])),
+  };
+}
+
+/** A reason of the proxy begins with the quoted route, or the host of the certificate. */
+function omissionsByRoute({ plan, omissions }: Outcome): [string, string][] {
+  return omissions.slice(0, routeProblemsMax).flatMap((text) => {
+    const [, kind, name] = /^(route|the certificate of) "([^"]+)"/.exec(text) ?? [];
+    return plan.routes
+      .filter((route) => name === (kind === 'route' ? routeKey(route) : route.host))
+      .map((route): [string, string] => [routeKey(route), text]);
+  });
+}
+
+/** A task that is out of reach is no condition: that often ends by itself within a second. */
+export function conditionOf({ failure, omissions }: Outcome): NodeCondition | undefined {
+  if (failure !== undefined) {
+    const message = `This node cannot serve the routes of the swarm: ${printable(failure)}`;
+    return createNodeCondition({ type: 'edge', summary: 'cannot serve routes', message });
+  }
+  if (omissions.length === 0) return undefined;
+  return createNodeCondition({
+    type: 'edge',
+    summary: 'does not serve all routes',
+    message: 'The proxy of this node has left out routes or certificates: see "shoal route ls"',
+  });
+}
