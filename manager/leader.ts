@@ -9,7 +9,7 @@ import type { Random } from '#lib/random';
 import { createClient } from '#lib/rpc/client';
 import type { Client } from '#lib/rpc/types';
 import { AgentService } from '#proto/gen/shoal';
-import { WeightedPeer } from '#proto/gen/swarm';
+import { type UpdateServiceRequest, WeightedPeer } from '#proto/gen/swarm';
 import { systemActor } from '#proto/model/events/actor';
 import { Allocator } from './allocator/allocator.ts';
 import type { Releases } from './allocator/releases.ts';
@@ -20,6 +20,9 @@ import { UnseenNodes } from './ca/unseen-nodes.ts';
 import { JobSchedules } from './cron/job-schedules.ts';
 import { Dispatcher, type DispatcherDeps } from './dispatcher/dispatcher.ts';
 import { LeaderEdge } from './edge/edge.ts';
+import { followActor } from './follow/decide.ts';
+import { Follower } from './follow/follower.ts';
+import type { TagDigests } from './follow/lookups.ts';
 import { createHistorySweeper } from './history/sweeper.ts';
 import { LeaderLoop } from './loop/leader-loop.ts';
 import { RoleManager } from './membership/role-manager.ts';
@@ -31,6 +34,7 @@ import type { Raft } from './raft/types.ts';
 import { LogBroker } from './relay/engine-logs/broker.ts';
 import { Listeners } from './relay/listeners.ts';
 import type { NodeCalls } from './relay/node-calls.ts';
+import { Judge } from './releases/judge.ts';
 import { Rebalancer } from './scheduler/rebalance/rebalancer.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
 import { actingAs, type Store } from './store/types.ts';
@@ -52,11 +56,23 @@ export interface LeaderDeps extends Pick<DispatcherDeps, 'readTcpTable' | 'isMac
   /** Recently freed addresses and numbers, which are not reused yet. They outlive the term. */
   readonly releases: Releases;
   readonly nodeCalls: NodeCalls;
+  /** Absent where no registry can be asked, as in the simulator. */
+  readonly tagDigests?: TagDigests | undefined;
+  /** `UpdateService` of the control API, in the name of the store's actor. */
+  updateServiceIn(store: Store, request: UpdateServiceRequest): Promise<unknown>;
 }
 
 interface Loop {
   start(): void;
   stop(): void | Promise<void>;
+}
+
+function followerOf({ tagDigests, ...deps }: LeaderDeps): Loop[] {
+  if (tagDigests === undefined) return [];
+  const store = actingAs(deps.store, followActor);
+  const updateService = (request: UpdateServiceRequest): Promise<unknown> =>
+    deps.updateServiceIn(store, request);
+  return [new Follower({ ...deps, store, tagDigests, updateService })];
 }
 
 export class Leader {
@@ -105,7 +121,9 @@ export class Leader {
       new Scheduler(as('scheduler')),
       new Orchestrator(as('orchestrator')),
       new JobSchedules(as('cron')),
-      new Autoscaler({ ...as('autoscaler'), agentOf, fetch }),
+      new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: this.edge }),
+      new Judge({ ...as('judge'), fetch, traffic: this.edge }),
+      ...followerOf(deps),
       new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
       new RoleManager(as('roles')),
       new RootRotation(as('ca')),

@@ -44,6 +44,7 @@ import { standingOf } from './ca/standing.ts';
 import { type Membership as ControlMembership, createControl } from './control/control.ts';
 import { type ClusterCopy, copyCluster } from './control/dry-run.ts';
 import { taskMemoryBytes } from './control/service/capacity.ts';
+import { updateService } from './control/service/update.ts';
 import type { ControlDeps } from './control/types.ts';
 import { EventLog } from './events/event-log.ts';
 import { ImageDirectory } from './images/directory.ts';
@@ -66,7 +67,7 @@ type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
-  Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp'> & {
+  Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests'> & {
     /** Connects to the leader, to call nodes. A transfer must not delay the messages of Raft. */
     connectRelay(address: string, nodeId: string, use?: 'transfer'): Client<typeof RelayService>;
     /** Passes a call of this manager to the agent of its own node. */
@@ -93,6 +94,7 @@ export class Manager {
   readonly #membership: Membership;
   readonly #releases: Releases;
   readonly #nodeCalls: NodeCalls;
+  readonly #updateServiceIn: LeaderDeps['updateServiceIn'];
   #leader: Leader | undefined;
   /** Set once the leader's parts have started: calls from agents are refused until then. */
   #serving: Leader | undefined;
@@ -137,6 +139,7 @@ export class Manager {
         updatedRootCa(rootCa, stored, requested, clock.now(), random),
     };
     const control = createControl(controlDeps);
+    this.#updateServiceIn = (store, request) => updateService({ ...controlDeps, store }, request);
     this.copyCluster = (charge) => copyCluster(controlDeps, options.nodeId, charge);
     this.#nodeCalls = new NodeCalls({
       clock,
@@ -331,6 +334,8 @@ export class Manager {
       releases: this.#releases,
       nodeCalls: this.#nodeCalls,
       advertiseAddr: this.#options.address,
+      tagDigests: this.#deps.tagDigests,
+      updateServiceIn: this.#updateServiceIn,
     };
     return new Leader(this.#options.nodeId, deps);
   }

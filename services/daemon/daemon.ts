@@ -147,6 +147,7 @@ export class Daemon {
         readMachine: readResources,
         networkInterfaces,
         daemonCalls: this.#calls,
+        tagDigests: machine.runtime.registries,
       },
     );
     this.#swarm = swarm;
