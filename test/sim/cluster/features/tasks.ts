@@ -2,7 +2,14 @@
 import { join } from 'node:path';
 import { applyChanges, decodeFile, type StoredTask } from '#agent/worker/task-record';
 import type { ReadTx } from '#manager/store/types';
-import { NodeSpecAvailability, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
+import {
+  NodeSpecAvailability,
+  NodeStatusState,
+  type ReleaseStatus,
+  ReleaseStatusState,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
 import type { SimCluster } from '../cluster.ts';
 import { paths } from '../daemon.ts';
@@ -17,6 +24,7 @@ import {
   isRunning,
   isWanted,
   labelOf,
+  revisionOf,
   type TaskChange,
   type TaskRecord,
   taskLog,
@@ -63,6 +71,18 @@ function checkPlacement(cluster: SimCluster, task: Task, together: Task[], view:
   cluster.fail('placement honours constraints and limits', facts);
 }
 
+/** The sides of a release do not wait for each other, and each has a running task in a slot. */
+function isOtherSide({ view }: SimCluster, one: Task, other: Task): boolean {
+  const release = view.service.get(one.serviceId)?.release;
+  return (
+    release?.isSideBySide === true && isUnfinished(release) && revisionOf(one) !== revisionOf(other)
+  );
+}
+
+function isUnfinished({ state }: ReleaseStatus): boolean {
+  return state === ReleaseStatusState.HOLDING || state === ReleaseStatusState.PROMOTED;
+}
+
 /** A task may start beside a retired one only if nothing can tell when that one stops. */
 function checkRelease(cluster: SimCluster, { record, before }: TaskChange): void {
   const { task, slot, createdMs, releasedMs } = record;
@@ -70,7 +90,10 @@ function checkRelease(cluster: SimCluster, { record, before }: TaskChange): void
   if (!wasHeld || releasedMs === undefined || task.jobIteration !== undefined) return;
   const log = taskLog(cluster);
   const isBlocking = (old: TaskRecord): boolean =>
-    old.runs && !isWanted(old.task) && !log.wasLost(old.task, createdMs);
+    old.runs &&
+    !isWanted(old.task) &&
+    !isOtherSide(cluster, old.task, task) &&
+    !log.wasLost(old.task, createdMs);
   const old = slot.find(isBlocking);
   // The task may have waited to be committed.
   const hasWaited = releasedMs - createdMs > stopWaitMs / 2;
@@ -95,6 +118,11 @@ function watchSlots(cluster: SimCluster): () => void {
     const sinceMs = cluster.nowMs - handOverMsMax;
     for (const [slot, atMs] of doubled) {
       const tasks = counted(slot).map(({ task }) => task);
+      const [one, other] = tasks;
+      if (one && other && tasks.length === 2 && isOtherSide(cluster, one, other)) {
+        doubled.set(slot, cluster.nowMs);
+        continue;
+      }
       if (atMs > sinceMs || tasks.length < 2 || !log.hasSteadyLeaderSince(sinceMs)) continue;
       cluster.fail('a slot has one running task', tasks.map(describe).join(' and '));
     }

@@ -43,6 +43,11 @@ function isRollback({ updateStatus }: Service): boolean {
   return updateStatus?.state === ROLLBACK_STARTED;
 }
 
+/** A release overrides the settings of an update. `releases.ts` judges such a service. */
+function hasReleases({ release }: Service): boolean {
+  return release !== undefined;
+}
+
 function configOf(service: Service): EffectiveUpdateConfig {
   return isRollback(service) ? rollbackConfigOf(service.spec) : updateConfigOf(service.spec);
 }
@@ -210,12 +215,12 @@ function start(cluster: SimCluster): Behaviour {
     for (const change of changes) {
       const { serviceId, jobIteration } = change.record.task;
       const service = view.service.get(serviceId);
-      if (service === undefined || jobIteration !== undefined) continue;
+      if (service === undefined || jobIteration !== undefined || hasReleases(service)) continue;
       judge.judgeTask(service, earlier.get(serviceId) ?? service, change, changes);
     }
     for (const [id, before] of earlier) {
       const service = view.service.get(id);
-      if (service !== undefined) judge.judgeStatus(service, before);
+      if (service !== undefined && !hasReleases(service)) judge.judgeStatus(service, before);
     }
   });
   return {};
