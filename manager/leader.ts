@@ -3,6 +3,7 @@
  * term starts new ones; only the replicated state carries over.
  */
 
+import type { AcmeNetwork } from '#lib/acme/network';
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -17,6 +18,8 @@ import { Attachments } from './attachments/attachments.ts';
 import { Autoscaler } from './autoscale/autoscaler.ts';
 import { RootRotation } from './ca/rotation/root-rotation.ts';
 import { UnseenNodes } from './ca/unseen-nodes.ts';
+import { CertificateKeeper } from './certificates/keeper.ts';
+import { Orders } from './certificates/orders.ts';
 import { JobSchedules } from './cron/job-schedules.ts';
 import { Dispatcher, type DispatcherDeps } from './dispatcher/dispatcher.ts';
 import { LeaderEdge } from './edge/edge.ts';
@@ -58,6 +61,8 @@ export interface LeaderDeps extends Pick<DispatcherDeps, 'readTcpTable' | 'isMac
   readonly nodeCalls: NodeCalls;
   /** Absent where no registry can be asked, as in the simulator. */
   readonly tagDigests?: TagDigests | undefined;
+  /** Absent where no ACME authority can be asked. */
+  readonly acmeNetwork?: AcmeNetwork | undefined;
   /** `UpdateService` of the control API, in the name of the store's actor. */
   updateServiceIn(store: Store, request: UpdateServiceRequest): Promise<unknown>;
 }
@@ -128,6 +133,8 @@ export class Leader {
       new RoleManager(as('roles')),
       new RootRotation(as('ca')),
       new UnseenNodes(as('ca')),
+      new LeaderLoop(new CertificateKeeper(deps), as('certificates')),
+      new Orders({ ...as('certificates'), challenges: this.edge, network: deps.acmeNetwork }),
       createHistorySweeper(as('history')),
       createHoldKeeper(as('takeover')),
     ];

@@ -67,7 +67,7 @@ type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
-  Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests'> & {
+  Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests' | 'acmeNetwork'> & {
     /** Connects to the leader, to call nodes. A transfer must not delay the messages of Raft. */
     connectRelay(address: string, nodeId: string, use?: 'transfer'): Client<typeof RelayService>;
     /** Passes a call of this manager to the agent of its own node. */
@@ -334,6 +334,7 @@ export class Manager {
       releases: this.#releases,
       nodeCalls: this.#nodeCalls,
       advertiseAddr: this.#options.address,
+      acmeNetwork: this.#deps.acmeNetwork,
       tagDigests: this.#deps.tagDigests,
       updateServiceIn: this.#updateServiceIn,
     };

@@ -19,6 +19,7 @@ import { systemTransport } from '#lib/rpc/transport';
 import type { Handlers } from '#lib/rpc/types';
 import { parsePairs } from '#lib/text/units';
 import { readVersion } from '#lib/version';
+import { acmeNetworkOf } from '#machine/acme/network';
 import { DiskWatch } from '#machine/conditions/disk-watch';
 import { NodeConditions } from '#machine/conditions/node-conditions';
 import { Reserve } from '#machine/conditions/reserve';
@@ -147,6 +148,7 @@ export class Daemon {
         readMachine: readResources,
         networkInterfaces,
         daemonCalls: this.#calls,
+        acmeNetwork: acmeNetworkOf(registries),
         tagDigests: machine.runtime.registries,
       },
     );
