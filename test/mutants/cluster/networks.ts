@@ -27,8 +27,8 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
     name: 'networks: a drain ends before the other nodes have applied it',
     needs: ['networks'],
     path: 'manager/network-tables/network-tables.ts',
-    search: 'if (state !== undefined && state !== NodeStatusState.DOWN) return false;',
-    replace: 'if (state === NodeStatusState.DOWN) return false;',
+    search: 'if (this.#isUp(nodeId)) return false;',
+    replace: 'if (!this.#isUp(nodeId)) return false;',
   },
   {
     name: 'networks: a task stays a backend until it has stopped',
