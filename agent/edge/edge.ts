@@ -6,7 +6,7 @@ import { ShoalError } from '#lib/errors';
 import type { CallContext } from '#lib/rpc/types';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
 import type { EdgeProxy } from '#machine/edge/types';
-import type { EdgeNetworks } from '#machine/network/edge/paths';
+import type { EdgeNetworks, EdgePaths } from '#machine/network/edge/paths';
 import type { NetworkReport, TableSource } from '#machine/network/table-source';
 import type { EdgeReport, EdgeUpdate } from '#proto/gen/shoal';
 import type { EdgeSupport } from '#proto/gen/swarm';
@@ -50,12 +50,12 @@ export class NodeEdge implements EdgeFigures {
   }
 
   /** Begins to drive the proxy. Until then, one of an earlier run keeps what it has. */
-  start(networks: EdgeNetworks): void {
+  start(networks: EdgeNetworks & Pick<EdgePaths, 'takenPorts'>): void {
     this.#loop = new ProxyLoop({
       ...this.#deps,
       networks,
       keys: () => this.#saved.keys,
-      onOutcome: (outcome, keys) => this.#report(outcome, keys),
+      onOutcome: (outcome, keys) => this.#report(outcome, keys, networks.takenPorts),
       onTraffic: (entries) => this.#call?.addTraffic(entries),
       onConfirmed: () => this.#deps.tables.reportChanged(),
     });
@@ -145,9 +145,9 @@ export class NodeEdge implements EdgeFigures {
     if (table !== undefined && !hasRoutes(table)) this.#setKeys(undefined);
   }
 
-  #report(outcome: Outcome, keys: EdgeKeys | undefined): void {
+  #report(outcome: Outcome, keys: EdgeKeys | undefined, takenPorts: readonly string[]): void {
     this.#deps.conditions?.set(conditionKey, conditionOf(outcome));
     const origin = keys && this.#origins.get(keys);
-    origin?.call.report({ ...statusOf(outcome), appliedVersion: origin.version });
+    origin?.call.report({ ...statusOf(outcome, takenPorts), appliedVersion: origin.version });
   }
 }

@@ -14,8 +14,13 @@ export interface Outcome {
   readonly omissions: readonly string[];
 }
 
-export function statusOf(outcome: Outcome): Omit<EdgeStatus, 'appliedVersion'> {
-  const { plan, failure, omissions } = outcome;
+/** `takenPorts` describes containers that get the requests which are meant for the proxy. */
+export function statusOf(
+  outcome: Outcome,
+  takenPorts: readonly string[],
+): Omit<EdgeStatus, 'appliedVersion'> {
+  const { plan, omissions } = outcome;
+  const failure = outcome.failure ?? (plan.routes.length > 0 ? takenPorts[0] : undefined);
   if (failure !== undefined) {
     return { isFailing: true, problem: printable(failure), routeProblems: {} };
   }

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { noKeys, withUpdate } from '#agent/edge/keys';
+import { EdgeUpdate } from '#proto/gen/shoal';
+import { updateBytesMax } from './limits.ts';
+import { type EdgeState, notServing, updatesBetween } from './updates.ts';
+
+const names = fc.constantFrom('a', 'b', 'c', 'd', 'constructor');
+const chains = fc.constantFrom('one', 'two', 'x'.repeat(updateBytesMax / 3));
+const serving: fc.Arbitrary<EdgeState> = fc.record({
+  settings: fc
+    .subarray(['10.0.0.0/8'])
+    .map((trustedProxies) => ({ isServing: true, trustedProxies })),
+  certificates: fc
+    .array(fc.record({ host: names, chain: chains, key: names }))
+    .map((all) => new Map(all.map((each) => [each.host, { ...each }]))),
+  challenges: fc.array(fc.tuple(names, names)).map((entries) => new Map(entries)),
+});
+
+test('edge updates: any sequence of states → the node has each one, from small messages', () => {
+  const states = fc.array(fc.oneof(serving, fc.constant(notServing)), { maxLength: 5 });
+  const property = fc.property(states, (all) => {
+    let keys = noKeys;
+    let sent: EdgeState | undefined;
+    for (const wanted of all) {
+      const updates = updatesBetween(sent, wanted);
+      assert.equal(updates.at(-1)?.isComplete === true, sent === undefined);
+      for (const bytes of updates.map((update) => EdgeUpdate.encode(update))) {
+        assert.ok(bytes.length <= updateBytesMax);
+        keys = withUpdate(keys, EdgeUpdate.decode(bytes));
+      }
+      const certificates = new Map(
+        [...keys.certificates].map(([host, it]) => [host, { host, ...it }]),
+      );
+      const { isServing, trustedProxies, challenges } = keys;
+      assert.deepEqual(
+        { settings: { isServing, trustedProxies }, certificates, challenges },
+        { ...wanted },
+      );
+      assert.deepEqual(updatesBetween(wanted, wanted), []);
+      sent = wanted;
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: 50 });
+});

@@ -1,0 +1,175 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { deferred, ignoreRejection } from '#lib/signal';
+import { settle } from '#lib/testing/fake-clock';
+import type { EdgeDesired } from '#machine/edge/types';
+import { EndpointState } from '#proto/gen/shoal';
+import { EdgeWorld, host, keysPath } from './testing/edge-world.ts';
+
+const ready = { taskId: 't1', state: EndpointState.ENDPOINT_READY };
+const { signal } = new AbortController();
+
+async function emptyWorld(t: TestContext): Promise<EdgeWorld> {
+  const world = new EdgeWorld();
+  t.after(() => world.stop());
+  await world.start();
+  return world;
+}
+
+async function servingWorld(t: TestContext): Promise<EdgeWorld> {
+  const world = await emptyWorld(t);
+  await world.addService();
+  await world.storeCertificate();
+  await world.setTasks([ready]);
+  await world.clock.advanceAsync(500);
+  return world;
+}
+
+test('edge: no routes → no call, no file, and tables are confirmed at once', async (t) => {
+  const world = await emptyWorld(t);
+  await world.setTasks(undefined);
+  await world.clock.advanceAsync(600_000);
+  assert.deepEqual([world.calls, world.proxy.applyCount, world.memory.paths()], [0, 1, []]);
+  assert.equal(world.report().applied.get('gateway'), world.table?.version);
+});
+
+test('edge: a route → the proxy gets its task and only its key, which is sealed on disk', async (t) => {
+  const world = await servingWorld(t);
+  await world.storeCertificate({ host: 'former.test' });
+  assert.deepEqual([...(world.proxy.served?.certificates.keys() ?? [])], [host]);
+  assert.equal(world.proxy.backendsFor(host)[0]?.taskId, 't1');
+  assert.ok(!Buffer.from(world.memory.contentOf(keysPath)).includes('the key'));
+  assert.equal(world.node.isUp, true);
+});
+
+test('edge: a task drains → the table is confirmed after the proxy has it, with the busy task', async (t) => {
+  const world = await servingWorld(t);
+  const [before, gate] = [world.table?.version, deferred<void>()];
+  const apply = world.proxy.apply.bind(world.proxy);
+  t.mock.method(world.proxy, 'apply', (it: EdgeDesired) => gate.promise.then(() => apply(it)));
+  world.proxy.busy.add('t1');
+  await world.setTasks([{ ...ready, state: EndpointState.ENDPOINT_DRAINING }]);
+  const early = world.report().applied.get('gateway');
+  gate.resolve();
+  await settle();
+  assert.equal(early, before);
+  assert.equal(world.report().applied.get('gateway'), world.table?.version);
+  assert.deepEqual(world.report().busyTasks, ['t1']);
+  world.proxy.busy.clear();
+  await world.clock.advanceAsync(100);
+  assert.deepEqual(world.report().busyTasks, []);
+});
+
+test('edge: a reboot without managers → the node serves with its saved keys', async (t) => {
+  const world = await servingWorld(t);
+  world.isConnected = false;
+  await world.node.stop();
+  world.proxy.crash();
+  await world.startNode();
+  assert.equal(world.proxy.served?.certificates.get(host)?.key, 'the key');
+});
+
+test('edge: a restart with damaged keys → the proxy keeps its state until the leader calls', async (t) => {
+  const world = await servingWorld(t);
+  const { served } = world.proxy;
+  world.isConnected = false;
+  await world.node.stop();
+  world.memory.place(keysPath, 'damaged');
+  await world.startNode();
+  await world.clock.advanceAsync(3_000);
+  assert.equal(world.proxy.served, served);
+  assert.equal(world.report().applied.has('gateway'), false);
+  assert.deepEqual(world.leader.silentNodes(), ['w1']);
+  world.isConnected = true;
+  await world.clock.advanceAsync(2_000);
+  assert.equal(world.report().applied.has('gateway'), true);
+  assert.deepEqual(world.leader.silentNodes(), []);
+});
+
+test('edge: the session has ended → the former leader changes nothing', async (t) => {
+  const world = await servingWorld(t);
+  world.isConnected = false;
+  world.node.sessionChanged();
+  await world.storeCertificate({ key: 'another key' });
+  await world.clock.advanceAsync(3_000);
+  assert.equal(world.proxy.served?.certificates.get(host)?.key, 'the key');
+});
+
+test('edge: the proxy dies and its port is taken → the cause is named until the port is free', async (t) => {
+  const world = await servingWorld(t);
+  world.proxy.startFailure = 'port 80 is taken by nginx';
+  world.proxy.crash();
+  await world.clock.advanceAsync(1_000);
+  assert.match(world.route().error, /^node w1: port 80 is taken by nginx; no task is ready/);
+  assert.equal(world.conditions.all[0]?.summary, 'cannot serve routes');
+  await world.storeCertificate({ challenge: { token: 'token', answer: 'answer' } });
+  await assert.rejects(world.leader.whenPublished('token', signal), /node w1: port 80 is taken/);
+  world.proxy.startFailure = undefined;
+  await world.clock.advanceAsync(3_000);
+  assert.equal(world.route().error, 'no task is ready: the service has no replicas');
+  assert.deepEqual(world.conditions.all, []);
+});
+
+test('edge: a container publishes port 443 → the routes name it', async (t) => {
+  const world = await servingWorld(t);
+  world.takenPorts.push('container old publishes port 443');
+  await world.setTasks([ready]);
+  assert.match(world.route().error, /^node w1: container old publishes port 443/);
+});
+
+test('edge: the proxy leaves out a certificate → only its route has the reason', async (t) => {
+  const world = await servingWorld(t);
+  world.proxy.problems = [`the certificate of "${host}" is not served: it is damaged`];
+  await world.setTasks([ready]);
+  assert.match(world.route().error, /node w1: the certificate of "shop.test" is not served/);
+  assert.doesNotMatch(world.leader.statusOf('n1')?.problem ?? host, /shop/);
+});
+
+test('edge: a challenge → published once the proxy answers it; an unknown one times out', async (t) => {
+  const world = await servingWorld(t);
+  const unknown = ignoreRejection(world.leader.whenPublished('other', signal));
+  const answer = world.leader
+    .whenPublished('token', signal)
+    .then(() => world.proxy.served?.challenges.get('token'));
+  await world.storeCertificate({ challenge: { token: 'token', answer: 'answer' } });
+  assert.equal(await answer, 'answer');
+  await world.clock.advanceAsync(15_000);
+  await assert.rejects(unknown, /not confirmed in time by node w1/);
+});
+
+test('edge: the constraint excludes the node → its proxy ends and its keys go', async (t) => {
+  const world = await servingWorld(t);
+  await world.setClusterLabels({ 'shoal.edge.constraint': 'node.hostname==other' });
+  await world.clock.advanceAsync(500);
+  assert.equal(world.proxy.served, undefined);
+  const saved = world.memory.contentOf(keysPath).map((byte) => byte ^ 0xff);
+  assert.ok(!Buffer.from(saved).includes('the key'));
+  assert.match(world.route().error, /^no node serves routes/);
+});
+
+test('edge: the last route goes → the proxy ends and the file goes', async (t) => {
+  const world = await servingWorld(t);
+  await world.store.update((tx) => tx.remove('service', 'web'));
+  await world.setTasks(undefined);
+  await world.clock.advanceAsync(500);
+  assert.deepEqual([world.proxy.served, world.memory.paths()], [undefined, []]);
+});
+
+test('edge: requests, also of a task that has gone → counted by revision, and dropped later', async (t) => {
+  const world = await servingWorld(t);
+  await world.setTasks([{ ...ready, taskId: 't2', revision: 2 }]);
+  const counts = { requests: 10, errors: 1, latencyMs: 50 };
+  world.proxy.addTraffic({ route: host, taskId: 't1', ...counts });
+  world.proxy.addTraffic({ route: host, taskId: 't2', ...counts, latencyMs: Number.NaN });
+  await world.clock.advanceAsync(2_000);
+  const total = { route: host, revision: 1, isCanary: false, ...counts };
+  assert.deepEqual(world.leader.totalsOf('web'), [total]);
+  assert.equal(world.route().traffic[0]?.meanLatencyMs, 5);
+  assert.equal(world.node.totals()[0]?.serviceName, 'web');
+  await world.clock.advanceAsync(340_000);
+  assert.deepEqual([world.leader.totalsOf('web'), world.route().traffic], [[], []]);
+  assert.deepEqual(
+    world.node.totals().map(({ revision }) => revision),
+    [2],
+  );
+});
