@@ -4,6 +4,7 @@
  */
 
 import type { ImageCalls } from '#agent/images/image-calls';
+import type { AcmeNetwork } from '#lib/acme/network';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
@@ -68,6 +69,7 @@ export interface LocalManagerDeps {
   readonly notifyOwnAgent: (notice: CallNotice) => void;
   readonly ownImages: ImageCalls;
   readonly tagDigests?: TagDigests;
+  readonly acmeNetwork?: AcmeNetwork;
   /** The manager has stopped by itself, usually because of its disk. */
   readonly onFailed: (error: Error) => void;
   /** The cluster removed this manager from the Raft group. */
@@ -127,6 +129,7 @@ export class LocalManager {
         onRemoved: deps.onRemoved,
         ownImages: deps.ownImages,
         tagDigests: deps.tagDigests,
+        acmeNetwork: deps.acmeNetwork,
         notifyOwnAgent: deps.notifyOwnAgent,
       },
     );

@@ -69,7 +69,7 @@ export interface SwarmNodeOptions {
 
 export interface SwarmNodeDeps
   extends DefaultsDeps,
-    Pick<LocalManagerDeps, 'raftLimits' | 'tagDigests'> {
+    Pick<LocalManagerDeps, 'raftLimits' | 'tagDigests' | 'acmeNetwork'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
