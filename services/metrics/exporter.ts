@@ -29,7 +29,7 @@ export interface ExporterDeps extends UsageDeps {
   /** Undefined outside a swarm. */
   agent(): AgentState | undefined;
   /** Undefined outside a swarm. */
-  edge?(): EdgeFigures | undefined;
+  edge(): EdgeFigures | undefined;
   /** Undefined unless this node is a manager. */
   manager(): ManagerState | undefined;
 }
@@ -73,7 +73,7 @@ export class Exporter {
       timings: () => this.#timings.registry.metrics(),
       agent: async () => render(agentFamilies, deps.agent()),
       tasks: async () => render(taskFamilies, await meter.read(deps.agent()?.tasks ?? [])),
-      edge: async () => render(edgeFamilies, readEdge(deps.edge?.())),
+      edge: async () => render(edgeFamilies, readEdge(deps.edge())),
       manager: async () => render(managerFamilies, deps.manager()),
       cluster: () => this.#cluster(),
       certificates: async () => {

@@ -49,6 +49,7 @@ export async function serveMetrics(
     ...deps,
     readKernelFile,
     agent: () => swarm.node && agentState(swarm.node),
+    edge: () => swarm.node?.agent.edge,
     manager: () => swarm.node && managerState(swarm.node),
   });
   try {
