@@ -153,7 +153,10 @@ export class AcmeClient {
     signal: AbortSignal,
   ): Promise<void> {
     const csr = createHostCsr(keyPem, host).toString('base64url');
-    await this.post(account, url, { csr }, signal);
+    await this.post(account, url, { csr }, signal).catch((error: unknown) => {
+      // An earlier request may have finalized the order meanwhile. Its status tells.
+      if (!isRefusal(error, 'orderNotReady')) throw error;
+    });
   }
 
   /** Undefined if the authority gives no advice. */

@@ -137,7 +137,7 @@ export class Attempt {
       return await checkName({ host, challenge, isPublic }, this.#deps, signal);
     } catch (error) {
       if (signal.aborted || !isShoalError(error, 'unavailable')) throw error;
-      // Nodes that are still starting their proxy are no reason to turn to DNS.
+      // The nodes may still be starting their proxy, so they get a second chance before DNS.
       if (authority.settings.dns !== undefined && !this.#record?.acme?.failures) throw error;
       return { message: error.message, isInconclusive: false };
     }

@@ -1,0 +1,25 @@
+/** Makes a server's certificate with an intermediate and a root, as a user gets it from a vendor. */
+import { seededRandom } from '#lib/random';
+import { createRoot, crossSign, issueLeaf } from '../certificate.ts';
+import { generateKey, privateKeyOf, publicKeyDer } from '../keys.ts';
+
+export type ServerCertificate = Readonly<Record<'leaf' | 'intermediate' | 'root' | 'key', string>>;
+
+export function serverCertificate(
+  names: readonly string[],
+  notAfterMs: number,
+  key = generateKey(),
+): ServerCertificate {
+  const random = seededRandom(1);
+  const validity = { notBeforeMs: notAfterMs - 365 * 86_400_000, notAfterMs };
+  const root = createRoot(generateKey(), { commonName: 'root' }, validity, random);
+  const issuer = createRoot(generateKey(), { commonName: 'issuer' }, validity, random);
+  const publicKey = publicKeyDer(privateKeyOf(key));
+  const content = { ...validity, subject: { commonName: 'server' }, names, publicKey };
+  return {
+    leaf: issueLeaf(content, issuer, random),
+    intermediate: crossSign(issuer.certPem, root, random),
+    root: root.certPem,
+    key,
+  };
+}
