@@ -70,7 +70,7 @@ export function createRoot(
 
 /** Issues a leaf certificate, signed by `issuer`. */
 export function issueLeaf(content: LeafContent, issuer: KeyPair, random: Random): string {
-  const issuerKey = privateKeyOf(issuer.keyPem);
+  const issuerKey = issuerKeyOf(issuer.keyPem);
   const authority = bodyOf(issuer.certPem);
   const usage = asn1.KeyUsageFlags.digitalSignature | asn1.KeyUsageFlags.keyEncipherment;
   const purposes = [
@@ -224,6 +224,8 @@ function signatureAlgorithmOf(key: KeyObject): asn1.AlgorithmIdentifier {
       );
   }
 }
+
+const issuerKeyOf = memoize(cachedIssuersMax, privateKeyOf);
 
 const bodyOf = memoize(cachedIssuersMax, (certPem): asn1.TBSCertificate => {
   return AsnConvert.parse(derOf('CERTIFICATE', certPem), asn1.Certificate).tbsCertificate;

@@ -17,6 +17,16 @@ export function generateKey(): string {
   return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
 }
 
+/** Also returns the public key as `publicKeyDer` does, without the cost of parsing the PEM. */
+export function generateKeys(): { readonly keyPem: string; readonly publicKey: Buffer } {
+  const { privateKey, publicKey } = generateKeyPairSync('ec', {
+    namedCurve: 'P-256',
+    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
+    publicKeyEncoding: { type: 'spki', format: 'der' },
+  });
+  return { keyPem: privateKey, publicKey };
+}
+
 /** Throws `invalid_argument` if the text is not a private key. */
 export function privateKeyOf(keyPem: string): KeyObject {
   try {

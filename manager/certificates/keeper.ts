@@ -5,7 +5,7 @@
 import type { Clock } from '#lib/clock';
 import type { Random } from '#lib/random';
 import { issueLeaf } from '#lib/tls/certificate';
-import { generateKey, privateKeyOf, publicKeyDer } from '#lib/tls/keys';
+import { generateKeys } from '#lib/tls/keys';
 import type { Planner } from '#manager/loop/leader-loop';
 import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/store/types';
 import { type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
@@ -23,7 +23,7 @@ const backdateMs = 3_600_000;
 /** X.509 allows no longer common name. Clients read only the alternative names. */
 const commonNameLengthMax = 64;
 /** Signing takes a few milliseconds, in which the leader does nothing else. */
-const signingCost = 25;
+const signingCost = 50;
 /** A record has up to 32 KiB, a log entry 1.5 MiB. */
 const writeCost = 5;
 
@@ -116,7 +116,7 @@ export class CertificateKeeper implements Planner {
   #signed(tx: WriteTx, record: HostCertificate, nowMs: number): HostCertificate {
     const { random } = this.#deps;
     const { host } = record;
-    const key = generateKey();
+    const { keyPem: key, publicKey } = generateKeys();
     // A certificate holds whole seconds.
     const secondMs = nowMs - (nowMs % 1000);
     const validity = { notBeforeMs: secondMs - backdateMs, notAfterMs: secondMs + validMs };
@@ -126,7 +126,7 @@ export class CertificateKeeper implements Planner {
         subject: { commonName: host.slice(0, commonNameLengthMax) },
         only: 'server',
         names: [host],
-        publicKey: publicKeyDer(privateKeyOf(key)),
+        publicKey,
       },
       ensureRouteAuthority(tx, nowMs, random),
       random,

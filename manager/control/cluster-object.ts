@@ -6,6 +6,7 @@ import {
   defaultSubnetSize,
 } from '#proto/model/cluster-defaults';
 import { validateClusterSpec, validateDataPathPort } from '#proto/model/validate/cluster';
+import { refuseBadAcmeRoots } from './data/certificate-checks.ts';
 
 export interface NewCluster {
   /** Also used as the organization in all certificates. */
@@ -24,6 +25,7 @@ export interface NewCluster {
 export function newCluster(options: NewCluster): Cluster {
   const spec = clusterSpecWithDefaults(options.spec);
   validateClusterSpec(spec);
+  refuseBadAcmeRoots(spec);
   validateDataPathPort(options.vxlanPort ?? 0);
   const pools = options.defaultAddressPools ?? [];
   return Cluster.create({

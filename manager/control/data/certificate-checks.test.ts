@@ -4,9 +4,16 @@ import { test } from 'node:test';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
 import { setAcme, setRoutes } from '#manager/certificates/testing/world';
 import type { ServiceSpec } from '#proto/gen/swarm';
-import { Annotations, ClusterSpec, CreateSecretRequest, SecretSpec } from '#proto/gen/swarm';
+import {
+  Annotations,
+  ClusterSpec,
+  CreateSecretRequest,
+  RootCA,
+  SecretSpec,
+} from '#proto/gen/swarm';
 import { kindsWithKeys } from '#proto/model/edge/certificates';
 import { putResource } from '#proto/model/volumes/resources';
+import { newCluster } from '../cluster-object.ts';
 import { context, createFixture, type Fixture, serviceSpec } from '../testing/fixture.ts';
 import { refuseBadAcmeSettings, refuseBadRouteCertificate } from './certificate-checks.ts';
 
@@ -90,6 +97,13 @@ test('ACME settings: a wrong value → refused with its label, and without a pas
     const message = new RegExp(`^(?!.*hunter2).*shoal\\.acme\\.${name}\\)`);
     for (const value of values) assert.throws(() => check(name, value), { message }, value);
   }
+});
+
+test('ACME settings: a new swarm with a key among its roots → refused', () => {
+  const { root, key } = serverCertificate([], 2e12);
+  const annotations = Annotations.create({ labels: { 'shoal.acme.ca': root + key } });
+  const options = { id: 'c', rootCa: RootCA.create(), spec: { annotations } };
+  assert.throws(() => newCluster(options), /remove the key/);
 });
 
 test('resources with keys: asked for through the API → without their payload', async () => {

@@ -65,6 +65,16 @@ export function refuseBadRouteCertificate(
   }
 }
 
+export function refuseBadAcmeRoots({ annotations }: ClusterSpec): void {
+  const ca = annotations?.labels[settings.acmeCa.name] ?? '';
+  try {
+    if (ca.includes('PRIVATE KEY-----')) throw new Error('every user can read it: remove the key');
+    if (ca !== '') readCertificates(ca, rootsMax);
+  } catch (error) {
+    throw invalidLabel(settings.acmeCa.name, explain(error));
+  }
+}
+
 export function refuseBadAcmeSettings(
   view: ReadTx,
   spec: ClusterSpec,
@@ -73,13 +83,7 @@ export function refuseBadAcmeSettings(
   const labels = spec.annotations?.labels ?? {};
   if (hasSameTopic(settings.acmeEmail, labels, stored?.annotations?.labels)) return;
   readAcmeSettings(labels);
-  const ca = labels[settings.acmeCa.name] ?? '';
-  try {
-    if (ca.includes('PRIVATE KEY-----')) throw new Error('every user can read it: remove the key');
-    if (ca !== '') readCertificates(ca, rootsMax);
-  } catch (error) {
-    throw invalidLabel(settings.acmeCa.name, explain(error));
-  }
+  refuseBadAcmeRoots(spec);
   const secret = labels[settings.acmeDnsSecret.name] ?? '';
   if (secret !== '' && secretNamed(view, secret) === undefined) {
     const reason = `secret ${printable(secret, 100)} does not exist: create it first`;
