@@ -2,6 +2,7 @@
 import type { Change, Commit, ReadTx } from '#manager/store/types';
 import type { StoreEvent, StoreRecord } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { certificateEvent } from '#proto/model/edge/certificate-events';
 import { msOfTimestamp } from '#proto/model/time';
 import { replicaVolumesKind, replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
 import { attributesOf } from './attributes.ts';
@@ -68,6 +69,8 @@ export function eventsOf(commit: Commit, view: ReadTx, nowMs: number): StoreEven
   for (const [index, change] of changes.entries()) {
     const reset = volumeReset(change, view);
     if (reset !== undefined) add(reset, index);
+    const certificate = change.table === 'resource' && certificateEvent(change, view);
+    if (certificate) add(certificate, index);
     const attributes = attributesOf(change, view);
     if (attributes === undefined) continue;
     const { table: type, kind: action, object } = change;
