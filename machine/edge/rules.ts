@@ -14,6 +14,13 @@ const trustedHopsMax = 4;
 const forwardedHeaders = '^(x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$';
 /** `.` and `..`, also in the spellings that Windows and Java accept. */
 const dotSegment = String.raw`[/\\][.][.]?([/\\;]|$)`;
+/**
+ * After an upgrade to h2c, later requests would pass no rule. An application behind a further proxy
+ * would lose the headers that `Connection` names.
+ */
+const dropConnectionOptions =
+  "del-header '^(connection|upgrade|http2-settings)$' -m reg if { req.hdr(upgrade) -i h2c h2 } || " +
+  '{ req.fhdr(connection) -i -m sub forwarded real-ip real_ip }';
 /** The map has digests, so that a token may be any text. */
 const previewDigest = 'req.fhdr(shoal-preview),sha2(256),hex';
 
@@ -27,6 +34,7 @@ export function requestRules(scheme: Scheme, hasTrustedProxies: boolean): string
       ...(scheme === 'http' ? [redirect(hasTrustedProxies)] : []),
       // If the header is missing or wrong, the variable keeps its value.
       `set-var(txn.target) ${previewDigest},concat(,txn.target),map(previews.map)`,
+      dropConnectionOptions,
       ...(hasTrustedProxies ? headersBehindProxies(scheme) : headers(scheme)),
     ].map((rule) => `http-request ${rule}`),
   ];
@@ -52,6 +60,8 @@ function routing(): string[] {
     `set-var(txn.target) var(txn.host),${lookUp}`,
     `set-var(txn.target) 'var(txn.host),regsub("^[a-z0-9_-]+",*),${lookUp}' unless routed`,
     `${text(404, 'No service has a route for this address.')} unless routed`,
+    // Applications build links from the whole header, and `a.test:@b.test` would lead to b.test.
+    `${text(400, 'The host is invalid.')} if { req.fhdr(host) -m reg :.*[^0-9] }`,
   ];
 }
 

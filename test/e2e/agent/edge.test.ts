@@ -49,6 +49,9 @@ test('edge: hosts and paths in many spellings → the route that is meant', opti
     '.shop.test/': 404,
     'other.test/': 404,
     'other.test,shop.test/': 404,
+    'shop.test:@other.test/': 400,
+    'shop.test:1, other.test/': 400,
+    '[::1]:443/': 404,
     'empty.test/': 503,
     'other.test/.shoal/health': 200,
   };
@@ -121,6 +124,23 @@ test('edge: forwarded headers → believed only from trusted proxies', options, 
   assert.equal(proxied['x-forwarded-proto'], 'https');
   assert.equal(proxied['x-forwarded-host'], 'outer.test');
   assert.equal(await edge.who('a.test/', { isPlain, localAddress: '127.0.0.2' }), 308);
+});
+
+test('edge: a client asks for h2c, or to drop headers → ignored', options, async (t) => {
+  const edge = await Edge.open(t);
+  const { backend } = await startApp(t, 'app');
+  const routes = [false, true].map((isH2c) =>
+    routeOf(`${isH2c}.test`, [backend], { isH2c, allowsHttp: true }),
+  );
+  await edge.proxy.apply(desiredOf(routes));
+  // Java's client sends this with each first request.
+  const upgrade = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': '' };
+  for (const headers of [upgrade, { connection: 'X-Real-IP' }, { connection: 'X-Forwarded-For' }]) {
+    const signal = AbortSignal.timeout(30_000);
+    const seen = JSON.parse((await edge.call('false.test/', { isPlain, headers, signal })).body);
+    assert.deepEqual([seen.connection, seen.upgrade], [undefined, undefined]);
+    assert.equal(await edge.who('true.test/', { isPlain, headers, signal }), 'app');
+  }
 });
 
 test('edge: an h2c route → streams with trailers, and WebSockets', options, async (t) => {
