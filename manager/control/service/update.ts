@@ -29,6 +29,7 @@ import { updatedJobStatus } from '#proto/model/schedule/status';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { timestampOfMs } from '#proto/model/time';
 import { validateServiceSpec } from '#proto/model/validate/service';
+import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
 import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
 import { isCurrent, requireId, requireStored, requireVersion } from '../request.ts';
@@ -94,6 +95,7 @@ async function replaceSpec(
     const attached = withNetworkIds(tx, spec);
     refuseAgainstPolicy(tx, attached, service.spec);
     refuseBadRoutes(tx, { spec: attached, stored: service, rights: request.volumeRights });
+    if (restored === 0) refuseBadRouteCertificate(tx, attached, service.spec, deps.clock.now());
     refuseOverCapacity(tx, deps, attached, service);
     const followed = restored === 0 ? withFollowedImage(attached, service) : attached;
     const next = withAuth(followed, service, request.registryAuthFrom);
