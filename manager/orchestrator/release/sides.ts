@@ -9,8 +9,9 @@ import type { Draft } from '../draft.ts';
 import { scale } from '../replicated/scale.ts';
 import { replaceTasks, restartTasks, startHeldTasks } from '../restart/restart.ts';
 import { activeTasks, type Slot, type SlotKey } from '../slot.ts';
-import { isActive } from '../task.ts';
+import { hasEnded, isActive } from '../task.ts';
 import { adoptSpec } from '../update/adopt.ts';
+import { extendRoutes } from '../update/adopt-routes.ts';
 import { isDirty } from '../update/dirty.ts';
 import { preferred } from '../update/progress.ts';
 
@@ -42,6 +43,10 @@ export function retireDiscarded(draft: Draft): void {
 
 /** Gives each of `replicas` slots one stable task, and returns these slots. */
 export function keepStable(stable: Draft, canary: Draft, replicas: number): readonly SlotKey[] {
+  // The edge serves the routes of the canary's spec, and the canary must get only its share of each.
+  for (const task of stable.slots().flatMap(activeTasks)) {
+    if (!hasEnded(task)) extendRoutes(stable, task, canary.service.spec);
+  }
   for (const { key } of stable.slots()) {
     keepOne(stable, key);
     restartTasks(stable, key, true);

@@ -1,4 +1,5 @@
 /** Gives the tasks that continue the routes of their service, so a change of routes restarts none. */
+import type { ServiceSpec, Task } from '#proto/gen/swarm';
 import { portFor, routePortsOf, routesOf } from '#proto/model/edge/routes';
 import { deepEqual } from '#proto/model/equal';
 import type { Draft } from '../draft.ts';
@@ -6,26 +7,27 @@ import { activeTasks } from '../slot.ts';
 import { hasEnded } from '../task.ts';
 import { isDirty } from './dirty.ts';
 
-/**
- * An outdated task keeps its ports, because its program may listen elsewhere than the new one. It
- * also serves a new route to a port that it already serves.
- */
 export function adoptRoutes(draft: Draft): void {
-  const wanted = routePortsOf(draft.service.spec);
+  const { spec } = draft.service;
+  const wanted = routePortsOf(spec);
   if (draft.info.tasks.every(({ routePorts }) => deepEqual(routePorts, wanted))) return;
-  const routes = routesOf(draft.service.spec);
   for (const task of draft.slots().flatMap(activeTasks)) {
     if (hasEnded(task) || deepEqual(task.routePorts, wanted)) continue;
-    if (!isDirty(draft, task)) {
-      draft.adopt(task, { routePorts: wanted });
-      continue;
-    }
-    const served = new Set(Object.values(task.routePorts));
-    const added = routes.filter(
-      ({ key, port }) => served.has(port) && portFor(task, key) === undefined,
-    );
-    if (added.length === 0) continue;
-    const ports = Object.fromEntries(added.map(({ key, port }) => [key, port]));
-    draft.adopt(task, { routePorts: { ...task.routePorts, ...ports } });
+    if (isDirty(draft, task)) extendRoutes(draft, task, spec);
+    else draft.adopt(task, { routePorts: wanted });
   }
+}
+
+/**
+ * An outdated task keeps its ports, because its program may listen elsewhere than that of `spec`. It
+ * also serves a new route to a port that it already serves.
+ */
+export function extendRoutes(draft: Draft, task: Task, spec: ServiceSpec | undefined): void {
+  const served = new Set(Object.values(task.routePorts));
+  const added = routesOf(spec).filter(
+    ({ key, port }) => served.has(port) && portFor(task, key) === undefined,
+  );
+  if (added.length === 0) return;
+  const ports = Object.fromEntries(added.map(({ key, port }) => [key, port]));
+  draft.adopt(task, { routePorts: { ...task.routePorts, ...ports } });
 }
