@@ -2,6 +2,7 @@
 import { listRevisions } from '#manager/history/revisions';
 import type { ReadTx } from '#manager/store/types';
 import { type Service, ServiceRevisionCause, type Task } from '#proto/gen/swarm';
+import { isCanary, isDiscarded, openRelease } from '#proto/model/release/release';
 
 interface Numbered {
   readonly number: number;
@@ -20,9 +21,15 @@ const known = new WeakMap<Service, Numbers>();
 
 /**
  * A revision that only scales does not count, so tasks that are alike have the same number, and
- * autoscaling does not split the figures of a route.
+ * autoscaling does not split the figures of a route. During a release, each side has the number that
+ * the release names, as `$canary` and `$stable` of its query do.
  */
 export function revisionOfTask(view: ReadTx, service: Service, task: Task): number {
+  const release = openRelease(service);
+  if (release !== undefined && !isDiscarded(service, task)) {
+    const ofSide = isCanary(service, task) ? release.revision : release.stableRevision;
+    if (ofSide !== 0) return ofSide;
+  }
   const { revisions, dropped } = known.get(service) ?? numbersOf(view, service);
   const version = task.specVersion?.index ?? 0;
   return revisions.find(({ specVersion }) => specVersion <= version)?.number ?? dropped;
