@@ -2,6 +2,7 @@
 import {
   ServiceRevisionCause as Cause,
   FollowStatus,
+  ReleaseStatusState,
   type Service,
   type ServiceRevision,
   type ServiceSpec,
@@ -49,8 +50,12 @@ function failedDigestsOf({ policy, revisions }: Subject, stored: FollowStatus): 
     const isNew = at > 0 && digest !== digests[at - 1];
     if (isNew) failed.delete(digest);
     const hasPaused = isNew && revisions[at]?.rollout?.state === PAUSED;
-    if (hasPaused || (isRollback(revisions[at + 1]) && digest !== digests[at + 1]))
-      failed.add(digest);
+    const isRolledBack = isRollback(revisions[at + 1]) && digest !== digests[at + 1];
+    // An update to the stable image aborts a release, too.
+    const isAborted =
+      revisions[at]?.release?.state === ReleaseStatusState.ABORTED &&
+      digests.slice(at).find((later) => later !== digest) === digests[at - 1];
+    if (hasPaused || isRolledBack || (isNew && isAborted)) failed.add(digest);
   }
   // The history does not keep very large specs.
   const undone = isRollback(revisions.at(-1)) ? revisions.at(-2) : undefined;
