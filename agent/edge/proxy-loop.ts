@@ -22,7 +22,7 @@ export const trafficPeriodMs = 2_000;
 export const retryPeriodMs = 3_000;
 /** A proxy that keeps crashing is started at most this often. */
 export const restartPeriodMs = 1_000;
-/** The state is applied again after this time, in case someone else has changed the proxy. */
+/** The state is applied again after this time, in case an operator has changed the proxy. */
 export const repairPeriodMs = 30_000;
 /** Most requests end within milliseconds; streams are asked about less and less often. */
 const busyPoll = { firstMs: 25, capMs: 1_000 };

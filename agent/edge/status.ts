@@ -47,7 +47,7 @@ function omissionsByRoute({ plan, omissions }: Outcome): [string, string][] {
   });
 }
 
-/** A task that is out of reach is no condition: that often ends by itself within a second. */
+/** An unreachable task is not a condition: its path often comes within a second. */
 export function conditionOf({ failure, omissions }: Outcome): NodeCondition | undefined {
   if (failure !== undefined) {
     const message = `This node cannot serve the routes of the swarm: ${printable(failure)}`;

@@ -121,7 +121,7 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
     return this.#traffic.recentOf(serviceId);
   }
 
-  /** A node that is down or has no HAProxy gets no requests that anybody could count. */
+  /** A node that is down or has no HAProxy is not expected to report requests. */
   silentNodes(): readonly string[] {
     return this.#servingNodes()
       .filter((node) => hasProgram(node) && this.statusOf(node.id) === undefined)
