@@ -101,10 +101,11 @@ describe('autoscaling by requests', () => {
   };
 
   async function startRouted(): Promise<LoadedCluster> {
-    const cluster = await start(2);
-    await cluster.updateService('web', {
-      spec: { annotations: Annotations.create({ name: 'web', labels }) },
-    });
+    const cluster = new LoadedCluster();
+    await cluster.addNodes('a', 'b');
+    const spec = { annotations: Annotations.create({ name: 'web', labels }) };
+    await cluster.createService('web', { replicas: 2, spec });
+    await cluster.run(400);
     return cluster;
   }
 

@@ -50,6 +50,8 @@ class World {
   answer: string | ShoalError = 'a';
   /** The credentials of each request. */
   readonly asked: string[] = [];
+  /** How many updates the follower has asked for. */
+  updates = 0;
   follower = this.#newFollower();
 
   #newFollower(): Follower {
@@ -59,7 +61,10 @@ class World {
       ...deps,
       store,
       log: nullLogger,
-      updateService: (request) => updateService({ ...deps, store }, request),
+      updateService: (request) => {
+        this.updates++;
+        return updateService({ ...deps, store }, request);
+      },
       tagDigests: {
         digestOf: async (_name, credentials) => {
           this.asked.push(credentials);
@@ -137,7 +142,9 @@ describe('following a tag', () => {
   test('a digest is rolled back while the leader changes → only the next one is tried', async (t) => {
     const world = await start(t);
     await failB(world);
+    const { updates } = world;
     assert.equal(await world.after(30), imageOf('a'));
+    assert.equal(world.updates, updates);
     assert.match(world.web.follow?.problem ?? '', /sha256:b+ failed .* not tried again/);
     world.answer = 'c';
     assert.equal(await world.after(11), imageOf('c'));
