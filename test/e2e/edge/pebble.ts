@@ -1,0 +1,66 @@
+/** An ACME authority on the lab's switch, with DNS servers that know every name. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { mustRun } from '../support/command.ts';
+import { waitFor } from '../support/wait.ts';
+import { type EdgeLab, switchAddress } from './edge-lab.ts';
+
+export interface Pebble {
+  /** For `swarm update`. */
+  readonly flags: string;
+  /** The root of the certificates that it issues. */
+  readonly root: string;
+  /** How often its log has the text. */
+  count(text: string): number;
+  /** Makes a name point to another address for the nodes. */
+  point(host: string, address: string): Promise<void>;
+  /** Stops and continues the DNS server of the authority, which holds up its validations. */
+  signalDns(signal: 'STOP' | 'CONT'): Promise<void>;
+}
+
+function startDns(lab: EdgeLab, port: number, target: string): Promise<string> {
+  const flags = `-dns01 ${switchAddress}:${port} -management 127.0.0.1:${8000 + port}`;
+  const unused = ['-http01=', '-https01=', '-tlsalpn01=', '-defaultIPv6='];
+  const command = ['pebble-challtestsrv', ...flags.split(' '), ...unused, '-defaultIPv4', target];
+  return lab.spawn('switch', `dns-${port}`, ...command);
+}
+
+/** All names point to `host`. */
+export async function startPebble(lab: EdgeLab, host: string): Promise<Pebble> {
+  const [certificate, privateKey, file] = ['pebble.crt', 'pebble.key', 'pebble.json'].map((name) =>
+    join(lab.directory, name),
+  ) as [string, string, string];
+  const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pebble';
+  const output = ['-out', certificate, '-keyout', privateKey];
+  const name = ['-addext', `subjectAltName=IP:${switchAddress}`];
+  await mustRun('openssl', [...request.split(' '), ...name, ...output]);
+  const listen = {
+    listenAddress: `${switchAddress}:14000`,
+    managementListenAddress: `${switchAddress}:15000`,
+  };
+  const pebble = { ...listen, certificate, privateKey, httpPort: 80, tlsPort: 443 };
+  writeFileSync(file, JSON.stringify({ pebble }));
+
+  await startDns(lab, 53, lab.address(host));
+  const dnsPid = await startDns(lab, 54, lab.address(host));
+  for (const node of lab.hosts) {
+    writeFileSync(lab.path(node, 'etc', 'resolv.conf'), `nameserver ${switchAddress}\n`);
+  }
+  const settings = ['PEBBLE_VA_NOSLEEP=1', 'PEBBLE_WFE_NONCEREJECT=20'];
+  const command = ['pebble', '-config', file, '-dnsserver', `${switchAddress}:54`];
+  await lab.spawn('switch', 'pebble', 'env', ...settings, ...command);
+  const curl = (...args: string[]): Promise<string> =>
+    lab.mustExec('switch', 'curl', '-fsS', '--noproxy', '*', '--cacert', certificate, ...args);
+  const directory = `https://${listen.listenAddress}/dir`;
+  return {
+    flags: `--acme-email ops@example.com --acme-directory ${directory} --acme-ca ${certificate}`,
+    root: await waitFor('pebble', 60_000, () => curl(`https://${switchAddress}:15000/roots/0`)),
+    count: (text) => readFileSync(lab.logOf('pebble'), 'utf8').split(text).length - 1,
+    point: async (name, address) => {
+      await curl('-d', JSON.stringify({ host: name }), 'http://127.0.0.1:8053/clear-a');
+      const record = JSON.stringify({ host: name, addresses: [address] });
+      await curl('-d', record, 'http://127.0.0.1:8053/add-a');
+    },
+    signalDns: async (signal) => void (await lab.mustExec('switch', 'kill', `-${signal}`, dnsPid)),
+  };
+}

@@ -1,0 +1,16 @@
+/** Routes, certificates and releases with real HAProxy and pebble, in one lab. */
+import { after, before, describe } from 'node:test';
+import { certificateTests } from './certificates.ts';
+import { lab } from './lab.ts';
+import { releaseTests } from './releases.ts';
+import { routeTests } from './routes.ts';
+
+describe('three managers and a worker', () => {
+  before(() => lab.start());
+  after(() => lab.down());
+
+  describe('routes', routeTests);
+  describe('releases', releaseTests);
+  // Last, because it kills the managers.
+  describe('certificates', certificateTests);
+});
