@@ -132,6 +132,10 @@ function defaultLines({ hasIdleClose }: Settings): string[] {
     // Long enough for one lost SYN.
     'timeout connect 2s',
     'timeout http-request 15s',
+    // Older versions give a TLS handshake as long as `timeout client`.
+    '.if version_atleast(2.9)',
+    'timeout client-hs 15s',
+    '.endif',
     // Longer than the 60 s after which most balancers close their idle connections.
     'timeout http-keep-alive 75s',
     // These limit silence, not the length of a stream.

@@ -15,6 +15,11 @@ export interface Row {
   readonly inFlight: number;
   readonly requests: number;
   readonly errors: number;
+  /**
+   * At least this many further requests have ended without an answer. HAProxy 2.6 has no counter
+   * for a task that closes the connection, unless it is the first request of the client.
+   */
+  readonly dropped: number;
   /** Requests that got no connection. A slot's row includes those of its servers. */
   readonly unconnected: number;
   /** The mean time until the headers of the answer, over about the last 1,024 requests. */
@@ -47,12 +52,14 @@ export function parseRows(csv: string): Row[] {
       columns.reduce((sum, column) => sum + Number(field(column)), 0);
     // `wredis` counts the requests that went to another server because this one did not connect.
     const errors = total('hrsp_5xx', 'hrsp_other', 'econ', 'eresp', 'wredis');
+    const requests = errors + total('hrsp_1xx', 'hrsp_2xx', 'hrsp_3xx', 'hrsp_4xx');
     return {
       slot,
       server: field('svname') === 'BACKEND' ? '' : field('svname'),
       inFlight: total('scur'),
-      requests: errors + total('hrsp_1xx', 'hrsp_2xx', 'hrsp_3xx', 'hrsp_4xx'),
+      requests,
       errors,
+      dropped: Math.max(0, total('stot') - requests - total('scur', 'cli_abrt', 'wretr')),
       unconnected: total('econ'),
       meanLatencyMs: total('rtime'),
     };
@@ -86,21 +93,24 @@ export class Meter {
     this.#last = new Map();
     const traffic: BackendTraffic[] = [];
     const withoutServer = new Map<number, number>();
-    for (const row of rows) {
-      const { slot, server } = row;
-      if (row.requests === 0) continue;
+    for (const read of rows) {
+      const { slot, server } = read;
+      if (read.requests + read.dropped === 0) continue;
       const last = before.get(`${slot}/${server}`);
+      // The figure sinks while answers are on their way, and must not count again afterwards.
+      const row = { ...read, dropped: Math.max(read.dropped, last?.dropped ?? 0) };
       this.#last.set(`${slot}/${server}`, row);
-      const growth = (counter: 'requests' | 'errors' | 'unconnected'): number =>
+      const growth = (counter: 'requests' | 'errors' | 'dropped' | 'unconnected'): number =>
         Math.max(0, row[counter] - (last?.[counter] ?? 0));
       const unconnected = (server === '' ? 1 : -1) * growth('unconnected');
       withoutServer.set(slot, (withoutServer.get(slot) ?? 0) + unconnected);
       const route = this.#routes.get(slot);
-      const requests = growth('requests');
+      const requests = growth('requests') + growth('dropped');
       if (server === '' || route === undefined || requests === 0) continue;
       const { taskId } = parseServerName(server);
       const latencyMs = requests * row.meanLatencyMs;
-      traffic.push({ route, taskId, requests, errors: growth('errors'), latencyMs });
+      const errors = growth('errors') + growth('dropped');
+      traffic.push({ route, taskId, requests, errors, latencyMs });
     }
     for (const [slot, requests] of withoutServer) {
       const route = this.#routes.get(slot);

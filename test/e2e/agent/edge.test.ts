@@ -9,6 +9,12 @@ import { type Call, Edge, freePorts, startApp } from './edge-fixture.ts';
 const options = { skip: process.getuid?.() === 0 ? false : 'needs root', timeout: 120_000 };
 const isPlain = true;
 
+/** `ROUTE,TASK,REQUESTS,ERRORS` since the last call. */
+async function trafficOf(edge: Edge): Promise<string[]> {
+  const traffic = await edge.proxy.takeTraffic();
+  return traffic.map((each) => [each.route, each.taskId, each.requests, each.errors].join()).sort();
+}
+
 test('edge: hosts and paths in many spellings → the route that is meant', options, async (t) => {
   const edge = await Edge.open(t);
   const keys = {
@@ -213,10 +219,23 @@ test('edge: failures → only unsent requests are retried, all are counted', opt
   client.abort();
   await abandoned;
   while ((await edge.proxy.busyTasks(['one'])).length > 0);
-  const traffic = await edge.proxy.takeTraffic();
-  assert.deepEqual(
-    traffic.map((each) => [each.route, each.taskId, each.requests, each.errors].join()).sort(),
-    ['a.test,one,3,2', 'empty.test,,2,2', 'retry.test,dead,1,1', 'retry.test,two,1,0'],
-  );
-  assert.deepEqual(await edge.proxy.takeTraffic(), []);
+  const [first, ...others] = await trafficOf(edge);
+  // HAProxy 3.0 counts the closed connection twice.
+  assert.match(String(first), /^a.test,one,(3,2|4,3)$/);
+  assert.deepEqual(others, ['empty.test,,2,2', 'retry.test,dead,1,1', 'retry.test,two,1,0']);
+  assert.deepEqual(await trafficOf(edge), []);
+});
+
+test('edge: a task drops a later request of a connection → an error', options, async (t) => {
+  const edge = await Edge.open(t);
+  const { backend } = await startApp(t, 'app');
+  const agent = new Agent({ keepAlive: true });
+  t.after(() => agent.destroy());
+  await edge.proxy.apply(desiredOf([routeOf('a.test', [backend], { allowsHttp: true })]));
+  for (let round = 0; round < 2; round++) {
+    assert.equal(await edge.who('a.test/', { isPlain, agent }), 'app');
+    await assert.rejects(edge.call('a.test/drop', { isPlain, agent }));
+    while ((await edge.proxy.busyTasks(['app'])).length > 0);
+    assert.deepEqual(await trafficOf(edge), ['a.test,app,2,1']);
+  }
 });
