@@ -16,7 +16,7 @@ import { certificateProblemOf, certificateStatusOf } from '#proto/model/edge/cer
 import { servesRoutes } from '#proto/model/edge/edge-settings';
 import { portFor, routesOf, routingOf, type ServiceRoute } from '#proto/model/edge/routes';
 import type { TrafficSource } from '#proto/model/edge/traffic';
-import { isStandby } from '#proto/model/release/release';
+import { canaryCount, isSideBySide, isStandby } from '#proto/model/release/release';
 import { settings } from '#proto/model/settings/table';
 import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
 import type { NodeEdgeStatus } from './node-link.ts';
@@ -76,7 +76,7 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
   const { view, nowMs, observed } = input;
   const tasks = view.task.where('service', service.id);
   const ready = tasks.filter((task) => isReady(view, task) && !isStandby(service, task));
-  const desiredBackends = input.desiredTasks(service);
+  const desiredBackends = withCanaries(service, input.desiredTasks(service));
   const recent = observed?.recentOf(service.id);
   const rivals = routingOf(view).rivals.get(service.id);
   return routesOf(service.spec).map((route) => {
@@ -111,6 +111,13 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
 
 function isDown(node: Node | undefined): boolean {
   return node?.status?.state === NodeStatusState.DOWN;
+}
+
+/** While both sides of a release get traffic, its canaries serve beside the replicas. */
+function withCanaries(service: Service, replicas: number): number {
+  const percent = service.release?.percent ?? 0;
+  if (!isSideBySide(service) || percent === 0 || percent === 100) return replicas;
+  return replicas + canaryCount({ percent, holdMs: undefined }, replicas);
 }
 
 function isReady(view: ReadTx, task: Task): boolean {
