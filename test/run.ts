@@ -1,9 +1,10 @@
 /**
- * Runs the unit tests in one process: starting a process per file costs a hundred times more than
- * the tests themselves.
+ * Runs the fast unit tests in one process, and the slow ones in two: starting a process per file
+ * costs a hundred times more than the tests themselves.
  *
  *   npm test                        the fast ones: *.test.ts without *.slow.test.ts
  *   npm run test:slow               *.slow.test.ts, and all runs of the property tests
+ *   npm test -- --all               both kinds side by side, each file once
  *   npm test -- lib manager/store   of these, only the files below the given paths
  *   npm run test:slow -- --seed N   property tests with other random histories
  *   npm test -- --retry             runs the files that failed once more, and reports them as flaky
@@ -21,11 +22,14 @@ import { editsOf, findMutant } from './mutants/mutant.ts';
 import { bundleTests } from './support/bundle-tests.ts';
 import { bundled } from './support/bundled.ts';
 import { allRuns } from './support/runs.ts';
+import { type Group, groupsOf } from './support/test-groups.ts';
 
 const root = join(import.meta.dirname, '..');
 const modules = ['lib', 'proto', 'manager', 'machine', 'agent', 'services', 'test'];
 /** Needs root and real containers; `npm run e2e` runs it. */
 const excluded = 'test/e2e/';
+/** More processes gain little, because each compiles the code again. */
+const slowGroups = 2;
 
 function testFiles(): string[] {
   return modules
@@ -41,22 +45,23 @@ function testFiles(): string[] {
 const { values, positionals: wanted } = parseArgs({
   options: {
     slow: { type: 'boolean', default: false },
+    all: { type: 'boolean', default: false },
     retry: { type: 'boolean', default: false },
     mutant: { type: 'string' },
     seed: { type: 'string', default: '1' },
   },
   allowPositionals: true,
 });
-const selected = testFiles().filter((name) => {
-  if (wanted.includes(name)) return true;
-  const isBelow = wanted.length === 0 || wanted.some((prefix) => name.startsWith(prefix));
-  if (!isBelow) return false;
-  if (name.endsWith('.slow.test.ts')) return values.slow;
-  return !values.slow || readFileSync(join(root, name), 'utf8').includes('support/runs');
-});
-if (selected.length === 0) {
-  const kind = values.slow ? 'slow' : 'fast';
-  process.stderr.write(`no ${kind} test file below ${wanted.join(', ')}\n`);
+const candidates = testFiles()
+  .filter((name) => wanted.length === 0 || wanted.some((prefix) => name.startsWith(prefix)))
+  .map((name) => ({
+    name,
+    isShortened: readFileSync(join(root, name), 'utf8').includes('support/runs'),
+  }));
+const kind = values.slow ? 'slow' : 'fast';
+const groups = groupsOf(candidates, values.all ? 'all' : kind, slowGroups, wanted);
+if (groups.length === 0) {
+  process.stderr.write(`no ${values.all ? 'unit' : kind} test file below ${wanted.join(', ')}\n`);
   process.exit(1);
 }
 // Every property test gets a seed: CI must not fail at random for a change that it tests.
@@ -66,13 +71,18 @@ if (!Number.isSafeInteger(Number(values.seed))) {
 
 const edits = values.mutant === undefined ? [] : editsOf(await findMutant(values.mutant));
 
-/** Returns the files that failed, with '' for a failure that belongs to no file. */
-async function run(files: readonly string[]): Promise<readonly string[]> {
+/** Returns the folder of the bundle. It is removed when this process ends. */
+async function bundle({ files }: Group): Promise<string> {
   const cache = join(root, 'node_modules/.cache');
   mkdirSync(cache, { recursive: true });
   const folder = mkdtempSync(join(cache, 'tests-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
   await bundleTests(root, files, folder, edits);
+  return folder;
+}
+
+/** Returns the files that failed, with '' for a failure that belongs to no file. */
+async function run({ isSlow }: Group, folder: string): Promise<readonly string[]> {
   const flags = [
     '--disable-warning=ExperimentalWarning',
     '--single-threaded-gc',
@@ -81,12 +91,12 @@ async function run(files: readonly string[]): Promise<readonly string[]> {
   ];
   // Most fast tests end before optimized code pays: compiling it took a fifth of the processor
   // time. Later releases of Node.js have no such flag, and a faster compiler.
-  if (!values.slow && process.version.startsWith('v20.')) flags.push('--interrupt-budget=2000000');
+  if (!isSlow && process.version.startsWith('v20.')) flags.push('--interrupt-budget=2000000');
   const options = [`--tests=${join(folder, bundled.tests)}`, `--seed=${values.seed}`];
   if (wanted.length > 0) options.push('--track');
   const child = spawn(process.execPath, [...flags, join(folder, bundled.start), ...options], {
     stdio: 'inherit',
-    env: values.slow ? { ...process.env, [allRuns]: '1' } : process.env,
+    env: isSlow ? { ...process.env, [allRuns]: '1' } : process.env,
   });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
   const [code] = await once(child, 'exit');
@@ -97,14 +107,26 @@ async function run(files: readonly string[]): Promise<readonly string[]> {
   return failed.length > 0 ? failed : [''];
 }
 
-let failed = await run(selected);
-// Tests with real processes and sockets can lose a race on a busy machine. Property tests keep
-// their seed, so they fail again.
-if (values.retry && failed.length > 0 && failed.every((name) => selected.includes(name))) {
-  const failedOnce = failed;
-  failed = await run(failedOnce);
-  if (failed.length === 0) {
-    process.stdout.write(`FLAKY, passed at the second attempt: ${failedOnce.join(', ')}\n`);
-  }
+/**
+ * Tests with real processes and sockets can lose a race on a busy machine. Property tests keep
+ * their seed, so they fail again.
+ */
+async function passesAgain(group: Group, failed: readonly string[]): Promise<boolean> {
+  if (!values.retry || !failed.every((name) => group.files.includes(name))) return false;
+  const again = { ...group, files: failed };
+  if ((await run(again, await bundle(again))).length > 0) return false;
+  process.stdout.write(`FLAKY, passed at the second attempt: ${failed.join(', ')}\n`);
+  return true;
 }
-process.exit(failed.length === 0 ? 0 : 1);
+
+// One bundle after the other, because each stops the compiler at its end.
+const bundles: (readonly [Group, string])[] = [];
+for (const group of groups) bundles.push([group, await bundle(group)]);
+const results = await Promise.all(
+  bundles.map(async ([group, folder]) => ({ group, failed: await run(group, folder) })),
+);
+let hasPassed = true;
+for (const { group, failed } of results) {
+  if (failed.length > 0 && !(await passesAgain(group, failed))) hasPassed = false;
+}
+process.exit(hasPassed ? 0 : 1);
