@@ -29,33 +29,83 @@ check_sources() {
   npm run --silent check
 }
 
-simulate() {
-  npm run --silent sim -- --profile raft --profile store --profile core --seeds "$CONSENSUS_SEEDS" &&
-    npm run --silent sim -- --profile cluster --seeds "$CLUSTER_SEEDS" --cover --no-shrink
+# The process and the output file of each background job, by its title.
+declare -A JOB_PIDS=() JOB_OUTPUTS=()
+
+# start_job TITLE COMMAND...: runs the command in the background, in its own process group.
+start_job() {
+  JOB_OUTPUTS[$1]=$(mktemp)
+  set -m
+  "${@:2}" </dev/null >"${JOB_OUTPUTS[$1]}" 2>&1 &
+  set +m
+  JOB_PIDS[$1]=$!
 }
 
-# Checks and unit tests mostly use one CPU, so the simulator runs in parallel. Its output is printed
-# at the end.
-checks_and_simulator() {
-  local output simulator failed=0
-  output=$(mktemp)
-  simulate >"$output" 2>&1 &
-  simulator=$!
-  check_sources || failed=1
-  step 'unit tests'
-  npm test --silent -- --retry || failed=1
-  step 'slow unit tests'
-  npm run --silent test:slow -- --retry || failed=1
-  step 'simulator: raft, store, core and the whole cluster under faults'
-  wait "$simulator" || failed=1
-  cat "$output"
-  rm -f "$output"
+# finish_job TITLE: waits for the job, prints its output, and fails if the job has failed.
+finish_job() {
+  local status=0
+  wait "${JOB_PIDS[$1]}" || status=$?
+  unset 'JOB_PIDS[$1]'
+  step "$1"
+  cat "${JOB_OUTPUTS[$1]}"
+  ((status == 0)) || step "FAILED: $1"
+  return "$status"
+}
+
+stop_jobs() {
+  local pid
+  for pid in "${JOB_PIDS[@]}"; do kill -- "-$pid" 2>/dev/null || true; done
+  rm -f "${JOB_OUTPUTS[@]}"
+}
+
+# The simulator uses no real time, so it runs at a low priority beside all other tests, and takes
+# the processor time that they leave.
+simulate() { nice -n 10 npm run --silent sim -- "$@"; }
+
+fetch_node_releases() {
+  local release
+  for release in "${NODE_RELEASES[@]}"; do
+    infra/node-release.sh "$release" node --version || return
+  done
+}
+
+# One after the other, because the runs of a test file share the folder for its logs.
+try_node_releases() {
+  local release
+  for release in "${NODE_RELEASES[@]}"; do
+    step "Node.js $release"
+    infra/node-release.sh "$release" npm run --silent e2e -- smoke || return
+  done
+}
+
+checks_and_unit_tests() {
+  local checks='checks of the sources' failed=0
+  start_job "$checks" check_sources
+  step 'unit tests, fast and slow'
+  npm test --silent -- --all --retry || failed=1
+  finish_job "$checks" || failed=1
+  return "$failed"
+}
+
+end_to_end_tests() {
+  local fetch='other releases of Node.js' failed=0
+  local trial='service, exec, logs and port with other releases of Node.js'
+  start_job "$fetch" fetch_node_releases
+  step 'end-to-end tests: real containers on hosts of one kernel'
+  npm run --silent e2e || failed=1
+  finish_job "$fetch" || failed=1
+  start_job "$trial" try_node_releases
+  step 'end-to-end tests of the runtime with cgroup v2 only'
+  test/e2e/support/on-cgroup2.sh npm run --silent e2e -- runtime || failed=1
+  finish_job "$trial" || failed=1
   return "$failed"
 }
 
 main() {
   [[ $EUID -eq 0 ]] || die "namespaces and containers need root: sudo env \"PATH=\$PATH\" $0"
-  local began=$SECONDS release
+  local began=$SECONDS failed=0
+  local consensus='simulator: raft, store and core under faults'
+  local cluster='simulator: the whole cluster under faults'
   cd "$ROOT"
   require_node
   ensure_packages
@@ -63,17 +113,18 @@ main() {
   ensure_build_packages
   ensure_node_modules
   infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
-  checks_and_simulator
-  step "checks, unit tests and simulator passed after $((SECONDS - began)) s"
+  trap stop_jobs EXIT
+  start_job "$consensus" simulate --profile raft --profile store --profile core \
+    --seeds "$CONSENSUS_SEEDS"
+  start_job "$cluster" simulate --profile cluster --seeds "$CLUSTER_SEEDS" --cover --no-shrink
+  checks_and_unit_tests
+  step "checks and unit tests passed after $((SECONDS - began)) s"
   build_if_stale
-  step 'end-to-end tests: real containers on hosts of one kernel'
-  npm run --silent e2e
-  step 'end-to-end tests of the runtime with cgroup v2 only'
-  test/e2e/support/on-cgroup2.sh npm run --silent e2e -- runtime
-  for release in "${NODE_RELEASES[@]}"; do
-    step "service, exec, logs and port with Node.js $release"
-    infra/node-release.sh "$release" npm run --silent e2e -- smoke
-  done
+  end_to_end_tests || failed=1
+  step "end-to-end tests ended after $((SECONDS - began)) s"
+  finish_job "$consensus" || failed=1
+  finish_job "$cluster" || failed=1
+  ((failed == 0)) || die 'tests have failed, see above'
   step "all tests passed in $((SECONDS - began)) s"
 }
 
