@@ -276,6 +276,14 @@ describe('service', () => {
     const names = await shoal(['service', 'ps', '--format', '{{.Name}}', 'web'], { answers });
     assert.equal(names.out, 'web.1\nweb.1\n');
   });
+  test('ps: an aborted canary is newer than the task that runs → is listed below it', async () => {
+    const ended = { CreatedAt: '2999-01-01T00:00:00Z', DesiredState: 'shutdown' } as const;
+    const body = [task('canary', 'shutdown', ended), task('stable', 'running')];
+    const ps = await shoal(['service', 'ps', '-q', 'web'], {
+      answers: { ...answers, 'GET /tasks': { body } },
+    });
+    assert.equal(ps.out, 'stable\ncanary\n');
+  });
   test('scale: services that are unknown, paused and converging → stops waiting, reports each', async () => {
     const paused = service({ ID: 'id1', UpdateStatus: { State: 'paused', Message: 'failed' } });
     const other = service({ ID: 'id2' });

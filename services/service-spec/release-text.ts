@@ -50,13 +50,20 @@ export function figuresText({ Requests, Errors, MeanLatencyMs }: ReleaseFiguresJ
   return `${requests}, ${errorRateText(Errors, Requests)} errors, ${latencyText(MeanLatencyMs)}`;
 }
 
+/** The message of an aborted release as the end of `it was aborted`, such as ` by a rollback`. */
+export function abortCause(message = ''): string {
+  if (message.startsWith('aborted ')) return message.slice('aborted'.length);
+  return message === '' ? '' : `: ${message}`;
+}
+
 /** How far the release of a revision came, with its figures. */
 export function releaseLines(release: RevisionJson['Release']): string[] {
   if (release === undefined) return [];
   const { State, Step, Message, Verdict: { Canary, Stable } = {} } = release;
   const where = State === 'holding' || State === 'aborted' ? ` at step ${Step}` : '';
+  const why = State === 'aborted' ? abortCause(Message) : Message && `: ${Message}`;
   return [
-    `Release ${State}${where}${Message === undefined ? '' : `: ${Message}`}`,
+    `Release ${State}${where}${why ?? ''}`,
     ...(Canary === undefined ? [] : [`  canary: ${figuresText(Canary)}`]),
     ...(Stable === undefined ? [] : [`  stable: ${figuresText(Stable)}`]),
   ];

@@ -64,15 +64,20 @@ function portsOf(task: TaskJson): string {
   return ports.map((p) => `*:${p.PublishedPort}->${p.TargetPort}/${p.Protocol}`).join(',');
 }
 
-/** Sorts by name; the newest task of a slot comes first. */
+function isRetired({ task }: Row): boolean {
+  return !['ready', 'running'].includes(task.DesiredState);
+}
+
+/** Sorts by name; the newest task of a slot comes first, unless an older one has outlived it. */
 function order(a: Row, b: Row): number {
   const byName = compareNatural(a.name, b.name);
   if (byName !== 0) return byName;
+  if (isRetired(a) !== isRetired(b)) return isRetired(a) ? 1 : -1;
   if (a.task.CreatedAt === b.task.CreatedAt) return 0;
   return a.task.CreatedAt < b.task.CreatedAt ? 1 : -1;
 }
 
-/** Marks the earlier tasks of a slot, below the newest one. */
+/** Marks the earlier tasks of a slot, below the current one. */
 function marked(rows: readonly Row[]): Row[] {
   return rows.map((row, index) => {
     const before = rows[index - 1];

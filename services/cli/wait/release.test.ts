@@ -100,9 +100,10 @@ describe('waiting for a release', () => {
   });
 
   test('an abort, also right after a manual step began → a failure with the figures', async () => {
-    const release = { State: 'aborted', Message: '9% errors against 0.5%' } as const;
+    const release = { State: 'aborted', Message: 'aborted due to 9% errors' } as const;
     const run = await wait((s) => (s < 3 ? atManual : { release, update: 'rollback_started' }));
-    assert.equal(run.error, 'the release of revision 4 was aborted: 9% errors against 0.5%');
+    assert.equal(run.error, 'the release of revision 4 was aborted due to 9% errors');
+    assert.match(run.err, /That spec has no steps/);
   });
 
   test('the abort of an earlier release, or one that was asked for → no failure', async () => {

@@ -2,7 +2,13 @@
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ReleaseJson } from '#services/api-types/edge';
-import { isBlueGreen, isUnderWay, stepOf, stepText } from '#services/service-spec/release-text';
+import {
+  abortCause,
+  isBlueGreen,
+  isUnderWay,
+  stepOf,
+  stepText,
+} from '#services/service-spec/release-text';
 import { hasEnded } from '../output/convergence.ts';
 import type { Observation } from './observe.ts';
 import { type Problem, standingOf } from './standing.ts';
@@ -16,8 +22,10 @@ function stepKey({ Revision, Step }: Pick<ReleaseJson, 'Revision' | 'Step'>): st
 
 function lineOf(release: ReleaseJson): string {
   const { Revision, Message = '', Verdict } = release;
+  // The head names the step already.
+  const awaited = Message.replace(/ of step \d+ of \d+ \([^)]*\)/, ' of the step');
   const figures = Verdict?.Message ?? '';
-  const details = [Message, Message.includes(figures) ? '' : figures].filter((text) => text !== '');
+  const details = [awaited, Message.includes(figures) ? '' : figures].filter((text) => text !== '');
   const head = `release of revision ${Revision}, ${stepText(release)}`;
   return details.length === 0 ? head : `${head}: ${details.join('; ')}`;
 }
@@ -63,10 +71,14 @@ export class ReleaseWatch {
   /** Says why the awaited release was aborted, with the figures. */
   abortOf({ ReleaseStatus: release, Spec }: ServiceJson): Problem | undefined {
     if (release?.State !== 'aborted' || release.Revision !== this.#revision) return undefined;
+    const restored = `The stable spec is restored; see "shoal service history ${Spec.Name}"`;
+    const hasSteps = Spec.Labels?.[settings.release.name] !== undefined;
+    const warning =
+      'That spec has no steps: the next update is a release only if it sets them again';
     return {
-      what: `the release of revision ${release.Revision} was aborted`,
-      reason: release.Message ?? '',
-      advice: `The stable spec is restored; see "shoal service history ${Spec.Name}"`,
+      what: `the release of revision ${release.Revision} was aborted${abortCause(release.Message)}`,
+      reason: '',
+      advice: hasSteps ? restored : `${restored}. ${warning}`,
     };
   }
 

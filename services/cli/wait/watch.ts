@@ -79,7 +79,7 @@ export class Watch {
     const { service } = seen;
     if (this.#ignoresRelease(service)) return undefined;
     const aborted = this.#release.abortOf(service);
-    if (aborted !== undefined) return { kind: 'failed', line: aborted.what, problem: aborted };
+    if (aborted !== undefined) return { kind: 'failed', line: 'release aborted', problem: aborted };
     const verdict = this.#release.judge(seen, nowMs, monitorMsOf(service));
     const replaced = verdict && this.#replacement(service);
     return replaced ? { kind: 'failed', line: verdict.line, problem: replaced } : verdict;

@@ -1,5 +1,5 @@
 /** Sums up a service or a node in a word and a colour. */
-import { isBlueGreen } from '#services/service-spec/release-text';
+import { abortCause, isBlueGreen } from '#services/service-spec/release-text';
 import type { NodeRow, ServiceRow, TaskRow } from '../overview.ts';
 import type { Cluster } from './cluster.ts';
 import { isPresent, isUp, isWanted, phaseOf } from './tasks.ts';
@@ -43,7 +43,7 @@ export function hasRollout({ UpdateState }: ServiceRow): boolean {
 export function rollbackText({ Release }: ServiceRow): string {
   if (Release?.State !== 'aborted' || !Release.IsLastChange)
     return 'The last update was rolled back.';
-  return `The release of revision ${Release.Revision} was aborted: ${Release.Message ?? ''}.`;
+  return `The release of revision ${Release.Revision} was aborted${abortCause(Release.Message)}.`;
 }
 
 export function isFine({ tone }: Health): boolean {

@@ -1,7 +1,7 @@
 /** `service history`: who changed what in a service, and when. */
 import type { RevisionJson } from '#services/api-types/history';
 import { changeText } from '#services/service-spec/changes';
-import { releaseLines } from '#services/service-spec/release-text';
+import { abortCause, releaseLines } from '#services/service-spec/release-text';
 import { path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -46,7 +46,7 @@ function detailLines(revision: RevisionJson, trunc: boolean): string[] {
   }
   const ofRelease = releaseLines(revision.Release);
   const { Message } = revision;
-  const reason = revision.Release?.Message;
+  const reason = abortCause(revision.Release?.Message);
   if (Message !== undefined && !(reason && Message.includes(reason))) lines.push(Message);
   // The figures of a release are never cut off.
   return [...(trunc ? lines.map(shorten) : lines), ...ofRelease];
