@@ -5,6 +5,12 @@
  * that probing takes at most half of a processor.
  */
 const pollMs = 50;
+/**
+ * The pause grows with the time waited, up to `pollMsMax`. A long wait is for a timer of the
+ * cluster, and its probes would take the processor from the other labs.
+ */
+const pauseShare = 1 / 8;
+const pollMsMax = 250;
 /** Shorter deadlines are raised to this, because a busy machine may be much slower. */
 const deadlineMsMin = 60_000;
 
@@ -17,7 +23,8 @@ export async function waitFor<T>(
   deadlineMs: number,
   probe: () => Promise<T | undefined | false>,
 ): Promise<T> {
-  const end = performance.now() + (deadlineMs === 0 ? 0 : Math.max(deadlineMs, deadlineMsMin));
+  const start = performance.now();
+  const end = start + (deadlineMs === 0 ? 0 : Math.max(deadlineMs, deadlineMsMin));
   let last: unknown;
   for (;;) {
     const began = performance.now();
@@ -32,6 +39,7 @@ export async function waitFor<T>(
     if (now > end) {
       throw new Error(`waited in vain for: ${what}; last seen: ${String(last)}`);
     }
-    await new Promise((resolve) => setTimeout(resolve, Math.max(pollMs, now - began)));
+    const grownMs = Math.min(pollMsMax, (now - start) * pauseShare);
+    await new Promise((resolve) => setTimeout(resolve, Math.max(pollMs, grownMs, now - began)));
   }
 }
