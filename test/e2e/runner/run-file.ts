@@ -32,7 +32,7 @@ export async function runFile(name: string, attempt: number, output: Output): Pr
   const again = attempt === 1 ? '' : `, try ${attempt}`;
   output.write(`==> ${name}${again}\n`);
   const began = performance.now();
-  const { status, text } = await runProcess(join('test', 'e2e', `${name}.test.ts`), logs, output);
+  const { status, text } = await runProcess(name, logs, output);
   const passed = status === 0;
   const seconds = Math.round((performance.now() - began) / 1000);
   output.write(`${name}: ${passed ? 'passed' : `FAILED (${status})`} after ${seconds} s\n`);
@@ -47,11 +47,22 @@ interface Exit {
   readonly text: string;
 }
 
-function runProcess(file: string, logs: string, output: Output): Promise<Exit> {
+/**
+ * With NODE_EXTRA_CA_CERTS, Node.js parses all certificates at each start, which takes longer than
+ * the start itself. Only the build of a package needs them, for the npm registry.
+ */
+function environmentFor(name: string, logs: string): NodeJS.ProcessEnv {
+  const environment = environmentOf(logs);
+  if (name.startsWith('package/')) return environment;
+  return { ...environment, NODE_EXTRA_CA_CERTS: undefined };
+}
+
+function runProcess(name: string, logs: string, output: Output): Promise<Exit> {
+  const file = join('test', 'e2e', `${name}.test.ts`);
   const flags = ['--conditions=source', '--import', 'tsx', '--test-reporter=spec'];
   const child = spawn(process.execPath, [...flags, file], {
     cwd: root,
-    env: environmentOf(logs),
+    env: environmentFor(name, logs),
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout: fileLimitMs,
     killSignal: 'SIGKILL',
