@@ -1,7 +1,7 @@
 /**
  * `npm run e2e [-- --jobs N] [PREFIX ...]`: runs the end-to-end tests, each file in its own
- * process. Tests mostly wait, so by default one file more than there are processors run in parallel.
- * Needs root.
+ * process. Tests mostly wait, so by default two files more than there are processors run in
+ * parallel. Needs root.
  */
 import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -16,12 +16,15 @@ import { type Result, runFile } from './runner/run-file.ts';
  * the order from the table that each run prints at its end.
  */
 const longest = [
-  'cluster/suite',
   'network/suite',
-  'takeover/suite',
+  'cluster/suite',
   'network/overlay',
+  'takeover/suite',
   'membership/suite',
+  'edge/suite',
 ];
+/** These files need no cluster and are short. They run last, so that all jobs end together. */
+const shortFile = /^(agent|runtime|smoke)\//;
 const suffix = '.test.ts';
 
 function selectFiles(prefixes: readonly string[]): string[] {
@@ -31,7 +34,8 @@ function selectFiles(prefixes: readonly string[]): string[] {
     .filter((name) => prefixes.length === 0 || prefixes.some((prefix) => name.startsWith(prefix)))
     .sort();
   const first = longest.filter((name) => names.includes(name));
-  return [...first, ...names.filter((name) => !first.includes(name))];
+  const last = names.filter((name) => shortFile.test(name));
+  return [...first, ...names.filter((name) => ![...first, ...last].includes(name)), ...last];
 }
 
 async function runFiles(names: readonly string[], attempt: number, jobs: number) {
@@ -53,7 +57,7 @@ function fail(message: string): never {
 }
 
 const { values, positionals } = parseArgs({
-  options: { jobs: { type: 'string', default: `${availableParallelism() + 1}` } },
+  options: { jobs: { type: 'string', default: `${availableParallelism() + 2}` } },
   allowPositionals: true,
 });
 const jobs = Number(values.jobs);
