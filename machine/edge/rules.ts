@@ -20,7 +20,7 @@ const dotSegment = String.raw`[/\\][.][.]?([/\\;]|$)`;
  */
 const dropConnectionOptions =
   "del-header '^(connection|upgrade|http2-settings)$' -m reg if { req.hdr(upgrade) -i h2c h2 } || " +
-  '{ req.fhdr(connection) -i -m sub forwarded real-ip real_ip }';
+  '{ req.fhdr(connection) -i -m sub http2-settings forwarded real-ip real_ip }';
 /** The map has digests, so that a token may be any text. */
 const previewDigest = 'req.fhdr(shoal-preview),sha2(256),hex';
 

@@ -67,7 +67,8 @@ test('edge: hosts and paths in many spellings → the route that is meant', opti
     const found: Record<string, string | number> = {};
     for (const target of Object.keys(expected)) found[target] = await edge.who(target);
     assert.deepEqual(found, expected, round);
-    assert.equal(await edge.who('x/', { headers: { host: 'shop.test/api' } }), 404);
+    // Newer versions of HAProxy refuse this host themselves.
+    assert.match(`${await edge.who('x/', { headers: { host: 'shop.test/api' } })}`, /^40[04]$/);
     assert.equal((await edge.call('empty.test/')).body, 'The service has no task that is ready.\n');
     await edge.proxy.apply(desiredOf([routeOf('left.test')]));
     assert.equal(await edge.who('shop.test/'), 404);
