@@ -11,7 +11,7 @@ import { isCanary, isDiscarded, isSideBySide } from '#proto/model/release/releas
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { isBetweenRuns } from '#proto/model/schedule/status';
-import { serviceModeOf } from '#proto/model/spec-defaults';
+import { rollbackConfigOf, serviceModeOf, updateConfigOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { stopWaitMs } from '../limits.ts';
 import { groupSlots, type Slot } from '../slot.ts';
@@ -45,7 +45,7 @@ function checkCounts(view: ReadTx, service: Service, commit: Commit): void {
   }
   const isReplicated = serviceModeOf(service.spec) === 'replicated';
   const slots = [...groupSlots(tasks, isReplicated ? 'by-number' : 'by-node').values()];
-  const orders = [service.spec?.update?.order, service.spec?.rollback?.order];
+  const orders = [updateConfigOf(service.spec).order, rollbackConfigOf(service.spec).order];
   const startsFirst =
     orders.includes(UpdateConfigUpdateOrder.START_FIRST) || service.release !== undefined;
   const moving = service.rebalance?.moves.map(({ slot }) => slot) ?? [];

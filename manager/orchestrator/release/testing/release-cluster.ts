@@ -1,6 +1,7 @@
 /** A test cluster with one service, `web`, which is changed through the real control API. */
-import { createControl } from '#manager/control/control';
+
 import { must } from '#lib/assert';
+import { createControl } from '#manager/control/control';
 import { addCluster, context, createFixture, serviceSpec } from '#manager/control/testing/fixture';
 import type { ControlHandlers } from '#manager/control/types';
 import { listRevisions } from '#manager/history/revisions';
