@@ -7,6 +7,7 @@ import {
   createHash,
   createPrivateKey,
   createPublicKey,
+  type KeyExportOptions,
   type KeyObject,
 } from 'node:crypto';
 import type { Random } from '#lib/random';
@@ -40,6 +41,15 @@ function derInteger(value: bigint): Buffer {
   return derOf(0x02, Buffer.from(even >= '8' ? `00${even}` : even, 'hex'));
 }
 
+type Encodings = Partial<Record<'privateKeyEncoding' | 'publicKeyEncoding', Encoding>>;
+type Encoding = KeyExportOptions<'pem'> | KeyExportOptions<'der'>;
+
+function encoded(key: KeyObject, encoding: Encoding | undefined): KeyObject | string | Buffer {
+  if (encoding === undefined) return key;
+  // Each format has an overload of its own.
+  return encoding.format === 'pem' ? key.export(encoding) : key.export(encoding);
+}
+
 /** Stand-ins for the functions of `node:crypto` with these names. */
 export function seededKeys(random: Random): Record<'generateKeyPairSync' | 'sign', unknown> {
   const curve = createECDH('prime256v1');
@@ -61,9 +71,12 @@ export function seededKeys(random: Random): Record<'generateKeyPairSync' | 'sign
     return createPrivateKey({ key, format: 'jwk' });
   };
   return {
-    generateKeyPairSync: (type: string) => {
-      const privateKey = newKey(type);
-      return { privateKey, publicKey: createPublicKey(privateKey) };
+    generateKeyPairSync: (type: string, encodings: Encodings = {}) => {
+      const key = newKey(type);
+      return {
+        privateKey: encoded(key, encodings.privateKeyEncoding),
+        publicKey: encoded(createPublicKey(key), encodings.publicKeyEncoding),
+      };
     },
     sign: (algorithm: string, data: Buffer, key: KeyObject): Buffer => {
       const secret = numberOf(Buffer.from(key.export({ format: 'jwk' }).d ?? '', 'base64url'));
