@@ -10,6 +10,7 @@ import {
   Cluster,
   ClusterSpec,
   ReleaseStatus,
+  ReleaseStatusState,
   type ReleaseVerdict,
   ReleaseVerdictResult,
   Service,
@@ -41,9 +42,13 @@ class World {
     return this.store.view.service.get('web')?.release?.verdict;
   }
 
-  async startStep(step: number): Promise<void> {
+  async startStep(
+    step: number,
+    state: ReleaseStatusState = ReleaseStatusState.HOLDING,
+  ): Promise<void> {
     const stepStartedAt = timestampOfMs(this.clock.now());
-    const release = ReleaseStatus.create({ revision: 3, stableRevision: 1, step, stepStartedAt });
+    const sides = { revision: 3, stableRevision: 1, isSideBySide: true };
+    const release = ReleaseStatus.create({ ...sides, state, step, stepStartedAt });
     await this.store.update((tx) =>
       tx.update('service', { ...must(tx.service.get('web'), 'created'), release }),
     );
@@ -89,6 +94,17 @@ test('the judge: a good step, then a bad one → each counts from its start; a f
   assert.deepEqual([failed?.step, failed?.result], [1, FAILED]);
   await world.serve(10, 10_000, 0);
   assert.equal(world.verdict, failed);
+});
+
+test('the judge: blue and green have swapped → compares with the earlier requests of blue', async (t) => {
+  const world = await start(t, { ...routed, 'shoal.release': 'blue-green' });
+  await world.startStep(0);
+  await world.serve(1, 100, 0, 2);
+  await world.startStep(0, ReleaseStatusState.PROMOTED);
+  world.traffic.add('web', { revision: 3, isCanary: true, requests: 100, errors: 20 });
+  await world.serve(2, 0, 0);
+  assert.equal(world.verdict?.result, FAILED);
+  assert.match(world.verdict?.message ?? '', /20 of 100 .* stable tasks 0 of 900/);
 });
 
 test('the judge: the result stays → a commit every 10 s with traffic, and none without', async (t) => {

@@ -16,7 +16,7 @@ import {
 import { hasRoutes } from '#proto/model/edge/routes';
 import type { TrafficSource } from '#proto/model/edge/traffic';
 import { deepEqual } from '#proto/model/equal';
-import { releasePolicyOf } from '#proto/model/release/release';
+import { isSideBySide, type ReleasePolicy, releasePolicyOf } from '#proto/model/release/release';
 import { msOfTimestamp } from '#proto/model/time';
 import { verdictOf } from './compare.ts';
 import { counted, newTally, type Tally } from './tally.ts';
@@ -43,14 +43,22 @@ interface Trial {
 }
 
 /** Identifies the step that needs a verdict; undefined if there is none. A failure is final. */
-function trialKeyOf({ spec, release, isHeld }: Service): string | undefined {
-  if (release?.state !== ReleaseStatusState.HOLDING || isHeld) return undefined;
+function trialKeyOf(service: Service): string | undefined {
+  const { spec, release, isHeld } = service;
+  if (release === undefined || !isSideBySide(service) || isHeld) return undefined;
   const { revision, step, stepStartedAt, verdict } = release;
   if (stepStartedAt === undefined) return undefined;
   if (verdict?.step === step && verdict.result === ReleaseVerdictResult.FAILED) return undefined;
   const policy = releasePolicyOf(spec);
   if (policy === undefined || (policy.query === undefined && !hasRoutes(spec))) return undefined;
   return `${revision} ${step} ${msOfTimestamp(stepStartedAt)}`;
+}
+
+/** After a blue-green swap, the canary has the users' requests, and no step waits for their number. */
+function policyInEffect({ spec, release }: Service): ReleasePolicy | undefined {
+  const policy = releasePolicyOf(spec);
+  const isSwapped = release?.state === ReleaseStatusState.PROMOTED;
+  return policy && isSwapped ? { ...policy, isBlueGreen: false, requestsMin: 0 } : policy;
 }
 
 /** A label outlives a release, so its query names the revisions by placeholders. */
@@ -112,7 +120,7 @@ export class Judge extends ReconcileLoop {
   async #judge(trial: Trial, signal: AbortSignal): Promise<void> {
     const { store, traffic } = this.#deps;
     const seen = store.view.service.get(trial.serviceId);
-    const policy = releasePolicyOf(seen?.spec);
+    const policy = seen && policyInEffect(seen);
     if (seen?.release === undefined || policy === undefined) return;
     const { release } = seen;
     const text = policy.query && withRevisions(policy.query, release);

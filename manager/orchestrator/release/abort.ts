@@ -37,9 +37,11 @@ function failedCanary(draft: Draft): Failure | undefined {
   return undefined;
 }
 
-function failedCheck({ release }: Service): string | undefined {
-  if (release?.state !== ReleaseStatusState.HOLDING) return undefined;
-  const { verdict, step } = release;
+/** The check counts as long as the stable tasks run, also after a blue-green swap. */
+function failedCheck(service: Service): string | undefined {
+  if (service.release === undefined || !isSideBySide(service)) return undefined;
+  const { verdict, step, state } = service.release;
   if (verdict?.result !== ReleaseVerdictResult.FAILED || verdict.step !== step) return undefined;
-  return `due to the check of step ${step + 1}: ${verdict.message}`;
+  const when = state === ReleaseStatusState.PROMOTED ? 'after the swap' : `of step ${step + 1}`;
+  return `due to the check ${when}: ${verdict.message}`;
 }

@@ -189,6 +189,16 @@ test('blue-green: an abort while the old tasks are kept → they serve again at 
   assert.deepEqual([idsOf(cluster, 'app:1'), cluster.picture], [stable, '2 app:1']);
 });
 
+test('blue-green: the check fails after the swap → swaps back', async () => {
+  const cluster = await holding('blue-green', 2);
+  const stable = idsOf(cluster, 'app:1');
+  await cluster.promote();
+  await cluster.judge(ReleaseVerdictResult.FAILED, 'many errors');
+  await cluster.run(200);
+  assert.deepEqual([idsOf(cluster, 'app:1'), cluster.picture], [stable, '2 app:1']);
+  assert.match(cluster.release.message, /check after the swap: many errors/);
+});
+
 test('blue-green: a second promotion → the old tasks stop early', async () => {
   const cluster = await holding('blue-green', 2);
   await cluster.promote();
