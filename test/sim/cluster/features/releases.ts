@@ -1,8 +1,12 @@
-/** Users release new images of a service in steps, and promote, abort, label and scale it meanwhile. */
+/**
+ * Users release new images of a service in steps, and promote, abort, label and scale it meanwhile.
+ * `support/release-log.ts` judges the steps and tasks, `support/release-traffic.ts` the requests.
+ */
 import { must } from '#lib/assert';
 import type { Random } from '#lib/random';
 import {
-  ReleaseStatusState,
+  EndpointSpec,
+  PortConfig,
   type Service,
   type ServiceSpec,
   UpdateServiceRequestRollback,
@@ -10,24 +14,36 @@ import {
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Action, Behaviour, Feature } from '../feature.ts';
-import { deploy, findService, removeAll, specOf, update } from '../support/services.ts';
+import { imageOf, ReleaseLog, stepsByLabel, stepsLabel } from '../support/release-log.ts';
+import { failingImage, ReleaseTraffic, routeHost } from '../support/release-traffic.ts';
+import {
+  deploy,
+  findService,
+  removeAll,
+  runningContainers,
+  specOf,
+  update,
+} from '../support/services.ts';
 import { isPaused, whyUnsettled } from '../support/settled.ts';
-import { describe, isWanted, taskLog } from '../support/task-log.ts';
+import { taskLog } from '../support/task-log.ts';
 
 const name = 'shop';
-const { HOLDING, COMPLETED, ABORTED } = ReleaseStatusState;
-const allSteps = ['30%:manual', '10%:2s,50%:manual', '50%:3s,100%:2s', 'blue-green'];
-const badImage = 'shop-crash:1';
+const routeLabel = 'shoal.route';
+const crashingImage = 'shop-crash:1';
+const images = ['shop:1', 'shop:2', 'shop:3', crashingImage];
+const endpoint = EndpointSpec.create({
+  ports: [PortConfig.create({ publishedPort: 7201, targetPort: 80 })],
+});
 /** After the faults, a user looks at the service so often. */
 const lookPeriodMs = 5_000;
 
-function imageOf(spec: ServiceSpec['task']): string {
-  return spec?.container?.image ?? '';
-}
-
-function shopSpec(random: Random, image: string, replicas: number): ServiceSpec {
-  const labels = { 'shoal.release': pick(random, allSteps), 'shoal.release.keep': '4s' };
-  return specOf(name, { image, replicas, labels });
+function shopSpec(random: Random, image: string, replicas: number, isRouted: boolean): ServiceSpec {
+  const labels = {
+    [stepsLabel]: pick(random, Object.keys(stepsByLabel)),
+    'shoal.release.keep': '4s',
+    ...(isRouted ? { [routeLabel]: routeHost, 'shoal.release.requests': '20' } : {}),
+  };
+  return specOf(name, { image, replicas, labels, service: { endpoint } });
 }
 
 function labelled({ spec }: Service, label: string, value: string): { spec: ServiceSpec } {
@@ -37,12 +53,19 @@ function labelled({ spec }: Service, label: string, value: string): { spec: Serv
   return { spec: { ...whole, annotations: { ...annotations, labels } } };
 }
 
-function promote(cluster: SimCluster, random: Random, service: Service): Promise<unknown> {
+async function promote(
+  cluster: SimCluster,
+  log: ReleaseLog,
+  random: Random,
+  service: Service,
+): Promise<void> {
   const request = labelled(service, 'shoal.release.promote', `${service.release?.revision ?? 1}`);
-  return update(cluster, random, `promote ${name}`, service, request);
+  const takeBack = log.notePromotion(service);
+  const { error } = await update(cluster, random, `promote ${name}`, service, request);
+  if (error?.code === 'failed_precondition') takeBack();
 }
 
-function operationsOf(cluster: SimCluster): Record<string, Action> {
+function operationsOf(cluster: SimCluster, log: ReleaseLog): Record<string, Action> {
   const act = (
     everyMs: number,
     run: (it: Service, random: Random) => Promise<unknown>,
@@ -56,11 +79,13 @@ function operationsOf(cluster: SimCluster): Record<string, Action> {
   });
   const rollback = UpdateServiceRequestRollback.PREVIOUS;
   return {
-    'release an image': act(15_000, ({ spec }, random) => {
-      const image = pick(random, ['shop:1', 'shop:2', 'shop:3', badImage]);
-      return deploy(cluster, random, shopSpec(random, image, spec?.replicated?.replicas ?? 1));
+    'release an image': act(10_000, ({ spec }, random) => {
+      const isRouted = spec?.annotations?.labels[routeLabel] !== undefined;
+      const image = pick(random, isRouted ? [...images, failingImage, failingImage] : images);
+      const replicas = spec?.replicated?.replicas ?? 1;
+      return deploy(cluster, random, shopSpec(random, image, replicas, isRouted));
     }),
-    'promote a release': act(8_000, (service, random) => promote(cluster, random, service)),
+    'promote a release': act(8_000, (service, random) => promote(cluster, log, random, service)),
     'abort a release': act(30_000, (service, random) =>
       update(cluster, random, `roll back ${name}`, service, { rollback }),
     ),
@@ -80,63 +105,50 @@ function operationsOf(cluster: SimCluster): Record<string, Action> {
   };
 }
 
-/** Remembers the stable image when the steps begin, and judges by images alone. */
-function judge(cluster: SimCluster): void {
-  let stable: string | undefined;
-  let state: ReleaseStatusState | undefined;
-  taskLog(cluster).onCommit((changes, view) => {
-    const [service] = view.service.where('name', name);
-    const before = state;
-    state = service?.release?.state;
-    if (state !== before && state === COMPLETED) cluster.count('completed releases');
-    if (state !== before && state === ABORTED) cluster.count('aborted releases');
-    if (service === undefined || state !== HOLDING) {
-      stable = undefined;
-      return;
-    }
-    const previous = imageOf(service.previousSpec?.task);
-    stable ??= previous;
-    if (previous !== stable) {
-      cluster.fail('an abort restores the stable spec', `${stable} became ${previous}`);
-    }
-    for (const { record, before: old } of changes) {
-      const { task, slot } = record;
-      if (task.serviceId !== service.id || old !== undefined) continue;
-      if (imageOf(task.spec) === stable) cluster.count('stable tasks created during a release');
-      else if (!slot.some((it) => it !== record && isWanted(it.task))) {
-        cluster.fail('a canary starts beside a stable task', describe(task));
-      }
-    }
-  });
+/** A crashing canary needs no repair: its release must abort by itself. */
+function needsRepair(log: ReleaseLog, service: Service): boolean {
+  const stable = log.isHolding ? service.previousSpec : service.spec;
+  return imageOf(stable?.task) === crashingImage || isPaused(service);
 }
 
-function needsRepair(service: Service): boolean {
-  const isBad = imageOf(service.spec?.task) === badImage;
-  return isBad || imageOf(service.previousSpec?.task) === badImage || isPaused(service);
+function strayContainer(cluster: SimCluster, { restoredImage }: ReleaseLog): string | undefined {
+  if (restoredImage === undefined) return undefined;
+  const stray = runningContainers(cluster, name).find(
+    ({ taskId }) => imageOf(taskLog(cluster).get(taskId)?.task.spec) !== restoredImage,
+  );
+  return stray && `${stray.container.name} runs, although an abort has restored ${restoredImage}`;
 }
 
 function start(cluster: SimCluster): Behaviour {
   cluster.publish(name);
+  cluster.publish('shop-errors');
   cluster.publish('shop-crash', () => ({ exitAfterMs: 1_500, code: 1 }));
-  judge(cluster);
+  const log = new ReleaseLog(cluster, name);
+  const traffic = new ReleaseTraffic(cluster, log);
   let lookMs = 0;
+  const look = (service: Service): void => {
+    lookMs = cluster.nowMs + lookPeriodMs;
+    const { random } = cluster.world;
+    if (needsRepair(log, service)) void deploy(cluster, random, specOf(name, { image: 'shop:4' }));
+    else if (log.isHolding) void promote(cluster, log, random, service);
+  };
   return {
     setUp: async (random) => {
-      await deploy(cluster, random, shopSpec(random, 'shop:1', 1 + random.integer(3)));
+      const [replicas, isRouted] = [1 + random.integer(3), random.integer(3) > 0];
+      await deploy(cluster, random, shopSpec(random, 'shop:1', replicas, isRouted));
     },
-    operations: operationsOf(cluster),
+    operations: operationsOf(cluster, log),
     check: () => {
-      const service = cluster.isCalm ? findService(cluster, name) : undefined;
-      if (service === undefined || cluster.nowMs < lookMs) return;
-      lookMs = cluster.nowMs + lookPeriodMs;
-      const { random } = cluster.world;
-      if (needsRepair(service)) void deploy(cluster, random, specOf(name, { image: 'shop:4' }));
-      else if (service.release?.state === HOLDING) void promote(cluster, random, service);
+      const service = findService(cluster, name);
+      if (service === undefined) return;
+      traffic.check(service);
+      if (cluster.isCalm && cluster.nowMs >= lookMs) look(service);
     },
     unsettled: () => {
       const service = findService(cluster, name);
-      if (service !== undefined && needsRepair(service)) return `${name} needs a repair`;
-      return service && whyUnsettled(cluster, service, () => false);
+      if (service === undefined) return undefined;
+      if (needsRepair(log, service)) return `${name} needs a repair`;
+      return whyUnsettled(cluster, service, () => false) ?? strayContainer(cluster, log);
     },
     tearDown: () => removeAll(cluster, name),
   };
@@ -144,6 +156,15 @@ function start(cluster: SimCluster): Behaviour {
 
 export const feature: Feature = {
   workloadWeight: 1.5,
-  mustBeSeen: ['completed releases', 'aborted releases', 'stable tasks created during a release'],
+  mustBeSeen: [
+    'completed releases',
+    'aborted releases',
+    'stable tasks created during a release',
+    'steps passed by a promotion',
+    'steps passed by their time',
+    'canaries that crashed during a step',
+    'looks at canaries without a share',
+    'releases aborted by their check',
+  ],
   start,
 };
