@@ -30,6 +30,8 @@ import { taskLog } from '../support/task-log.ts';
 const name = 'shop';
 const routeLabel = 'shoal.route';
 const crashingImage = 'shop-crash:1';
+/** Users deploy it without steps. */
+const repairImage = 'shop-fixed:1';
 const images = ['shop:1', 'shop:2', 'shop:3', crashingImage];
 const endpoint = EndpointSpec.create({
   ports: [PortConfig.create({ publishedPort: 7201, targetPort: 80 })],
@@ -121,6 +123,7 @@ function strayContainer(cluster: SimCluster, { restoredImage }: ReleaseLog): str
 
 function start(cluster: SimCluster): Behaviour {
   cluster.publish(name);
+  cluster.publish('shop-fixed');
   cluster.publish('shop-errors');
   cluster.publish('shop-crash', () => ({ exitAfterMs: 1_500, code: 1 }));
   const log = new ReleaseLog(cluster, name);
@@ -129,7 +132,8 @@ function start(cluster: SimCluster): Behaviour {
   const look = (service: Service): void => {
     lookMs = cluster.nowMs + lookPeriodMs;
     const { random } = cluster.world;
-    if (needsRepair(log, service)) void deploy(cluster, random, specOf(name, { image: 'shop:4' }));
+    if (needsRepair(log, service))
+      void deploy(cluster, random, specOf(name, { image: repairImage }));
     else if (log.isHolding) void promote(cluster, log, random, service);
   };
   return {

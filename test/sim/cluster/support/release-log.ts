@@ -228,7 +228,7 @@ export class ReleaseLog {
     if (imageOf(service.spec?.task) === trial.image) this.#refuseCrashes(trial, 'it completes');
   }
 
-  /** The leader may have seen the end only when the node was gone, and then it is no failure. */
+  /** The leader may have seen the end only when the node was gone, and then it does not count. */
   #refuseCrashes(trial: Trial, instead: string): void {
     const crash = trial.crashes.find(
       ({ record, atMs }) => !this.#tasks.wasClosed(record.task, atMs),
