@@ -60,7 +60,9 @@ export function abortCause(message = ''): string {
 export function releaseLines(release: RevisionJson['Release']): string[] {
   if (release === undefined) return [];
   const { State, Step, Message, Verdict: { Canary, Stable } = {} } = release;
-  const where = State === 'holding' || State === 'aborted' ? ` at step ${Step}` : '';
+  // The message of a failed check names the step itself.
+  const namesStep = State === 'holding' || (State === 'aborted' && !Message?.includes('the check'));
+  const where = namesStep ? ` at step ${Step}` : '';
   const why = State === 'aborted' ? abortCause(Message) : Message && `: ${Message}`;
   return [
     `Release ${State}${where}${why ?? ''}`,

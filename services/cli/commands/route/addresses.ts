@@ -16,7 +16,8 @@ function notesOn(routes: readonly RouteJson[], hasWaited: boolean): string[] {
   const isOwn = routes.some(({ Certificate }) => Certificate?.Issuer === 'swarm');
   const authority =
     "The swarm's own authority has signed the certificate: " +
-    '"shoal route ca" prints its root, and "shoal route ls" shows when a public one replaces it.';
+    '"shoal route ca" prints its root. With "shoal swarm update --acme-email", public names get ' +
+    'a public one.';
   // Tasks that are still starting cause errors, too.
   const errors = hasWaited ? routes.filter((route) => route.Error !== undefined) : [];
   return [
