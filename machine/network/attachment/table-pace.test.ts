@@ -49,3 +49,23 @@ test('table pace: slow write → other changes wait; a task begins to drain or s
   await settle();
   assert.equal(writes, 4);
 });
+
+test('table pace: a ready task gets a new route → written at once', async () => {
+  const clock = new FakeClock();
+  const pace = new TablePace(clock);
+  const table = tableWith(EndpointState.ENDPOINT_READY);
+  pace.changed('net', table);
+  const slow = pace.run(() => sleep(clock, 1_000), signal);
+  await clock.advanceAsync(1_000);
+  await slow;
+  let isWritten = false;
+  void pace.run(async () => {
+    isWritten = true;
+  }, signal);
+  await settle();
+  assert.equal(isWritten, false);
+  const endpoints = table.endpoints.map((each) => ({ ...each, routePorts: { 'a.test': 80 } }));
+  pace.changed('net', { ...table, endpoints });
+  await settle();
+  assert.equal(isWritten, true);
+});

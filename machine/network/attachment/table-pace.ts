@@ -1,8 +1,8 @@
 /**
  * Decides when changed tables are written to the kernel. Each write takes processor time on every
- * node of the network, so in a burst many changes share one. Two changes do not wait: a service gets
- * its first ready task, which users expect to answer, or a task begins to drain, which its node stops
- * only after all nodes have applied that.
+ * node of the network, so in a burst many changes share one. Two changes do not wait: a service or a
+ * route gets its first ready task, which users expect to answer, or a task begins to drain, which its
+ * node stops only after all nodes have applied that.
  */
 import type { Clock } from '#lib/clock';
 import { Pacer } from '#lib/pacer';

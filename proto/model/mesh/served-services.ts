@@ -1,11 +1,16 @@
-/** Which services of a network can be reached: those with an endpoint that is ready. */
+/** Which services and routes of a network can be reached: those with an endpoint that is ready. */
 import { EndpointState, type TableEndpoint } from '#proto/gen/shoal';
 
-/** An endpoint on the gateway network has no address until its node has reported it. */
+/**
+ * Returns ids of services and keys of routes. An endpoint on the gateway network has no address until
+ * its node has reported it.
+ */
 export function servedServices(endpoints: Iterable<TableEndpoint>): ReadonlySet<string> {
   const served = new Set<string>();
-  for (const { state, serviceId, addresses } of endpoints) {
-    if (state === EndpointState.ENDPOINT_READY && addresses.length > 0) served.add(serviceId);
+  for (const { state, serviceId, addresses, routePorts } of endpoints) {
+    if (state !== EndpointState.ENDPOINT_READY || addresses.length === 0) continue;
+    served.add(serviceId);
+    for (const key of Object.keys(routePorts)) served.add(key);
   }
   return served;
 }
