@@ -8,6 +8,7 @@ import { type Metric, renderReport } from '../../measure/report.ts';
 import { SampleCollector } from '../../measure/sample-collector.ts';
 import { skipWithoutClients } from '../../support/current-clients.ts';
 import { downAtExit } from '../shutdown.ts';
+import { pause } from '../until.ts';
 import { type Frontend, startEdge, startTraefik } from './proxies.ts';
 import { cpuPerRequest, protocols, updateUnderLoad } from './requests.ts';
 import { addRoutes, memoryOf, timeNewRoute } from './routes.ts';
@@ -15,6 +16,8 @@ import { addRoutes, memoryOf, timeNewRoute } from './routes.ts';
 const full = { rounds: 3, requests: 30_000, updates: 20, routes: 1_000 };
 const brief = { rounds: 1, requests: 3_000, updates: 2, routes: 100 };
 type Sizes = typeof full;
+/** A daemon that has become idle returns its garbage within this time. */
+const settleMs = 30_000;
 
 function metricsOf({ updates, routes }: Sizes): Metric[] {
   const cpu = Object.keys(protocols).map((id) => ({
@@ -32,6 +35,7 @@ function metricsOf({ updates, routes }: Sizes): Metric[] {
     { id: 'memory', what: `${routes} routes on a worker`, unit: 'MB', goal: valueAtMost(100) },
     { id: 'proxy', what: '  HAProxy', unit: 'MB' },
     { id: 'daemon', what: '  growth of shoald', unit: 'MB' },
+    { id: 'fresh', what: '  both, right after the routes were added', unit: 'MB' },
   ];
 }
 
@@ -74,6 +78,9 @@ async function measureRoutes(
   for (let round = 0; round < rounds; round++) {
     results.add({ 'new among': await timeNewRoute(lab, proxy, `later-${round}.internal`) });
   }
+  const fresh = memoryOf(lab, 'w1');
+  results.add({ fresh: fresh.proxyMB + fresh.daemonMB - idleDaemonMB });
+  await pause(settleMs);
   const { proxyMB, daemonMB } = memoryOf(lab, 'w1');
   const growthMB = daemonMB - idleDaemonMB;
   results.add({ memory: proxyMB + growthMB, proxy: proxyMB, daemon: growthMB });
@@ -95,6 +102,7 @@ export async function runEdge({ quick, rounds, only, alone }: BenchOptions): Pro
   const release = downAtExit([{ downNow: () => spawnSync(labScript, ['down'], { env }) }], report);
   try {
     await lab.start();
+    if ('routes'.includes(only)) await pause(settleMs);
     const { daemonMB } = memoryOf(lab, 'w1');
     const edge = { proxy: await startEdge(lab), results: own };
     const sides = [edge];
