@@ -26,7 +26,9 @@ export class ListeningResolver extends Resolver {
 
   /** Throws `unavailable` when the address does not exist or the port is taken. */
   async start(): Promise<void> {
-    const { udp, tcp } = await openHere(this.#address, this.port);
+    const open = (): ReturnType<OpenSockets> => openHere(this.#address, this.port);
+    // Any free UDP port may be taken for TCP, by a test that runs beside this one.
+    const { udp, tcp } = await (this.port === 0 ? open().catch(open).catch(open) : open());
     this.port = udp.address().port;
     this.serveUdp(udp);
     this.serveTcp(tcp);
