@@ -4,7 +4,7 @@ import { before, test } from 'node:test';
 import { waitFor } from '../support/wait.ts';
 import { ask } from './client.ts';
 import { switchAddress } from './edge-lab.ts';
-import { deadlineMs, lab, shown, withoutLeader } from './lab.ts';
+import { deadlineMs, lab, shown } from './lab.ts';
 import { type Pebble, startPebble } from './pebble.ts';
 
 const order = 'Added order';
@@ -37,14 +37,17 @@ export function certificateTests(): void {
 
   test('the leader is killed during an order → the next one completes the same order', async () => {
     const validations = pebble.count('Pulled a task');
-    await pebble.signalDns('STOP');
+    const leader = await lab.leader('m1');
+    const release = await pebble.holdValidations();
     await lab.mustShoal('m1', 'service update -d --route-add blog.example.com:8080 site');
     await waitFor(
       'a validation',
       deadlineMs,
       async () => pebble.count('Pulled a task') > validations,
     );
-    await withoutLeader(async () => pebble.signalDns('CONT'));
+    await lab.lab('kill', leader);
+    await release();
+    await lab.lab('start', leader);
     assert.equal((await serials('blog.example.com')).size, 1);
     assert.equal(pebble.count(order), 2);
   });

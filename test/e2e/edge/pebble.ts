@@ -1,4 +1,4 @@
-/** An ACME authority on the lab's switch, with DNS servers that know every name. */
+/** An ACME authority on the lab's switch, with a DNS server that knows every name. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mustRun } from '../support/command.ts';
@@ -12,18 +12,20 @@ export interface Pebble {
   readonly root: string;
   /** How often its log has the text. */
   count(text: string): number;
-  /** Makes a name point to another address for the nodes. */
+  /** Makes a name point to another address. */
   point(host: string, address: string): Promise<void>;
-  /** Stops and continues the DNS server of the authority, which holds up its validations. */
-  signalDns(signal: 'STOP' | 'CONT'): Promise<void>;
+  /** Delays its validations by dropping their connections. Returns a function that ends this. */
+  holdValidations(): Promise<() => Promise<unknown>>;
 }
 
-function startDns(lab: EdgeLab, port: number, target: string): Promise<string> {
-  const flags = `-dns01 ${switchAddress}:${port} -management 127.0.0.1:${8000 + port}`;
+function startDns(lab: EdgeLab, target: string): Promise<string> {
+  const flags = `-dns01 ${switchAddress}:53 -management 127.0.0.1:8053 -defaultIPv4 ${target}`;
   const unused = ['-http01=', '-https01=', '-tlsalpn01=', '-defaultIPv6='];
-  const command = ['pebble-challtestsrv', ...flags.split(' '), ...unused, '-defaultIPv4', target];
-  return lab.spawn('switch', `dns-${port}`, ...command);
+  return lab.spawn('switch', 'dns', 'pebble-challtestsrv', ...flags.split(' '), ...unused);
 }
+
+const holdRules =
+  'table ip held { chain out { type filter hook output priority 0; tcp dport 80 drop; }; }';
 
 /** All names point to `host`. */
 export async function startPebble(lab: EdgeLab, host: string): Promise<Pebble> {
@@ -41,13 +43,12 @@ export async function startPebble(lab: EdgeLab, host: string): Promise<Pebble> {
   const pebble = { ...listen, certificate, privateKey, httpPort: 80, tlsPort: 443 };
   writeFileSync(file, JSON.stringify({ pebble }));
 
-  await startDns(lab, 53, lab.address(host));
-  const dnsPid = await startDns(lab, 54, lab.address(host));
+  await startDns(lab, lab.address(host));
   for (const node of lab.hosts) {
     writeFileSync(lab.path(node, 'etc', 'resolv.conf'), `nameserver ${switchAddress}\n`);
   }
   const settings = ['PEBBLE_VA_NOSLEEP=1', 'PEBBLE_WFE_NONCEREJECT=20'];
-  const command = ['pebble', '-config', file, '-dnsserver', `${switchAddress}:54`];
+  const command = ['pebble', '-config', file, '-dnsserver', `${switchAddress}:53`];
   await lab.spawn('switch', 'pebble', 'env', ...settings, ...command);
   const curl = (...args: string[]): Promise<string> =>
     lab.mustExec('switch', 'curl', '-fsS', '--noproxy', '*', '--cacert', certificate, ...args);
@@ -61,6 +62,9 @@ export async function startPebble(lab: EdgeLab, host: string): Promise<Pebble> {
       const record = JSON.stringify({ host: name, addresses: [address] });
       await curl('-d', record, 'http://127.0.0.1:8053/add-a');
     },
-    signalDns: async (signal) => void (await lab.mustExec('switch', 'kill', `-${signal}`, dnsPid)),
+    holdValidations: async () => {
+      await lab.mustExec('switch', 'nft', holdRules);
+      return () => lab.mustExec('switch', 'nft', 'delete table ip held');
+    },
   };
 }
