@@ -55,15 +55,19 @@ const unsuitedFlags = [
   'allocation-site-pretenuring',
 ];
 
-let isTight = false;
+const reasons = new Set<'nodes' | 'routes'>();
 
 /**
- * For a manager of a large cluster: collects more often, in shorter steps. With Node.js 24 and 1,000
- * nodes, that lowers the 99th percentile of the leader's lag by a third or more.
+ * For a manager of many nodes, or a node with many routes: collects more often, in shorter steps.
+ * With Node.js 24 and 1,000 nodes, that lowers the 99th percentile of the leader's lag by a third or
+ * more.
  */
-export function keepHeapTight(isWanted: boolean): void {
-  if (isTight === isWanted) return;
-  isTight = isWanted;
+export function keepHeapTight(reason: 'nodes' | 'routes', isWanted: boolean): void {
+  const wasTight = reasons.size > 0;
+  if (isWanted) reasons.add(reason);
+  else reasons.delete(reason);
+  const isTight = reasons.size > 0;
+  if (isTight === wasTight) return;
   Buffer.poolSize = isTight ? tightPoolBytes : defaultPoolBytes;
   for (const flag of unsuitedFlags) setFlagsFromString(isTight ? `--no-${flag}` : `--${flag}`);
   setFlagsFromString(`--heap-growing-percent=${isTight ? tightGrowthPercent : 0}`);

@@ -8,6 +8,7 @@ import type { Clock, Timer } from '#lib/clock';
 import { explain, messageOf, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
+import { keepHeapTight } from '#lib/memory/collector';
 import type { Random } from '#lib/random';
 import { runCommand } from '#machine/network/command';
 import { type Accepted, accept } from './accept.ts';
@@ -45,6 +46,8 @@ const watchMs = 500;
 export const retiredKeepMs = 15 * 60_000;
 /** Deleting runs in batches, because it needs the full statistics. */
 const sweepMs = 60_000;
+/** Each change derives the state of all routes again, which leaves garbage in proportion to them. */
+const manyRoutes = 100;
 
 export interface HaproxyOptions {
   /** For the configuration, the sockets and the keys. It should be in memory. */
@@ -93,6 +96,7 @@ export class Haproxy implements EdgeProxy {
   }
 
   apply(desired: EdgeDesired): Promise<readonly string[]> {
+    keepHeapTight('routes', desired.routes.length >= manyRoutes);
     return this.#inTurn(async (isRunning) => {
       if (desired.routes.length === 0 && desired.challenges.size === 0) {
         await this.#end(isRunning);

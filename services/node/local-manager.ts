@@ -134,7 +134,7 @@ export class LocalManager {
       },
     );
     const { store } = this.manager;
-    store.watch(() => keepHeapTight(store.view.node.size >= largeClusterNodes));
+    store.watch(() => keepHeapTight('nodes', store.view.node.size >= largeClusterNodes));
     this.self = { role: 'manager', nodeId, organization: clusterId, address: '127.0.0.1' };
     this.control = routeControl({
       clock,
