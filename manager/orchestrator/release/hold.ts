@@ -118,6 +118,10 @@ function report(draft: Draft, awaited: string): void {
   const release = releaseOf(draft);
   const message = `waiting for ${awaited}`;
   if (release.message !== message) draft.patchService({ release: { ...release, message } });
-  const patch = waitingPatch(draft.service, awaited);
+  // The `docker` client shows only this message, and a promotion must name the revision.
+  const patch = waitingPatch(
+    draft.service,
+    `${awaited}; the canary is revision ${release.revision}`,
+  );
   if (patch !== undefined) draft.patchService(patch);
 }

@@ -42,7 +42,7 @@ test('release: a timed and a manual step → canaries beside the stable tasks, t
   await cluster.run(4_000, 100);
   assert.equal(cluster.picture, '4 app:1, 1 app:2');
   assert.equal(tableReleaseOf(cluster.web)?.canaryPercent, 10);
-  const waiting = 'waiting for the end of step 1 of 2 (10% for 5s)';
+  const waiting = 'waiting for the end of step 1 of 2 (10% for 5s); the canary is revision 2';
   assert.equal(cluster.web.updateStatus?.message, `update in progress; ${waiting}`);
   await cluster.run(20_000, 500);
   assert.equal(cluster.picture, '4 app:1, 2 app:2');
@@ -197,6 +197,12 @@ test('blue-green: the check fails after the swap → swaps back', async () => {
   await cluster.run(200);
   assert.deepEqual([idsOf(cluster, 'app:1'), cluster.picture], [stable, '2 app:1']);
   assert.match(cluster.release.message, /check after the swap: many errors/);
+});
+
+test("release: a hold → the update's message names the revision to promote", async () => {
+  const cluster = await holding('blue-green', 2);
+  const ending = `a promotion; the canary is revision ${cluster.release.revision}`;
+  assert.ok(cluster.web.updateStatus?.message.endsWith(ending));
 });
 
 test('blue-green: a second promotion → the old tasks stop early', async () => {
