@@ -251,7 +251,13 @@ export class Attempt {
     const name = await recordNameOf(host, this.#deps, signal);
     const record = { name, value: dnsAnswer(jwk, token) };
     const old = this.#record?.acme?.record;
-    if (old && old.value !== record.value) await publish('cleanup', old, signal).catch(() => {});
+    if (old && old.value !== record.value) {
+      // An old value does not disturb a validation, so the order goes on.
+      await publish('cleanup', old, signal).catch((error: unknown) => {
+        if (!isShoalError(error)) throw error;
+        this.#notes.push(`an earlier record was not removed: ${error.message}`);
+      });
+    }
     await this.#write((stored) => withProgress(stored, { record }));
     await publish('present', record, signal);
     if (await waitForRecord(record, this.#deps, signal)) return;
