@@ -113,12 +113,9 @@ export function routeTests(): void {
     await lab.mustShoal('m1', 'service scale shop=1');
 
     for (let number = 1; number <= 20; number++) {
-      const { Spec, Version } = await lab.get<ServiceJson>('m1', '/services/shop');
-      const routes = `${Spec.Labels['shoal.route']},shop-${number}.internal:8080`;
-      const spec = { ...Spec, Labels: { ...Spec.Labels, 'shoal.route': routes } };
-      const path = `/services/shop/update?version=${Version.Index}`;
-      if ((await lab.http('m1', 'POST', path, spec)).status !== 200) number--;
-      else await served('w1', `shop-${number}.internal`);
+      const host = `shop-${number}.internal`;
+      await waitFor(`the route ${host} is added`, deadlineMs, () => addRouteToShop(host));
+      await served('w1', host);
     }
 
     for (const node of new Set([await nodeOfShop(), 'w1'])) {
@@ -140,4 +137,15 @@ export function routeTests(): void {
 interface ServiceJson {
   readonly Version: { readonly Index: number };
   readonly Spec: { readonly Labels: Readonly<Record<string, string>> };
+}
+
+/** Throws if the update is refused, for example because a manager has changed the service. */
+async function addRouteToShop(host: string): Promise<true> {
+  const { Spec, Version } = await lab.get<ServiceJson>('m1', '/services/shop');
+  const routes = `${Spec.Labels['shoal.route']},${host}:8080`;
+  const spec = { ...Spec, Labels: { ...Spec.Labels, 'shoal.route': routes } };
+  const path = `/services/shop/update?version=${Version.Index}`;
+  const { status, body } = await lab.http('m1', 'POST', path, spec);
+  assert.equal(status, 200, body);
+  return true;
 }
