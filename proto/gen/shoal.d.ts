@@ -11,6 +11,13 @@ export declare const LogLineKind: {
 };
 export type LogLineKind = (typeof LogLineKind)[keyof typeof LogLineKind];
 
+export declare const CaptureVolumesRequestStep: {
+  readonly PREPARE: 0;
+  readonly FINISH: 1;
+  readonly LIVE: 2;
+};
+export type CaptureVolumesRequestStep = (typeof CaptureVolumesRequestStep)[keyof typeof CaptureVolumesRequestStep];
+
 export declare const EndpointState: {
   readonly ENDPOINT_STARTING: 0;
   readonly ENDPOINT_READY: 1;
@@ -635,6 +642,181 @@ export declare function createImageChunk(init?: Partial<ImageChunk>): ImageChunk
 export declare function readImageChunk(reader: Reader, end: number): ImageChunk;
 export declare function writeImageChunk(message: ImageChunk, writer: Writer): Writer;
 
+/** Names the operation of a call. A node refuses the calls of an older term than it has seen, and those of an operation that it has released. */
+export interface VolumeWork {
+  readonly operationId: string;
+  readonly term: number;
+  readonly volumes: readonly VolumeRef[];
+}
+export declare const VolumeWork: MessageType<VolumeWork>;
+export declare function createVolumeWork(init?: Partial<VolumeWork>): VolumeWork;
+export declare function readVolumeWork(reader: Reader, end: number): VolumeWork;
+export declare function writeVolumeWork(message: VolumeWork, writer: Writer): Writer;
+
+/** See `TrackedVolume`. */
+export interface VolumeRef {
+  readonly name: string;
+  readonly id: string;
+  readonly generation: number;
+}
+export declare const VolumeRef: MessageType<VolumeRef>;
+export declare function createVolumeRef(init?: Partial<VolumeRef>): VolumeRef;
+export declare function readVolumeRef(reader: Reader, end: number): VolumeRef;
+export declare function writeVolumeRef(message: VolumeRef, writer: Writer): Writer;
+
+export interface VolumeWorkResponse {
+}
+export declare const VolumeWorkResponse: MessageType<VolumeWorkResponse>;
+export declare function createVolumeWorkResponse(init?: Partial<VolumeWorkResponse>): VolumeWorkResponse;
+export declare function readVolumeWorkResponse(reader: Reader, end: number): VolumeWorkResponse;
+export declare function writeVolumeWorkResponse(message: VolumeWorkResponse, writer: Writer): Writer;
+
+export interface VolumeProgress {
+  readonly doneBytes: number;
+  readonly totalBytes: number;
+  /** Something to tell the user. */
+  readonly note: string;
+  /** In the last message of an upload. */
+  readonly backupId: string;
+  /** In the last message of `CaptureVolumes`: when the data was as in the copy, on the node's clock. */
+  readonly capturedAtMs: number;
+}
+export declare const VolumeProgress: MessageType<VolumeProgress>;
+export declare function createVolumeProgress(init?: Partial<VolumeProgress>): VolumeProgress;
+export declare function readVolumeProgress(reader: Reader, end: number): VolumeProgress;
+export declare function writeVolumeProgress(message: VolumeProgress, writer: Writer): Writer;
+
+export interface AdoptVolumesRequest {
+  readonly work: VolumeWork | undefined;
+  /** The ids that a volume without one may get. */
+  readonly newIds: readonly string[];
+  /** The data is going to leave or be replaced, so no stand-alone container may have the volumes. */
+  readonly isExclusive: boolean;
+}
+export declare const AdoptVolumesRequest: MessageType<AdoptVolumesRequest>;
+export declare function createAdoptVolumesRequest(init?: Partial<AdoptVolumesRequest>): AdoptVolumesRequest;
+export declare function readAdoptVolumesRequest(reader: Reader, end: number): AdoptVolumesRequest;
+export declare function writeAdoptVolumesRequest(message: AdoptVolumesRequest, writer: Writer): Writer;
+
+export interface AdoptVolumesResponse {
+  /** In the order of the request. */
+  readonly volumes: readonly AdoptedVolume[];
+}
+export declare const AdoptVolumesResponse: MessageType<AdoptVolumesResponse>;
+export declare function createAdoptVolumesResponse(init?: Partial<AdoptVolumesResponse>): AdoptVolumesResponse;
+export declare function readAdoptVolumesResponse(reader: Reader, end: number): AdoptVolumesResponse;
+export declare function writeAdoptVolumesResponse(message: AdoptVolumesResponse, writer: Writer): Writer;
+
+export interface AdoptedVolume {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly sizeBytes: number;
+}
+export declare const AdoptedVolume: MessageType<AdoptedVolume>;
+export declare function createAdoptedVolume(init?: Partial<AdoptedVolume>): AdoptedVolume;
+export declare function readAdoptedVolume(reader: Reader, end: number): AdoptedVolume;
+export declare function writeAdoptedVolume(message: AdoptedVolume, writer: Writer): Writer;
+
+export interface PublishVolumesRequest {
+  /** With the new generations. */
+  readonly work: VolumeWork | undefined;
+}
+export declare const PublishVolumesRequest: MessageType<PublishVolumesRequest>;
+export declare function createPublishVolumesRequest(init?: Partial<PublishVolumesRequest>): PublishVolumesRequest;
+export declare function readPublishVolumesRequest(reader: Reader, end: number): PublishVolumesRequest;
+export declare function writePublishVolumesRequest(message: PublishVolumesRequest, writer: Writer): Writer;
+
+export interface StageVolumesRequest {
+  readonly work: VolumeWork | undefined;
+  /** In the order of the volumes. */
+  readonly volumes: readonly AdoptedVolume[];
+  /** The copies may take the place of volumes with data, which are then set aside. */
+  readonly mayReplace: boolean;
+}
+export declare const StageVolumesRequest: MessageType<StageVolumesRequest>;
+export declare function createStageVolumesRequest(init?: Partial<StageVolumesRequest>): StageVolumesRequest;
+export declare function readStageVolumesRequest(reader: Reader, end: number): StageVolumesRequest;
+export declare function writeStageVolumesRequest(message: StageVolumesRequest, writer: Writer): Writer;
+
+export interface SetAsideVolumeRequest {
+  readonly term: number;
+  /** Only a copy with this id, and this or a lower generation, is set aside. */
+  readonly volume: VolumeRef | undefined;
+  /** The new owner has all of its data. */
+  readonly isMoved: boolean;
+}
+export declare const SetAsideVolumeRequest: MessageType<SetAsideVolumeRequest>;
+export declare function createSetAsideVolumeRequest(init?: Partial<SetAsideVolumeRequest>): SetAsideVolumeRequest;
+export declare function readSetAsideVolumeRequest(reader: Reader, end: number): SetAsideVolumeRequest;
+export declare function writeSetAsideVolumeRequest(message: SetAsideVolumeRequest, writer: Writer): Writer;
+
+export interface SetAsideVolumeResponse {
+  /** Empty if the node has no such copy. */
+  readonly asideName: string;
+}
+export declare const SetAsideVolumeResponse: MessageType<SetAsideVolumeResponse>;
+export declare function createSetAsideVolumeResponse(init?: Partial<SetAsideVolumeResponse>): SetAsideVolumeResponse;
+export declare function readSetAsideVolumeResponse(reader: Reader, end: number): SetAsideVolumeResponse;
+export declare function writeSetAsideVolumeResponse(message: SetAsideVolumeResponse, writer: Writer): Writer;
+
+export interface RemoveMovedCopyRequest {
+  readonly volume: VolumeRef | undefined;
+  readonly asideName: string;
+}
+export declare const RemoveMovedCopyRequest: MessageType<RemoveMovedCopyRequest>;
+export declare function createRemoveMovedCopyRequest(init?: Partial<RemoveMovedCopyRequest>): RemoveMovedCopyRequest;
+export declare function readRemoveMovedCopyRequest(reader: Reader, end: number): RemoveMovedCopyRequest;
+export declare function writeRemoveMovedCopyRequest(message: RemoveMovedCopyRequest, writer: Writer): Writer;
+
+export interface CaptureVolumesRequest {
+  readonly work: VolumeWork | undefined;
+  readonly step: CaptureVolumesRequestStep;
+  /** A shell command, and the task to run it in. */
+  readonly before: string;
+  readonly taskId: string;
+}
+export declare const CaptureVolumesRequest: MessageType<CaptureVolumesRequest>;
+export declare function createCaptureVolumesRequest(init?: Partial<CaptureVolumesRequest>): CaptureVolumesRequest;
+export declare function readCaptureVolumesRequest(reader: Reader, end: number): CaptureVolumesRequest;
+export declare function writeCaptureVolumesRequest(message: CaptureVolumesRequest, writer: Writer): Writer;
+
+/** A repository with its credentials. Nodes keep them in memory, and only during the call. */
+export interface RepositoryAccess {
+  readonly target: string;
+  readonly url: string;
+  readonly repositoryId: string;
+  readonly password: Uint8Array;
+  /** The data of the target's secret. */
+  readonly credentials: Uint8Array;
+}
+export declare const RepositoryAccess: MessageType<RepositoryAccess>;
+export declare function createRepositoryAccess(init?: Partial<RepositoryAccess>): RepositoryAccess;
+export declare function readRepositoryAccess(reader: Reader, end: number): RepositoryAccess;
+export declare function writeRepositoryAccess(message: RepositoryAccess, writer: Writer): Writer;
+
+export interface UploadVolumeRequest {
+  /** Has one volume. */
+  readonly work: VolumeWork | undefined;
+  readonly repository: RepositoryAccess | undefined;
+  readonly clusterId: string;
+  /** The time of the backup. */
+  readonly capturedAtMs: number;
+}
+export declare const UploadVolumeRequest: MessageType<UploadVolumeRequest>;
+export declare function createUploadVolumeRequest(init?: Partial<UploadVolumeRequest>): UploadVolumeRequest;
+export declare function readUploadVolumeRequest(reader: Reader, end: number): UploadVolumeRequest;
+export declare function writeUploadVolumeRequest(message: UploadVolumeRequest, writer: Writer): Writer;
+
+export interface DownloadVolumeRequest {
+  /** Has one volume. */
+  readonly work: VolumeWork | undefined;
+  readonly repository: RepositoryAccess | undefined;
+  readonly backupId: string;
+}
+export declare const DownloadVolumeRequest: MessageType<DownloadVolumeRequest>;
+export declare function createDownloadVolumeRequest(init?: Partial<DownloadVolumeRequest>): DownloadVolumeRequest;
+export declare function readDownloadVolumeRequest(reader: Reader, end: number): DownloadVolumeRequest;
+export declare function writeDownloadVolumeRequest(message: DownloadVolumeRequest, writer: Writer): Writer;
+
 export interface WatchTablesRequest {
   /** Public WireGuard key of the node, base64; empty if the node cannot encrypt. */
   readonly wireguardKey: string;
@@ -1154,6 +1336,17 @@ export declare const AgentService: {
   readonly methods: {
     readonly backupVolume: Method<BackupVolumeRequest, BackupVolumeResponse, false, true>;
     readonly restoreVolume: Method<RestoreVolumeRequest, RestoreVolumeResponse, true, false>;
+    readonly adoptVolumes: Method<AdoptVolumesRequest, AdoptVolumesResponse, false, false>;
+    readonly stageVolumes: Method<StageVolumesRequest, VolumeWorkResponse, false, false>;
+    readonly sealVolumes: Method<VolumeWork, VolumeWorkResponse, false, false>;
+    readonly fenceVolumes: Method<VolumeWork, VolumeWorkResponse, false, false>;
+    readonly publishVolumes: Method<PublishVolumesRequest, VolumeWorkResponse, false, false>;
+    readonly releaseVolumes: Method<VolumeWork, VolumeWorkResponse, false, false>;
+    readonly setAsideVolume: Method<SetAsideVolumeRequest, SetAsideVolumeResponse, false, false>;
+    readonly removeMovedCopy: Method<RemoveMovedCopyRequest, VolumeWorkResponse, false, false>;
+    readonly captureVolumes: Method<CaptureVolumesRequest, VolumeProgress, false, true>;
+    readonly uploadVolume: Method<UploadVolumeRequest, VolumeProgress, false, true>;
+    readonly downloadVolume: Method<DownloadVolumeRequest, VolumeProgress, false, true>;
     readonly readLogs: Method<ReadLogsRequest, ReadLogsResponse, true, true>;
     readonly runInTask: Method<RunInTaskRequest, RunInTaskResponse, true, true>;
     readonly listTaskProcesses: Method<ListTaskProcessesRequest, ListTaskProcessesResponse, false, false>;

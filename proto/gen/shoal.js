@@ -9,6 +9,12 @@ export const LogLineKind = globalThis.Object.freeze({
   LOG_STDERR: 2,
 });
 
+export const CaptureVolumesRequestStep = globalThis.Object.freeze({
+  PREPARE: 0,
+  FINISH: 1,
+  LIVE: 2,
+});
+
 export const EndpointState = globalThis.Object.freeze({
   ENDPOINT_STARTING: 0,
   ENDPOINT_READY: 1,
@@ -1915,6 +1921,538 @@ export function readImageChunk(r, end) {
 }
 export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
 
+export function createVolumeWork(init) {
+  return { operationId: '', term: 0, volumes: [], ...init };
+}
+export function writeVolumeWork(m, w) {
+  if (m.operationId !== '') w.uint32(10).string(m.operationId);
+  if (m.term !== 0) writeUint64(w.uint32(16), m.term);
+  for (const v of m.volumes) writeVolumeRef(v, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readVolumeWork(r, end) {
+  const m = createVolumeWork();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.operationId = r.string();
+        break;
+      }
+      case 2: {
+        m.term = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.volumes.push(readVolumeRef(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeWork = messageType('shoal.v1.VolumeWork', createVolumeWork, writeVolumeWork, readVolumeWork);
+
+export function createVolumeRef(init) {
+  return { name: '', id: '', generation: 0, ...init };
+}
+export function writeVolumeRef(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.id !== '') w.uint32(18).string(m.id);
+  if (m.generation !== 0) writeUint64(w.uint32(24), m.generation);
+  return w;
+}
+export function readVolumeRef(r, end) {
+  const m = createVolumeRef();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.id = r.string();
+        break;
+      }
+      case 3: {
+        m.generation = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeRef = messageType('shoal.v1.VolumeRef', createVolumeRef, writeVolumeRef, readVolumeRef);
+
+export function createVolumeWorkResponse(init) {
+  return { ...init };
+}
+export function writeVolumeWorkResponse(m, w) {
+  return w;
+}
+export function readVolumeWorkResponse(r, end) {
+  const m = createVolumeWorkResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeWorkResponse = messageType('shoal.v1.VolumeWorkResponse', createVolumeWorkResponse, writeVolumeWorkResponse, readVolumeWorkResponse);
+
+export function createVolumeProgress(init) {
+  return { doneBytes: 0, totalBytes: 0, note: '', backupId: '', capturedAtMs: 0, ...init };
+}
+export function writeVolumeProgress(m, w) {
+  if (m.doneBytes !== 0) writeUint64(w.uint32(8), m.doneBytes);
+  if (m.totalBytes !== 0) writeUint64(w.uint32(16), m.totalBytes);
+  if (m.note !== '') w.uint32(26).string(m.note);
+  if (m.backupId !== '') w.uint32(34).string(m.backupId);
+  if (m.capturedAtMs !== 0) writeUint64(w.uint32(40), m.capturedAtMs);
+  return w;
+}
+export function readVolumeProgress(r, end) {
+  const m = createVolumeProgress();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.doneBytes = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.totalBytes = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.note = r.string();
+        break;
+      }
+      case 4: {
+        m.backupId = r.string();
+        break;
+      }
+      case 5: {
+        m.capturedAtMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeProgress = messageType('shoal.v1.VolumeProgress', createVolumeProgress, writeVolumeProgress, readVolumeProgress);
+
+export function createAdoptVolumesRequest(init) {
+  return { work: undefined, newIds: [], isExclusive: false, ...init };
+}
+export function writeAdoptVolumesRequest(m, w) {
+  if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
+  for (const v of m.newIds) w.uint32(18).string(v);
+  if (m.isExclusive !== false) w.uint32(24).bool(m.isExclusive);
+  return w;
+}
+export function readAdoptVolumesRequest(r, end) {
+  const m = createAdoptVolumesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.work = readVolumeWork(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.newIds.push(r.string());
+        break;
+      }
+      case 3: {
+        m.isExclusive = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AdoptVolumesRequest = messageType('shoal.v1.AdoptVolumesRequest', createAdoptVolumesRequest, writeAdoptVolumesRequest, readAdoptVolumesRequest);
+
+export function createAdoptVolumesResponse(init) {
+  return { volumes: [], ...init };
+}
+export function writeAdoptVolumesResponse(m, w) {
+  for (const v of m.volumes) writeAdoptedVolume(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readAdoptVolumesResponse(r, end) {
+  const m = createAdoptVolumesResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.volumes.push(readAdoptedVolume(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AdoptVolumesResponse = messageType('shoal.v1.AdoptVolumesResponse', createAdoptVolumesResponse, writeAdoptVolumesResponse, readAdoptVolumesResponse);
+
+export function createAdoptedVolume(init) {
+  return { labels: {}, sizeBytes: 0, ...init };
+}
+export function writeAdoptedVolume(m, w) {
+  for (const k of globalThis.Object.keys(m.labels)) {
+    w.uint32(10).fork().uint32(10).string(k);
+    w.uint32(18).string(m.labels[k]);
+    w.ldelim();
+  }
+  if (m.sizeBytes !== 0) writeUint64(w.uint32(16), m.sizeBytes);
+  return w;
+}
+export function readAdoptedVolume(r, end) {
+  const m = createAdoptedVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.labels, key, value);
+        break;
+      }
+      case 2: {
+        m.sizeBytes = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AdoptedVolume = messageType('shoal.v1.AdoptedVolume', createAdoptedVolume, writeAdoptedVolume, readAdoptedVolume);
+
+export function createPublishVolumesRequest(init) {
+  return { work: undefined, ...init };
+}
+export function writePublishVolumesRequest(m, w) {
+  if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readPublishVolumesRequest(r, end) {
+  const m = createPublishVolumesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.work = readVolumeWork(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PublishVolumesRequest = messageType('shoal.v1.PublishVolumesRequest', createPublishVolumesRequest, writePublishVolumesRequest, readPublishVolumesRequest);
+
+export function createStageVolumesRequest(init) {
+  return { work: undefined, volumes: [], mayReplace: false, ...init };
+}
+export function writeStageVolumesRequest(m, w) {
+  if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
+  for (const v of m.volumes) writeAdoptedVolume(v, w.uint32(18).fork()).ldelim();
+  if (m.mayReplace !== false) w.uint32(24).bool(m.mayReplace);
+  return w;
+}
+export function readStageVolumesRequest(r, end) {
+  const m = createStageVolumesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.work = readVolumeWork(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.volumes.push(readAdoptedVolume(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.mayReplace = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StageVolumesRequest = messageType('shoal.v1.StageVolumesRequest', createStageVolumesRequest, writeStageVolumesRequest, readStageVolumesRequest);
+
+export function createSetAsideVolumeRequest(init) {
+  return { term: 0, volume: undefined, isMoved: false, ...init };
+}
+export function writeSetAsideVolumeRequest(m, w) {
+  if (m.term !== 0) writeUint64(w.uint32(8), m.term);
+  if (m.volume !== undefined) writeVolumeRef(m.volume, w.uint32(18).fork()).ldelim();
+  if (m.isMoved !== false) w.uint32(24).bool(m.isMoved);
+  return w;
+}
+export function readSetAsideVolumeRequest(r, end) {
+  const m = createSetAsideVolumeRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.term = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.volume = readVolumeRef(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.isMoved = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SetAsideVolumeRequest = messageType('shoal.v1.SetAsideVolumeRequest', createSetAsideVolumeRequest, writeSetAsideVolumeRequest, readSetAsideVolumeRequest);
+
+export function createSetAsideVolumeResponse(init) {
+  return { asideName: '', ...init };
+}
+export function writeSetAsideVolumeResponse(m, w) {
+  if (m.asideName !== '') w.uint32(10).string(m.asideName);
+  return w;
+}
+export function readSetAsideVolumeResponse(r, end) {
+  const m = createSetAsideVolumeResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.asideName = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SetAsideVolumeResponse = messageType('shoal.v1.SetAsideVolumeResponse', createSetAsideVolumeResponse, writeSetAsideVolumeResponse, readSetAsideVolumeResponse);
+
+export function createRemoveMovedCopyRequest(init) {
+  return { volume: undefined, asideName: '', ...init };
+}
+export function writeRemoveMovedCopyRequest(m, w) {
+  if (m.volume !== undefined) writeVolumeRef(m.volume, w.uint32(10).fork()).ldelim();
+  if (m.asideName !== '') w.uint32(18).string(m.asideName);
+  return w;
+}
+export function readRemoveMovedCopyRequest(r, end) {
+  const m = createRemoveMovedCopyRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.volume = readVolumeRef(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.asideName = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RemoveMovedCopyRequest = messageType('shoal.v1.RemoveMovedCopyRequest', createRemoveMovedCopyRequest, writeRemoveMovedCopyRequest, readRemoveMovedCopyRequest);
+
+export function createCaptureVolumesRequest(init) {
+  return { work: undefined, step: 0, before: '', taskId: '', ...init };
+}
+export function writeCaptureVolumesRequest(m, w) {
+  if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
+  if (m.step !== 0) w.uint32(16).int32(m.step);
+  if (m.before !== '') w.uint32(26).string(m.before);
+  if (m.taskId !== '') w.uint32(34).string(m.taskId);
+  return w;
+}
+export function readCaptureVolumesRequest(r, end) {
+  const m = createCaptureVolumesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.work = readVolumeWork(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.step = r.int32();
+        break;
+      }
+      case 3: {
+        m.before = r.string();
+        break;
+      }
+      case 4: {
+        m.taskId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CaptureVolumesRequest = messageType('shoal.v1.CaptureVolumesRequest', createCaptureVolumesRequest, writeCaptureVolumesRequest, readCaptureVolumesRequest);
+
+export function createRepositoryAccess(init) {
+  return { target: '', url: '', repositoryId: '', password: emptyBytes, credentials: emptyBytes, ...init };
+}
+export function writeRepositoryAccess(m, w) {
+  if (m.target !== '') w.uint32(10).string(m.target);
+  if (m.url !== '') w.uint32(18).string(m.url);
+  if (m.repositoryId !== '') w.uint32(26).string(m.repositoryId);
+  if (m.password.length > 0) w.uint32(34).bytes(m.password);
+  if (m.credentials.length > 0) w.uint32(42).bytes(m.credentials);
+  return w;
+}
+export function readRepositoryAccess(r, end) {
+  const m = createRepositoryAccess();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.target = r.string();
+        break;
+      }
+      case 2: {
+        m.url = r.string();
+        break;
+      }
+      case 3: {
+        m.repositoryId = r.string();
+        break;
+      }
+      case 4: {
+        m.password = readBytes(r);
+        break;
+      }
+      case 5: {
+        m.credentials = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RepositoryAccess = messageType('shoal.v1.RepositoryAccess', createRepositoryAccess, writeRepositoryAccess, readRepositoryAccess);
+
+export function createUploadVolumeRequest(init) {
+  return { work: undefined, repository: undefined, clusterId: '', capturedAtMs: 0, ...init };
+}
+export function writeUploadVolumeRequest(m, w) {
+  if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
+  if (m.repository !== undefined) writeRepositoryAccess(m.repository, w.uint32(18).fork()).ldelim();
+  if (m.clusterId !== '') w.uint32(26).string(m.clusterId);
+  if (m.capturedAtMs !== 0) writeUint64(w.uint32(32), m.capturedAtMs);
+  return w;
+}
+export function readUploadVolumeRequest(r, end) {
+  const m = createUploadVolumeRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.work = readVolumeWork(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.repository = readRepositoryAccess(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.clusterId = r.string();
+        break;
+      }
+      case 4: {
+        m.capturedAtMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UploadVolumeRequest = messageType('shoal.v1.UploadVolumeRequest', createUploadVolumeRequest, writeUploadVolumeRequest, readUploadVolumeRequest);
+
+export function createDownloadVolumeRequest(init) {
+  return { work: undefined, repository: undefined, backupId: '', ...init };
+}
+export function writeDownloadVolumeRequest(m, w) {
+  if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
+  if (m.repository !== undefined) writeRepositoryAccess(m.repository, w.uint32(18).fork()).ldelim();
+  if (m.backupId !== '') w.uint32(26).string(m.backupId);
+  return w;
+}
+export function readDownloadVolumeRequest(r, end) {
+  const m = createDownloadVolumeRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.work = readVolumeWork(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.repository = readRepositoryAccess(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.backupId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const DownloadVolumeRequest = messageType('shoal.v1.DownloadVolumeRequest', createDownloadVolumeRequest, writeDownloadVolumeRequest, readDownloadVolumeRequest);
+
 export function createWatchTablesRequest(init) {
   return { wireguardKey: '', underlayMtu: 0, lacks: [], known: [], ...init };
 }
@@ -3483,6 +4021,94 @@ export const AgentService = {
       response: RestoreVolumeResponse,
       requestStream: true,
       responseStream: false,
+      roles: ["manager"],
+    },
+    adoptVolumes: {
+      path: '/shoal.v1.Agent/AdoptVolumes',
+      request: AdoptVolumesRequest,
+      response: AdoptVolumesResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    stageVolumes: {
+      path: '/shoal.v1.Agent/StageVolumes',
+      request: StageVolumesRequest,
+      response: VolumeWorkResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    sealVolumes: {
+      path: '/shoal.v1.Agent/SealVolumes',
+      request: VolumeWork,
+      response: VolumeWorkResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    fenceVolumes: {
+      path: '/shoal.v1.Agent/FenceVolumes',
+      request: VolumeWork,
+      response: VolumeWorkResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    publishVolumes: {
+      path: '/shoal.v1.Agent/PublishVolumes',
+      request: PublishVolumesRequest,
+      response: VolumeWorkResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    releaseVolumes: {
+      path: '/shoal.v1.Agent/ReleaseVolumes',
+      request: VolumeWork,
+      response: VolumeWorkResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    setAsideVolume: {
+      path: '/shoal.v1.Agent/SetAsideVolume',
+      request: SetAsideVolumeRequest,
+      response: SetAsideVolumeResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    removeMovedCopy: {
+      path: '/shoal.v1.Agent/RemoveMovedCopy',
+      request: RemoveMovedCopyRequest,
+      response: VolumeWorkResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    captureVolumes: {
+      path: '/shoal.v1.Agent/CaptureVolumes',
+      request: CaptureVolumesRequest,
+      response: VolumeProgress,
+      requestStream: false,
+      responseStream: true,
+      roles: ["manager"],
+    },
+    uploadVolume: {
+      path: '/shoal.v1.Agent/UploadVolume',
+      request: UploadVolumeRequest,
+      response: VolumeProgress,
+      requestStream: false,
+      responseStream: true,
+      roles: ["manager"],
+    },
+    downloadVolume: {
+      path: '/shoal.v1.Agent/DownloadVolume',
+      request: DownloadVolumeRequest,
+      response: VolumeProgress,
+      requestStream: false,
+      responseStream: true,
       roles: ["manager"],
     },
     readLogs: {

@@ -5,6 +5,24 @@ import type { Reader, Writer } from '#proto/codec/runtime';
 import type { Any, BoolValue, Duration, Int64Value, Timestamp } from './google.js';
 import type { Message } from './raft.js';
 
+export declare const VolumeOperationKind: {
+  readonly MOVE: 0;
+  readonly RESTORE: 1;
+  readonly BACKUP: 2;
+};
+export type VolumeOperationKind = (typeof VolumeOperationKind)[keyof typeof VolumeOperationKind];
+
+export declare const VolumeOperationPhase: {
+  readonly COPYING: 0;
+  readonly STOPPING: 1;
+  readonly COMMITTED: 2;
+  readonly ABORTING: 3;
+  readonly UPLOADING: 4;
+  readonly SUCCEEDED: 5;
+  readonly FAILED: 6;
+};
+export type VolumeOperationPhase = (typeof VolumeOperationPhase)[keyof typeof VolumeOperationPhase];
+
 export declare const NodeSpecMembership: {
   readonly PENDING: 0;
   readonly ACCEPTED: 1;
@@ -341,6 +359,387 @@ export declare const HealthCheckResponseServingStatus: {
   readonly NOT_SERVING: 2;
 };
 export type HealthCheckResponseServingStatus = (typeof HealthCheckResponseServingStatus)[keyof typeof HealthCheckResponseServingStatus];
+
+/** A restic repository. Stored as the payload of a Resource. It has no credentials itself. */
+export interface BackupTarget {
+  readonly spec: BackupTargetSpec | undefined;
+  /** Of the repository. A node that finds another one at the URL refuses to use it. */
+  readonly repositoryId: string;
+  readonly createdAt: Timestamp | undefined;
+  /** The newest backup of the cluster's state, and why the newest attempt failed, if it did. */
+  readonly lastStateBackup: Backup | undefined;
+  readonly stateError: string;
+  readonly prunedAt: Timestamp | undefined;
+  readonly pruneError: string;
+}
+export declare const BackupTarget: MessageType<BackupTarget>;
+export declare function createBackupTarget(init?: Partial<BackupTarget>): BackupTarget;
+export declare function readBackupTarget(reader: Reader, end: number): BackupTarget;
+export declare function writeBackupTarget(message: BackupTarget, writer: Writer): Writer;
+
+export interface BackupTargetSpec {
+  readonly name: string;
+  /** As restic takes it: `s3:…`, `sftp:…`, `rest:…` or an absolute path. */
+  readonly url: string;
+  /** Names of secrets: the repository's password, and the credentials of its storage. */
+  readonly passwordSecret: string;
+  readonly secret: string;
+  /** For the state of the cluster; empty for the defaults. */
+  readonly schedule: string;
+  readonly keep: string;
+}
+export declare const BackupTargetSpec: MessageType<BackupTargetSpec>;
+export declare function createBackupTargetSpec(init?: Partial<BackupTargetSpec>): BackupTargetSpec;
+export declare function readBackupTargetSpec(reader: Reader, end: number): BackupTargetSpec;
+export declare function writeBackupTargetSpec(message: BackupTargetSpec, writer: Writer): Writer;
+
+export interface CreateBackupTargetRequest {
+  readonly spec: BackupTargetSpec | undefined;
+}
+export declare const CreateBackupTargetRequest: MessageType<CreateBackupTargetRequest>;
+export declare function createCreateBackupTargetRequest(init?: Partial<CreateBackupTargetRequest>): CreateBackupTargetRequest;
+export declare function readCreateBackupTargetRequest(reader: Reader, end: number): CreateBackupTargetRequest;
+export declare function writeCreateBackupTargetRequest(message: CreateBackupTargetRequest, writer: Writer): Writer;
+
+export interface UpdateBackupTargetRequest {
+  readonly spec: BackupTargetSpec | undefined;
+}
+export declare const UpdateBackupTargetRequest: MessageType<UpdateBackupTargetRequest>;
+export declare function createUpdateBackupTargetRequest(init?: Partial<UpdateBackupTargetRequest>): UpdateBackupTargetRequest;
+export declare function readUpdateBackupTargetRequest(reader: Reader, end: number): UpdateBackupTargetRequest;
+export declare function writeUpdateBackupTargetRequest(message: UpdateBackupTargetRequest, writer: Writer): Writer;
+
+export interface BackupTargetResponse {
+  readonly target: BackupTarget | undefined;
+  /** The repository did not exist before. */
+  readonly isNew: boolean;
+  readonly warnings: readonly string[];
+}
+export declare const BackupTargetResponse: MessageType<BackupTargetResponse>;
+export declare function createBackupTargetResponse(init?: Partial<BackupTargetResponse>): BackupTargetResponse;
+export declare function readBackupTargetResponse(reader: Reader, end: number): BackupTargetResponse;
+export declare function writeBackupTargetResponse(message: BackupTargetResponse, writer: Writer): Writer;
+
+export interface RemoveBackupTargetRequest {
+  readonly name: string;
+}
+export declare const RemoveBackupTargetRequest: MessageType<RemoveBackupTargetRequest>;
+export declare function createRemoveBackupTargetRequest(init?: Partial<RemoveBackupTargetRequest>): RemoveBackupTargetRequest;
+export declare function readRemoveBackupTargetRequest(reader: Reader, end: number): RemoveBackupTargetRequest;
+export declare function writeRemoveBackupTargetRequest(message: RemoveBackupTargetRequest, writer: Writer): Writer;
+
+export interface RemoveBackupTargetResponse {
+}
+export declare const RemoveBackupTargetResponse: MessageType<RemoveBackupTargetResponse>;
+export declare function createRemoveBackupTargetResponse(init?: Partial<RemoveBackupTargetResponse>): RemoveBackupTargetResponse;
+export declare function readRemoveBackupTargetResponse(reader: Reader, end: number): RemoveBackupTargetResponse;
+export declare function writeRemoveBackupTargetResponse(message: RemoveBackupTargetResponse, writer: Writer): Writer;
+
+export interface GetBackupStatusRequest {
+}
+export declare const GetBackupStatusRequest: MessageType<GetBackupStatusRequest>;
+export declare function createGetBackupStatusRequest(init?: Partial<GetBackupStatusRequest>): GetBackupStatusRequest;
+export declare function readGetBackupStatusRequest(reader: Reader, end: number): GetBackupStatusRequest;
+export declare function writeGetBackupStatusRequest(message: GetBackupStatusRequest, writer: Writer): Writer;
+
+/** What the store knows. No repository is asked. */
+export interface BackupStatus {
+  readonly targets: readonly BackupTargetStatus[];
+  /** Each volume that has backups or should have some, also of nodes that are down or removed. */
+  readonly volumes: readonly VolumeBackupStatus[];
+}
+export declare const BackupStatus: MessageType<BackupStatus>;
+export declare function createBackupStatus(init?: Partial<BackupStatus>): BackupStatus;
+export declare function readBackupStatus(reader: Reader, end: number): BackupStatus;
+export declare function writeBackupStatus(message: BackupStatus, writer: Writer): Writer;
+
+export interface BackupTargetStatus {
+  readonly target: BackupTarget | undefined;
+  /** Why the backups of the cluster's state need attention; empty if they do not. */
+  readonly warning: string;
+}
+export declare const BackupTargetStatus: MessageType<BackupTargetStatus>;
+export declare function createBackupTargetStatus(init?: Partial<BackupTargetStatus>): BackupTargetStatus;
+export declare function readBackupTargetStatus(reader: Reader, end: number): BackupTargetStatus;
+export declare function writeBackupTargetStatus(message: BackupTargetStatus, writer: Writer): Writer;
+
+export interface VolumeBackupStatus {
+  /** Its id is empty before the first attempt. */
+  readonly volume: TrackedVolume | undefined;
+  /** From the settings; empty if no service has any now. */
+  readonly serviceName: string;
+  readonly target: string;
+  readonly schedule: string;
+  readonly nextAt: Timestamp | undefined;
+  /** Why its backups need attention: the newest has failed or is overdue. Empty if they do not. */
+  readonly warning: string;
+}
+export declare const VolumeBackupStatus: MessageType<VolumeBackupStatus>;
+export declare function createVolumeBackupStatus(init?: Partial<VolumeBackupStatus>): VolumeBackupStatus;
+export declare function readVolumeBackupStatus(reader: Reader, end: number): VolumeBackupStatus;
+export declare function writeVolumeBackupStatus(message: VolumeBackupStatus, writer: Writer): Writer;
+
+export interface ListBackupsRequest {
+  /** Empty for all targets, and for all volumes with the state of the cluster. */
+  readonly target: string;
+  readonly volumeName: string;
+}
+export declare const ListBackupsRequest: MessageType<ListBackupsRequest>;
+export declare function createListBackupsRequest(init?: Partial<ListBackupsRequest>): ListBackupsRequest;
+export declare function readListBackupsRequest(reader: Reader, end: number): ListBackupsRequest;
+export declare function writeListBackupsRequest(message: ListBackupsRequest, writer: Writer): Writer;
+
+/** What the repositories have, oldest first. */
+export interface ListBackupsResponse {
+  readonly backups: readonly Backup[];
+  /** About targets that could not be read. */
+  readonly warnings: readonly string[];
+}
+export declare const ListBackupsResponse: MessageType<ListBackupsResponse>;
+export declare function createListBackupsResponse(init?: Partial<ListBackupsResponse>): ListBackupsResponse;
+export declare function readListBackupsResponse(reader: Reader, end: number): ListBackupsResponse;
+export declare function writeListBackupsResponse(message: ListBackupsResponse, writer: Writer): Writer;
+
+export interface RunBackupRequest {
+  /** Empty for the state of the cluster. */
+  readonly volumeName: string;
+  /** Empty for each node that has the volume. */
+  readonly node: string;
+  /** Empty for the one in the volume's settings, or the only one. */
+  readonly target: string;
+}
+export declare const RunBackupRequest: MessageType<RunBackupRequest>;
+export declare function createRunBackupRequest(init?: Partial<RunBackupRequest>): RunBackupRequest;
+export declare function readRunBackupRequest(reader: Reader, end: number): RunBackupRequest;
+export declare function writeRunBackupRequest(message: RunBackupRequest, writer: Writer): Writer;
+
+export interface RunBackupResponse {
+  /** Backups of volumes have begun; those of the state are complete. */
+  readonly operations: readonly VolumeOperationStatus[];
+  readonly stateBackups: readonly Backup[];
+}
+export declare const RunBackupResponse: MessageType<RunBackupResponse>;
+export declare function createRunBackupResponse(init?: Partial<RunBackupResponse>): RunBackupResponse;
+export declare function readRunBackupResponse(reader: Reader, end: number): RunBackupResponse;
+export declare function writeRunBackupResponse(message: RunBackupResponse, writer: Writer): Writer;
+
+export interface RestoreBackupRequest {
+  readonly volumeName: string;
+  /** The present or last owner, if several volumes have the name. */
+  readonly fromNode: string;
+  /** Empty for the owner or, in a recovery, for the scheduler's choice. */
+  readonly toNode: string;
+  /** The newest backup up to this time, or the one with this id or prefix; else the newest. */
+  readonly at: Timestamp | undefined;
+  readonly backupId: string;
+  readonly target: string;
+  /** The owner is down or removed. Without this, such a restore is refused. */
+  readonly isRecovery: boolean;
+  /** In a recovery, other volumes of the same tasks start empty if they have no backup. */
+  readonly allowsEmpty: boolean;
+  /** Only returns the operation that would begin. */
+  readonly isDryRun: boolean;
+}
+export declare const RestoreBackupRequest: MessageType<RestoreBackupRequest>;
+export declare function createRestoreBackupRequest(init?: Partial<RestoreBackupRequest>): RestoreBackupRequest;
+export declare function readRestoreBackupRequest(reader: Reader, end: number): RestoreBackupRequest;
+export declare function writeRestoreBackupRequest(message: RestoreBackupRequest, writer: Writer): Writer;
+
+/** A local volume that has been backed up or moved, or is about to be. Volumes of one name on several nodes have different data, and so different records. The record outlives the owner node. */
+export interface TrackedVolume {
+  /** Random. The owner stores it beside the data, and each backup has it as a tag. */
+  readonly id: string;
+  readonly name: string;
+  /** The owner: the only node whose copy may be used. */
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** Begins at 1, and rises with each move and restore. A copy with a lower one is outdated. */
+  readonly generation: number;
+  /** The owner has stored the id. From then on, a volume of that name without it is another volume. */
+  readonly isAdopted: boolean;
+  /** A user has removed the volume, or a restore has replaced it by another. Its backups stay. */
+  readonly isRetired: boolean;
+  readonly formerCopies: readonly FormerCopy[];
+  /** The newest complete backup. */
+  readonly lastBackup: Backup | undefined;
+  /** Why the newest attempt of a backup failed; empty if it succeeded. */
+  readonly backupError: string;
+  /** The last time of the schedule for which a backup was begun. */
+  readonly backupDueAt: Timestamp | undefined;
+  readonly createdAt: Timestamp | undefined;
+}
+export declare const TrackedVolume: MessageType<TrackedVolume>;
+export declare function createTrackedVolume(init?: Partial<TrackedVolume>): TrackedVolume;
+export declare function readTrackedVolume(reader: Reader, end: number): TrackedVolume;
+export declare function writeTrackedVolume(message: TrackedVolume, writer: Writer): Writer;
+
+/** The copy that a former owner has. */
+export interface FormerCopy {
+  readonly nodeId: string;
+  readonly generation: number;
+  /** The volume that it has become; empty until the node has set it aside. */
+  readonly asideName: string;
+  /** Only after a move. Other copies have data that exists nowhere else, and are never deleted. */
+  readonly expiresAt: Timestamp | undefined;
+}
+export declare const FormerCopy: MessageType<FormerCopy>;
+export declare function createFormerCopy(init?: Partial<FormerCopy>): FormerCopy;
+export declare function readFormerCopy(reader: Reader, end: number): FormerCopy;
+export declare function writeFormerCopy(message: FormerCopy, writer: Writer): Writer;
+
+/** A snapshot of restic. */
+export interface Backup {
+  readonly id: string;
+  readonly target: string;
+  /** The state that it holds: every write before this time is in it. */
+  readonly time: Timestamp | undefined;
+  /** Both are empty for the state of the cluster. */
+  readonly volumeId: string;
+  readonly volumeName: string;
+  readonly hostname: string;
+  /** Volumes that were frozen together have the same. */
+  readonly operationId: string;
+  readonly sizeBytes: number;
+}
+export declare const Backup: MessageType<Backup>;
+export declare function createBackup(init?: Partial<Backup>): Backup;
+export declare function readBackup(reader: Reader, end: number): Backup;
+export declare function writeBackup(message: Backup, writer: Writer): Writer;
+
+/** One move, restore or backup of the volumes that tasks use together. A volume has at most one operation that has not ended. */
+export interface VolumeOperation {
+  readonly id: string;
+  readonly kind: VolumeOperationKind;
+  readonly phase: VolumeOperationPhase;
+  readonly volumes: readonly OperationVolume[];
+  /** The owner at the beginning. It may be down or removed in a recovery. */
+  readonly fromNodeId: string;
+  readonly fromHostname: string;
+  /** The owner afterwards: the same node for a backup and for a restore in place. */
+  readonly toNodeId: string;
+  readonly toHostname: string;
+  /** The owner is not asked for anything, and keeps its copy until it returns. */
+  readonly isRecovery: boolean;
+  /** For a backup or a restore. */
+  readonly target: string;
+  /** For a backup: `pause`, `stop` or `none`, and the shell command to run in a task first. */
+  readonly quiesce: string;
+  readonly before: string;
+  /** Why it failed or is aborted. */
+  readonly error: string;
+  /** The leader began it because its node is drained. */
+  readonly isDrain: boolean;
+  readonly createdAt: Timestamp | undefined;
+  readonly endedAt: Timestamp | undefined;
+}
+export declare const VolumeOperation: MessageType<VolumeOperation>;
+export declare function createVolumeOperation(init?: Partial<VolumeOperation>): VolumeOperation;
+export declare function readVolumeOperation(reader: Reader, end: number): VolumeOperation;
+export declare function writeVolumeOperation(message: VolumeOperation, writer: Writer): Writer;
+
+export interface OperationVolume {
+  /** Of the `TrackedVolume`. */
+  readonly id: string;
+  readonly name: string;
+  /** At the beginning of the operation. */
+  readonly generation: number;
+  /** What a restore brings back, or what a backup has made. In a restore, a volume without one is copied from the owner or, in a recovery, starts empty. */
+  readonly backup: Backup | undefined;
+}
+export declare const OperationVolume: MessageType<OperationVolume>;
+export declare function createOperationVolume(init?: Partial<OperationVolume>): OperationVolume;
+export declare function readOperationVolume(reader: Reader, end: number): OperationVolume;
+export declare function writeOperationVolume(message: OperationVolume, writer: Writer): Writer;
+
+/** An operation with what only the leader's memory knows. */
+export interface VolumeOperationStatus {
+  readonly operation: VolumeOperation | undefined;
+  /** What it does or waits for now, for people. */
+  readonly message: string;
+  readonly doneBytes: number;
+  /** 0 if not known. */
+  readonly totalBytes: number;
+}
+export declare const VolumeOperationStatus: MessageType<VolumeOperationStatus>;
+export declare function createVolumeOperationStatus(init?: Partial<VolumeOperationStatus>): VolumeOperationStatus;
+export declare function readVolumeOperationStatus(reader: Reader, end: number): VolumeOperationStatus;
+export declare function writeVolumeOperationStatus(message: VolumeOperationStatus, writer: Writer): Writer;
+
+export interface MoveVolumeRequest {
+  readonly name: string;
+  /** Names or ids. `from_node` is needed if several nodes have the name. Without `to_node`, the scheduler chooses. */
+  readonly fromNode: string;
+  readonly toNode: string;
+}
+export declare const MoveVolumeRequest: MessageType<MoveVolumeRequest>;
+export declare function createMoveVolumeRequest(init?: Partial<MoveVolumeRequest>): MoveVolumeRequest;
+export declare function readMoveVolumeRequest(reader: Reader, end: number): MoveVolumeRequest;
+export declare function writeMoveVolumeRequest(message: MoveVolumeRequest, writer: Writer): Writer;
+
+export interface GetVolumeOperationRequest {
+  readonly id: string;
+}
+export declare const GetVolumeOperationRequest: MessageType<GetVolumeOperationRequest>;
+export declare function createGetVolumeOperationRequest(init?: Partial<GetVolumeOperationRequest>): GetVolumeOperationRequest;
+export declare function readGetVolumeOperationRequest(reader: Reader, end: number): GetVolumeOperationRequest;
+export declare function writeGetVolumeOperationRequest(message: GetVolumeOperationRequest, writer: Writer): Writer;
+
+export interface ListVolumeOperationsRequest {
+}
+export declare const ListVolumeOperationsRequest: MessageType<ListVolumeOperationsRequest>;
+export declare function createListVolumeOperationsRequest(init?: Partial<ListVolumeOperationsRequest>): ListVolumeOperationsRequest;
+export declare function readListVolumeOperationsRequest(reader: Reader, end: number): ListVolumeOperationsRequest;
+export declare function writeListVolumeOperationsRequest(message: ListVolumeOperationsRequest, writer: Writer): Writer;
+
+export interface ListVolumeOperationsResponse {
+  readonly operations: readonly VolumeOperationStatus[];
+}
+export declare const ListVolumeOperationsResponse: MessageType<ListVolumeOperationsResponse>;
+export declare function createListVolumeOperationsResponse(init?: Partial<ListVolumeOperationsResponse>): ListVolumeOperationsResponse;
+export declare function readListVolumeOperationsResponse(reader: Reader, end: number): ListVolumeOperationsResponse;
+export declare function writeListVolumeOperationsResponse(message: ListVolumeOperationsResponse, writer: Writer): Writer;
+
+export interface CancelVolumeOperationRequest {
+  readonly id: string;
+}
+export declare const CancelVolumeOperationRequest: MessageType<CancelVolumeOperationRequest>;
+export declare function createCancelVolumeOperationRequest(init?: Partial<CancelVolumeOperationRequest>): CancelVolumeOperationRequest;
+export declare function readCancelVolumeOperationRequest(reader: Reader, end: number): CancelVolumeOperationRequest;
+export declare function writeCancelVolumeOperationRequest(message: CancelVolumeOperationRequest, writer: Writer): Writer;
+
+export interface GetNodeDrainRequest {
+  readonly nodeId: string;
+}
+export declare const GetNodeDrainRequest: MessageType<GetNodeDrainRequest>;
+export declare function createGetNodeDrainRequest(init?: Partial<GetNodeDrainRequest>): GetNodeDrainRequest;
+export declare function readGetNodeDrainRequest(reader: Reader, end: number): GetNodeDrainRequest;
+export declare function writeGetNodeDrainRequest(message: GetNodeDrainRequest, writer: Writer): Writer;
+
+/** How far the drain of a node is. */
+export interface NodeDrain {
+  /** Tasks on the node that have not ended. */
+  readonly tasksLeft: number;
+  /** The volumes that are still on the node. */
+  readonly volumes: readonly DrainedVolume[];
+}
+export declare const NodeDrain: MessageType<NodeDrain>;
+export declare function createNodeDrain(init?: Partial<NodeDrain>): NodeDrain;
+export declare function readNodeDrain(reader: Reader, end: number): NodeDrain;
+export declare function writeNodeDrain(message: NodeDrain, writer: Writer): Writer;
+
+export interface DrainedVolume {
+  readonly name: string;
+  /** Its newest move in this drain; absent while it waits for its turn. */
+  readonly move: VolumeOperationStatus | undefined;
+  /** Why it cannot move. */
+  readonly refusal: string;
+  /** Whether a task runs with it or waits for it. */
+  readonly isNeeded: boolean;
+}
+export declare const DrainedVolume: MessageType<DrainedVolume>;
+export declare function createDrainedVolume(init?: Partial<DrainedVolume>): DrainedVolume;
+export declare function readDrainedVolume(reader: Reader, end: number): DrainedVolume;
+export declare function writeDrainedVolume(message: DrainedVolume, writer: Writer): Writer;
 
 export interface GetRootCACertificateRequest {
 }
@@ -1171,11 +1570,26 @@ export interface NodeDescription {
   readonly cgroupVersion: number;
   /** Absent for Docker Engines and for nodes before version 0.3.0, which know no routes. */
   readonly edge: EdgeSupport | undefined;
+  /** Absent for Docker Engines and for nodes before version 0.3.0, which cannot move volumes. */
+  readonly volumeSupport: VolumeSupport | undefined;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
 export declare function readNodeDescription(reader: Reader, end: number): NodeDescription;
 export declare function writeNodeDescription(message: NodeDescription, writer: Writer): Writer;
+
+/** Shoal only. What a node has to move and back up volumes. */
+export interface VolumeSupport {
+  /** Empty if the program is not installed. */
+  readonly rsyncVersion: string;
+  readonly resticVersion: string;
+  /** The operations for which the node has a fence or a copy. */
+  readonly operationIds: readonly string[];
+}
+export declare const VolumeSupport: MessageType<VolumeSupport>;
+export declare function createVolumeSupport(init?: Partial<VolumeSupport>): VolumeSupport;
+export declare function readVolumeSupport(reader: Reader, end: number): VolumeSupport;
+export declare function writeVolumeSupport(message: VolumeSupport, writer: Writer): Writer;
 
 /** Shoal only. Whether a node can serve routes. */
 export interface EdgeSupport {
@@ -1201,6 +1615,11 @@ export interface NodeVolume {
   readonly optionsDigest: string;
   /** The node cannot read the volume's record, so its options are not known. */
   readonly isDamaged: boolean;
+  /** See `TrackedVolume`. Empty for other volumes, and for copies that are set aside. */
+  readonly trackedId: string;
+  readonly generation: number;
+  /** For a copy that is set aside: `moved`, `outdated` or `replaced`. */
+  readonly setAside: string;
 }
 export declare const NodeVolume: MessageType<NodeVolume>;
 export declare function createNodeVolume(init?: Partial<NodeVolume>): NodeVolume;
@@ -4721,6 +5140,18 @@ export declare const ControlService: {
     readonly removeTakeoverGroup: Method<RemoveTakeoverGroupRequest, RemoveTakeoverGroupResponse, false, false>;
     readonly syncTakeover: Method<TakeoverPart, TakeoverResults, false, false>;
     readonly compareTakeover: Method<TakeoverPart, TakeoverResults, false, false>;
+    readonly moveVolume: Method<MoveVolumeRequest, VolumeOperationStatus, false, false>;
+    readonly getVolumeOperation: Method<GetVolumeOperationRequest, VolumeOperationStatus, false, false>;
+    readonly listVolumeOperations: Method<ListVolumeOperationsRequest, ListVolumeOperationsResponse, false, false>;
+    readonly cancelVolumeOperation: Method<CancelVolumeOperationRequest, VolumeOperationStatus, false, false>;
+    readonly getNodeDrain: Method<GetNodeDrainRequest, NodeDrain, false, false>;
+    readonly createBackupTarget: Method<CreateBackupTargetRequest, BackupTargetResponse, false, false>;
+    readonly updateBackupTarget: Method<UpdateBackupTargetRequest, BackupTargetResponse, false, false>;
+    readonly removeBackupTarget: Method<RemoveBackupTargetRequest, RemoveBackupTargetResponse, false, false>;
+    readonly getBackupStatus: Method<GetBackupStatusRequest, BackupStatus, false, false>;
+    readonly listBackups: Method<ListBackupsRequest, ListBackupsResponse, false, false>;
+    readonly runBackup: Method<RunBackupRequest, RunBackupResponse, false, false>;
+    readonly restoreBackup: Method<RestoreBackupRequest, VolumeOperationStatus, false, false>;
     readonly recordAudit: Method<RecordAuditRequest, RecordAuditResponse, false, false>;
   };
 };

@@ -4,6 +4,22 @@ import { emptyBytes, messageType, readBytes, readEnd, readInt64, readUint64, set
 import { Any, createAny, readAny, writeAny, BoolValue, createBoolValue, readBoolValue, writeBoolValue, Duration, createDuration, readDuration, writeDuration, Int64Value, createInt64Value, readInt64Value, writeInt64Value, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from './google.js';
 import { Message, createMessage, readMessage, writeMessage } from './raft.js';
 
+export const VolumeOperationKind = globalThis.Object.freeze({
+  MOVE: 0,
+  RESTORE: 1,
+  BACKUP: 2,
+});
+
+export const VolumeOperationPhase = globalThis.Object.freeze({
+  COPYING: 0,
+  STOPPING: 1,
+  COMMITTED: 2,
+  ABORTING: 3,
+  UPLOADING: 4,
+  SUCCEEDED: 5,
+  FAILED: 6,
+});
+
 export const NodeSpecMembership = globalThis.Object.freeze({
   PENDING: 0,
   ACCEPTED: 1,
@@ -295,6 +311,1116 @@ export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
   SERVING: 1,
   NOT_SERVING: 2,
 });
+
+export function createBackupTarget(init) {
+  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', ...init };
+}
+export function writeBackupTarget(m, w) {
+  if (m.spec !== undefined) writeBackupTargetSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.repositoryId !== '') w.uint32(18).string(m.repositoryId);
+  if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(26).fork()).ldelim();
+  if (m.lastStateBackup !== undefined) writeBackup(m.lastStateBackup, w.uint32(34).fork()).ldelim();
+  if (m.stateError !== '') w.uint32(42).string(m.stateError);
+  if (m.prunedAt !== undefined) writeTimestamp(m.prunedAt, w.uint32(50).fork()).ldelim();
+  if (m.pruneError !== '') w.uint32(58).string(m.pruneError);
+  return w;
+}
+export function readBackupTarget(r, end) {
+  const m = createBackupTarget();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readBackupTargetSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.repositoryId = r.string();
+        break;
+      }
+      case 3: {
+        m.createdAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.lastStateBackup = readBackup(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.stateError = r.string();
+        break;
+      }
+      case 6: {
+        m.prunedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.pruneError = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BackupTarget = messageType('docker.swarmkit.v1.BackupTarget', createBackupTarget, writeBackupTarget, readBackupTarget);
+
+export function createBackupTargetSpec(init) {
+  return { name: '', url: '', passwordSecret: '', secret: '', schedule: '', keep: '', ...init };
+}
+export function writeBackupTargetSpec(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.url !== '') w.uint32(18).string(m.url);
+  if (m.passwordSecret !== '') w.uint32(26).string(m.passwordSecret);
+  if (m.secret !== '') w.uint32(34).string(m.secret);
+  if (m.schedule !== '') w.uint32(42).string(m.schedule);
+  if (m.keep !== '') w.uint32(50).string(m.keep);
+  return w;
+}
+export function readBackupTargetSpec(r, end) {
+  const m = createBackupTargetSpec();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.url = r.string();
+        break;
+      }
+      case 3: {
+        m.passwordSecret = r.string();
+        break;
+      }
+      case 4: {
+        m.secret = r.string();
+        break;
+      }
+      case 5: {
+        m.schedule = r.string();
+        break;
+      }
+      case 6: {
+        m.keep = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BackupTargetSpec = messageType('docker.swarmkit.v1.BackupTargetSpec', createBackupTargetSpec, writeBackupTargetSpec, readBackupTargetSpec);
+
+export function createCreateBackupTargetRequest(init) {
+  return { spec: undefined, ...init };
+}
+export function writeCreateBackupTargetRequest(m, w) {
+  if (m.spec !== undefined) writeBackupTargetSpec(m.spec, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readCreateBackupTargetRequest(r, end) {
+  const m = createCreateBackupTargetRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readBackupTargetSpec(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CreateBackupTargetRequest = messageType('docker.swarmkit.v1.CreateBackupTargetRequest', createCreateBackupTargetRequest, writeCreateBackupTargetRequest, readCreateBackupTargetRequest);
+
+export function createUpdateBackupTargetRequest(init) {
+  return { spec: undefined, ...init };
+}
+export function writeUpdateBackupTargetRequest(m, w) {
+  if (m.spec !== undefined) writeBackupTargetSpec(m.spec, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readUpdateBackupTargetRequest(r, end) {
+  const m = createUpdateBackupTargetRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readBackupTargetSpec(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UpdateBackupTargetRequest = messageType('docker.swarmkit.v1.UpdateBackupTargetRequest', createUpdateBackupTargetRequest, writeUpdateBackupTargetRequest, readUpdateBackupTargetRequest);
+
+export function createBackupTargetResponse(init) {
+  return { target: undefined, isNew: false, warnings: [], ...init };
+}
+export function writeBackupTargetResponse(m, w) {
+  if (m.target !== undefined) writeBackupTarget(m.target, w.uint32(10).fork()).ldelim();
+  if (m.isNew !== false) w.uint32(16).bool(m.isNew);
+  for (const v of m.warnings) w.uint32(26).string(v);
+  return w;
+}
+export function readBackupTargetResponse(r, end) {
+  const m = createBackupTargetResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.target = readBackupTarget(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.isNew = r.bool();
+        break;
+      }
+      case 3: {
+        m.warnings.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BackupTargetResponse = messageType('docker.swarmkit.v1.BackupTargetResponse', createBackupTargetResponse, writeBackupTargetResponse, readBackupTargetResponse);
+
+export function createRemoveBackupTargetRequest(init) {
+  return { name: '', ...init };
+}
+export function writeRemoveBackupTargetRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  return w;
+}
+export function readRemoveBackupTargetRequest(r, end) {
+  const m = createRemoveBackupTargetRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RemoveBackupTargetRequest = messageType('docker.swarmkit.v1.RemoveBackupTargetRequest', createRemoveBackupTargetRequest, writeRemoveBackupTargetRequest, readRemoveBackupTargetRequest);
+
+export function createRemoveBackupTargetResponse(init) {
+  return { ...init };
+}
+export function writeRemoveBackupTargetResponse(m, w) {
+  return w;
+}
+export function readRemoveBackupTargetResponse(r, end) {
+  const m = createRemoveBackupTargetResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RemoveBackupTargetResponse = messageType('docker.swarmkit.v1.RemoveBackupTargetResponse', createRemoveBackupTargetResponse, writeRemoveBackupTargetResponse, readRemoveBackupTargetResponse);
+
+export function createGetBackupStatusRequest(init) {
+  return { ...init };
+}
+export function writeGetBackupStatusRequest(m, w) {
+  return w;
+}
+export function readGetBackupStatusRequest(r, end) {
+  const m = createGetBackupStatusRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetBackupStatusRequest = messageType('docker.swarmkit.v1.GetBackupStatusRequest', createGetBackupStatusRequest, writeGetBackupStatusRequest, readGetBackupStatusRequest);
+
+export function createBackupStatus(init) {
+  return { targets: [], volumes: [], ...init };
+}
+export function writeBackupStatus(m, w) {
+  for (const v of m.targets) writeBackupTargetStatus(v, w.uint32(10).fork()).ldelim();
+  for (const v of m.volumes) writeVolumeBackupStatus(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readBackupStatus(r, end) {
+  const m = createBackupStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.targets.push(readBackupTargetStatus(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.volumes.push(readVolumeBackupStatus(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BackupStatus = messageType('docker.swarmkit.v1.BackupStatus', createBackupStatus, writeBackupStatus, readBackupStatus);
+
+export function createBackupTargetStatus(init) {
+  return { target: undefined, warning: '', ...init };
+}
+export function writeBackupTargetStatus(m, w) {
+  if (m.target !== undefined) writeBackupTarget(m.target, w.uint32(10).fork()).ldelim();
+  if (m.warning !== '') w.uint32(18).string(m.warning);
+  return w;
+}
+export function readBackupTargetStatus(r, end) {
+  const m = createBackupTargetStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.target = readBackupTarget(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.warning = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BackupTargetStatus = messageType('docker.swarmkit.v1.BackupTargetStatus', createBackupTargetStatus, writeBackupTargetStatus, readBackupTargetStatus);
+
+export function createVolumeBackupStatus(init) {
+  return { volume: undefined, serviceName: '', target: '', schedule: '', nextAt: undefined, warning: '', ...init };
+}
+export function writeVolumeBackupStatus(m, w) {
+  if (m.volume !== undefined) writeTrackedVolume(m.volume, w.uint32(10).fork()).ldelim();
+  if (m.serviceName !== '') w.uint32(18).string(m.serviceName);
+  if (m.target !== '') w.uint32(26).string(m.target);
+  if (m.schedule !== '') w.uint32(34).string(m.schedule);
+  if (m.nextAt !== undefined) writeTimestamp(m.nextAt, w.uint32(42).fork()).ldelim();
+  if (m.warning !== '') w.uint32(50).string(m.warning);
+  return w;
+}
+export function readVolumeBackupStatus(r, end) {
+  const m = createVolumeBackupStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.volume = readTrackedVolume(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.serviceName = r.string();
+        break;
+      }
+      case 3: {
+        m.target = r.string();
+        break;
+      }
+      case 4: {
+        m.schedule = r.string();
+        break;
+      }
+      case 5: {
+        m.nextAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.warning = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeBackupStatus = messageType('docker.swarmkit.v1.VolumeBackupStatus', createVolumeBackupStatus, writeVolumeBackupStatus, readVolumeBackupStatus);
+
+export function createListBackupsRequest(init) {
+  return { target: '', volumeName: '', ...init };
+}
+export function writeListBackupsRequest(m, w) {
+  if (m.target !== '') w.uint32(10).string(m.target);
+  if (m.volumeName !== '') w.uint32(18).string(m.volumeName);
+  return w;
+}
+export function readListBackupsRequest(r, end) {
+  const m = createListBackupsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.target = r.string();
+        break;
+      }
+      case 2: {
+        m.volumeName = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListBackupsRequest = messageType('docker.swarmkit.v1.ListBackupsRequest', createListBackupsRequest, writeListBackupsRequest, readListBackupsRequest);
+
+export function createListBackupsResponse(init) {
+  return { backups: [], warnings: [], ...init };
+}
+export function writeListBackupsResponse(m, w) {
+  for (const v of m.backups) writeBackup(v, w.uint32(10).fork()).ldelim();
+  for (const v of m.warnings) w.uint32(18).string(v);
+  return w;
+}
+export function readListBackupsResponse(r, end) {
+  const m = createListBackupsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.backups.push(readBackup(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.warnings.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListBackupsResponse = messageType('docker.swarmkit.v1.ListBackupsResponse', createListBackupsResponse, writeListBackupsResponse, readListBackupsResponse);
+
+export function createRunBackupRequest(init) {
+  return { volumeName: '', node: '', target: '', ...init };
+}
+export function writeRunBackupRequest(m, w) {
+  if (m.volumeName !== '') w.uint32(10).string(m.volumeName);
+  if (m.node !== '') w.uint32(18).string(m.node);
+  if (m.target !== '') w.uint32(26).string(m.target);
+  return w;
+}
+export function readRunBackupRequest(r, end) {
+  const m = createRunBackupRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.volumeName = r.string();
+        break;
+      }
+      case 2: {
+        m.node = r.string();
+        break;
+      }
+      case 3: {
+        m.target = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RunBackupRequest = messageType('docker.swarmkit.v1.RunBackupRequest', createRunBackupRequest, writeRunBackupRequest, readRunBackupRequest);
+
+export function createRunBackupResponse(init) {
+  return { operations: [], stateBackups: [], ...init };
+}
+export function writeRunBackupResponse(m, w) {
+  for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(10).fork()).ldelim();
+  for (const v of m.stateBackups) writeBackup(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readRunBackupResponse(r, end) {
+  const m = createRunBackupResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.operations.push(readVolumeOperationStatus(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.stateBackups.push(readBackup(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RunBackupResponse = messageType('docker.swarmkit.v1.RunBackupResponse', createRunBackupResponse, writeRunBackupResponse, readRunBackupResponse);
+
+export function createRestoreBackupRequest(init) {
+  return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, ...init };
+}
+export function writeRestoreBackupRequest(m, w) {
+  if (m.volumeName !== '') w.uint32(10).string(m.volumeName);
+  if (m.fromNode !== '') w.uint32(18).string(m.fromNode);
+  if (m.toNode !== '') w.uint32(26).string(m.toNode);
+  if (m.at !== undefined) writeTimestamp(m.at, w.uint32(34).fork()).ldelim();
+  if (m.backupId !== '') w.uint32(42).string(m.backupId);
+  if (m.target !== '') w.uint32(50).string(m.target);
+  if (m.isRecovery !== false) w.uint32(56).bool(m.isRecovery);
+  if (m.allowsEmpty !== false) w.uint32(64).bool(m.allowsEmpty);
+  if (m.isDryRun !== false) w.uint32(72).bool(m.isDryRun);
+  return w;
+}
+export function readRestoreBackupRequest(r, end) {
+  const m = createRestoreBackupRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.volumeName = r.string();
+        break;
+      }
+      case 2: {
+        m.fromNode = r.string();
+        break;
+      }
+      case 3: {
+        m.toNode = r.string();
+        break;
+      }
+      case 4: {
+        m.at = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.backupId = r.string();
+        break;
+      }
+      case 6: {
+        m.target = r.string();
+        break;
+      }
+      case 7: {
+        m.isRecovery = r.bool();
+        break;
+      }
+      case 8: {
+        m.allowsEmpty = r.bool();
+        break;
+      }
+      case 9: {
+        m.isDryRun = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RestoreBackupRequest = messageType('docker.swarmkit.v1.RestoreBackupRequest', createRestoreBackupRequest, writeRestoreBackupRequest, readRestoreBackupRequest);
+
+export function createTrackedVolume(init) {
+  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: [], lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, ...init };
+}
+export function writeTrackedVolume(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.name !== '') w.uint32(18).string(m.name);
+  if (m.nodeId !== '') w.uint32(26).string(m.nodeId);
+  if (m.hostname !== '') w.uint32(34).string(m.hostname);
+  if (m.generation !== 0) writeUint64(w.uint32(40), m.generation);
+  if (m.isAdopted !== false) w.uint32(48).bool(m.isAdopted);
+  if (m.isRetired !== false) w.uint32(56).bool(m.isRetired);
+  for (const v of m.formerCopies) writeFormerCopy(v, w.uint32(66).fork()).ldelim();
+  if (m.lastBackup !== undefined) writeBackup(m.lastBackup, w.uint32(74).fork()).ldelim();
+  if (m.backupError !== '') w.uint32(82).string(m.backupError);
+  if (m.backupDueAt !== undefined) writeTimestamp(m.backupDueAt, w.uint32(90).fork()).ldelim();
+  if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(98).fork()).ldelim();
+  return w;
+}
+export function readTrackedVolume(r, end) {
+  const m = createTrackedVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.name = r.string();
+        break;
+      }
+      case 3: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 4: {
+        m.hostname = r.string();
+        break;
+      }
+      case 5: {
+        m.generation = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.isAdopted = r.bool();
+        break;
+      }
+      case 7: {
+        m.isRetired = r.bool();
+        break;
+      }
+      case 8: {
+        m.formerCopies.push(readFormerCopy(r, readEnd(r)));
+        break;
+      }
+      case 9: {
+        m.lastBackup = readBackup(r, readEnd(r));
+        break;
+      }
+      case 10: {
+        m.backupError = r.string();
+        break;
+      }
+      case 11: {
+        m.backupDueAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 12: {
+        m.createdAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TrackedVolume = messageType('docker.swarmkit.v1.TrackedVolume', createTrackedVolume, writeTrackedVolume, readTrackedVolume);
+
+export function createFormerCopy(init) {
+  return { nodeId: '', generation: 0, asideName: '', expiresAt: undefined, ...init };
+}
+export function writeFormerCopy(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.generation !== 0) writeUint64(w.uint32(16), m.generation);
+  if (m.asideName !== '') w.uint32(26).string(m.asideName);
+  if (m.expiresAt !== undefined) writeTimestamp(m.expiresAt, w.uint32(34).fork()).ldelim();
+  return w;
+}
+export function readFormerCopy(r, end) {
+  const m = createFormerCopy();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.generation = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.asideName = r.string();
+        break;
+      }
+      case 4: {
+        m.expiresAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FormerCopy = messageType('docker.swarmkit.v1.FormerCopy', createFormerCopy, writeFormerCopy, readFormerCopy);
+
+export function createBackup(init) {
+  return { id: '', target: '', time: undefined, volumeId: '', volumeName: '', hostname: '', operationId: '', sizeBytes: 0, ...init };
+}
+export function writeBackup(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.target !== '') w.uint32(18).string(m.target);
+  if (m.time !== undefined) writeTimestamp(m.time, w.uint32(26).fork()).ldelim();
+  if (m.volumeId !== '') w.uint32(34).string(m.volumeId);
+  if (m.volumeName !== '') w.uint32(42).string(m.volumeName);
+  if (m.hostname !== '') w.uint32(50).string(m.hostname);
+  if (m.operationId !== '') w.uint32(58).string(m.operationId);
+  if (m.sizeBytes !== 0) writeUint64(w.uint32(64), m.sizeBytes);
+  return w;
+}
+export function readBackup(r, end) {
+  const m = createBackup();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.target = r.string();
+        break;
+      }
+      case 3: {
+        m.time = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.volumeId = r.string();
+        break;
+      }
+      case 5: {
+        m.volumeName = r.string();
+        break;
+      }
+      case 6: {
+        m.hostname = r.string();
+        break;
+      }
+      case 7: {
+        m.operationId = r.string();
+        break;
+      }
+      case 8: {
+        m.sizeBytes = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Backup = messageType('docker.swarmkit.v1.Backup', createBackup, writeBackup, readBackup);
+
+export function createVolumeOperation(init) {
+  return { id: '', kind: 0, phase: 0, volumes: [], fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, ...init };
+}
+export function writeVolumeOperation(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.kind !== 0) w.uint32(16).int32(m.kind);
+  if (m.phase !== 0) w.uint32(24).int32(m.phase);
+  for (const v of m.volumes) writeOperationVolume(v, w.uint32(34).fork()).ldelim();
+  if (m.fromNodeId !== '') w.uint32(42).string(m.fromNodeId);
+  if (m.fromHostname !== '') w.uint32(50).string(m.fromHostname);
+  if (m.toNodeId !== '') w.uint32(58).string(m.toNodeId);
+  if (m.toHostname !== '') w.uint32(66).string(m.toHostname);
+  if (m.isRecovery !== false) w.uint32(72).bool(m.isRecovery);
+  if (m.target !== '') w.uint32(82).string(m.target);
+  if (m.quiesce !== '') w.uint32(90).string(m.quiesce);
+  if (m.before !== '') w.uint32(98).string(m.before);
+  if (m.error !== '') w.uint32(106).string(m.error);
+  if (m.isDrain !== false) w.uint32(112).bool(m.isDrain);
+  if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(122).fork()).ldelim();
+  if (m.endedAt !== undefined) writeTimestamp(m.endedAt, w.uint32(130).fork()).ldelim();
+  return w;
+}
+export function readVolumeOperation(r, end) {
+  const m = createVolumeOperation();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.kind = r.int32();
+        break;
+      }
+      case 3: {
+        m.phase = r.int32();
+        break;
+      }
+      case 4: {
+        m.volumes.push(readOperationVolume(r, readEnd(r)));
+        break;
+      }
+      case 5: {
+        m.fromNodeId = r.string();
+        break;
+      }
+      case 6: {
+        m.fromHostname = r.string();
+        break;
+      }
+      case 7: {
+        m.toNodeId = r.string();
+        break;
+      }
+      case 8: {
+        m.toHostname = r.string();
+        break;
+      }
+      case 9: {
+        m.isRecovery = r.bool();
+        break;
+      }
+      case 10: {
+        m.target = r.string();
+        break;
+      }
+      case 11: {
+        m.quiesce = r.string();
+        break;
+      }
+      case 12: {
+        m.before = r.string();
+        break;
+      }
+      case 13: {
+        m.error = r.string();
+        break;
+      }
+      case 14: {
+        m.isDrain = r.bool();
+        break;
+      }
+      case 15: {
+        m.createdAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 16: {
+        m.endedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeOperation = messageType('docker.swarmkit.v1.VolumeOperation', createVolumeOperation, writeVolumeOperation, readVolumeOperation);
+
+export function createOperationVolume(init) {
+  return { id: '', name: '', generation: 0, backup: undefined, ...init };
+}
+export function writeOperationVolume(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.name !== '') w.uint32(18).string(m.name);
+  if (m.generation !== 0) writeUint64(w.uint32(24), m.generation);
+  if (m.backup !== undefined) writeBackup(m.backup, w.uint32(34).fork()).ldelim();
+  return w;
+}
+export function readOperationVolume(r, end) {
+  const m = createOperationVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.name = r.string();
+        break;
+      }
+      case 3: {
+        m.generation = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.backup = readBackup(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const OperationVolume = messageType('docker.swarmkit.v1.OperationVolume', createOperationVolume, writeOperationVolume, readOperationVolume);
+
+export function createVolumeOperationStatus(init) {
+  return { operation: undefined, message: '', doneBytes: 0, totalBytes: 0, ...init };
+}
+export function writeVolumeOperationStatus(m, w) {
+  if (m.operation !== undefined) writeVolumeOperation(m.operation, w.uint32(10).fork()).ldelim();
+  if (m.message !== '') w.uint32(18).string(m.message);
+  if (m.doneBytes !== 0) writeUint64(w.uint32(24), m.doneBytes);
+  if (m.totalBytes !== 0) writeUint64(w.uint32(32), m.totalBytes);
+  return w;
+}
+export function readVolumeOperationStatus(r, end) {
+  const m = createVolumeOperationStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.operation = readVolumeOperation(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.message = r.string();
+        break;
+      }
+      case 3: {
+        m.doneBytes = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.totalBytes = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeOperationStatus = messageType('docker.swarmkit.v1.VolumeOperationStatus', createVolumeOperationStatus, writeVolumeOperationStatus, readVolumeOperationStatus);
+
+export function createMoveVolumeRequest(init) {
+  return { name: '', fromNode: '', toNode: '', ...init };
+}
+export function writeMoveVolumeRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.fromNode !== '') w.uint32(18).string(m.fromNode);
+  if (m.toNode !== '') w.uint32(26).string(m.toNode);
+  return w;
+}
+export function readMoveVolumeRequest(r, end) {
+  const m = createMoveVolumeRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.fromNode = r.string();
+        break;
+      }
+      case 3: {
+        m.toNode = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const MoveVolumeRequest = messageType('docker.swarmkit.v1.MoveVolumeRequest', createMoveVolumeRequest, writeMoveVolumeRequest, readMoveVolumeRequest);
+
+export function createGetVolumeOperationRequest(init) {
+  return { id: '', ...init };
+}
+export function writeGetVolumeOperationRequest(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  return w;
+}
+export function readGetVolumeOperationRequest(r, end) {
+  const m = createGetVolumeOperationRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetVolumeOperationRequest = messageType('docker.swarmkit.v1.GetVolumeOperationRequest', createGetVolumeOperationRequest, writeGetVolumeOperationRequest, readGetVolumeOperationRequest);
+
+export function createListVolumeOperationsRequest(init) {
+  return { ...init };
+}
+export function writeListVolumeOperationsRequest(m, w) {
+  return w;
+}
+export function readListVolumeOperationsRequest(r, end) {
+  const m = createListVolumeOperationsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListVolumeOperationsRequest = messageType('docker.swarmkit.v1.ListVolumeOperationsRequest', createListVolumeOperationsRequest, writeListVolumeOperationsRequest, readListVolumeOperationsRequest);
+
+export function createListVolumeOperationsResponse(init) {
+  return { operations: [], ...init };
+}
+export function writeListVolumeOperationsResponse(m, w) {
+  for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readListVolumeOperationsResponse(r, end) {
+  const m = createListVolumeOperationsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.operations.push(readVolumeOperationStatus(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListVolumeOperationsResponse = messageType('docker.swarmkit.v1.ListVolumeOperationsResponse', createListVolumeOperationsResponse, writeListVolumeOperationsResponse, readListVolumeOperationsResponse);
+
+export function createCancelVolumeOperationRequest(init) {
+  return { id: '', ...init };
+}
+export function writeCancelVolumeOperationRequest(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  return w;
+}
+export function readCancelVolumeOperationRequest(r, end) {
+  const m = createCancelVolumeOperationRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CancelVolumeOperationRequest = messageType('docker.swarmkit.v1.CancelVolumeOperationRequest', createCancelVolumeOperationRequest, writeCancelVolumeOperationRequest, readCancelVolumeOperationRequest);
+
+export function createGetNodeDrainRequest(init) {
+  return { nodeId: '', ...init };
+}
+export function writeGetNodeDrainRequest(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  return w;
+}
+export function readGetNodeDrainRequest(r, end) {
+  const m = createGetNodeDrainRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetNodeDrainRequest = messageType('docker.swarmkit.v1.GetNodeDrainRequest', createGetNodeDrainRequest, writeGetNodeDrainRequest, readGetNodeDrainRequest);
+
+export function createNodeDrain(init) {
+  return { tasksLeft: 0, volumes: [], ...init };
+}
+export function writeNodeDrain(m, w) {
+  if (m.tasksLeft !== 0) w.uint32(8).uint32(m.tasksLeft);
+  for (const v of m.volumes) writeDrainedVolume(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readNodeDrain(r, end) {
+  const m = createNodeDrain();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.tasksLeft = r.uint32();
+        break;
+      }
+      case 2: {
+        m.volumes.push(readDrainedVolume(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeDrain = messageType('docker.swarmkit.v1.NodeDrain', createNodeDrain, writeNodeDrain, readNodeDrain);
+
+export function createDrainedVolume(init) {
+  return { name: '', move: undefined, refusal: '', isNeeded: false, ...init };
+}
+export function writeDrainedVolume(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.move !== undefined) writeVolumeOperationStatus(m.move, w.uint32(18).fork()).ldelim();
+  if (m.refusal !== '') w.uint32(26).string(m.refusal);
+  if (m.isNeeded !== false) w.uint32(32).bool(m.isNeeded);
+  return w;
+}
+export function readDrainedVolume(r, end) {
+  const m = createDrainedVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.move = readVolumeOperationStatus(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.refusal = r.string();
+        break;
+      }
+      case 4: {
+        m.isNeeded = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const DrainedVolume = messageType('docker.swarmkit.v1.DrainedVolume', createDrainedVolume, writeDrainedVolume, readDrainedVolume);
 
 export function createGetRootCACertificateRequest(init) {
   return { ...init };
@@ -2700,7 +3826,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, removedVolumes: [], hasUnlistedVolumes: false, conditions: [], cgroupVersion: 0, edge: undefined, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, removedVolumes: [], hasUnlistedVolumes: false, conditions: [], cgroupVersion: 0, edge: undefined, volumeSupport: undefined, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -2723,6 +3849,7 @@ export function writeNodeDescription(m, w) {
   for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
   if (m.cgroupVersion !== 0) w.uint32(8800).uint32(m.cgroupVersion);
   if (m.edge !== undefined) writeEdgeSupport(m.edge, w.uint32(8882).fork()).ldelim();
+  if (m.volumeSupport !== undefined) writeVolumeSupport(m.volumeSupport, w.uint32(8962).fork()).ldelim();
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -2810,6 +3937,10 @@ export function readNodeDescription(r, end) {
         m.edge = readEdgeSupport(r, readEnd(r));
         break;
       }
+      case 1120: {
+        m.volumeSupport = readVolumeSupport(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2817,6 +3948,40 @@ export function readNodeDescription(r, end) {
   return m;
 }
 export const NodeDescription = messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
+
+export function createVolumeSupport(init) {
+  return { rsyncVersion: '', resticVersion: '', operationIds: [], ...init };
+}
+export function writeVolumeSupport(m, w) {
+  if (m.rsyncVersion !== '') w.uint32(10).string(m.rsyncVersion);
+  if (m.resticVersion !== '') w.uint32(18).string(m.resticVersion);
+  for (const v of m.operationIds) w.uint32(26).string(v);
+  return w;
+}
+export function readVolumeSupport(r, end) {
+  const m = createVolumeSupport();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.rsyncVersion = r.string();
+        break;
+      }
+      case 2: {
+        m.resticVersion = r.string();
+        break;
+      }
+      case 3: {
+        m.operationIds.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeSupport = messageType('docker.swarmkit.v1.VolumeSupport', createVolumeSupport, writeVolumeSupport, readVolumeSupport);
 
 export function createEdgeSupport(init) {
   return { haproxyVersion: '', ...init };
@@ -2843,7 +4008,7 @@ export function readEdgeSupport(r, end) {
 export const EdgeSupport = messageType('docker.swarmkit.v1.EdgeSupport', createEdgeSupport, writeEdgeSupport, readEdgeSupport);
 
 export function createNodeVolume(init) {
-  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, ...init };
+  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', ...init };
 }
 export function writeNodeVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -2853,6 +4018,9 @@ export function writeNodeVolume(m, w) {
   if (m.hasOptions !== false) w.uint32(40).bool(m.hasOptions);
   if (m.optionsDigest !== '') w.uint32(50).string(m.optionsDigest);
   if (m.isDamaged !== false) w.uint32(56).bool(m.isDamaged);
+  if (m.trackedId !== '') w.uint32(66).string(m.trackedId);
+  if (m.generation !== 0) writeUint64(w.uint32(72), m.generation);
+  if (m.setAside !== '') w.uint32(82).string(m.setAside);
   return w;
 }
 export function readNodeVolume(r, end) {
@@ -2886,6 +4054,18 @@ export function readNodeVolume(r, end) {
       }
       case 7: {
         m.isDamaged = r.bool();
+        break;
+      }
+      case 8: {
+        m.trackedId = r.string();
+        break;
+      }
+      case 9: {
+        m.generation = readUint64(r);
+        break;
+      }
+      case 10: {
+        m.setAside = r.string();
         break;
       }
       default:
@@ -13760,6 +14940,107 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
       isReadOnly: true,
+    },
+    moveVolume: {
+      path: '/docker.swarmkit.v1.Control/MoveVolume',
+      request: MoveVolumeRequest,
+      response: VolumeOperationStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    getVolumeOperation: {
+      path: '/docker.swarmkit.v1.Control/GetVolumeOperation',
+      request: GetVolumeOperationRequest,
+      response: VolumeOperationStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    listVolumeOperations: {
+      path: '/docker.swarmkit.v1.Control/ListVolumeOperations',
+      request: ListVolumeOperationsRequest,
+      response: ListVolumeOperationsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    cancelVolumeOperation: {
+      path: '/docker.swarmkit.v1.Control/CancelVolumeOperation',
+      request: CancelVolumeOperationRequest,
+      response: VolumeOperationStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    getNodeDrain: {
+      path: '/docker.swarmkit.v1.Control/GetNodeDrain',
+      request: GetNodeDrainRequest,
+      response: NodeDrain,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    createBackupTarget: {
+      path: '/docker.swarmkit.v1.Control/CreateBackupTarget',
+      request: CreateBackupTargetRequest,
+      response: BackupTargetResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    updateBackupTarget: {
+      path: '/docker.swarmkit.v1.Control/UpdateBackupTarget',
+      request: UpdateBackupTargetRequest,
+      response: BackupTargetResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    removeBackupTarget: {
+      path: '/docker.swarmkit.v1.Control/RemoveBackupTarget',
+      request: RemoveBackupTargetRequest,
+      response: RemoveBackupTargetResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    getBackupStatus: {
+      path: '/docker.swarmkit.v1.Control/GetBackupStatus',
+      request: GetBackupStatusRequest,
+      response: BackupStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    listBackups: {
+      path: '/docker.swarmkit.v1.Control/ListBackups',
+      request: ListBackupsRequest,
+      response: ListBackupsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    runBackup: {
+      path: '/docker.swarmkit.v1.Control/RunBackup',
+      request: RunBackupRequest,
+      response: RunBackupResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    restoreBackup: {
+      path: '/docker.swarmkit.v1.Control/RestoreBackup',
+      request: RestoreBackupRequest,
+      response: VolumeOperationStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
     },
     recordAudit: {
       path: '/docker.swarmkit.v1.Control/RecordAudit',

@@ -179,12 +179,21 @@ const managerPart = [
 
 /** Functions over a view of the store that a part of the manager borrows from other parts. */
 const borrowed: Readonly<Record<string, readonly string[]>> = {
-  'manager/control': ['manager/edge', 'manager/explain', 'manager/history', 'manager/takeover'],
+  'manager/backups': ['manager/cron', 'manager/scheduler', 'manager/volumes'],
+  'manager/control': [
+    'manager/backups',
+    'manager/edge',
+    'manager/explain',
+    'manager/history',
+    'manager/takeover',
+    'manager/volumes',
+  ],
   'manager/explain': ['manager/history', 'manager/orchestrator', 'manager/scheduler'],
   'manager/follow': ['manager/history'],
   'manager/network-tables': ['manager/history'],
   'manager/orchestrator': ['manager/history'],
   'manager/releases': ['manager/autoscale'],
+  'manager/volumes': ['manager/scheduler'],
 };
 
 function allowedFor(area: string): readonly string[] {

@@ -1,8 +1,8 @@
-/** Writes the resources in which the leader keeps facts about volumes. */
+/** Reads and writes the resources in which the leader keeps facts about volumes. */
 import { Resource } from '#proto/gen/swarm';
 
 /** The part of a transaction that is needed here. */
-interface WriteTx {
+export interface ResourceWriter {
   readonly resource: { get(id: string): Resource | undefined };
   create(table: 'resource', object: Resource): unknown;
   update(table: 'resource', object: Resource): unknown;
@@ -11,7 +11,7 @@ interface WriteTx {
 
 /** Creates, replaces or, without a `payload`, removes the resource. Writes only what differs. */
 export function putResource(
-  tx: WriteTx,
+  tx: ResourceWriter,
   { id, kind }: Pick<Resource, 'id' | 'kind'>,
   payload: Uint8Array | undefined,
 ): void {
@@ -31,4 +31,52 @@ export function putResource(
   });
   if (stored === undefined) tx.create('resource', resource);
   else tx.update('resource', resource);
+}
+
+export interface ResourceView {
+  readonly resource: {
+    get(id: string): Resource | undefined;
+    where(index: 'kind', kind: string): readonly Resource[];
+  };
+}
+
+interface Codec<T> {
+  encode(message: T): Uint8Array;
+  decode(bytes: Uint8Array): T;
+}
+
+/** The resources of one kind, which each have one message as their payload. */
+export class StoredKind<T> {
+  readonly kind: string;
+  readonly #codec: Codec<T>;
+  /** Resources are immutable, and the leader reads each many times. */
+  readonly #decoded = new WeakMap<Resource, T>();
+
+  constructor(kind: string, codec: Codec<T>) {
+    this.kind = kind;
+    this.#codec = codec;
+  }
+
+  of(resource: Resource): T {
+    const known = this.#decoded.get(resource);
+    if (known !== undefined) return known;
+    const message = this.#codec.decode(resource.payload?.value ?? new Uint8Array(0));
+    this.#decoded.set(resource, message);
+    return message;
+  }
+
+  get(view: ResourceView, key: string): T | undefined {
+    const resource = view.resource.get(`${this.kind}/${key}`);
+    return resource && this.of(resource);
+  }
+
+  all(view: ResourceView): readonly T[] {
+    return view.resource.where('kind', this.kind).map((resource) => this.of(resource));
+  }
+
+  /** Removes the resource if there is no `message`. */
+  put(tx: ResourceWriter, key: string, message: T | undefined): void {
+    const payload = message === undefined ? undefined : this.#codec.encode(message);
+    putResource(tx, { id: `${this.kind}/${key}`, kind: this.kind }, payload);
+  }
 }

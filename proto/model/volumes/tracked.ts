@@ -1,0 +1,20 @@
+/** Reads and writes the records that say which node owns a volume. */
+import { TrackedVolume } from '#proto/gen/swarm';
+import { type ResourceView, type ResourceWriter, StoredKind } from './resources.ts';
+
+export const trackedVolumes = new StoredKind('shoal.volume', TrackedVolume);
+
+export function putTracked(tx: ResourceWriter, volume: TrackedVolume): void {
+  trackedVolumes.put(tx, volume.id, volume);
+}
+
+/** The record of the volume that the node owns under this name. */
+export function trackedOn(
+  view: ResourceView,
+  nodeId: string,
+  name: string,
+): TrackedVolume | undefined {
+  return trackedVolumes
+    .all(view)
+    .find((one) => one.nodeId === nodeId && one.name === name && !one.isRetired);
+}
