@@ -5,6 +5,7 @@ import type { Carrier, Labels, Setting } from './table.ts';
 import { entriesOf } from './values.ts';
 
 export function labelsPath(object?: string): string {
+  if (object === 'mount') return 'VolumeOptions.Labels';
   return object === 'container' ? 'TaskTemplate.ContainerSpec.Labels' : 'Labels';
 }
 

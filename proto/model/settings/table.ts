@@ -3,6 +3,7 @@
  * fields when they update an object. Validation, flags, the rights of users and the manual follow
  * this table, so a new setting needs a row here and the code that acts on it.
  */
+import { defaultVolumeRetention, retention } from '../backups/retention.ts';
 import { acmeDirectory, acmeDns, acmeEmail, acmeProfile } from '../edge/acme-values.ts';
 import { edgeConstraint, trustedProxy } from '../edge/edge-values.ts';
 import { parseRoute, routeSyntax } from '../edge/route.ts';
@@ -15,8 +16,11 @@ import * as values from './values.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** An object that has settings. `container` is the container spec of a service. */
-export type Carrier = 'service' | 'container' | 'node' | 'cluster' | 'secret' | 'config';
+/**
+ * An object that has settings. `container` is the container spec of a service, and `mount` has the
+ * labels of a volume in one of its mounts.
+ */
+export type Carrier = 'service' | 'container' | 'mount' | 'node' | 'cluster' | 'secret' | 'config';
 
 export const permissions = ['privileged', 'devices', 'host-namespaces'] as const;
 export type Permission = (typeof permissions)[number];
@@ -69,6 +73,8 @@ const routes = rowsOf('routes', 'operator', 'service');
 const releases = rowsOf('releases', 'operator', 'service');
 const following = rowsOf('following', 'operator', 'service');
 const volumes = rowsOf('volumes', 'operator', 'service', 'container');
+const drains = rowsOf('drains', 'operator', 'service', 'node');
+const backups = rowsOf('backups', 'operator', 'mount');
 const hostAccess = rowsOf('host access', 'admin', 'container');
 const policy = rowsOf('policy', 'admin', 'cluster');
 const prometheus = rowsOf('prometheus', 'admin', 'cluster');
@@ -237,6 +243,33 @@ export const settings = {
   volumesAway: volumes('shoal.volumes.away', word('wait', 'move'), {
     initial: 'wait',
     help: 'Whether a task waits for the node that has its volumes, or moves and gets new ones',
+  }),
+  volumesDrain: drains('shoal.volumes.drain', word('wait', 'move'), {
+    initial: 'wait',
+    help: 'Whether tasks wait for a drained node that has their volumes, or the volumes move',
+  }),
+  // `backups/policy.ts` parses these two together.
+  backupSchedule: backups('shoal.backup.schedule', text('a cron expression'), {
+    help: 'Back up the volume at these times ("0 3 * * *")',
+  }),
+  backupTimezone: backups('shoal.backup.timezone', text('the name of a time zone'), {
+    initial: 'UTC',
+    needs: 'shoal.backup.schedule',
+    help: 'Time zone of the schedule (Europe/Berlin)',
+  }),
+  backupTarget: backups('shoal.backup.target', values.objectName('backup target'), {
+    help: 'Where the backups go; needed if the swarm has several targets',
+  }),
+  backupKeep: backups('shoal.backup.keep', retention, {
+    initial: defaultVolumeRetention,
+    help: 'Which backups of the volume stay',
+  }),
+  backupQuiesce: backups('shoal.backup.quiesce', word('pause', 'stop', 'none'), {
+    initial: 'pause',
+    help: 'What happens to the tasks while the last changes are copied',
+  }),
+  backupBefore: backups('shoal.backup.before', values.shellCommand, {
+    help: 'Run this in a task before each backup; if it fails, the backup fails',
   }),
   privileged: hostAccess('shoal.privileged', word('true', 'false'), {
     initial: 'false',

@@ -38,7 +38,10 @@ function hasSettings(labels: Labels = {}): boolean {
   return Object.keys(labels).some((name) => name.startsWith('shoal.'));
 }
 
-/** Networks and volumes have no settings, so each `shoal.*` label on them is a mistake. */
+/**
+ * Networks and the volumes of a node have no settings, so each `shoal.*` label on them is a mistake.
+ * The leader reads the settings of a volume from the mounts of services, because these can change.
+ */
 type Labelled = Carrier | 'network' | 'volume';
 
 /** Checks only the names. `path` is that of the labels in the request. */
@@ -74,6 +77,7 @@ function namesOn(object: Labelled, rows: readonly Setting[]): string[] {
 const places: Readonly<Partial<Record<Carrier, string>>> = {
   service: 'a service (--label, or deploy.labels in a Compose file)',
   container: "a service's containers (--container-label, or labels in a Compose file)",
+  mount: "a service's mount (volume-label in --mount, or volumes.NAME.labels in a stack file)",
   cluster: 'the swarm',
 };
 

@@ -1,6 +1,6 @@
 /** The types of the values of settings: how each is written and parsed. */
 import { parseDuration } from '#lib/text/duration';
-import { shortListMax } from '../limits.ts';
+import { nameLengthMax, shortListMax } from '../limits.ts';
 
 export interface ValueType<T> {
   /** Describes the valid values for the manual. */
@@ -16,6 +16,7 @@ export interface ValueType<T> {
 const nsPerMs = 1e6;
 const decimal = /^\d{1,15}(\.\d{1,9})?$/;
 const queryLengthMax = 4_096;
+const commandLengthMax = 4_096;
 
 /** A type whose parser returns undefined for an invalid value. */
 function checked<T>(syntax: string, parse: (text: string) => T | undefined): ValueType<T> {
@@ -67,6 +68,23 @@ export const query: ValueType<string> = {
     throw new Error(`a query has 1 to ${queryLengthMax} characters`);
   },
 };
+
+export const shellCommand: ValueType<string> = {
+  syntax: 'a command for sh -c',
+  parse: (value) => {
+    if (value.trim() !== '' && value.length <= commandLengthMax && !value.includes('\0')) {
+      // sh would take the carriage returns of a file from Windows for parts of words.
+      return value.replaceAll('\r\n', '\n');
+    }
+    throw new Error(`a command has 1 to ${commandLengthMax} characters, and none of them is NUL`);
+  },
+};
+
+export function objectName(kind: string): ValueType<string> {
+  return checked(`the name of a ${kind}`, (value) =>
+    value.length <= nameLengthMax && /^[a-z0-9][\w-]*$/i.test(value) ? value : undefined,
+  );
+}
 
 /** Parses to a URL without a slash at the end. Errors leave out the value: it may hold a password. */
 export const serverUrl: ValueType<string> = {

@@ -20,7 +20,7 @@ import { parseRebalancePolicy } from '../scaling/rebalance.ts';
 import { parseScalePolicy } from '../scaling/scale-policy.ts';
 import { parseSchedule } from '../schedule/schedule.ts';
 import { type Labels, settings } from '../settings/table.ts';
-import { hasSameTopic, refuseUnknownLabels, validateSettings } from '../settings/validate.ts';
+import { hasSameTopic, validateSettings } from '../settings/validate.ts';
 import { checkServiceTemplates } from '../templates/check.ts';
 import {
   invalid,
@@ -33,6 +33,7 @@ import {
   validateSize,
   validateWhole,
 } from './common.ts';
+import { validateMountSettings } from './mount-settings.ts';
 import { validateRoutes } from './routes.ts';
 import { validateAttachments, validateTask } from './task.ts';
 import { unsupportedSettings } from './unsupported.ts';
@@ -76,13 +77,7 @@ function validateServiceSettings(spec: ServiceSpec, earlier: (ServiceSpec | unde
   const inner = (one?: ServiceSpec): Labels | undefined => one?.task?.container?.labels;
   validateSettings('service', own(spec), earlier.map(own));
   validateSettings('container', inner(spec), earlier.map(inner));
-  const ofVolumes = (one?: ServiceSpec): (Labels | undefined)[] =>
-    (one?.task?.container?.mounts ?? []).map(({ volumeOptions }) => volumeOptions?.labels);
-  const stored = earlier.flatMap(ofVolumes);
-  for (const [at, labels] of ofVolumes(spec).entries()) {
-    const path = `TaskTemplate.ContainerSpec.Mounts[${at}].VolumeOptions.Labels`;
-    refuseUnknownLabels('volume', labels, stored, path);
-  }
+  validateMountSettings(spec, earlier);
   for (const [setting, check] of topicChecks) {
     for (const refusal of refusalOf(() => check(spec))) {
       const alike = earlier.filter((one) => hasSameTopic(setting, own(spec), own(one)));
