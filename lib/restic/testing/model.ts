@@ -1,0 +1,245 @@
+/**
+ * Repositories in memory, for unit tests and the simulator. `ModelStorage` is what all nodes share,
+ * and `on` gives one node's view of it, which reads and writes that node's `Disk`.
+ */
+import type { Disk, FileAccess } from '../../disk/disk.ts';
+import { ShoalError } from '../../errors.ts';
+import { missingRestic, noRepository, otherRepository, wrongPassword } from '../problems.ts';
+import type {
+  Download,
+  Keep,
+  OnProgress,
+  Repositories,
+  Repository,
+  Series,
+  Snapshot,
+  SnapshotLabels,
+  StateUpload,
+  Upload,
+} from '../types.ts';
+
+/** A file or, without content, a directory. The path is '' for the root, and else begins with `/`. */
+export interface ModelEntry {
+  readonly path: string;
+  readonly access: FileAccess;
+  readonly content?: Buffer;
+}
+
+export interface ModelRepository {
+  readonly id: string;
+  readonly password: string;
+  snapshots: { readonly snapshot: Snapshot; readonly entries: readonly ModelEntry[] }[];
+  prunes: number;
+}
+
+export type ModelCall = Exclude<keyof Repositories, 'version'>;
+
+export class ModelStorage {
+  /** By URL. */
+  readonly repositories = new Map<string, ModelRepository>();
+  /** Awaited at the start of each call. Tests use it to record, delay or fail calls. */
+  before: (call: ModelCall, repository: Repository, signal: AbortSignal) => Promise<void> | void =
+    () => undefined;
+  #ids = 0;
+
+  on(disk: Disk): ModelRepositories {
+    return new ModelRepositories(this, disk);
+  }
+
+  /** Ids differ in their first eight digits, which people use. */
+  newId(): string {
+    this.#ids += 1;
+    return this.#ids.toString(16).padStart(8, '0').repeat(8);
+  }
+}
+
+async function readTree(disk: Disk, root: string, path = ''): Promise<ModelEntry[]> {
+  const status = await disk.stat(root + path);
+  if (status === undefined) return [];
+  const access = { uid: status.uid, gid: status.gid, permissions: status.permissions };
+  const content = await disk.read(root + path).catch(() => undefined);
+  if (content !== undefined) return [{ path, access, content }];
+  const entries: ModelEntry[] = [{ path, access }];
+  for (const name of await disk.list(root + path)) {
+    entries.push(...(await readTree(disk, root, `${path}/${name}`)));
+  }
+  return entries;
+}
+
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+
+const periods: Readonly<Record<keyof Keep, (snapshot: Snapshot) => string | number>> = {
+  last: ({ id }) => id,
+  hourly: ({ timeMs }) => Math.floor(timeMs / hourMs),
+  daily: ({ timeMs }) => Math.floor(timeMs / dayMs),
+  // 1970 began on a Thursday, and weeks begin on Monday.
+  weekly: ({ timeMs }) => Math.floor((timeMs / dayMs + 3) / 7),
+  monthly: ({ timeMs }) => new Date(timeMs).toISOString().slice(0, 7),
+  yearly: ({ timeMs }) => new Date(timeMs).getUTCFullYear(),
+};
+
+function keptOf(oldestFirst: readonly Snapshot[], keep: Keep): Set<Snapshot> {
+  const kept = new Set(oldestFirst.slice(-1));
+  for (const [name, periodOf] of Object.entries(periods)) {
+    const count = keep[name as keyof Keep] ?? 0;
+    const newest = new Map(oldestFirst.map((snapshot) => [periodOf(snapshot), snapshot]));
+    for (const snapshot of [...newest.values()].reverse().slice(0, count)) kept.add(snapshot);
+  }
+  return kept;
+}
+
+export class ModelRepositories implements Repositories {
+  /** Empty if restic is missing on this node. */
+  installed = '0.14.0';
+  readonly #storage: ModelStorage;
+  readonly #disk: Disk;
+
+  constructor(storage: ModelStorage, disk: Disk) {
+    this.#storage = storage;
+    this.#disk = disk;
+  }
+
+  async version(): Promise<string> {
+    return this.installed;
+  }
+
+  async initialize(repository: Repository, signal: AbortSignal) {
+    await this.#begin('initialize', repository, signal);
+    const { repositories } = this.#storage;
+    const isNew = repository.repositoryId === '' && !repositories.has(repository.url);
+    if (isNew) {
+      const password = Buffer.from(repository.password).toString().trim();
+      const id = this.#storage.newId();
+      repositories.set(repository.url, { id, password, snapshots: [], prunes: 0 });
+    }
+    return { repositoryId: this.#find(repository).id, isNew };
+  }
+
+  async check(repository: Repository, signal: AbortSignal): Promise<void> {
+    await this.#open('check', repository, signal);
+  }
+
+  async list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]> {
+    const { snapshots } = await this.#open('list', repository, signal);
+    return snapshots.map(({ snapshot }) => snapshot);
+  }
+
+  async upload(
+    repository: Repository,
+    upload: Upload,
+    signal: AbortSignal,
+    onProgress?: OnProgress,
+  ): Promise<Snapshot> {
+    const { snapshots } = await this.#open('upload', repository, signal);
+    const earlier = snapshots.find(
+      ({ snapshot: { operationId, volumeId } }) =>
+        operationId !== '' && operationId === upload.operationId && volumeId === upload.volumeId,
+    );
+    if (earlier !== undefined) return earlier.snapshot;
+    const entries = await readTree(this.#disk, upload.directory);
+    if (entries.length === 0) throw new ShoalError('unavailable', `${upload.directory} is missing`);
+    signal.throwIfAborted();
+    const snapshot = this.#add(repository, upload, upload.timeMs, entries);
+    onProgress?.(snapshot.sizeBytes, snapshot.sizeBytes);
+    return snapshot;
+  }
+
+  async download(
+    repository: Repository,
+    { snapshotId, directory }: Download,
+    signal: AbortSignal,
+    onProgress?: OnProgress,
+  ): Promise<void> {
+    await this.#open('download', repository, signal);
+    const { snapshot, entries } = this.#stored(repository, snapshotId);
+    await this.#disk.removeTree(directory);
+    for (const { path, access, content } of entries) {
+      signal.throwIfAborted();
+      if (content === undefined) await this.#disk.makeDirectory(directory + path, 0o700);
+      else await this.#disk.overwrite(directory + path, content, access.permissions);
+      await this.#disk.setAccess(directory + path, access);
+    }
+    onProgress?.(snapshot.sizeBytes, snapshot.sizeBytes);
+  }
+
+  async uploadState(
+    repository: Repository,
+    state: StateUpload,
+    signal: AbortSignal,
+  ): Promise<Snapshot> {
+    await this.#open('uploadState', repository, signal);
+    const labels = { ...state, volumeId: '', volumeName: '', operationId: '' };
+    const access = { uid: 0, gid: 0, permissions: 0o600 };
+    const entry = { path: '', access, content: Buffer.from(state.content) };
+    return this.#add(repository, labels, state.timeMs, [entry]);
+  }
+
+  async downloadState(repository: Repository, id: string, signal: AbortSignal): Promise<Buffer> {
+    await this.#open('downloadState', repository, signal);
+    return this.#stored(repository, id).entries[0]?.content ?? Buffer.alloc(0);
+  }
+
+  async forget(repository: Repository, series: Series, signal: AbortSignal): Promise<string[]> {
+    const found = await this.#open('forget', repository, signal);
+    const members = found.snapshots
+      .map(({ snapshot }) => snapshot)
+      .filter(({ lineage }) => lineage === (repository.lineage ?? ''))
+      .filter((each) => each.clusterId === series.clusterId && each.volumeId === series.volumeId);
+    const kept = keptOf(members, series.keep);
+    const removed = members.filter((snapshot) => !kept.has(snapshot));
+    found.snapshots = found.snapshots.filter(({ snapshot }) => !removed.includes(snapshot));
+    return removed.map(({ id }) => id);
+  }
+
+  async prune(repository: Repository, _clusterId: string, signal: AbortSignal): Promise<void> {
+    const found = await this.#open('prune', repository, signal);
+    found.prunes += 1;
+  }
+
+  async #begin(call: ModelCall, repository: Repository, signal: AbortSignal): Promise<void> {
+    if (this.installed === '') throw missingRestic();
+    await this.#storage.before(call, repository, signal);
+    signal.throwIfAborted();
+  }
+
+  async #open(call: ModelCall, repository: Repository, signal: AbortSignal) {
+    await this.#begin(call, repository, signal);
+    return this.#find(repository);
+  }
+
+  #find(repository: Repository): ModelRepository {
+    const found = this.#storage.repositories.get(repository.url);
+    if (found === undefined) throw noRepository(repository);
+    const password = Buffer.from(repository.password).toString().trim();
+    if (found.password !== password) throw wrongPassword(repository);
+    if (![found.id, ''].includes(repository.repositoryId)) {
+      throw otherRepository(repository, found.id);
+    }
+    return found;
+  }
+
+  #stored(repository: Repository, id: string): ModelRepository['snapshots'][number] {
+    const stored = this.#find(repository).snapshots.find(({ snapshot }) => snapshot.id === id);
+    if (stored !== undefined) return stored;
+    throw new ShoalError('not_found', `backup target ${repository.target} has no backup ${id}`);
+  }
+
+  #add(
+    repository: Repository,
+    { clusterId, volumeId, volumeName, hostname, operationId }: SnapshotLabels,
+    timeMs: number,
+    entries: readonly ModelEntry[],
+  ): Snapshot {
+    const snapshot: Snapshot = {
+      ...{ clusterId, volumeId, volumeName, hostname, operationId, timeMs },
+      id: this.#storage.newId(),
+      lineage: repository.lineage ?? '',
+      sizeBytes: entries.reduce((sum, { content }) => sum + (content?.length ?? 0), 0),
+    };
+    const { snapshots } = this.#find(repository);
+    snapshots.push({ snapshot, entries });
+    snapshots.sort((a, b) => a.snapshot.timeMs - b.snapshot.timeMs);
+    return snapshot;
+  }
+}
