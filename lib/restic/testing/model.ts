@@ -156,8 +156,11 @@ export class ModelRepositories implements Repositories {
     await this.#disk.removeTree(directory);
     for (const { path, access, content } of entries) {
       signal.throwIfAborted();
-      if (content === undefined) await this.#disk.makeDirectory(directory + path, 0o700);
-      else await this.#disk.overwrite(directory + path, content, access.permissions);
+      if (content === undefined) {
+        await this.#disk.makeDirectory(directory + path, access.permissions);
+        continue;
+      }
+      await this.#disk.overwrite(directory + path, content, access.permissions);
       await this.#disk.setAccess(directory + path, access);
     }
     onProgress?.(snapshot.sizeBytes, snapshot.sizeBytes);
