@@ -3530,6 +3530,8 @@ export interface Task {
   readonly eviction: string;
   /** Shoal only. The ports on which the task serves routes, by `HOST` or `HOST/PATH`. */
   readonly routePorts: Readonly<Record<string, number>>;
+  /** Shoal only. The id of the `VolumeOperation` that needs the task's volumes to rest. The task is replaced, whatever its restart policy says. */
+  readonly stoppedFor: string;
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;

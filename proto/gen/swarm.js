@@ -9643,7 +9643,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', routePorts: {}, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', routePorts: {}, stoppedFor: '', ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -9673,6 +9673,7 @@ export function writeTask(m, w) {
     w.uint32(16).uint32(m.routePorts[k]);
     w.ldelim();
   }
+  if (m.stoppedFor !== '') w.uint32(8962).string(m.stoppedFor);
   return w;
 }
 export function readTask(r, end) {
@@ -9779,6 +9780,10 @@ export function readTask(r, end) {
           else r.skipType(entryTag & 7);
         }
         setEntry(m.routePorts, key, value);
+        break;
+      }
+      case 1120: {
+        m.stoppedFor = r.string();
         break;
       }
       default:

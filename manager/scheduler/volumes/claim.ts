@@ -13,6 +13,7 @@ import {
 import { deepEqual } from '#proto/model/equal';
 import { volumeNoteStart } from '#proto/model/volumes/away';
 import { sourceKey } from '#proto/model/volumes/mounts';
+import { namesOn } from '#proto/model/volumes/names';
 import { reportedVolume } from '#proto/model/volumes/report';
 import {
   homeOf,
@@ -20,7 +21,6 @@ import {
   type MountedVolume,
   mayHaveData,
   type NodeLookup,
-  namesOn,
   placeOn,
   volumesOf,
 } from './places.ts';

@@ -13,17 +13,18 @@ import {
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { deepEqual } from '#proto/model/equal';
 import { isTerminal, observedState } from '#proto/model/task-state';
+import { namesOn } from '#proto/model/volumes/names';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 import { isActive } from '../node-info.ts';
-import { isBoundTo, type NodeLookup, namesOn, placeOn, volumesOf } from './places.ts';
+import { isBoundTo, type NodeLookup, placeOn, volumesOf } from './places.ts';
 
 const { USED, ASSIGNED, UNUSED, REMOVED } = VolumePlaceState;
 
 /** Places of volumes that the replica no longer mounts. They are kept for rollbacks. */
 const unmountedPlacesMax = 100;
 /** Only a task history without a limit reaches this. */
-const formerTasksMax = 1_000;
+export const formerTasksMax = 1_000;
 
 /** `tasks` are those of the replica, with all that its places name. */
 export function learn(

@@ -1,5 +1,4 @@
 /** Matches the mounts of a task with the places that the record of its replica names. Pure. */
-import { unlessInvalid } from '#lib/errors';
 import {
   type Node,
   NodeDescription,
@@ -7,47 +6,13 @@ import {
   VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { expandNames, templateContextOf } from '#proto/model/template';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import { type Host, lastingSources, namesOn } from '#proto/model/volumes/names';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 
 export type NodeLookup = (id: string) => Node | undefined;
 
-/** A node as far as templates see it. */
-type Host = Pick<Node, 'id' | 'description'>;
-
 export function hostnameOf({ id, description }: Host): string {
   return description?.hostname || id;
-}
-
-/**
- * The names that the volumes have on a node. None if a template cannot be expanded: the node will
- * reject the task with the reason.
- */
-export function namesOn(task: Task, sources: readonly string[], node?: Host): readonly string[] {
-  if (!sources.some((source) => source.includes('{{'))) return sources;
-  const context = templateContextOf({ ...task, nodeId: node?.id ?? '' }, node?.description);
-  return unlessInvalid(() => expandNames(sources, context)) ?? [];
-}
-
-/** Nodes refuse longer names, so no data can be in such a volume. */
-const volumeNameLengthMax = 255;
-/** Tasks are immutable, and expanding their templates takes time. */
-const lasting = new WeakMap<Task, readonly string[]>();
-
-/** The sources of the volumes that the task's successor mounts again: not `{{.Task.ID}}`. */
-export function lastingSources(task: Task): readonly string[] {
-  const known = lasting.get(task);
-  if (known !== undefined) return known;
-  const sources = [...new Set(nodeBoundSources(task.spec))];
-  const names = namesOn(task, sources);
-  const ofNext = namesOn({ ...task, id: `next${task.id}` }, sources);
-  const found = sources.filter(
-    (_, index) =>
-      names[index] === ofNext[index] && (names[index]?.length ?? 0) <= volumeNameLengthMax,
-  );
-  lasting.set(task, found);
-  return found;
 }
 
 /** One volume of a task, with all places that its replica has for it. */

@@ -5,13 +5,13 @@
  */
 import type { Task } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
+import { lastingSources, namesOn } from '#proto/model/volumes/names';
 import type { Group } from '../candidates.ts';
 import { constraintFilter } from '../filters/constraint.ts';
 import { failuresMax, hostPortsOf, type NodeInfo } from '../node-info.ts';
 import type { NodeSet } from '../node-set.ts';
 import type { Pipeline } from '../pipeline.ts';
 import type { Holder, Homes } from './homes.ts';
-import { lastingSources, namesOn } from './places.ts';
 import { volumeOn } from './volume-index.ts';
 
 export interface VolumeFinderInput {

@@ -36,12 +36,13 @@ import {
 } from '#proto/gen/swarm';
 import { settings } from '#proto/model/settings/table';
 import { timestampOfMs } from '#proto/model/time';
+import { lastingSources, namesOn } from '#proto/model/volumes/names';
 import { runs } from '#test/support/runs';
 import { NodeSet } from '../node-set.ts';
 import { planSchedule } from '../plan.ts';
 import { Scheduler } from '../scheduler.ts';
 import { type Homes, noHomes } from './homes.ts';
-import { lastingSources, namesOn, placeOn } from './places.ts';
+import { placeOn } from './places.ts';
 
 interface NodeInit {
   readonly volumes?: readonly (string | Partial<NodeVolume>)[];

@@ -11,11 +11,12 @@ import {
   VolumePlaceState,
 } from '#proto/gen/swarm';
 import { settings } from '#proto/model/settings/table';
+import { namesOn } from '#proto/model/volumes/names';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { assign, type Decision } from '../decision.ts';
 import { unmetConstraint } from '../filters/constraint.ts';
 import { isActive, type NodeInfo } from '../node-info.ts';
-import { homeOf, hostnameOf, type NodeLookup, namesOn, volumesOf } from './places.ts';
+import { homeOf, hostnameOf, type NodeLookup, volumesOf } from './places.ts';
 import { type Found, type Seeker, VolumeFinder, type VolumeFinderInput } from './volume-finder.ts';
 import { volumeOn } from './volume-index.ts';
 

@@ -1,6 +1,6 @@
 /** Describes each service and stand-alone container by what it shares with others. */
 import { groupBy } from '#lib/collections';
-import { namesOn } from '#manager/scheduler/volumes/places';
+import { namesOn } from '#proto/model/volumes/names';
 import {
   MountType,
   type Network,

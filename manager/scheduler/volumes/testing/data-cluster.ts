@@ -40,8 +40,8 @@ import { newJobStatus, updatedJobStatus } from '#proto/model/schedule/status';
 import { settings as labelSettings } from '#proto/model/settings/table';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { durationOfMs, timestampOfMs } from '#proto/model/time';
+import { namesOn } from '#proto/model/volumes/names';
 import { Scheduler } from '../../scheduler.ts';
-import { namesOn } from '../places.ts';
 
 export class Host {
   /** A number for each volume, which a volume that is created again does not share. */

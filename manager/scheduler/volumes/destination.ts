@@ -1,0 +1,208 @@
+/** Chooses the node that gets volumes, or checks the user's choice: it must run all their tasks. */
+import { ShoalError } from '#lib/errors';
+import type { ReadTx } from '#manager/store/types';
+import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
+import { refusalOf } from '#proto/model/node/conditions';
+import { isTerminal, observedState } from '#proto/model/task-state';
+import { VolumeHolds } from '#proto/model/volumes/holds';
+import { lastingSources, namesOn } from '#proto/model/volumes/names';
+import { openOperations, volumeNamesOf } from '#proto/model/volumes/operations';
+import { reportedVolume } from '#proto/model/volumes/report';
+import { volumeUsers } from '#proto/model/volumes/users';
+import { unmetConstraint } from '../filters/constraint.ts';
+import { readyFilter } from '../filters/ready.ts';
+import { NodeInfo, occupies } from '../node-info.ts';
+import { Pipeline } from '../pipeline.ts';
+import { nextTaskOf, type ServiceVolume, serviceVolumes } from './inventory.ts';
+import { hostnameOf } from './places.ts';
+import { isSlot, tasksOf } from './records.ts';
+
+export interface DestinationRequest {
+  readonly names: readonly string[];
+  readonly fromNodeId: string;
+  /** Absent to let the scheduler choose. */
+  readonly toNodeId?: string | undefined;
+  /** The chosen node may have other volumes of these names. Only with `toNodeId`. */
+  readonly mayReplace?: boolean;
+  /** Why a node cannot take part, for example because it lacks a program; undefined if it can. */
+  readonly objection?: (node: Node) => string | undefined;
+}
+
+/** How many nodes an error names. */
+const reasonsMax = 3;
+
+/** Throws `failed_precondition` with the reasons if no node suits. */
+export function chooseDestination(view: ReadTx, request: DestinationRequest): Node {
+  return new Destinations(view).choose(request);
+}
+
+/** The tasks whose images the new owner of the volumes needs. They may be pending. */
+export function imageTasks(view: ReadTx, nodeId: string, names: readonly string[]): Task[] {
+  return wantedTasks(view, serviceVolumes(view), nodeId, names);
+}
+
+function isWanted(task: Task): boolean {
+  return task.desiredState <= TaskState.COMPLETE && !isTerminal(observedState(task));
+}
+
+function volumesAt(
+  inventory: readonly ServiceVolume[],
+  nodeId: string,
+  names: readonly string[],
+): ServiceVolume[] {
+  return inventory.filter((one) => one.nodeId === nodeId && names.includes(one.name));
+}
+
+/** One task for each replica that runs with the volumes, or waits for them. */
+function wantedTasks(
+  view: ReadTx,
+  inventory: readonly ServiceVolume[],
+  nodeId: string,
+  names: readonly string[],
+): Task[] {
+  const ofReplicas = volumesAt(inventory, nodeId, names).flatMap(({ record, service }) =>
+    tasksOf(view, record, service.id),
+  );
+  const wanted = [...volumeUsers(view, nodeId, names), ...ofReplicas].filter(isWanted);
+  return [...new Map(wanted.map((task) => [`${task.serviceId}.${task.slot}`, task])).values()];
+}
+
+/** Answers many requests about one state of the store. */
+export class Destinations {
+  readonly #view: ReadTx;
+  readonly #inventory: readonly ServiceVolume[];
+  readonly #holds: VolumeHolds;
+
+  constructor(view: ReadTx, inventory: readonly ServiceVolume[] = serviceVolumes(view)) {
+    this.#view = view;
+    this.#inventory = inventory;
+    this.#holds = new VolumeHolds(view);
+  }
+
+  choose(request: DestinationRequest): Node {
+    const { names, fromNodeId, toNodeId } = request;
+    const subject = `${names.length > 1 ? 'volumes' : 'volume'} ${names.join(', ')}`;
+    const refuse = (text: string): ShoalError => new ShoalError('failed_precondition', text);
+    const chosen = toNodeId === undefined ? undefined : this.#view.node.get(toNodeId);
+    if (toNodeId !== undefined && chosen === undefined) {
+      throw refuse(`${subject} cannot go to node ${toNodeId}, which is not in the swarm`);
+    }
+    if (chosen?.id === fromNodeId) {
+      const reason = request.objection?.(chosen) ?? objectionInPlace(chosen);
+      if (reason === undefined) return chosen;
+      throw refuse(`${subject} cannot be used on node ${hostnameOf(chosen)}: ${reason}`);
+    }
+    const tie = this.#tie(request);
+    if (tie !== undefined) throw refuse(`${subject} cannot change the node: ${tie}`);
+    const tasks = wantedTasks(this.#view, this.#inventory, fromNodeId, names);
+    const others = this.#view.node.all().filter(({ id }) => id !== fromNodeId);
+    const reasons: string[] = [];
+    for (const info of this.#ranked(chosen ? [chosen] : others, request, tasks)) {
+      const reason = this.#objection(info, request, tasks);
+      if (reason === undefined) return info.node;
+      reasons.push(`node ${hostnameOf(info.node)}: ${reason}`);
+    }
+    if (chosen !== undefined) throw refuse(`${subject} cannot go to ${reasons.join('')}`);
+    const more = reasons.length > reasonsMax ? ['…'] : [];
+    const detail = [...reasons.slice(0, reasonsMax), ...more].join('; ');
+    throw refuse(`no node can take ${subject}: ${detail || 'the swarm has no other node'}`);
+  }
+
+  /** Why the volumes belong on their node, whatever the other nodes are like. */
+  #tie({ names, fromNodeId }: DestinationRequest): string | undefined {
+    const from = this.#view.node.get(fromNodeId);
+    const withOptions = names.find((name) => reportedVolume(from, name)?.hasOptions === true);
+    if (withOptions !== undefined) {
+      return `${withOptions} has driver options, so its data is not in the node's directory of volumes`;
+    }
+    for (const { service, record } of volumesAt(this.#inventory, fromNodeId, names)) {
+      const name = service.spec?.annotations?.name;
+      if (!isSlot(record)) return `service ${name} is global, and has its own data on each node`;
+      const task = nextTaskOf(service, record);
+      const sources = lastingSources(task);
+      if (namesOn(task, sources, from ?? elsewhere).join() !== namesOn(task, sources).join()) {
+        return `service ${name} names its volumes after the node`;
+      }
+    }
+    return undefined;
+  }
+
+  /** The nodes with their tasks, also those that are about to arrive. The best one comes first. */
+  #ranked(nodes: readonly Node[], request: DestinationRequest, tasks: readonly Task[]): NodeInfo[] {
+    const view = this.#view;
+    const infos = new Map(nodes.map((node) => [node.id, new NodeInfo(node)]));
+    for (const info of infos.values()) {
+      for (const task of view.task.where('node', info.id)) if (occupies(task)) info.set(task);
+    }
+    for (const operation of openOperations(view)) {
+      const { fromNodeId, toNodeId } = operation;
+      const names = volumeNamesOf(operation);
+      const isOwn = fromNodeId === request.fromNodeId && names.includes(request.names[0] ?? '');
+      const info = infos.get(toNodeId);
+      if (isOwn || info === undefined) continue;
+      for (const task of wantedTasks(view, this.#inventory, fromNodeId, names)) place(info, task);
+    }
+    const siblings = (info: NodeInfo): number => info.activeOf(tasks[0]?.serviceId ?? '');
+    return [...infos.values()].sort(
+      (a, b) =>
+        siblings(a) - siblings(b) || a.activeCount - b.activeCount || (a.id < b.id ? -1 : 1),
+    );
+  }
+
+  #objection(
+    info: NodeInfo,
+    request: DestinationRequest,
+    tasks: readonly Task[],
+  ): string | undefined {
+    const { node } = info;
+    const state = readyFilter.lacks(info);
+    if (state !== undefined) return `it is ${state}`;
+    if (node.description?.volumeSupport === undefined) return 'it needs Shoal 0.3.0 or newer';
+    const reason =
+      request.objection?.(node) ?? objectionInPlace(node) ?? this.#clash(node, request);
+    if (reason !== undefined) return reason;
+    for (const one of volumesAt(this.#inventory, request.fromNodeId, request.names)) {
+      const { annotations, task } = one.service.spec ?? {};
+      const unmet = unmetConstraint(task?.placement?.constraints ?? [], node);
+      if (unmet === undefined) continue;
+      return `it does not meet the constraint ${unmet}; if that only ties the service to its data, run "shoal service update --constraint-rm '${unmet}' ${annotations?.name}" first`;
+    }
+    for (const task of tasks) {
+      const lack = new Pipeline(task).awaited(info, task);
+      if (lack !== undefined) return lack.replace(/^which /, 'it ');
+      place(info, task);
+    }
+    return undefined;
+  }
+
+  /** Volumes of one name on two nodes have different data, so neither may take the other's place. */
+  #clash(node: Node, { names, fromNodeId, mayReplace }: DestinationRequest): string | undefined {
+    for (const name of names) {
+      if (this.#holds.isOutdated(node, name)) return `it has yet to set its old ${name} aside`;
+      const arriving = this.#holds.arriving(node.id, name);
+      if (arriving !== undefined && arriving.fromNodeId !== fromNodeId) {
+        return `it is about to get another volume ${name}`;
+      }
+      const isTaken =
+        reportedVolume(node, name) !== undefined ||
+        volumesAt(this.#inventory, node.id, [name]).length > 0;
+      if (isTaken && mayReplace !== true) return `it has another volume ${name}`;
+    }
+    return undefined;
+  }
+}
+
+/** Stands for a node that was removed. */
+const elsewhere = { id: 'removed', description: undefined };
+
+/** A task that is stopped on such a node could not start again. */
+function objectionInPlace(node: Node): string | undefined {
+  if (node.status?.state === NodeStatusState.DOWN) return 'it is down';
+  const refusal = refusalOf(node);
+  return refusal && `it takes no new tasks (${refusal.summary})`;
+}
+
+function place(info: NodeInfo, task: Task): void {
+  const status = task.status && { ...task.status, state: TaskState.ASSIGNED };
+  info.set({ ...task, nodeId: info.id, status, assignedGenericResources: [] });
+}

@@ -1,0 +1,41 @@
+/** Ties replicas to the new owner of their volumes. */
+import { ShoalError } from '#lib/errors';
+import type { WriteTx } from '#manager/store/types';
+import type { VolumePlace } from '#proto/gen/swarm';
+import { formerTasksMax } from './learn.ts';
+import { placeOn } from './places.ts';
+import { allRecords, currentRecord, putRecord, tasksOf } from './records.ts';
+
+export interface HandOver {
+  readonly names: readonly string[];
+  readonly fromNodeId: string;
+  /** The same node after a restore in place, which also brings back a removed volume. */
+  readonly toNodeId: string;
+}
+
+/** Call this in the transaction that changes the owner. */
+export function handOver(tx: WriteTx, { names, fromNodeId, toNodeId }: HandOver): void {
+  const to = tx.node.get(toNodeId);
+  if (to === undefined) throw new ShoalError('failed_precondition', `node ${toNodeId} was removed`);
+  const isMoved = ({ nodeId, name }: VolumePlace): boolean =>
+    nodeId === fromNodeId && names.includes(name);
+  for (const stored of allRecords(tx)) {
+    const moved = new Set(stored.places.filter(isMoved).map(({ name }) => name));
+    if (moved.size === 0) continue;
+    const tasks = tx.service
+      .where('name', stored.serviceName)
+      .flatMap(({ id }) => tasksOf(tx, stored, id));
+    const record = currentRecord(tx, stored, tasks);
+    // A replica that has gone on with a volume of another node stays there.
+    if (!record.places.some(isMoved)) continue;
+    const elsewhere = tasks.filter(({ nodeId }) => nodeId !== '' && nodeId !== toNodeId);
+    putRecord(tx, {
+      ...record,
+      places: [
+        ...record.places.filter(({ name }) => !moved.has(name)),
+        ...[...moved].map((name) => placeOn(to, name)),
+      ],
+      formerTaskIds: elsewhere.slice(-formerTasksMax).map(({ id }) => id),
+    });
+  }
+}

@@ -1,0 +1,26 @@
+/** Finds the tasks that use the volumes of a node. */
+import { type Node, type Task, TaskState } from '#proto/gen/swarm';
+import { isTerminal, observedState } from '../task-state.ts';
+import { namedVolumeMounts } from './mounts.ts';
+import { type Host, namesOn } from './names.ts';
+
+export interface TasksView {
+  readonly node: { get(id: string): Node | undefined };
+  readonly task: { where(index: 'node', nodeId: string): readonly Task[] };
+}
+
+/** The named volumes that the task mounts, or would mount, on the node. */
+export function mountedNames(task: Task, node: Host | undefined): readonly string[] {
+  const sources = namedVolumeMounts(task.spec).map(({ source }) => source);
+  return namesOn(task, sources, node);
+}
+
+/** The tasks that are assigned to the node with one of the volumes, and have not ended. */
+export function volumeUsers(view: TasksView, nodeId: string, names: readonly string[]): Task[] {
+  const node = view.node.get(nodeId);
+  return view.task.where('node', nodeId).filter((task) => {
+    const state = observedState(task);
+    if (state < TaskState.ASSIGNED || isTerminal(state)) return false;
+    return mountedNames(task, node).some((name) => names.includes(name));
+  });
+}
