@@ -1,5 +1,5 @@
 /** Reads and writes the operations that move, back up and restore volumes. */
-import { VolumeOperation, VolumeOperationPhase } from '#proto/gen/swarm';
+import { VolumeOperation, VolumeOperationKind, VolumeOperationPhase } from '#proto/gen/swarm';
 import { type ResourceView, type ResourceWriter, StoredKind } from './resources.ts';
 
 const { STOPPING, COMMITTED, ABORTING, SUCCEEDED, FAILED } = VolumeOperationPhase;
@@ -25,4 +25,30 @@ export function holdsTasks({ phase }: VolumeOperation): boolean {
 
 export function volumeNamesOf({ volumes }: VolumeOperation): readonly string[] {
   return volumes.map(({ name }) => name);
+}
+
+/**
+ * The node whose tasks are stopped and whose volumes are fenced. In a recovery this is the new
+ * owner, where a replica may have started without its data.
+ */
+export function holderOf({ isRecovery, fromNodeId, toNodeId }: VolumeOperation): string {
+  return isRecovery ? toNodeId : fromNodeId;
+}
+
+/** `move`, `restore`, `recover` or `backup`, as in commands and events. */
+export function verbOf({ kind, isRecovery }: VolumeOperation): string {
+  if (kind === VolumeOperationKind.RESTORE) return isRecovery ? 'recover' : 'restore';
+  return kind === VolumeOperationKind.MOVE ? 'move' : 'backup';
+}
+
+/** The open operation that has a volume of this name on the node, or brings one there. */
+export function operationOn(
+  view: ResourceView,
+  nodeId: string,
+  name: string,
+): VolumeOperation | undefined {
+  return openOperations(view).find(
+    ({ fromNodeId, toNodeId, volumes }) =>
+      (fromNodeId === nodeId || toNodeId === nodeId) && volumes.some((one) => one.name === name),
+  );
 }

@@ -1,0 +1,266 @@
+/**
+ * Begins operations on volumes: checks what the store can tell, and writes the operation, which the
+ * leader then carries out. Each function throws `failed_precondition` with the reason, and may have
+ * written to the transaction by then. The caller has chosen the volumes and the nodes.
+ */
+import { ShoalError } from '#lib/errors';
+import { newId } from '#lib/ids';
+import type { ReadTx, WriteTx } from '#manager/store/types';
+import {
+  type Backup,
+  type Node,
+  OperationVolume,
+  type TrackedVolume,
+  VolumeOperation,
+  VolumeOperationKind,
+  VolumeOperationPhase,
+} from '#proto/gen/swarm';
+import { timestampOfMs } from '#proto/model/time';
+import {
+  holderOf,
+  openOperations,
+  putOperation,
+  verbOf,
+  volumeNamesOf,
+} from '#proto/model/volumes/operations';
+import { trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
+import { endOperation } from './end.ts';
+import { hasVolume, type Moment, track } from './identity.ts';
+import { openOperationsMax, volumesPerOperationMax } from './limits.ts';
+import {
+  hostnameOf,
+  isLost,
+  type Program,
+  requireAble,
+  requireNewManagers,
+  volumesText,
+} from './nodes.ts';
+
+export type { Moment } from './identity.ts';
+
+const { MOVE, RESTORE, BACKUP } = VolumeOperationKind;
+const { COMMITTED, ABORTING } = VolumeOperationPhase;
+
+export interface MoveRequest {
+  /** From `volumeGroup`. */
+  readonly names: readonly string[];
+  readonly fromNodeId: string;
+  /** From `chooseDestination`. */
+  readonly toNodeId: string;
+  readonly isDrain?: boolean;
+}
+
+export interface BackupRequest {
+  readonly names: readonly string[];
+  readonly nodeId: string;
+  readonly target: string;
+  /** `pause`, `stop` or `none`. */
+  readonly quiesce: string;
+  readonly before: string;
+}
+
+export interface RestoredVolume {
+  readonly name: string;
+  /** Without one, the volume is copied from its owner or, in a recovery, starts empty. */
+  readonly backup?: Backup | undefined;
+}
+
+export interface RestoreRequest {
+  /** All volumes of the group, unless the restore is in place. */
+  readonly volumes: readonly RestoredVolume[];
+  /** The present or last owner, which need not have the volumes any more. Empty if unknown. */
+  readonly fromNodeId: string;
+  readonly toNodeId: string;
+  /** The owner is down or removed. Volumes of these names on the new node are set aside. */
+  readonly isRecovery: boolean;
+  readonly target: string;
+}
+
+export function beginMove(tx: WriteTx, request: MoveRequest, moment: Moment): VolumeOperation {
+  const { names, fromNodeId, toNodeId, isDrain = false } = request;
+  const what = `cannot move ${volumesText(names)}`;
+  const from = requireAble(tx, fromNodeId, ['rsync'], what);
+  const to = requireAble(tx, toNodeId, ['rsync'], what);
+  if (from === to) throw refusal(what, `node ${hostnameOf(to)} is the owner already`);
+  refuseBusy(tx, names, [fromNodeId, toNodeId], what);
+  const volumes = names.map((name) => presentVolume(track(tx, from, name, moment)));
+  return begin(tx, { kind: MOVE, ...between(from, to), volumes, isDrain }, what, moment);
+}
+
+export function beginBackup(tx: WriteTx, request: BackupRequest, moment: Moment): VolumeOperation {
+  const { names, nodeId, target, quiesce, before } = request;
+  const what = `cannot back up ${volumesText(names)}`;
+  const node = requireAble(tx, nodeId, quiesce === 'none' ? ['restic'] : ['restic', 'rsync'], what);
+  refuseBusy(tx, names, [nodeId], what);
+  const volumes = names.map((name) => presentVolume(track(tx, node, name, moment)));
+  const fields = { kind: BACKUP, ...between(node, node), volumes, target, quiesce, before };
+  return begin(tx, fields, what, moment);
+}
+
+/** A recovery ends the operations that wait for the lost owner. */
+export function beginRestore(
+  tx: WriteTx,
+  request: RestoreRequest,
+  moment: Moment,
+): VolumeOperation {
+  const { toNodeId, isRecovery, target } = request;
+  const fromNodeId = request.fromNodeId || (isRecovery ? '' : toNodeId);
+  const isInPlace = fromNodeId === toNodeId;
+  const wanted = request.volumes.filter(({ backup }) => backup !== undefined || !isInPlace);
+  const names = wanted.map(({ name }) => name);
+  const what = `cannot ${isRecovery ? 'recover' : 'restore'} ${volumesText(names)}`;
+  const copies = !isRecovery && wanted.some(({ backup }) => backup === undefined);
+  const forCopies: Program[] = copies ? ['rsync'] : [];
+  const to = requireAble(tx, toNodeId, ['restic', ...forCopies], what);
+  const holder = isRecovery ? to : requireAble(tx, fromNodeId, forCopies, what);
+  const from = tx.node.get(fromNodeId);
+  if (isRecovery && from !== undefined && !isLost(from)) {
+    throw refusal(what, `node ${hostnameOf(from)} is not down: move or restore the volume instead`);
+  }
+  if (isRecovery) endStuck(tx, names, fromNodeId, moment);
+  refuseBusy(tx, names, [fromNodeId, toNodeId], what);
+  const volumes = wanted.map((volume) =>
+    restoredVolume(tx, volume, { holder, fromNodeId, isRecovery }, moment),
+  );
+  const lastHostname = volumes
+    .map(({ name, backup }) => trackedOn(tx, fromNodeId, name)?.hostname ?? backup?.hostname)
+    .find((hostname) => hostname !== undefined);
+  const fromHostname = from === undefined ? (lastHostname ?? '') : hostnameOf(from);
+  const nodes = { fromNodeId, fromHostname, toNodeId, toHostname: hostnameOf(to) };
+  return begin(tx, { kind: RESTORE, ...nodes, volumes, isRecovery, target }, what, moment);
+}
+
+interface Restore {
+  readonly holder: Node;
+  readonly fromNodeId: string;
+  readonly isRecovery: boolean;
+}
+
+/**
+ * The restored volume continues the series of its backup, unless that belongs to a volume that still
+ * exists elsewhere. An empty one begins a new series, so that it displaces no good backups.
+ */
+function restoredVolume(
+  tx: WriteTx,
+  { name, backup }: RestoredVolume,
+  { holder, fromNodeId, isRecovery }: Restore,
+  moment: Moment,
+): OperationVolume {
+  const isCopied = backup === undefined && !isRecovery;
+  const isPresent = isCopied || hasVolume(tx, holder, name);
+  const present = isPresent ? track(tx, holder, name, moment) : undefined;
+  const seriesId = backup?.volumeId ?? '';
+  const series = trackedVolumes.get(tx, seriesId);
+  const isSeriesFree =
+    series === undefined ||
+    (series.name === name &&
+      (series.isRetired ||
+        series.nodeId === fromNodeId ||
+        tx.node.get(series.nodeId) === undefined));
+  const ownId = isRecovery ? undefined : present?.id;
+  const id = seriesId !== '' && isSeriesFree ? seriesId : (ownId ?? newId(moment.random));
+  return OperationVolume.create({
+    id,
+    name,
+    generation: highestGeneration(tx, id),
+    backup,
+    presentId: present?.id ?? '',
+    presentGeneration: present?.generation ?? 0,
+  });
+}
+
+/** The store may be older than the nodes' copies, or lack the record. */
+function highestGeneration(view: ReadTx, id: string): number {
+  const reported = view.node
+    .all()
+    .flatMap(({ description }) => description?.volumes ?? [])
+    .filter(({ trackedId }) => trackedId === id)
+    .map(({ generation }) => generation);
+  const record = trackedVolumes.get(view, id);
+  // The holder's report of a recorded volume must not change what its calls are checked against.
+  return record?.generation ?? Math.max(1, ...reported);
+}
+
+function endStuck(tx: WriteTx, names: readonly string[], lostId: string, moment: Moment): void {
+  for (const operation of openOperations(tx)) {
+    const { phase, toNodeId, error } = operation;
+    const awaitedId = phase === COMMITTED ? toNodeId : holderOf(operation);
+    const isStuck = (phase === COMMITTED || phase === ABORTING) && awaitedId === lostId;
+    if (!isStuck || !volumeNamesOf(operation).some((name) => names.includes(name))) continue;
+    const reason = `node ${operation.toHostname} was lost, and a recovery has begun`;
+    endOperation(tx, operation, error || reason, moment.nowMs);
+  }
+}
+
+function presentVolume({ id, name, generation }: TrackedVolume): OperationVolume {
+  return OperationVolume.create({
+    id,
+    name,
+    generation,
+    presentId: id,
+    presentGeneration: generation,
+  });
+}
+
+function between(from: Node, to: Node): Partial<VolumeOperation> {
+  return {
+    fromNodeId: from.id,
+    fromHostname: hostnameOf(from),
+    toNodeId: to.id,
+    toHostname: hostnameOf(to),
+  };
+}
+
+function refusal(what: string, why: string): ShoalError {
+  return new ShoalError('failed_precondition', `${what}: ${why}`);
+}
+
+function busy(what: string, other: VolumeOperation): ShoalError {
+  const [name] = volumeNamesOf(other);
+  return refusal(
+    what,
+    `another operation (${verbOf(other)} of ${volumesText(volumeNamesOf(other))}) has not ended: ` +
+      `wait for it, or run "shoal volume cancel ${name}"`,
+  );
+}
+
+function refuseBusy(
+  view: ReadTx,
+  names: readonly string[],
+  nodeIds: readonly string[],
+  what: string,
+): void {
+  const other = openOperations(view).find(
+    (operation) =>
+      (nodeIds.includes(operation.fromNodeId) || nodeIds.includes(operation.toNodeId)) &&
+      volumeNamesOf(operation).some((name) => names.includes(name)),
+  );
+  if (other !== undefined) throw busy(what, other);
+}
+
+function begin(
+  tx: WriteTx,
+  fields: Partial<VolumeOperation>,
+  what: string,
+  { nowMs, random }: Moment,
+): VolumeOperation {
+  requireNewManagers(tx, what);
+  const operation = VolumeOperation.create({
+    ...fields,
+    id: newId(random),
+    createdAt: timestampOfMs(nowMs),
+  });
+  const ids = new Set(operation.volumes.map(({ id }) => id));
+  if (ids.size === 0) throw new ShoalError('invalid_argument', 'the operation names no volume');
+  if (ids.size > volumesPerOperationMax) {
+    throw refusal(what, `one operation takes at most ${volumesPerOperationMax} volumes`);
+  }
+  const open = openOperations(tx);
+  const other = open.find(({ volumes }) => volumes.some(({ id }) => ids.has(id)));
+  if (other !== undefined) throw busy(what, other);
+  if (open.length >= openOperationsMax) {
+    throw refusal(what, `${openOperationsMax} operations on volumes are open: try again later`);
+  }
+  putOperation(tx, operation);
+  return operation;
+}
