@@ -567,6 +567,8 @@ export interface TrackedVolume {
   /** The last time of the schedule for which a backup was begun. */
   readonly backupDueAt: Timestamp | undefined;
   readonly createdAt: Timestamp | undefined;
+  /** The owner has reported this generation. Until then, its report may be older than the record. */
+  readonly isReported: boolean;
 }
 export declare const TrackedVolume: MessageType<TrackedVolume>;
 export declare function createTrackedVolume(init?: Partial<TrackedVolume>): TrackedVolume;
@@ -631,6 +633,12 @@ export interface VolumeOperation {
   readonly isDrain: boolean;
   readonly createdAt: Timestamp | undefined;
   readonly endedAt: Timestamp | undefined;
+  /** How many leaders have taken it up. */
+  readonly attempts: number;
+  /** What the user should know although it did not fail, such as files that were left out. */
+  readonly notes: readonly string[];
+  /** For a backup in UPLOADING: the time of its copy. */
+  readonly capturedAt: Timestamp | undefined;
 }
 export declare const VolumeOperation: MessageType<VolumeOperation>;
 export declare function createVolumeOperation(init?: Partial<VolumeOperation>): VolumeOperation;
@@ -645,6 +653,9 @@ export interface OperationVolume {
   readonly generation: number;
   /** What a restore brings back, or what a backup has made. In a restore, a volume without one is copied from the owner or, in a recovery, starts empty. */
   readonly backup: Backup | undefined;
+  /** The volume that has the name at the beginning, on the node that `holderOf` names; empty if there is none. Only in a restore can it differ from `id` and `generation`. */
+  readonly presentId: string;
+  readonly presentGeneration: number;
 }
 export declare const OperationVolume: MessageType<OperationVolume>;
 export declare function createOperationVolume(init?: Partial<OperationVolume>): OperationVolume;

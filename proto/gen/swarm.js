@@ -852,7 +852,7 @@ export function readRestoreBackupRequest(r, end) {
 export const RestoreBackupRequest = messageType('docker.swarmkit.v1.RestoreBackupRequest', createRestoreBackupRequest, writeRestoreBackupRequest, readRestoreBackupRequest);
 
 export function createTrackedVolume(init) {
-  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: [], lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, ...init };
+  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: [], lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, ...init };
 }
 export function writeTrackedVolume(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -867,6 +867,7 @@ export function writeTrackedVolume(m, w) {
   if (m.backupError !== '') w.uint32(82).string(m.backupError);
   if (m.backupDueAt !== undefined) writeTimestamp(m.backupDueAt, w.uint32(90).fork()).ldelim();
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(98).fork()).ldelim();
+  if (m.isReported !== false) w.uint32(104).bool(m.isReported);
   return w;
 }
 export function readTrackedVolume(r, end) {
@@ -920,6 +921,10 @@ export function readTrackedVolume(r, end) {
       }
       case 12: {
         m.createdAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 13: {
+        m.isReported = r.bool();
         break;
       }
       default:
@@ -1029,7 +1034,7 @@ export function readBackup(r, end) {
 export const Backup = messageType('docker.swarmkit.v1.Backup', createBackup, writeBackup, readBackup);
 
 export function createVolumeOperation(init) {
-  return { id: '', kind: 0, phase: 0, volumes: [], fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, ...init };
+  return { id: '', kind: 0, phase: 0, volumes: [], fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: [], capturedAt: undefined, ...init };
 }
 export function writeVolumeOperation(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -1048,6 +1053,9 @@ export function writeVolumeOperation(m, w) {
   if (m.isDrain !== false) w.uint32(112).bool(m.isDrain);
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(122).fork()).ldelim();
   if (m.endedAt !== undefined) writeTimestamp(m.endedAt, w.uint32(130).fork()).ldelim();
+  if (m.attempts !== 0) w.uint32(136).uint32(m.attempts);
+  for (const v of m.notes) w.uint32(146).string(v);
+  if (m.capturedAt !== undefined) writeTimestamp(m.capturedAt, w.uint32(154).fork()).ldelim();
   return w;
 }
 export function readVolumeOperation(r, end) {
@@ -1119,6 +1127,18 @@ export function readVolumeOperation(r, end) {
         m.endedAt = readTimestamp(r, readEnd(r));
         break;
       }
+      case 17: {
+        m.attempts = r.uint32();
+        break;
+      }
+      case 18: {
+        m.notes.push(r.string());
+        break;
+      }
+      case 19: {
+        m.capturedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -1128,13 +1148,15 @@ export function readVolumeOperation(r, end) {
 export const VolumeOperation = messageType('docker.swarmkit.v1.VolumeOperation', createVolumeOperation, writeVolumeOperation, readVolumeOperation);
 
 export function createOperationVolume(init) {
-  return { id: '', name: '', generation: 0, backup: undefined, ...init };
+  return { id: '', name: '', generation: 0, backup: undefined, presentId: '', presentGeneration: 0, ...init };
 }
 export function writeOperationVolume(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.name !== '') w.uint32(18).string(m.name);
   if (m.generation !== 0) writeUint64(w.uint32(24), m.generation);
   if (m.backup !== undefined) writeBackup(m.backup, w.uint32(34).fork()).ldelim();
+  if (m.presentId !== '') w.uint32(42).string(m.presentId);
+  if (m.presentGeneration !== 0) writeUint64(w.uint32(48), m.presentGeneration);
   return w;
 }
 export function readOperationVolume(r, end) {
@@ -1156,6 +1178,14 @@ export function readOperationVolume(r, end) {
       }
       case 4: {
         m.backup = readBackup(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.presentId = r.string();
+        break;
+      }
+      case 6: {
+        m.presentGeneration = readUint64(r);
         break;
       }
       default:
