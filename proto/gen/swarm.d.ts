@@ -370,7 +370,15 @@ export interface BackupTarget {
   readonly lastStateBackup: Backup | undefined;
   readonly stateError: string;
   readonly prunedAt: Timestamp | undefined;
+  /** Why old backups could not be removed. */
   readonly pruneError: string;
+  /** Empty until `cluster restore` sets a new one. Retention removes only backups of this lineage. */
+  readonly lineage: string;
+  /** Hashes of what `last_state_backup` holds: the objects of users, and the owners of volumes. */
+  readonly stateDigest: string;
+  readonly ownersDigest: string;
+  /** Since when the repository has data that no backup needs; absent after a prune. */
+  readonly garbageSince: Timestamp | undefined;
 }
 export declare const BackupTarget: MessageType<BackupTarget>;
 export declare function createBackupTarget(init?: Partial<BackupTarget>): BackupTarget;
@@ -517,6 +525,8 @@ export interface RunBackupResponse {
   /** Backups of volumes have begun; those of the state are complete. */
   readonly operations: readonly VolumeOperationStatus[];
   readonly stateBackups: readonly Backup[];
+  /** Why further volumes of the name, or further targets, got no backup. Each is a failure. */
+  readonly errors: readonly string[];
 }
 export declare const RunBackupResponse: MessageType<RunBackupResponse>;
 export declare function createRunBackupResponse(init?: Partial<RunBackupResponse>): RunBackupResponse;
@@ -539,6 +549,8 @@ export interface RestoreBackupRequest {
   readonly allowsEmpty: boolean;
   /** Only returns the operation that would begin. */
   readonly isDryRun: boolean;
+  /** Also restores the volumes of the same tasks that were backed up with it. A recovery always does. */
+  readonly includesGroup: boolean;
 }
 export declare const RestoreBackupRequest: MessageType<RestoreBackupRequest>;
 export declare function createRestoreBackupRequest(init?: Partial<RestoreBackupRequest>): RestoreBackupRequest;

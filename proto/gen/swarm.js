@@ -313,7 +313,7 @@ export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
 });
 
 export function createBackupTarget(init) {
-  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', ...init };
+  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, ...init };
 }
 export function writeBackupTarget(m, w) {
   if (m.spec !== undefined) writeBackupTargetSpec(m.spec, w.uint32(10).fork()).ldelim();
@@ -323,6 +323,10 @@ export function writeBackupTarget(m, w) {
   if (m.stateError !== '') w.uint32(42).string(m.stateError);
   if (m.prunedAt !== undefined) writeTimestamp(m.prunedAt, w.uint32(50).fork()).ldelim();
   if (m.pruneError !== '') w.uint32(58).string(m.pruneError);
+  if (m.lineage !== '') w.uint32(66).string(m.lineage);
+  if (m.stateDigest !== '') w.uint32(74).string(m.stateDigest);
+  if (m.ownersDigest !== '') w.uint32(82).string(m.ownersDigest);
+  if (m.garbageSince !== undefined) writeTimestamp(m.garbageSince, w.uint32(90).fork()).ldelim();
   return w;
 }
 export function readBackupTarget(r, end) {
@@ -356,6 +360,22 @@ export function readBackupTarget(r, end) {
       }
       case 7: {
         m.pruneError = r.string();
+        break;
+      }
+      case 8: {
+        m.lineage = r.string();
+        break;
+      }
+      case 9: {
+        m.stateDigest = r.string();
+        break;
+      }
+      case 10: {
+        m.ownersDigest = r.string();
+        break;
+      }
+      case 11: {
+        m.garbageSince = readTimestamp(r, readEnd(r));
         break;
       }
       default:
@@ -759,11 +779,12 @@ export function readRunBackupRequest(r, end) {
 export const RunBackupRequest = messageType('docker.swarmkit.v1.RunBackupRequest', createRunBackupRequest, writeRunBackupRequest, readRunBackupRequest);
 
 export function createRunBackupResponse(init) {
-  return { operations: [], stateBackups: [], ...init };
+  return { operations: [], stateBackups: [], errors: [], ...init };
 }
 export function writeRunBackupResponse(m, w) {
   for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(10).fork()).ldelim();
   for (const v of m.stateBackups) writeBackup(v, w.uint32(18).fork()).ldelim();
+  for (const v of m.errors) w.uint32(26).string(v);
   return w;
 }
 export function readRunBackupResponse(r, end) {
@@ -779,6 +800,10 @@ export function readRunBackupResponse(r, end) {
         m.stateBackups.push(readBackup(r, readEnd(r)));
         break;
       }
+      case 3: {
+        m.errors.push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -788,7 +813,7 @@ export function readRunBackupResponse(r, end) {
 export const RunBackupResponse = messageType('docker.swarmkit.v1.RunBackupResponse', createRunBackupResponse, writeRunBackupResponse, readRunBackupResponse);
 
 export function createRestoreBackupRequest(init) {
-  return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, ...init };
+  return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, includesGroup: false, ...init };
 }
 export function writeRestoreBackupRequest(m, w) {
   if (m.volumeName !== '') w.uint32(10).string(m.volumeName);
@@ -800,6 +825,7 @@ export function writeRestoreBackupRequest(m, w) {
   if (m.isRecovery !== false) w.uint32(56).bool(m.isRecovery);
   if (m.allowsEmpty !== false) w.uint32(64).bool(m.allowsEmpty);
   if (m.isDryRun !== false) w.uint32(72).bool(m.isDryRun);
+  if (m.includesGroup !== false) w.uint32(80).bool(m.includesGroup);
   return w;
 }
 export function readRestoreBackupRequest(r, end) {
@@ -841,6 +867,10 @@ export function readRestoreBackupRequest(r, end) {
       }
       case 9: {
         m.isDryRun = r.bool();
+        break;
+      }
+      case 10: {
+        m.includesGroup = r.bool();
         break;
       }
       default:
