@@ -642,6 +642,27 @@ export declare function createImageChunk(init?: Partial<ImageChunk>): ImageChunk
 export declare function readImageChunk(reader: Reader, end: number): ImageChunk;
 export declare function writeImageChunk(message: ImageChunk, writer: Writer): Writer;
 
+/** The images of a task that is about to follow its volumes to the node. */
+export interface PullTaskImagesRequest {
+  /** The task on its present node. It entitles the node to copies from other nodes. */
+  readonly taskId: string;
+  readonly image: string;
+  readonly mountedImages: readonly string[];
+  /** As in the task's spec. */
+  readonly registryAuth: string;
+}
+export declare const PullTaskImagesRequest: MessageType<PullTaskImagesRequest>;
+export declare function createPullTaskImagesRequest(init?: Partial<PullTaskImagesRequest>): PullTaskImagesRequest;
+export declare function readPullTaskImagesRequest(reader: Reader, end: number): PullTaskImagesRequest;
+export declare function writePullTaskImagesRequest(message: PullTaskImagesRequest, writer: Writer): Writer;
+
+export interface PullTaskImagesResponse {
+}
+export declare const PullTaskImagesResponse: MessageType<PullTaskImagesResponse>;
+export declare function createPullTaskImagesResponse(init?: Partial<PullTaskImagesResponse>): PullTaskImagesResponse;
+export declare function readPullTaskImagesResponse(reader: Reader, end: number): PullTaskImagesResponse;
+export declare function writePullTaskImagesResponse(message: PullTaskImagesResponse, writer: Writer): Writer;
+
 /** Names the operation of a call. A node refuses the calls of an older term than it has seen, and those of an operation that it has released. */
 export interface VolumeWork {
   readonly operationId: string;

@@ -1921,6 +1921,64 @@ export function readImageChunk(r, end) {
 }
 export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
 
+export function createPullTaskImagesRequest(init) {
+  return { taskId: '', image: '', mountedImages: [], registryAuth: '', ...init };
+}
+export function writePullTaskImagesRequest(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.image !== '') w.uint32(18).string(m.image);
+  for (const v of m.mountedImages) w.uint32(26).string(v);
+  if (m.registryAuth !== '') w.uint32(34).string(m.registryAuth);
+  return w;
+}
+export function readPullTaskImagesRequest(r, end) {
+  const m = createPullTaskImagesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.image = r.string();
+        break;
+      }
+      case 3: {
+        m.mountedImages.push(r.string());
+        break;
+      }
+      case 4: {
+        m.registryAuth = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PullTaskImagesRequest = messageType('shoal.v1.PullTaskImagesRequest', createPullTaskImagesRequest, writePullTaskImagesRequest, readPullTaskImagesRequest);
+
+export function createPullTaskImagesResponse(init) {
+  return { ...init };
+}
+export function writePullTaskImagesResponse(m, w) {
+  return w;
+}
+export function readPullTaskImagesResponse(r, end) {
+  const m = createPullTaskImagesResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PullTaskImagesResponse = messageType('shoal.v1.PullTaskImagesResponse', createPullTaskImagesResponse, writePullTaskImagesResponse, readPullTaskImagesResponse);
+
 export function createVolumeWork(init) {
   return { operationId: '', term: 0, volumes: [], ...init };
 }

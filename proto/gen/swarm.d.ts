@@ -645,12 +645,14 @@ export interface VolumeOperation {
   readonly isDrain: boolean;
   readonly createdAt: Timestamp | undefined;
   readonly endedAt: Timestamp | undefined;
-  /** How many leaders have taken it up. */
+  /** How many new leaders have taken it up. */
   readonly attempts: number;
   /** What the user should know although it did not fail, such as files that were left out. */
   readonly notes: readonly string[];
   /** For a backup in UPLOADING: the time of its copy. */
   readonly capturedAt: Timestamp | undefined;
+  /** The stack of the services that use the volumes, if they all have the same. */
+  readonly stack: string;
 }
 export declare const VolumeOperation: MessageType<VolumeOperation>;
 export declare function createVolumeOperation(init?: Partial<VolumeOperation>): VolumeOperation;

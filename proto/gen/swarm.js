@@ -1064,7 +1064,7 @@ export function readBackup(r, end) {
 export const Backup = messageType('docker.swarmkit.v1.Backup', createBackup, writeBackup, readBackup);
 
 export function createVolumeOperation(init) {
-  return { id: '', kind: 0, phase: 0, volumes: [], fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: [], capturedAt: undefined, ...init };
+  return { id: '', kind: 0, phase: 0, volumes: [], fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: [], capturedAt: undefined, stack: '', ...init };
 }
 export function writeVolumeOperation(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -1086,6 +1086,7 @@ export function writeVolumeOperation(m, w) {
   if (m.attempts !== 0) w.uint32(136).uint32(m.attempts);
   for (const v of m.notes) w.uint32(146).string(v);
   if (m.capturedAt !== undefined) writeTimestamp(m.capturedAt, w.uint32(154).fork()).ldelim();
+  if (m.stack !== '') w.uint32(162).string(m.stack);
   return w;
 }
 export function readVolumeOperation(r, end) {
@@ -1167,6 +1168,10 @@ export function readVolumeOperation(r, end) {
       }
       case 19: {
         m.capturedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 20: {
+        m.stack = r.string();
         break;
       }
       default:
