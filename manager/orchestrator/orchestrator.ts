@@ -5,6 +5,7 @@ import { TaskReaper } from './reaper/reaper.ts';
 import { VersionReaper } from './reaper/version-reaper.ts';
 import { type OrchestratorDeps, ServiceLoop } from './service-loop.ts';
 import { StoredTimes } from './stored-times.ts';
+import { VolumeStops } from './volume-stops.ts';
 
 export type { OrchestratorDeps } from './service-loop.ts';
 
@@ -40,6 +41,7 @@ export class Orchestrator {
       new LeaderLoop(new TaskReaper(deps), deps),
       new VersionReaper(deps),
       new LeaderLoop(new ConstraintEnforcer(deps), deps),
+      new LeaderLoop(new VolumeStops(deps), deps),
     ];
   }
 

@@ -42,7 +42,7 @@ function taskMatters(
   if (task.desiredState !== previous.desiredState) return true;
   // A task that cannot start may have to leave its node.
   if (waitsForNode(task)) return true;
-  if (task.eviction !== previous.eviction) return true;
+  if (task.eviction !== previous.eviction || task.stoppedFor !== previous.stoppedFor) return true;
   const state = observedState(task);
   // A prepared task that is held back must say what it waits for.
   const isHeld = task.desiredState === TaskState.READY && state === TaskState.READY;

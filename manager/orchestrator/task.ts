@@ -18,6 +18,7 @@ import { settings } from '#proto/model/settings/table';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
+import { awaitsMove } from '#proto/model/volumes/drain';
 import { machineStopMsMax, machineStopSlackMs } from './limits.ts';
 
 export type NodeLookup = (nodeId: string) => Node | undefined;
@@ -69,9 +70,18 @@ export function mustDrain(node: Node | undefined): boolean {
   return isLost(node) || node?.spec?.availability === NodeSpecAvailability.DRAIN;
 }
 
-/** Whether the task must leave its node, with all others or because the node no longer suits it. */
-export function mustLeave(task: Task, nodeOf: NodeLookup): boolean {
-  return task.eviction !== '' || (task.nodeId !== '' && mustDrain(nodeOf(task.nodeId)));
+/** Like `mustDrain`, except that a task stays on a drained node until its volumes have moved. */
+export function isDrivenOut(task: Task, service: Service, node: Node | undefined): boolean {
+  return mustDrain(node) && (isLost(node) || !awaitsMove(task, service, node));
+}
+
+/**
+ * Whether the task must stop: with all others of its node, because the node no longer suits it, or
+ * because its volumes must rest.
+ */
+export function mustLeave(task: Task, service: Service, nodeOf: NodeLookup): boolean {
+  if (task.eviction !== '' || task.stoppedFor !== '') return true;
+  return task.nodeId !== '' && isDrivenOut(task, service, nodeOf(task.nodeId));
 }
 
 /**

@@ -7,6 +7,8 @@ import type { Change, Commit, ReadTx } from '#manager/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { settings } from '#proto/model/settings/table';
 import { hasFailed } from '#proto/model/task-state';
+import { volumeOperations } from '#proto/model/volumes/operations';
+import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { NodeSet } from './node-set.ts';
 import { revisionOf } from './plan.ts';
 
@@ -24,10 +26,14 @@ export function isAbandoned(task: Task): boolean {
   );
 }
 
-/** The service's label for tasks that wait for the node with their volumes. */
-function movesOf(service: Service | undefined): string | undefined {
-  return service?.spec?.annotations?.labels[settings.volumesAway.name];
+/** The service's labels for tasks that wait for the node with their volumes. */
+function movesOf(service: Service | undefined): string {
+  const labels = service?.spec?.annotations?.labels;
+  return `${labels?.[settings.volumesAway.name]} ${labels?.[settings.volumesDrain.name]}`;
 }
+
+/** The resources that decide whether a task may start with a volume. */
+const holdKinds: readonly string[] = [volumeOperations.kind, trackedVolumes.kind];
 
 export class Mirror {
   readonly nodes = new NodeSet();
@@ -60,6 +66,8 @@ export class Mirror {
       if (hasFailed(object) && previous !== undefined && !hasFailed(previous)) {
         this.nodes.get(object.nodeId)?.recordFailure(revisionOf(object), now);
       }
+    } else if (change.table === 'resource') {
+      this.hasWork ||= holdKinds.includes(change.object.kind);
     } else if (change.table === 'cluster') {
       // The policy may allow more now.
       this.hasWork = true;

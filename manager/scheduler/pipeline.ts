@@ -5,6 +5,7 @@
 
 import { sum } from '#lib/collections';
 import type { Task } from '#proto/gen/swarm';
+import type { VolumeHolds } from '#proto/model/volumes/holds';
 import {
   encryptionFilter,
   hostAccessFilter,
@@ -21,8 +22,9 @@ import { hostPortFilter } from './filters/host-port.ts';
 import { maxReplicasFilter } from './filters/max-replicas.ts';
 import { platformFilter } from './filters/platform.ts';
 import { pluginFilter } from './filters/plugin.ts';
-import { readyFilter } from './filters/ready.ts';
+import { aliveFilter, readyFilter } from './filters/ready.ts';
 import { resourceFilter } from './filters/resource.ts';
+import { volumeHoldFilter } from './filters/volume-hold.ts';
 import type { NodeInfo } from './node-info.ts';
 
 /** In the order in which they are asked. Each returns undefined if it does not apply to the task. */
@@ -48,13 +50,21 @@ export type FilterName = keyof typeof filterMakers;
 
 const makers = Object.values(filterMakers);
 
+export interface PipelineOptions {
+  readonly holds?: VolumeHolds | undefined;
+  /** Accepts paused and drained nodes. */
+  readonly mayStay?: boolean;
+}
+
 export class Pipeline {
   readonly #filters: readonly Filter[];
   /** For each filter, the number of refused nodes by what they lack. */
   readonly #refused: readonly Map<string, number>[];
 
-  constructor(task: Task) {
-    this.#filters = makers.map((make) => make(task)).filter((filter) => filter !== undefined);
+  constructor(task: Task, { holds, mayStay = false }: PipelineOptions = {}) {
+    this.#filters = [...makers.map((make) => make(task)), volumeHoldFilter(task, holds)]
+      .filter((filter) => filter !== undefined)
+      .map((filter) => (mayStay && filter === readyFilter ? aliveFilter : filter));
     this.#refused = this.#filters.map(() => new Map());
   }
 

@@ -16,7 +16,7 @@ import type { NodeSet } from './node-set.ts';
 import { Pipeline } from './pipeline.ts';
 import { makePicker } from './spread.ts';
 import { type Homes, noHomes } from './volumes/homes.ts';
-import { planByVolumes } from './volumes/volume-plan.ts';
+import { planByVolumes, waitForOperation } from './volumes/volume-plan.ts';
 
 /** The revision of the task's service, or the task's id if it has no service. */
 export function revisionOf(task: Task): string {
@@ -33,12 +33,17 @@ function requirementsOf(task: Task): string {
 }
 
 /** Decides about a task that was created for one node (global services). */
-function planPreassigned(task: Task, nodes: NodeSet): Decision {
+function planPreassigned(task: Task, nodes: NodeSet, homes: Homes): Decision {
   const info = nodes.get(task.nodeId);
   if (info === undefined) {
     return { kind: 'explain', task, reason: `no suitable node (node ${task.nodeId} is gone)` };
   }
-  const pipeline = new Pipeline(task);
+  const held = waitForOperation(task, homes);
+  if (held !== undefined) return held;
+  const pipeline = new Pipeline(task, {
+    holds: homes.holds,
+    mayStay: homes.mayStay(task, info.node),
+  });
   if (pipeline.passes(info)) return assign(task, info, nodes);
   return { kind: 'explain', task, reason: pipeline.explain() };
 }
@@ -52,7 +57,7 @@ function planGroup(
 ): Decision[] {
   const [first] = all;
   if (first === undefined) return [];
-  const pipeline = new Pipeline(first);
+  const pipeline = new Pipeline(first, { holds: homes.holds });
   const group = { serviceId: first.serviceId, revision: revisionOf(first), now };
   const tied =
     nodeBoundSources(first.spec).length === 0
@@ -103,7 +108,7 @@ export function planSchedule(
   for (const task of pending) {
     const reason = policyObjection(neededBy(task.spec?.container?.labels), allowed);
     if (reason !== undefined) decisions.push({ kind: 'explain', task, reason });
-    else if (task.nodeId !== '') decisions.push(planPreassigned(task, nodes));
+    else if (task.nodeId !== '') decisions.push(planPreassigned(task, nodes, homes));
     else unplaced.push(task);
   }
   const groups = groupBy(unplaced, requirementsOf);

@@ -21,15 +21,17 @@ import {
 } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { timestampOfMs } from '#proto/model/time';
+import { VolumeHolds } from '#proto/model/volumes/holds';
 import type { Decision } from './decision.ts';
 import { unmetConstraint } from './filters/constraint.ts';
 import { resourceFilter } from './filters/resource.ts';
+import { heldName } from './filters/volume-hold.ts';
 import { readFormerNodes } from './former-nodes.ts';
 import { isAbandoned, isPending, Mirror } from './mirror.ts';
 import { NodeInfo, occupies } from './node-info.ts';
 import { planSchedule } from './plan.ts';
 import { Portions } from './portions.ts';
-import { readHomes } from './volumes/homes.ts';
+import { mayStay, readHomes } from './volumes/homes.ts';
 import { VolumeKeeper } from './volumes/keeper.ts';
 import { claimVolumes } from './volumes/records.ts';
 
@@ -115,7 +117,8 @@ export class Scheduler implements Planner {
   fill(tx: WriteTx, changesMax: number): void {
     const steps = this.#steps.slice(this.#next, this.#next + changesMax);
     this.#next += changesMax;
-    for (const step of steps) this.#apply(tx, step);
+    const holds = new VolumeHolds(tx);
+    for (const step of steps) this.#apply(tx, step, holds);
   }
 
   /** The mirror counts assignments that were not written, so it has to be loaded again. */
@@ -125,7 +128,7 @@ export class Scheduler implements Planner {
   }
 
   /** Throws `aborted` if the node can no longer take the task. */
-  #apply(tx: WriteTx, step: Step): void {
+  #apply(tx: WriteTx, step: Step, holds: VolumeHolds): void {
     const task = tx.task.get(step.task.id);
     if (task === undefined) return;
     if (step.kind === 'shut-down') {
@@ -141,11 +144,11 @@ export class Scheduler implements Planner {
       return;
     }
     const node = tx.node.get(step.nodeId);
-    const usable =
-      node?.status?.state === NodeStatusState.READY &&
-      node.spec?.availability !== NodeSpecAvailability.DRAIN &&
-      node.spec?.availability !== NodeSpecAvailability.PAUSE;
-    if (!usable) throw new ShoalError('aborted', `node ${step.nodeId} takes no more tasks`);
+    if (node === undefined || !takesTask(tx, task, node)) {
+      throw new ShoalError('aborted', `node ${step.nodeId} takes no more tasks`);
+    }
+    const held = heldName(task, { node }, holds);
+    if (held !== undefined) throw new ShoalError('aborted', `volume ${held} is in an operation`);
     const unmet = unmetConstraint(task.spec?.placement?.constraints ?? [], node);
     if (unmet !== undefined) {
       throw new ShoalError('aborted', `node ${step.nodeId} no longer meets ${unmet}`);
@@ -169,6 +172,13 @@ export class Scheduler implements Planner {
     const timestamp = timestampOfMs(this.#deps.clock.now());
     return { ...(task.status ?? TaskStatus.create()), timestamp, ...change };
   }
+}
+
+function takesTask(tx: WriteTx, task: Task, node: Node): boolean {
+  if (node.status?.state !== NodeStatusState.READY) return false;
+  const { DRAIN, PAUSE } = NodeSpecAvailability;
+  const availability = node.spec?.availability;
+  return (availability !== DRAIN && availability !== PAUSE) || mayStay(tx, task, node);
 }
 
 /**

@@ -4,6 +4,7 @@ import {
   ManagerStatus,
   type Node,
   NodeRole,
+  type NodeSpec,
   RaftMemberStatusReachability,
   type UpdateNodeRequest,
 } from '#proto/gen/swarm';
@@ -13,7 +14,9 @@ import {
   refuseManagerWithoutHolds,
   refuseManagerWithoutRoutes,
 } from '#proto/model/older-manager';
+import { settings } from '#proto/model/settings/table';
 import { validateNodeSpec } from '#proto/model/validate/node';
+import { isDrained } from '#proto/model/volumes/drain';
 import { emptyOrSome, hasLabels, matchesFilters } from '../filters.ts';
 import { requireId, requireStored, requireVersion } from '../request.ts';
 import type { ControlDeps, ControlHandlers, GroupMember, Membership } from '../types.ts';
@@ -93,8 +96,17 @@ function updateNode(deps: ControlDeps, request: UpdateNodeRequest): Promise<Node
       refuseManagerWithoutHolds(tx, id);
       refuseManagerWithoutRoutes(tx, id);
     }
-    return tx.update('node', { ...node, meta: version, spec });
+    return tx.update('node', { ...node, meta: version, spec: afterDrain(spec, node) });
   });
+}
+
+/** The label of `shoal node drain` ends with the drain, so that a later plain one moves nothing. */
+function afterDrain(spec: NodeSpec, before: Node): NodeSpec {
+  const { annotations } = spec;
+  if (annotations === undefined || !isDrained(before) || isDrained({ ...before, spec }))
+    return spec;
+  const { [settings.volumesDrain.name]: _ended, ...labels } = annotations.labels;
+  return { ...spec, annotations: { ...annotations, labels } };
 }
 
 /** Counts managers by desired role, so that two concurrent demotions cannot remove the last two. */

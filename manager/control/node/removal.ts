@@ -5,6 +5,7 @@
 import { X509Certificate } from 'node:crypto';
 import { ShoalError } from '#lib/errors';
 import type { WriteTx } from '#manager/store/types';
+import { unrecoveredVolumes } from '#manager/volumes/drain/unrecovered';
 import {
   BlacklistedCertificate,
   type Cluster,
@@ -35,6 +36,7 @@ export async function removeNode(
     const isGone = await deps.store.update((tx) => {
       const node = requireStored(tx, 'node', id);
       refuseUnlessRemovable(deps, node, request.force);
+      if (!request.force) refuseUnrecovered(tx, node);
       // The node goes with its last tasks. Otherwise a global service would replace its task there
       // between two transactions, again and again.
       if (orphanTasks(tx, id, deps.clock.now())) return false;
@@ -59,6 +61,18 @@ function refuseUnlessRemovable(deps: ControlDeps, node: Node, force: boolean): v
     'failed_precondition',
     `node ${node.id} is not down and can't be removed: ` +
       'let it leave the swarm first, or remove it with force',
+  );
+}
+
+/** The replicas of a removed node start with empty volumes, although a backup has their data. */
+function refuseUnrecovered(tx: WriteTx, node: Node): void {
+  const names = unrecoveredVolumes(tx, node.id);
+  if (names.length === 0) return;
+  throw new ShoalError(
+    'failed_precondition',
+    `node ${node.description?.hostname || node.id} has volumes of services that have backups: run ` +
+      `"shoal volume recover ${names.join(' ')}" first, or remove it with force to let the ` +
+      'services start with empty volumes',
   );
 }
 

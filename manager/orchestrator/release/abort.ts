@@ -28,7 +28,7 @@ function failedCanary(draft: Draft): Failure | undefined {
     const active = activeTasks(slot);
     const canaries = active.filter((task) => isCanary(service, task));
     if (!isSideBySide(service) && canaries.length === active.length) continue;
-    for (const task of canaries.filter((each) => !mustLeave(each, info.nodeOf))) {
+    for (const task of canaries.filter((each) => !mustLeave(each, service, info.nodeOf))) {
       if (endedByItself(task)) return { task, reason: task.status?.err ?? '' };
       const late = lateFailure(draft, slot, task);
       if (late !== undefined) return late;

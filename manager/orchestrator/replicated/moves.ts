@@ -65,7 +65,7 @@ function advanceMove(draft: Draft, move: TaskMove, isWanted: boolean): Outcome {
   const old = active.find(({ id }) => id === move.taskId);
   if (old === undefined) return 'dropped';
   const next = active.find((task) => task !== old);
-  const isOldLost = hasEnded(old) || mustLeave(old, draft.info.nodeOf);
+  const isOldLost = hasEnded(old) || mustLeave(old, draft.service, draft.info.nodeOf);
   const isCalledOff = !isWanted || isOldLost || active.some((task) => isDirty(draft, task));
   if (next === undefined) {
     if (isCalledOff) return 'dropped';

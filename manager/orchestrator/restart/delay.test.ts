@@ -86,7 +86,10 @@ for (const { name, predecessors, endMs } of cases) {
   test(`restart delay: ${name}`, () => {
     const slot = makeSlot(...predecessors, held);
     const task = must(slot.tasks.at(-1), 'the held task');
-    assert.equal(delayEndMs(task, slot, nodeOf, 2_000), endMs);
+    assert.equal(
+      delayEndMs(task, slot, { service: Service.create(), nodeOf, nowMs: 2_000 }),
+      endMs,
+    );
   });
 }
 

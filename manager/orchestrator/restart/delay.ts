@@ -13,12 +13,14 @@ import {
   drainMsOf,
   hasEnded,
   isActive,
+  isDrivenOut,
   mayStillRun,
-  mustDrain,
   type NodeLookup,
   reportedAtMs,
   shutdownDeadlineMs,
 } from '../task.ts';
+
+type DelayInput = Pick<PlanInput, 'service' | 'nodeOf' | 'nowMs'>;
 
 /** The tasks of the slot that were told to stop and may still be running. */
 export function stoppingTasks(slot: Slot, nodeOf: NodeLookup, nowMs: number): Task[] {
@@ -42,13 +44,14 @@ export function firstDesiredState(
  * The end of a held task's restart delay, which slows down crash loops. It applies only if the
  * predecessor ended by itself, not if it was stopped (as by an update) or lost its node.
  */
-export function delayEndMs(task: Task, slot: Slot, nodeOf: NodeLookup, nowMs: number): number {
+export function delayEndMs(task: Task, slot: Slot, info: DelayInput): number {
+  const { nowMs } = info;
   const createdMs = createdAtMs(task, nowMs);
   const predecessor = predecessorOf(task, slot.tasks);
   if (predecessor === undefined || !hasEnded(predecessor)) return createdMs;
   if (observedState(predecessor) === TaskState.SHUTDOWN) return createdMs;
   if (endedAfterCreation(predecessor, task, nowMs)) return createdMs;
-  return createdMs + delayAfter(predecessor, task, nodeOf);
+  return createdMs + delayAfter(predecessor, task, info);
 }
 
 /** The newest retired task before this one. `tasks` are those of its slot, oldest first. */
@@ -66,9 +69,9 @@ function endedAfterCreation(ended: Task, next: Task, nowMs: number): boolean {
 }
 
 /** How long `next` waits after `ended`, which ended by itself. */
-export function delayAfter(ended: Task, next: Task, nodeOf: NodeLookup): number {
+export function delayAfter(ended: Task, next: Task, { service, nodeOf }: DelayInput): number {
   const neverPlaced = ended.nodeId === '';
-  const moved = !neverPlaced && mustDrain(nodeOf(ended.nodeId));
+  const moved = !neverPlaced && isDrivenOut(ended, service, nodeOf(ended.nodeId));
   const orphaned = observedState(ended) === TaskState.ORPHANED;
   return moved || orphaned ? 0 : restartPolicyOf(next.spec).delayMs;
 }

@@ -6,7 +6,7 @@ import { type Task, TaskState, UpdateConfigUpdateOrder } from '#proto/gen/swarm'
 import { explainHeldTasks } from '../depends-on/hold.ts';
 import type { Draft } from '../draft.ts';
 import { activeTasks, compareAge, type SlotKey } from '../slot.ts';
-import { hasEnded, mustLeave, runState } from '../task.ts';
+import { endedByItself, hasEnded, mustLeave, runState } from '../task.ts';
 import { updateConfig } from '../update/config.ts';
 import {
   delayAfter,
@@ -23,7 +23,7 @@ export function restartTasks(draft: Draft, key: SlotKey, mayReplace: boolean): v
   if (mayReplace) moveStrandedTasks(draft, key);
   const { nodeOf } = draft.info;
   for (const task of activeTasks(draft.slotAt(key))) {
-    const leaves = mustLeave(task, nodeOf);
+    const leaves = mustLeave(task, draft.service, nodeOf);
     if (!leaves && !hasEnded(task)) continue;
     if (!leaves && isHeldBack(draft, key, task)) continue;
     retire(draft, key, task, mayReplace);
@@ -36,26 +36,28 @@ export function restartTasks(draft: Draft, key: SlotKey, mayReplace: boolean): v
  */
 function isHeldBack(draft: Draft, key: SlotKey, task: Task): boolean {
   if (task.desiredState !== TaskState.READY) return false;
-  const { nodeOf, nowMs } = draft.info;
-  const dueMs = delayEndMs(task, draft.slotAt(key), nodeOf, nowMs);
+  const { nowMs } = draft.info;
+  const dueMs = delayEndMs(task, draft.slotAt(key), draft.info);
   if (dueMs <= nowMs) return false;
   draft.wakeAt(dueMs);
   return true;
 }
 
 function retire(draft: Draft, key: SlotKey, task: Task, mayReplace: boolean): void {
-  const { nodeOf, nowMs } = draft.info;
+  const { nowMs } = draft.info;
   const slot = draft.slotAt(key);
   const others = activeTasks(slot).filter((other) => other.id !== task.id);
   const hasSuccessor = others.some((other) => compareAge(task, other) < 0);
-  if (!mayReplace || hasSuccessor || !shouldRestart(task, slot, nowMs)) {
+  // An operation on volumes only interrupts a task, so it is replaced even on a paused node.
+  const isInterrupted = task.stoppedFor !== '' && !endedByItself(task);
+  if (hasSuccessor || !(isInterrupted || (mayReplace && shouldRestart(task, slot, nowMs)))) {
     draft.setDesired([task], TaskState.SHUTDOWN);
     return;
   }
   const retired = { ...task, desiredState: TaskState.SHUTDOWN };
   const tasks = slot.tasks.map((other) => (other.id === task.id ? retired : other));
   const next = { ...task, spec: draft.service.spec?.task };
-  const delayMs = hasEnded(task) ? delayAfter(task, next, nodeOf) : 0;
+  const delayMs = hasEnded(task) ? delayAfter(task, next, draft.info) : 0;
   const desired = firstDesiredState({ key, tasks }, draft.info, delayMs);
   // A stop-first update retires the older tasks later in this plan, so `startHeldTasks` decides.
   const isStopFirst = updateConfig(draft.service).order === UpdateConfigUpdateOrder.STOP_FIRST;
@@ -85,7 +87,7 @@ export function startHeldTasks(draft: Draft, key: SlotKey): void {
   const slot = draft.slotAt(key);
   for (const task of slot.tasks) {
     if (task.desiredState !== TaskState.READY || hasEnded(task)) continue;
-    const delayMs = delayEndMs(task, slot, nodeOf, nowMs);
+    const delayMs = delayEndMs(task, slot, draft.info);
     const waits = stoppingTasks(slot, nodeOf, nowMs).length > 0;
     const dueMs = waits ? Math.max(delayMs, stopDeadlineMs(task, slot, draft.info)) : delayMs;
     if (dueMs <= nowMs) draft.setDesired([task], runState(draft.service));

@@ -7,16 +7,18 @@
 
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { slotKey } from '#manager/store/types';
-import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
+import { type Node, type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
 import { tasksThatFit } from '#proto/model/limits';
 import { isCanary, isDiscarded, isSideBySide } from '#proto/model/release/release';
 import { isServing } from '#proto/model/release/transitions';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { observedState } from '#proto/model/task-state';
+import { VolumeHolds } from '#proto/model/volumes/holds';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import { mountedNames } from '#proto/model/volumes/users';
 import { compareAge } from '../slot.ts';
-import { hasEnded, isActive, isLost, mustDrain, runState } from '../task.ts';
+import { hasEnded, isActive, isDrivenOut, isLost, runState } from '../task.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';
 
 /** The ids of the tasks whose containers run; undefined if the node does not say. */
@@ -76,7 +78,17 @@ function isWanted(view: ReadTx, service: Service, task: Task): boolean {
   if (task.desiredState !== TaskState.SHUTDOWN || hasEnded(task)) return false;
   if (service.isHeld || isOutlived(view, service, task)) return false;
   if (service.pendingDelete || !isOfIteration(service, task)) return false;
-  return !mustDrain(view.node.get(task.nodeId));
+  const node = view.node.get(task.nodeId);
+  if (node === undefined || isDrivenOut(task, service, node)) return false;
+  return task.stoppedFor === '' && !hasLostVolumes(view, task, node);
+}
+
+/** Whether the task's volumes have been recovered on another node, or are about to be. */
+function hasLostVolumes(view: ReadTx, task: Task, node: Node): boolean {
+  const holds = new VolumeHolds(view);
+  return mountedNames(task, node).some(
+    (name) => holds.isOutdated(node, name) || holds.resting(node.id, name) !== undefined,
+  );
 }
 
 /** Whether a release has ended the task's side while its node was down. */

@@ -37,8 +37,13 @@ export function chooseDestination(view: ReadTx, request: DestinationRequest): No
 }
 
 /** The tasks whose images the new owner of the volumes needs. They may be pending. */
-export function imageTasks(view: ReadTx, nodeId: string, names: readonly string[]): Task[] {
-  return wantedTasks(view, serviceVolumes(view), nodeId, names);
+export function imageTasks(
+  view: ReadTx,
+  nodeId: string,
+  names: readonly string[],
+  inventory: readonly ServiceVolume[] = serviceVolumes(view),
+): Task[] {
+  return wantedTasks(view, inventory, nodeId, names);
 }
 
 function isWanted(task: Task): boolean {

@@ -1,8 +1,17 @@
 /** What the scheduler reads in the store about the data of replicas. */
 import type { ReadTx } from '#manager/store/types';
-import { ReplicaVolumes, type Task, TaskState } from '#proto/gen/swarm';
+import {
+  type Node,
+  NodeSpecAvailability,
+  ReplicaVolumes,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
+import { compareCreation } from '#proto/model/clocks/creation-order';
 import { observedState } from '#proto/model/task-state';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
+import { awaitsMove } from '#proto/model/volumes/drain';
+import { VolumeHolds } from '#proto/model/volumes/holds';
 import { mayHaveData } from './places.ts';
 import { allRecords, currentRecord, replicaOf, tasksOf } from './records.ts';
 
@@ -21,13 +30,35 @@ export interface Homes {
   holdersOf(name: string): readonly Holder[];
   /** Whether the task may run without its volumes while their node is away. */
   mayMove(task: Task): boolean;
+  /** See `mayStay`. */
+  mayStay(task: Task, node: Node): boolean;
+  /** Absent if there are no operations to consider. */
+  readonly holds?: VolumeHolds;
 }
 
 export const noHomes: Homes = {
   recordOf: () => ReplicaVolumes.create(),
   holdersOf: () => [],
   mayMove: () => false,
+  mayStay: () => false,
 };
+
+/**
+ * Whether the task may start with its volumes on a node that takes no other tasks: a drained one
+ * until they have moved, or a paused one on which an operation has stopped its predecessor.
+ */
+export function mayStay(view: ReadTx, task: Task, node: Node): boolean {
+  const service = view.service.get(task.serviceId);
+  const key = replicaOf(view, task);
+  if (service === undefined || key === undefined) return false;
+  if (node.spec?.availability !== NodeSpecAvailability.PAUSE)
+    return awaitsMove(task, service, node);
+  const last = tasksOf(view, key, service.id)
+    .filter((other) => other.nodeId !== '' && other.id !== task.id)
+    .sort(compareCreation)
+    .at(-1);
+  return last !== undefined && last.stoppedFor !== '' && last.nodeId === node.id;
+}
 
 /** Valid as long as the view. */
 export function readHomes(view: ReadTx): Homes {
@@ -44,6 +75,8 @@ export function readHomes(view: ReadTx): Homes {
     },
     mayMove: (task) =>
       mayLeaveVolumes(task, view.service.get(task.serviceId)?.spec?.annotations?.labels),
+    mayStay: (task, node) => mayStay(view, task, node),
+    holds: new VolumeHolds(view),
   };
 }
 

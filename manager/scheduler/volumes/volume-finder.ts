@@ -123,7 +123,7 @@ export class VolumeFinder {
     const { nodes, homes } = this.#input;
     const byNode = new Map<NodeInfo, { names: Set<string>; holders: Holder[] }>();
     const add = (info: NodeInfo | undefined, name: string, holder?: Holder): void => {
-      if (info === undefined) return;
+      if (info === undefined || homes.holds?.isOutdated(info.node, name) === true) return;
       const entry = byNode.get(info) ?? { names: new Set<string>(), holders: [] };
       entry.names.add(name);
       if (holder !== undefined) entry.holders.push(holder);

@@ -11,11 +11,14 @@ import {
   VolumePlaceState,
 } from '#proto/gen/swarm';
 import { settings } from '#proto/model/settings/table';
+import { activityOf } from '#proto/model/volumes/holds';
 import { namesOn } from '#proto/model/volumes/names';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { assign, type Decision } from '../decision.ts';
 import { unmetConstraint } from '../filters/constraint.ts';
 import { isActive, type NodeInfo } from '../node-info.ts';
+import { Pipeline } from '../pipeline.ts';
+import type { Homes } from './homes.ts';
 import { homeOf, hostnameOf, type NodeLookup, volumesOf } from './places.ts';
 import { type Found, type Seeker, VolumeFinder, type VolumeFinderInput } from './volume-finder.ts';
 import { volumeOn } from './volume-index.ts';
@@ -31,7 +34,7 @@ export function planByVolumes(tasks: readonly Task[], input: VolumeFinderInput):
   const seekers: Seeker[] = [];
   const left: Task[] = [];
   for (const task of tasks) {
-    const outcome = returnHome(task, input);
+    const outcome = waitForOperation(task, input.homes) ?? returnHome(task, input);
     if ('kind' in outcome) decisions.push(outcome);
     else seekers.push(outcome);
   }
@@ -44,9 +47,27 @@ export function planByVolumes(tasks: readonly Task[], input: VolumeFinderInput):
   return { decisions, left };
 }
 
+/** Holds a task whose volumes must rest, even if it may leave them otherwise. */
+export function waitForOperation(task: Task, homes: Homes): Decision | undefined {
+  for (const { nodeId, name, hostname } of homes.recordOf(task).places) {
+    const operation = homes.holds?.resting(nodeId, name);
+    if (operation === undefined) continue;
+    const where = `is on node ${hostname}, ${inOperation} ${activityOf(operation)}`;
+    return { kind: 'explain', task, reason: `no suitable node (volume "${name}" ${where})` };
+  }
+  return undefined;
+}
+
+/** The filters for the node that has the replica's data. */
+function pipelineAtHome(task: Task, { node }: NodeInfo, input: VolumeFinderInput): Pipeline {
+  const { homes, pipeline } = input;
+  if (!homes.mayStay(task, node)) return pipeline;
+  return new Pipeline(task, { holds: homes.holds, mayStay: true });
+}
+
 /** Returns a seeker if no node has data of the replica, or if it may leave that behind. */
 function returnHome(task: Task, input: VolumeFinderInput): Decision | Seeker {
-  const { pipeline, nodes, homes } = input;
+  const { nodes, homes } = input;
   const nodeOf: NodeLookup = (id) => nodes.get(id)?.node;
   const record = homes.recordOf(task);
   const volumes = volumesOf(task, record.places, nodeOf);
@@ -55,7 +76,8 @@ function returnHome(task: Task, input: VolumeFinderInput): Decision | Seeker {
     const place = homeOf(volume, nodeOf);
     const info = nodes.get(place?.nodeId ?? '');
     if (place === undefined || info === undefined) return [];
-    const leaves = isPlacedElsewhere(task, record, info) || (mayMove && !pipeline.allows(info));
+    const isAway = mayMove && !pipelineAtHome(task, info, input).allows(info);
+    const leaves = isAway || isPlacedElsewhere(task, record, info);
     return leaves ? [] : [{ info, name: place.name }];
   });
   const counts = new Map<NodeInfo, number>();
@@ -64,7 +86,8 @@ function returnHome(task: Task, input: VolumeFinderInput): Decision | Seeker {
   const home = tied.find(({ info }) => counts.get(info) === most);
   if (home !== undefined) {
     const apart = tied.find(({ info, name }) => info !== home.info && !volumeOn(home.info, name));
-    if (apart === undefined || mayMove) return join(task, home, input);
+    const pipeline = pipelineAtHome(task, home.info, input);
+    if (apart === undefined || mayMove) return join(task, home, { ...input, pipeline });
     return wait(task, home, `but volume "${apart.name}" is on node ${hostnameOf(apart.info.node)}`);
   }
   // The replica has left each of these nodes, or has written nothing there.
@@ -95,6 +118,7 @@ function isPlacedElsewhere(task: Task, record: ReplicaVolumes, info: NodeInfo): 
 }
 
 const beingStopped = 'where the task that it replaces is still being stopped';
+const inOperation = 'where it is being';
 
 /** Assigns the task to the node with its volumes, or says why it waits for that node. */
 function join(task: Task, found: Found, { pipeline, nodes }: VolumeFinderInput): Decision {
@@ -126,7 +150,11 @@ export function awaitedVolume({ status }: Task): AwaitedVolume | undefined {
   const [, reason, hostname] =
     /^no suitable node \((volume "[^"]*" is on node ([^,]*), .*)\)$/.exec(text) ?? [];
   if (reason === undefined || hostname === undefined) return undefined;
-  return { reason, hostname, isBrief: reason.endsWith(beingStopped) };
+  return {
+    reason,
+    hostname,
+    isBrief: reason.endsWith(beingStopped) || reason.includes(inOperation),
+  };
 }
 
 /**

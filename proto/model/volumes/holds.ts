@@ -1,7 +1,12 @@
 /** Finds the volumes with which no task may start: those that must rest, and outdated copies. */
-import { type Node, type VolumeOperation, VolumeOperationKind } from '#proto/gen/swarm';
+import {
+  type FormerCopy,
+  type Node,
+  type VolumeOperation,
+  VolumeOperationKind,
+} from '#proto/gen/swarm';
 import { holdsTasks, openOperations, volumeNamesOf } from './operations.ts';
-import { reportedVolume } from './report.ts';
+import { reportedRemoval, reportedVolume } from './report.ts';
 import type { ResourceView } from './resources.ts';
 import { trackedVolumes } from './tracked.ts';
 
@@ -20,8 +25,8 @@ export function activityOf({ kind }: VolumeOperation): string {
 export class VolumeHolds {
   readonly #view: ResourceView;
   #operations: readonly VolumeOperation[] | undefined;
-  /** `NODE/NAME` of the copies that former owners have yet to set aside. */
-  #former: ReadonlySet<string> | undefined;
+  /** The copies of former owners, by `NODE/NAME`. */
+  #former: ReadonlyMap<string, readonly FormerCopy[]> | undefined;
 
   constructor(view: ResourceView) {
     this.#view = view;
@@ -40,7 +45,8 @@ export class VolumeHolds {
   /** Whether the node's volume of this name is a copy of one that another node owns now. */
   isOutdated(node: Node, name: string): boolean {
     this.#former ??= formerCopies(this.#view);
-    if (this.#former.has(`${node.id}/${name}`)) return true;
+    const copies = this.#former.get(`${node.id}/${name}`) ?? [];
+    if (copies.some((copy) => copy.asideName === '' || isUnreported(node, name, copy))) return true;
     const { trackedId = '', generation = 0 } = reportedVolume(node, name) ?? {};
     const record = trackedId === '' ? undefined : trackedVolumes.get(this.#view, trackedId);
     return record !== undefined && record.nodeId !== node.id && generation < record.generation;
@@ -55,13 +61,23 @@ export class VolumeHolds {
   }
 }
 
-function formerCopies(view: ResourceView): ReadonlySet<string> {
-  const keys = trackedVolumes
-    .all(view)
-    .flatMap(({ name, nodeId: owner, formerCopies: copies }) =>
-      copies
-        .filter(({ nodeId, asideName }) => asideName === '' && nodeId !== owner)
-        .map(({ nodeId }) => `${nodeId}/${name}`),
-    );
-  return new Set(keys);
+function formerCopies(view: ResourceView): ReadonlyMap<string, readonly FormerCopy[]> {
+  const byPlace = new Map<string, FormerCopy[]>();
+  for (const { name, nodeId: owner, formerCopies: copies } of trackedVolumes.all(view)) {
+    for (const copy of copies.filter(({ nodeId }) => nodeId !== owner)) {
+      const key = `${copy.nodeId}/${name}`;
+      byPlace.set(key, [...(byPlace.get(key) ?? []), copy]);
+    }
+  }
+  return byPlace;
+}
+
+/**
+ * Whether the node's report is still the one from before a move. A small volume can move between
+ * two reports, so that none has its id.
+ */
+function isUnreported(node: Node, name: string, { asideName, expiresAt }: FormerCopy): boolean {
+  if (expiresAt === undefined || node.description?.hasUnlistedVolumes === true) return false;
+  if (reportedVolume(node, name)?.trackedId !== '') return false;
+  return (reportedVolume(node, asideName) ?? reportedRemoval(node, asideName)) === undefined;
 }

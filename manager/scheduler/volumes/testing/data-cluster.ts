@@ -68,23 +68,27 @@ export interface Settings {
   readonly maxReplicas: number;
   readonly moves: boolean;
   readonly force: number;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly restarts: boolean;
 }
 
 const defaults: Settings = {
   ...{ mode: 'replicated', replicas: 1, sources: ['db'] },
-  ...{ constraints: [], maxReplicas: 0, moves: false, force: 0 },
+  ...{ constraints: [], maxReplicas: 0, moves: false, force: 0, labels: {}, restarts: true },
 };
 const stepMs = 500;
+const volumeSupport = { rsyncVersion: '3.2.7', resticVersion: '0.14.0', operationIds: [] };
 
 function specOf(name: string, settings: Settings): ServiceSpec {
-  const { mode, replicas, sources, constraints, maxReplicas, moves, force } = settings;
+  const { mode, replicas, sources, constraints, maxReplicas, moves, force, labels, restarts } =
+    settings;
   const mounts = sources.map((source, index) =>
     Mount.create({ type: MountType.VOLUME, source, target: `/${index}` }),
   );
   return ServiceSpec.create({
     annotations: Annotations.create({
       name,
-      labels: moves ? { [labelSettings.volumesAway.name]: 'move' } : {},
+      labels: moves ? { ...labels, [labelSettings.volumesAway.name]: 'move' } : labels,
     }),
     replicated: mode === 'replicated' ? { replicas } : undefined,
     global: mode === 'global' ? {} : undefined,
@@ -92,7 +96,7 @@ function specOf(name: string, settings: Settings): ServiceSpec {
     task: TaskSpec.create({
       container: ContainerSpec.create({ image: 'db', mounts }),
       placement: Placement.create({ constraints, maxReplicas }),
-      restart: RestartPolicy.create({ condition: 2, delay: durationOfMs(stepMs) }),
+      restart: RestartPolicy.create({ condition: restarts ? 2 : 0, delay: durationOfMs(stepMs) }),
       forceUpdate: force,
     }),
   });
@@ -128,7 +132,7 @@ export class DataCluster {
       for (const id of ['a', 'b', 'c']) {
         cluster.hosts.set(id, new Host());
         const status = NodeStatus.create({ state: NodeStatusState.READY });
-        const description = NodeDescription.create({ hostname: id });
+        const description = NodeDescription.create({ hostname: id, volumeSupport });
         tx.create('node', Node.create({ id, spec: NodeSpec.create(), status, description }));
       }
     });
