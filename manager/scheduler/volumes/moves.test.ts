@@ -175,5 +175,5 @@ test('whatever happens during a move, the replica only starts with its data on t
     assert.equal(new Set(cluster.starts.map(({ volume }) => volume)).size, 1);
     assert.deepEqual(cluster.resets, []);
   });
-  await fc.assert(property, { seed: 1, numRuns: runs(40, 1_000) });
+  await fc.assert(property, { seed: 1, numRuns: runs(80) });
 });
