@@ -58,29 +58,6 @@ export class EdgeLab extends Lab {
     );
   }
 
-  /** Starts a program that ends with its host, and logs to `logOf(name)`. Returns its pid there. */
-  async spawn(host: string, name: string, ...command: readonly string[]): Promise<string> {
-    const script = 'setsid "$@" >>"$0" 2>&1 </dev/null & echo $!';
-    return (await this.mustExec(host, 'sh', '-c', script, this.logOf(name), ...command)).trim();
-  }
-
-  logOf(name: string): string {
-    return join(this.directory, `${name}.log`);
-  }
-
-  async mustExec(host: string, ...command: readonly string[]): Promise<string> {
-    const { code, stdout, stderr } = await this.exec(host, ...command);
-    if (code === 0) return stdout;
-    throw new Error(`${command.join(' ')} on ${host} exited with ${code}\n${stdout}${stderr}`);
-  }
-
-  /** Runs `shoal` with the words of `line` and then `args`. Throws if it fails. */
-  async mustShoal(host: string, line: string, ...args: readonly string[]): Promise<string> {
-    const { code, stdout, stderr } = await this.shoal(host, ...line.split(' '), ...args);
-    if (code === 0) return stdout;
-    throw new Error(`shoal ${line} on ${host} exited with ${code}\n${stdout}${stderr}`);
-  }
-
   /** Creates a service with the application, and waits until it runs. */
   createApp(name: string, flags: string): Promise<string> {
     const quick = '--update-monitor 1s --rollback-monitor 1s --restart-delay 0s';
