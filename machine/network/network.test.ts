@@ -56,7 +56,7 @@ async function bench(
     },
   );
   const linesWith = (words: string): string[] => lines.filter((line) => line.startsWith(words));
-  return { network, linesWith };
+  return { network, kernel, linesWith };
 }
 
 test('network: restart of the daemon → keeps the routes to running containers', async () => {
@@ -76,6 +76,21 @@ test('network: restart of the daemon → knows containers before they are attach
   assert.deepEqual(known(), [[id.slice(0, 12), '10.240.4.9']]);
   await network.attach(id);
   assert.deepEqual(known(), [[id, '10.240.4.9']]);
+});
+
+test('network: restart of the daemon after a route was deleted → the container keeps its address', async () => {
+  const id = 'a'.repeat(64);
+  const [address, device] = ['10.240.4.9', `v-${id.slice(0, 12)}`];
+  const { network, kernel, linesWith } = await bench([{ address, link: device }]);
+  await kernel.apply(`test-c-${id.slice(0, 12)}`, [
+    { kind: 'replace-address', address: `${address}/32`, device: 'eth0' },
+  ]);
+  await kernel.apply(sandboxName('test-'), [
+    { kind: 'delete-route', destination: address, device },
+  ]);
+  await network.recover();
+  assert.equal((await network.attach(id)).address.v4, address);
+  assert.deepEqual(linesWith('link delete'), []);
 });
 
 test('network: block for standalone containers → chosen again for the first one, no route before', async () => {

@@ -2,9 +2,17 @@
 import { isIPv4 } from 'node:net';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { NamespaceName } from '../kernel/objects.ts';
-import { addressPair, hostTable, sandboxName, sandboxTable, shortIdOfLink } from '../names.ts';
+import {
+  addressPair,
+  containerInterface,
+  containerNamespace,
+  hostTable,
+  sandboxName,
+  sandboxTable,
+  shortIdOfLink,
+} from '../names.ts';
 import { elementsOf, type NftTable, parseTable } from '../sandbox/nft-table.ts';
-import { observeSandbox } from '../sandbox/observe.ts';
+import { type ObservedState, observeSandbox } from '../sandbox/observe.ts';
 import type { Endpoint, PublishedPort } from '../types.ts';
 import { ownership } from './desired.ts';
 import type { GatewayOptions } from './gateway.ts';
@@ -25,26 +33,51 @@ export async function findEndpoints(
   const [ports = [], ports6 = []] = tables.map(portsIn);
   const isIn = (set: string, address: string): boolean =>
     members?.maps.get(set)?.elements.has(address) === true;
-  return [...(observed?.routes ?? [])].flatMap(([destination, { device }]): Endpoint[] => {
-    const id = shortIdOfLink(device ?? '');
-    if (id === undefined || !isIPv4(destination)) return [];
+  const addresses = await findAddresses(observed, namespacePrefix, kernel);
+  return [...addresses].map(([destination, id]): Endpoint => {
     const pair = addressPair(destination, hasIpv6);
     const own = [
       ...ports.filter(({ address }) => address === pair.v4),
       // Ports without a host address are in both tables: take them from the first only.
       ...ports6.filter(({ address, port }) => address === pair.v6 && port.hostIp !== undefined),
     ];
-    return [
-      {
-        containerId: id,
-        address: pair,
-        ports: own.map(({ port }) => port),
-        isInternal: isIn('closed', destination),
-        isBridged: isIn('bridged', destination),
-        pid: undefined,
-      },
-    ];
+    return {
+      containerId: id,
+      address: pair,
+      ports: own.map(({ port }) => port),
+      isInternal: isIn('closed', destination),
+      isBridged: isIn('bridged', destination),
+      pid: undefined,
+    };
   });
+}
+
+/**
+ * Returns the short id of each container by its address. If a route was deleted, the container's own
+ * interface has the address: without it, a running container would count as a new one.
+ */
+async function findAddresses(
+  sandbox: ObservedState | undefined,
+  namespacePrefix: string,
+  kernel: Kernel,
+): Promise<ReadonlyMap<string, string>> {
+  const found = new Map<string, string>();
+  for (const [destination, { device }] of sandbox?.routes ?? []) {
+    const id = shortIdOfLink(device ?? '');
+    if (id !== undefined && isIPv4(destination)) found.set(destination, id);
+  }
+  const routed = new Set(found.values());
+  for (const link of sandbox?.links.keys() ?? []) {
+    const id = shortIdOfLink(link);
+    if (id === undefined || routed.has(id)) continue;
+    const inside = await kernel.read(containerNamespace(namespacePrefix, id));
+    const address = (inside?.addresses ?? [])
+      .filter(({ device }) => device === containerInterface)
+      .map((one) => one.address.split('/')[0] ?? '')
+      .find((one) => isIPv4(one));
+    if (address !== undefined && !found.has(address)) found.set(address, id);
+  }
+  return found;
 }
 
 /** The node's table maps a port, or an address of the node and a port, to an address and a port. */
