@@ -1,0 +1,71 @@
+/** Judges what the programs of a pass have written to their standard error. */
+import { ShoalError } from '#lib/errors';
+import { brokenLink } from '#proto/model/volumes/transfer';
+import type { Pass } from './types.ts';
+
+/** The first lines tell the reason; a broken disk causes one for each file. */
+const linesMax = 3;
+/** Longer lines lose their middle: the reason stands after the path. */
+const lineLengthMax = 300;
+/** rsync's exit codes for a run that left out files, because of errors or because they vanished. */
+const partialCodes: readonly number[] = [23, 24];
+
+const fullDisk = /: (No space left on device|Disk quota exceeded)( \(\d+\))?$/;
+/** Summaries, and what rsync says when its peer has gone. */
+const consequence =
+  /^(rsync (error|warning): |cat: |\[\w+\] io timeout|rsync: connection unexpectedly closed)|: (Broken pipe|Connection reset by peer) \(\d+\)$/;
+/** What happens to a file that is removed, replaced or cut while it is copied. */
+const race =
+  /^(file|directory) has vanished: |failed verification -- update|: (No such file or directory|Not a directory|Is a directory|No data available|Invalid argument|Too many levels of symbolic links)( \(\d+\))?$/;
+
+export class Complaints {
+  readonly #pass: Pass;
+  readonly #lines: string[] = [];
+  #rest = '';
+  #isDiskFull = false;
+
+  constructor(pass: Pass) {
+    this.#pass = pass;
+  }
+
+  add(text: string): void {
+    const lines = (this.#rest + text).split('\n');
+    this.#rest = shorten(lines.pop() ?? '');
+    for (const line of lines) this.#addLine(line);
+  }
+
+  /**
+   * Throws unless the program has done its job. A program with a peer that fails without a reason of
+   * its own has lost that peer.
+   */
+  check(code: number, hasPeer: boolean): void {
+    this.add('\n');
+    const { name, isLast } = this.#pass;
+    const isTolerated = !isLast && partialCodes.includes(code) && this.#lines.length === 0;
+    if (code === 0 || isTolerated) return;
+    if (this.#isDiskFull) {
+      const message = `the disk has no room for the copy of volume ${name}: free some space`;
+      throw new ShoalError('resource_exhausted', message);
+    }
+    const exit = `the copy of volume ${name} ended with exit code ${code}`;
+    if (this.#lines.length === 0) {
+      throw hasPeer ? brokenLink(exit) : new ShoalError('unavailable', exit);
+    }
+    const reasons = this.#lines.join('; ');
+    throw new ShoalError('unavailable', `volume ${name} cannot be copied: ${reasons}`);
+  }
+
+  #addLine(line: string): void {
+    if (line.trim() === '' || consequence.test(line)) return;
+    if (!this.#pass.isLast && race.test(line)) return;
+    this.#isDiskFull ||= fullDisk.test(line);
+    if (this.#lines.length === linesMax) return;
+    const plain = line.replace(/^rsync: (\[\w+\] )?/, '').replaceAll(/"\/(from|to)\//g, '"');
+    this.#lines.push(shorten(plain));
+  }
+}
+
+function shorten(line: string): string {
+  const half = lineLengthMax / 2;
+  return line.length <= lineLengthMax ? line : `${line.slice(0, half)}…${line.slice(-half)}`;
+}

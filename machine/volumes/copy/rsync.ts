@@ -1,0 +1,127 @@
+/** The installed rsync, and its command lines. No argument comes from another node. */
+import { execFile } from 'node:child_process';
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { ShoalError, unlessMissing } from '#lib/errors';
+import { programDirectories } from './jail.ts';
+
+/** The first version with the capabilities in `serverCommand`. Debian 11 has it. */
+const versionMin = '3.2.3';
+const versionDeadlineMs = 10_000;
+/** Both ends send signs of life, so only a dead connection is silent for so long. */
+const silenceSecondsMax = 120;
+
+export interface Rsync {
+  readonly path: string;
+  readonly version: string;
+  readonly hasZstd: boolean;
+}
+
+/** What both ends of a pass must agree on. */
+export interface Tuning {
+  /** Keeps holes. rsync then writes in pieces of 1 KiB, which is much slower. */
+  readonly isSparse: boolean;
+  /** rsync sends holes as zeros. */
+  readonly isCompressed: boolean;
+}
+
+export class RsyncFinder {
+  readonly #paths: readonly string[];
+  #known: { readonly stamp: string; readonly rsync: Rsync } | undefined;
+
+  constructor(paths: readonly string[] = programDirectories.map((each) => join(each, 'rsync'))) {
+    this.#paths = paths;
+  }
+
+  /** Resolves to undefined unless a usable one is installed. Runs it only if its file has changed. */
+  async find(): Promise<Rsync | undefined> {
+    const rsync = await this.#findAny();
+    return rsync !== undefined && isRecent(rsync) ? rsync : undefined;
+  }
+
+  async require(): Promise<Rsync> {
+    const rsync = await this.#findAny();
+    if (rsync !== undefined && isRecent(rsync)) return rsync;
+    const message =
+      rsync === undefined
+        ? 'rsync is not installed: run "apt-get install rsync" on this node'
+        : `rsync ${rsync.version} is too old: install ${versionMin} or newer on this node`;
+    throw new ShoalError('failed_precondition', message);
+  }
+
+  async #findAny(): Promise<Rsync | undefined> {
+    for (const path of this.#paths) {
+      const file = await unlessMissing(stat(path), 'ENOTDIR', 'EACCES');
+      if (file === undefined) continue;
+      const stamp = `${path} ${file.ino} ${file.ctimeMs}`;
+      if (this.#known?.stamp === stamp) return this.#known.rsync;
+      // A package that is being installed may still lack its libraries.
+      const { stdout } = await promisify(execFile)(path, ['--version'], {
+        timeout: versionDeadlineMs,
+      }).catch(() => ({ stdout: '' }));
+      const version = /^rsync +version v?(\d+\.\d+\.\d+)/.exec(stdout)?.[1];
+      if (version === undefined) continue;
+      this.#known = { stamp, rsync: { path, version, hasZstd: /\bzstd\b/.test(stdout) } };
+      return this.#known.rsync;
+    }
+    return undefined;
+  }
+}
+
+function isRecent({ version }: Rsync): boolean {
+  const numbers = version.split('.').map(Number);
+  const differences = versionMin.split('.').map((min, at) => (numbers[at] ?? 0) - Number(min));
+  return (differences.find((difference) => difference !== 0) ?? 0) >= 0;
+}
+
+/** Links, hard links, owners, groups, special files, times, modes, ACLs, attributes, recursion. */
+const preserved = '-lHogDtpAXr';
+
+function commonOptions({ isSparse }: Pick<Tuning, 'isSparse'>): string[] {
+  return [
+    '--numeric-ids',
+    // Compares nanoseconds.
+    '--modify-window=-1',
+    // A few changed pages of a database must not cause a new file.
+    '--inplace',
+    '--delete',
+    '--force',
+    // Otherwise one vanished file would stop all deletions.
+    '--ignore-errors',
+    ...(isSparse ? ['--sparse'] : []),
+  ];
+}
+
+function remoteOptions(tuning: Tuning): string[] {
+  const compression = ['--compress', '--compress-choice=zstd', '--compress-level=1'];
+  return [
+    ...commonOptions(tuning),
+    `--timeout=${silenceSecondsMax}`,
+    ...(tuning.isCompressed ? compression : []),
+  ];
+}
+
+const progressOptions = ['--info=progress2', '--no-human-readable'];
+
+export function localCommand({ path }: Rsync, tuning: Pick<Tuning, 'isSparse'>): string[] {
+  return [path, preserved, ...commonOptions(tuning), ...progressOptions, '/from/', '/to/'];
+}
+
+/** It talks to the server on descriptor 3, through a "remote shell" that only passes bytes on. */
+export function clientCommand({ path }: Rsync, tuning: Tuning): string[] {
+  const shell = ['--blocking-io', `--rsh=sh -c 'cat <&3 & exec cat >&3'`];
+  const options = [preserved, ...remoteOptions(tuning), ...progressOptions, ...shell];
+  return [path, ...options, '/from/', 'peer:/to/'];
+}
+
+/** What the client would start over ssh. The letters after `e.` are the client's capabilities. */
+export function serverCommand({ path }: Rsync, tuning: Tuning): string[] {
+  return [path, '--server', `${preserved}e.iLsfxCIvu`, ...remoteOptions(tuning), '.', '/to/'];
+}
+
+/** Returns the bytes that are done according to the last whole report in a piece of the output. */
+export function doneBytesIn(output: string): number | undefined {
+  const digits = [...output.matchAll(/\r *(\d+) +\d+%/g)].at(-1)?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}
