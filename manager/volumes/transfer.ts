@@ -5,12 +5,13 @@
 import { type Clock, within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import type { Client } from '#lib/rpc/types';
+import type { CallOptions, Sender } from '#lib/rpc/types';
 import { withEither } from '#lib/signal';
 import type { Store } from '#manager/store/types';
 import {
-  type AgentService,
   createTransferRequest,
+  type TransferRequest,
+  type TransferResponse,
   type TransferResult,
   type TransferStart,
   type VolumeRef,
@@ -23,8 +24,8 @@ const volumesAtOnceMax = 4;
 /** How long the error of one end waits for its cause, which the other end reports. */
 export const causeDeadlineMs = 3_000;
 
-type Agent = Pick<Client<typeof AgentService>, 'sendVolume' | 'receiveVolume'>;
-type Call = ReturnType<Agent['sendVolume']>;
+type Call = Sender<TransferRequest> & { readonly responses: AsyncIterable<TransferResponse> };
+type Agent = Record<'sendVolume' | 'receiveVolume', (options: CallOptions) => Call>;
 
 export interface PassRequest {
   readonly work: VolumeWork;
