@@ -1,13 +1,13 @@
 /** What the API shows of one node: the daemon, its containers, images, volumes and networks. */
 
 import type { ArchiveStatus } from '../api/archive/types.ts';
+import type { clusterVolumesJson } from '../api/convert/cluster-volumes.ts';
 import type { containerJson, containerSummaryJson } from '../api/convert/container.ts';
 import type { imageSummaryJson } from '../api/convert/image.ts';
 import type { historyJson } from '../api/convert/image-details.ts';
 import type { infoJson, versionJson } from '../api/convert/info.ts';
 import type { usageJson } from '../api/convert/run/usage.ts';
 import type { Asking } from '../api/routes/build/callbacks.ts';
-import type { volumeJson as nodeVolumeJson } from '../api/routes/cluster/volumes.ts';
 import type { listsJson } from '../api/routes/image/disk-usage.ts';
 import type { foundJson } from '../api/routes/image/search.ts';
 import type { descriptorJson } from '../api/routes/node/distribution.ts';
@@ -37,7 +37,7 @@ export type FoundImageJson = ReturnType<typeof foundJson>;
 
 export type VolumeJson = ReturnType<typeof volumeJson>;
 /** An item of `GET /shoal/v1/volumes`, which lists the volumes of all nodes. */
-export type NodeVolumeJson = ReturnType<typeof nodeVolumeJson>;
+export type NodeVolumeJson = Item<ReturnType<typeof clusterVolumesJson>>;
 
 /** What the daemon asks of the client during a build. */
 export type QuestionJson = Parameters<Asking['send']>[0];

@@ -143,7 +143,9 @@ async function callRemote(
   const signal = options.signal ? AbortSignal.any([options.signal, abort.signal]) : abort.signal;
   try {
     const call = deps.connect(leader.address)[name] as AnyCall;
-    return await call(request, { deadlineMs: leaderDeadlineMs, signal, actor: options.actor });
+    // Some calls wait for more than the leader, such as those that open a backup target.
+    const deadlineMs = Math.max(leaderDeadlineMs, options.deadlineMs ?? 0);
+    return await call(request, { deadlineMs, signal, actor: options.actor });
   } catch (error) {
     // The leader may have stored a write before the connection broke.
     const isBroken = isShoalError(error, 'unavailable') && error.details.sent === 'maybe';

@@ -95,8 +95,8 @@ describe('rights', () => {
   test('operator of another stack: any route → no change, and none of its objects', async () => {
     const outsider = await site.user('otto', 'operator', ['shop']);
     const before = state();
-    // Dry runs need an open run, and have their own tests.
-    const open = routes.filter((each) => !each.pattern.includes('{run}'));
+    // Dry runs need an open run, and operations on volumes a leader. Both have their own tests.
+    const open = routes.filter((each) => !/\{run\}|volume-operations\/\{id\}/.test(each.pattern));
     for (const route of open.filter((each) => each.role !== 'admin')) {
       for (const object of namesFor(route)) {
         const { status, text: body } = await attempt(outsider, route, object, validBody);

@@ -38,6 +38,7 @@ import { takeoverSettingsRoutes } from './node/takeover-settings.ts';
 import { takeoverStepRoutes } from './node/takeover-steps.ts';
 import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
+import { storageRoutes } from './storage/routes.ts';
 import { takeoverRecordRoutes } from './takeover/records.ts';
 import { unsupportedRoutes } from './unsupported.ts';
 
@@ -57,6 +58,7 @@ export const routeTable: Routes = withAudit([
   ...logRoutes,
   ...archiveRoutes,
   ...clusterVolumeRoutes,
+  ...storageRoutes,
   ...volumeArchiveRoutes,
   ...takeoverStepRoutes,
   ...secretAndConfigRoutes,

@@ -1,25 +1,34 @@
 /** `GET /shoal/v1/volumes`: the named volumes of all nodes, as the nodes last reported them. */
+import { isShoalError, messageOf } from '#lib/errors';
 import { filterInTurns } from '#lib/slices';
-import type { Node, NodeVolume } from '#proto/gen/swarm';
-import { nodeStateText } from '#proto/model/events/state-texts';
-import { rfc3339 } from '#proto/model/time';
+import type { Node } from '#proto/gen/swarm';
+import { clusterVolumesJson, type StorageFacts } from '../../convert/cluster-volumes.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { listNodes } from './control.ts';
+import { type Control, callOptions, listNodes } from './control.ts';
 
 const filterKeys = ['driver', 'name', 'node'] as const;
 
-export function volumeJson(node: Node, { name, driver, createdAt, isDamaged }: NodeVolume) {
-  return {
-    Name: name,
-    Driver: driver || 'local',
-    CreatedAt: rfc3339(createdAt),
-    NodeID: node.id,
-    Hostname: node.description?.hostname ?? '',
-    NodeState: nodeStateText(node.status),
-    ...(isDamaged ? { Damaged: true } : {}),
-  };
+/** The list is useful without these facts, and older leaders do not have them. */
+async function readStorage(
+  control: Control,
+  request: ApiRequest,
+): Promise<StorageFacts & { readonly warnings: readonly string[] }> {
+  const options = callOptions(request);
+  try {
+    const { volumes } = await control.getBackupStatus({}, options);
+    const { operations } = await control.listVolumeOperations({}, options);
+    return { backups: volumes, operations, warnings: [] };
+  } catch (error) {
+    if (!isShoalError(error)) throw error;
+    const warning = `the list lacks backups and moves: ${messageOf(error)}`;
+    return {
+      backups: [],
+      operations: [],
+      warnings: error.code === 'unimplemented' ? [] : [warning],
+    };
+  }
 }
 
 function unlistedWarning({ description }: Node): readonly string[] {
@@ -34,23 +43,21 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const filters = request.filters(filterKeys);
   const isNamed = filters.patterns('name');
   const nodes = await listNodes(control, request);
-  const all = nodes.flatMap((node) =>
-    (node.description?.volumes ?? []).map((volume) => volumeJson(node, volume)),
-  );
+  const storage = await readStorage(control, request);
   const volumes = await filterInTurns(
-    all,
+    clusterVolumesJson(nodes, storage),
     ({ Name, Driver, NodeID, Hostname }) =>
       isNamed(Name) &&
       filters.allows('driver', (value) => Driver === value) &&
       filters.allows('node', (value) => Hostname === value || NodeID.startsWith(value)),
   );
-  const Warnings = nodes.flatMap(unlistedWarning);
+  const Warnings = [...nodes.flatMap(unlistedWarning), ...storage.warnings];
   return json({ Volumes: volumes, ...(Warnings.length === 0 ? {} : { Warnings }) });
 }
 
 export const clusterVolumeRoutes: Routes = [
   route('GET', '/shoal/v1/volumes', list, {
     role: 'viewer',
-    description: 'Lists the volumes of all nodes.',
+    description: 'Lists the volumes of all nodes, with their last backups.',
   }),
 ];

@@ -1,0 +1,48 @@
+/** Backups and the operations on volumes in the API. Docker's API has neither. */
+import type {
+  backupJson,
+  backupStatusJson,
+  drainJson,
+  operationJson,
+  targetJson,
+} from '../api/convert/storage.ts';
+import type { replicaJson } from '../api/routes/storage/replicas.ts';
+import type { Item } from './derive.ts';
+
+export type BackupJson = ReturnType<typeof backupJson>;
+export type BackupTargetJson = ReturnType<typeof targetJson>;
+
+/** The answer to the creation or update of a target. */
+export interface SavedTargetJson {
+  readonly Target: BackupTargetJson;
+  /** The repository did not exist before. */
+  readonly IsNew: boolean;
+  readonly Warnings: readonly string[];
+}
+
+/** The answer to `GET /shoal/v1/backups`. */
+export interface BackupsJson {
+  /** Oldest first. */
+  readonly Backups: readonly BackupJson[];
+  readonly Warnings: readonly string[];
+}
+
+/** The answer to `GET /shoal/v1/backups/status`. */
+export type BackupStatusJson = ReturnType<typeof backupStatusJson>;
+export type VolumeBackupJson = Item<BackupStatusJson['Volumes']>;
+
+/** The answer to `POST /shoal/v1/backups/run`. */
+export interface BackupRunJson {
+  /** The backups of volumes, which have begun. */
+  readonly Operations: readonly OperationJson[];
+  readonly StateBackups: readonly BackupJson[];
+  /** Why further volumes of the name, or further targets, got no backup. */
+  readonly Errors: readonly string[];
+}
+
+export type OperationJson = ReturnType<typeof operationJson>;
+/** An item of `GET /shoal/v1/volume-operations/{id}/replicas`. */
+export type ReplicaJson = ReturnType<typeof replicaJson>;
+
+export type DrainJson = ReturnType<typeof drainJson>;
+export type DrainedVolumeJson = Item<DrainJson['Volumes']>;

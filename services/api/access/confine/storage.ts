@@ -1,0 +1,83 @@
+/** What a viewer or operator sees of backups and moves, and which backups an operator may start. */
+import type { CallOptions } from '#lib/rpc/types';
+import {
+  type Backup,
+  type BackupStatus,
+  BackupTarget,
+  BackupTargetSpec,
+  type BackupTargetStatus,
+  type ListBackupsResponse,
+  type ListVolumeOperationsResponse,
+  type RunBackupRequest,
+  type UserSpec,
+  type VolumeOperationStatus,
+} from '#proto/gen/swarm';
+import { refusal } from '../refusal.ts';
+import { notFound, type Scope } from './scope.ts';
+import { seesVolume } from './volumes.ts';
+
+/** Only admins see where a repository is and which secrets open it. Its errors may say both. */
+function withoutAccess({ target, warning }: BackupTargetStatus): BackupTargetStatus {
+  const { name = '', schedule = '', keep = '' } = target?.spec ?? {};
+  return {
+    target: BackupTarget.create({
+      spec: BackupTargetSpec.create({ name, schedule, keep }),
+      createdAt: target?.createdAt,
+      lastStateBackup: target?.lastStateBackup,
+    }),
+    warning: warning && `the backups to target ${name} need attention: ask an admin`,
+  };
+}
+
+/** The cluster's state has no volume, so users of some stacks do not see it. */
+function seesBackup(user: UserSpec, { volumeName }: Backup): boolean {
+  return seesVolume(user, volumeName);
+}
+
+/** The messages of an operation may name any of its volumes. */
+function seesOperation(user: UserSpec, { operation }: VolumeOperationStatus): boolean {
+  return operation?.volumes.every(({ name }) => seesVolume(user, name)) === true;
+}
+
+export function storageFilters({ user, isWholeSwarm }: Scope) {
+  return {
+    getBackupStatus: ({ targets, volumes }: BackupStatus): BackupStatus => ({
+      targets: isWholeSwarm ? targets.map(withoutAccess) : [],
+      volumes: volumes.filter(({ volume }) => seesVolume(user, volume?.name ?? '')),
+    }),
+    listBackups: ({ backups, warnings }: ListBackupsResponse): ListBackupsResponse => ({
+      backups: backups.filter((backup) => seesBackup(user, backup)),
+      warnings: warnings.length === 0 ? [] : ['not all targets can be read: ask an admin'],
+    }),
+    listVolumeOperations: (
+      response: ListVolumeOperationsResponse,
+    ): ListVolumeOperationsResponse => ({
+      operations: response.operations.filter((status) => seesOperation(user, status)),
+    }),
+    getVolumeOperation: (status: VolumeOperationStatus): VolumeOperationStatus => {
+      if (seesOperation(user, status)) return status;
+      throw notFound('volume operation', status.operation?.id ?? '');
+    },
+  };
+}
+
+/** An operator may start early what the settings of their own services would start anyway. */
+export async function checkRunBackup(
+  scope: Scope,
+  { volumeName, target }: RunBackupRequest,
+  options?: CallOptions,
+): Promise<void> {
+  const { user } = scope;
+  if (volumeName === '') throw refusal(user, "back up the cluster's state", 'ask an admin');
+  const action = `back up volume ${volumeName}`;
+  if (target !== '') throw refusal(user, `${action} to a chosen target`, 'leave out --target');
+  const [{ volumes }, { services }] = await Promise.all([
+    scope.control.getBackupStatus({}, options),
+    scope.control.listServices({ filters: undefined }, options),
+  ]);
+  const own = new Set(services.filter(scope.owns).map(({ spec }) => spec?.annotations?.name));
+  const named = volumes.filter(({ volume }) => volume?.name === volumeName && !volume.isRetired);
+  const isOwn = named.length > 0 && named.every(({ serviceName }) => own.has(serviceName));
+  if (isOwn && seesVolume(user, volumeName)) return;
+  throw refusal(user, action, "no service of the user's stacks has backup settings for it");
+}

@@ -1,0 +1,95 @@
+/** The volumes of all nodes as the API shows them, with their backups and open operations. */
+import {
+  type Node,
+  NodeVolume,
+  type VolumeBackupStatus,
+  type VolumeOperationStatus,
+} from '#proto/gen/swarm';
+import { rfc3339 } from '#proto/model/time';
+import { isOpen } from '#proto/model/volumes/operations';
+import { ifSet } from './meta.ts';
+import { operationJson, ownerStateText } from './storage.ts';
+
+export interface StorageFacts {
+  readonly backups: readonly VolumeBackupStatus[];
+  readonly operations: readonly VolumeOperationStatus[];
+}
+
+interface Place {
+  readonly volume: NodeVolume;
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly node: Node | undefined;
+}
+
+function keyOf(nodeId: string, name: string): string {
+  return `${nodeId}/${name}`;
+}
+
+function backupsJson({ volume, schedule, warning }: VolumeBackupStatus) {
+  const last = volume?.lastBackup;
+  return {
+    ...ifSet('LastAt', last && rfc3339(last.time)),
+    ...ifSet('Schedule', schedule),
+    ...ifSet('Warning', warning),
+  };
+}
+
+function openOperationJson(status: VolumeOperationStatus) {
+  const { ID, Kind, Phase, To } = operationJson(status);
+  return { ID, Kind, Phase, To };
+}
+
+function reportedPlaces(node: Node): readonly Place[] {
+  const { hostname = '', volumes = [] } = node.description ?? {};
+  return volumes.map((volume) => ({ volume, nodeId: node.id, hostname, node }));
+}
+
+/** A removed node reports nothing, but the backups of its volumes can be recovered. */
+function lostPlaces(nodes: readonly Node[], backups: StorageFacts['backups']): readonly Place[] {
+  const known = new Set(nodes.map(({ id }) => id));
+  return backups.flatMap(({ volume: tracked }) => {
+    if (tracked?.lastBackup === undefined || known.has(tracked.nodeId)) return [];
+    const { name, createdAt, nodeId, hostname } = tracked;
+    const volume = NodeVolume.create({ name, createdAt, nodeBound: true });
+    return [{ volume, nodeId, hostname, node: undefined }];
+  });
+}
+
+export function clusterVolumesJson(nodes: readonly Node[], facts: StorageFacts) {
+  const live = facts.backups.filter(({ volume }) => volume?.isRetired === false);
+  const backups = new Map(
+    live.map((status) => [keyOf(status.volume?.nodeId ?? '', status.volume?.name ?? ''), status]),
+  );
+  const open = new Map(
+    facts.operations.flatMap((status) => {
+      const { operation } = status;
+      if (operation === undefined || !isOpen(operation)) return [];
+      return operation.volumes.map(({ name }) => [keyOf(operation.fromNodeId, name), status]);
+    }),
+  );
+  const owners = new Map(live.map(({ volume }) => [volume?.id, volume?.nodeId]));
+  const places = [...nodes.flatMap(reportedPlaces), ...lostPlaces(nodes, live)];
+  return places.map(({ volume, nodeId, hostname, node }) => {
+    const key = keyOf(nodeId, volume.name);
+    const [backup, operation] = [backups.get(key), open.get(key)];
+    const owner = volume.trackedId === '' ? undefined : owners.get(volume.trackedId);
+    return {
+      Name: volume.name,
+      Driver: volume.driver || 'local',
+      CreatedAt: rfc3339(volume.createdAt),
+      NodeID: nodeId,
+      Hostname: hostname,
+      NodeState: ownerStateText(node),
+      ...ifSet('Damaged', volume.isDamaged),
+      // The data exists only on this node.
+      ...ifSet('NodeBound', volume.nodeBound),
+      // For a copy that is set aside: `moved`, `outdated` or `replaced`.
+      ...ifSet('SetAside', volume.setAside),
+      // Another node owns the volume now, and this one is yet to set its copy aside.
+      ...ifSet('Outdated', owner !== undefined && owner !== nodeId),
+      ...ifSet('Backups', backup && backupsJson(backup)),
+      ...ifSet('Operation', operation && openOperationJson(operation)),
+    };
+  });
+}

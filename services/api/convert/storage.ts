@@ -1,0 +1,169 @@
+/** Backups, their targets, and the operations on volumes as the API shows them. */
+import { must } from '#lib/assert';
+import type { Timestamp } from '#proto/gen/google';
+import {
+  type Backup,
+  type BackupStatus,
+  BackupTargetSpec,
+  type BackupTargetStatus,
+  VolumeOperationKind as Kind,
+  type Node,
+  type NodeDrain,
+  VolumeOperationPhase as Phase,
+  TrackedVolume,
+  type VolumeBackupStatus,
+  type VolumeOperation,
+  type VolumeOperationStatus,
+} from '#proto/gen/swarm';
+import { nodeStateText } from '#proto/model/events/state-texts';
+import { rfc3339 } from '#proto/model/time';
+import { ifSet } from './meta.ts';
+
+const phaseTexts = {
+  [Phase.COPYING]: 'copying',
+  [Phase.STOPPING]: 'stopping',
+  [Phase.COMMITTED]: 'committed',
+  [Phase.ABORTING]: 'aborting',
+  [Phase.UPLOADING]: 'uploading',
+  [Phase.SUCCEEDED]: 'succeeded',
+  [Phase.FAILED]: 'failed',
+} as const;
+
+function timeIfSet<K extends string>(key: K, time: Timestamp | undefined) {
+  return ifSet(key, time && rfc3339(time));
+}
+
+/** A backup of the cluster's state has no volume. */
+export function backupJson(backup: Backup) {
+  return {
+    ID: backup.id,
+    Target: backup.target,
+    Time: rfc3339(backup.time),
+    ...ifSet('VolumeID', backup.volumeId),
+    ...ifSet('VolumeName', backup.volumeName),
+    ...ifSet('Hostname', backup.hostname),
+    ...ifSet('OperationID', backup.operationId),
+    ...ifSet('Size', backup.sizeBytes),
+  };
+}
+
+export function targetJson({ target, warning }: BackupTargetStatus) {
+  const stored = must(target, 'control returns the target');
+  const { spec = BackupTargetSpec.create(), lastStateBackup } = stored;
+  return {
+    Name: spec.name,
+    URL: spec.url,
+    PasswordSecret: spec.passwordSecret,
+    Secret: spec.secret,
+    /** Of the cluster's state; empty for the defaults. */
+    Schedule: spec.schedule,
+    Keep: spec.keep,
+    RepositoryID: stored.repositoryId,
+    CreatedAt: rfc3339(stored.createdAt),
+    ...ifSet('LastStateBackup', lastStateBackup && backupJson(lastStateBackup)),
+    ...ifSet('StateError', stored.stateError),
+    ...timeIfSet('PrunedAt', stored.prunedAt),
+    ...ifSet('PruneError', stored.pruneError),
+    ...ifSet('Warning', warning),
+  };
+}
+
+/** Like the state of a node, or `removed`. */
+export function ownerStateText(node: Node | undefined): string {
+  return node === undefined ? 'removed' : nodeStateText(node.status);
+}
+
+function volumeBackupJson(status: VolumeBackupStatus, nodes: ReadonlyMap<string, Node>) {
+  const { volume = TrackedVolume.create() } = status;
+  const node = nodes.get(volume.nodeId);
+  return {
+    ...ifSet('ID', volume.id),
+    Name: volume.name,
+    NodeID: volume.nodeId,
+    Hostname: node?.description?.hostname ?? volume.hostname,
+    NodeState: ownerStateText(node),
+    // The volume was removed or replaced. Its backups remain.
+    ...ifSet('Retired', volume.isRetired),
+    ...ifSet('ServiceName', status.serviceName),
+    ...ifSet('Target', status.target),
+    ...ifSet('Schedule', status.schedule),
+    ...timeIfSet('NextAt', status.nextAt),
+    ...ifSet('LastBackup', volume.lastBackup && backupJson(volume.lastBackup)),
+    ...ifSet('Error', volume.backupError),
+    ...ifSet('Warning', status.warning),
+  };
+}
+
+/** Docker Engines and nodes before version 0.3.0 have no `Programs`. */
+function nodeSupportJson(node: Node) {
+  const support = node.description?.volumeSupport;
+  return {
+    ID: node.id,
+    Hostname: node.description?.hostname ?? '',
+    State: nodeStateText(node.status),
+    IsManager: node.managerStatus !== undefined,
+    ...ifSet('Programs', support && { restic: support.resticVersion, rsync: support.rsyncVersion }),
+  };
+}
+
+export function backupStatusJson({ targets, volumes }: BackupStatus, nodes: readonly Node[]) {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  return {
+    Targets: targets.map(targetJson),
+    Volumes: volumes.map((status) => volumeBackupJson(status, byId)),
+    Nodes: nodes.map(nodeSupportJson),
+  };
+}
+
+function kindText({
+  kind,
+  isRecovery,
+}: VolumeOperation): 'move' | 'backup' | 'restore' | 'recover' {
+  if (kind === Kind.RESTORE) return isRecovery ? 'recover' : 'restore';
+  return kind === Kind.MOVE ? 'move' : 'backup';
+}
+
+export function operationJson(status: VolumeOperationStatus) {
+  const operation = must(status.operation, 'control returns the operation');
+  return {
+    ID: operation.id,
+    Kind: kindText(operation),
+    Phase: phaseTexts[operation.phase],
+    Volumes: operation.volumes.map(({ id, name, backup }) => ({
+      ID: id,
+      Name: name,
+      // What a restore brings back, or what a backup has made.
+      ...ifSet('Backup', backup && backupJson(backup)),
+    })),
+    From: { NodeID: operation.fromNodeId, Hostname: operation.fromHostname },
+    To: { NodeID: operation.toNodeId, Hostname: operation.toHostname },
+    ...ifSet('Target', operation.target),
+    ...ifSet('Quiesce', operation.quiesce),
+    ...ifSet('Drain', operation.isDrain),
+    // What the operation does or waits for now.
+    ...ifSet('Message', status.message),
+    ...ifSet('DoneBytes', status.doneBytes),
+    ...ifSet('TotalBytes', status.totalBytes),
+    ...ifSet('Error', operation.error),
+    CreatedAt: rfc3339(operation.createdAt),
+    ...timeIfSet('EndedAt', operation.endedAt),
+  };
+}
+
+export function drainJson(node: Node, { tasksLeft, volumes }: NodeDrain) {
+  return {
+    NodeID: node.id,
+    Hostname: node.description?.hostname ?? '',
+    NodeState: nodeStateText(node.status),
+    TasksLeft: tasksLeft,
+    /** The volumes that are still on the node. */
+    Volumes: volumes.map(({ name, move, refusal, isNeeded }) => ({
+      Name: name,
+      /** Whether a task runs with it or waits for it. */
+      Needed: isNeeded,
+      ...ifSet('Move', move && operationJson(move)),
+      // Why it cannot move.
+      ...ifSet('Refusal', refusal),
+    })),
+  };
+}

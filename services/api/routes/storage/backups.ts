@@ -1,0 +1,103 @@
+/** `/shoal/v1/backups`: lists, makes and restores the backups in the targets. */
+import type { Timestamp } from '#proto/gen/google';
+import { ListBackupsRequest, RestoreBackupRequest, RunBackupRequest } from '#proto/gen/swarm';
+import { parseRfc3339 } from '#proto/model/time';
+import type { BackupRunJson, BackupsJson } from '#services/api-types/storage';
+import { invalidJson } from '../../convert/codec.ts';
+import type { Reader } from '../../convert/reader.ts';
+import { backupJson, backupStatusJson, operationJson } from '../../convert/storage.ts';
+import { type Answer, json } from '../../http/answer.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import { callOptions, listNodes } from '../cluster/control.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
+import { readFields, repositoryCallOptions } from './calls.ts';
+
+async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const query = ListBackupsRequest.create({
+    target: request.text('target'),
+    volumeName: request.text('volume'),
+  });
+  const { backups, warnings } = await backend.swarm
+    .control()
+    .listBackups(query, repositoryCallOptions(request));
+  return json({ Backups: backups.map(backupJson), Warnings: warnings } satisfies BackupsJson);
+}
+
+async function status({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const backups = await control.getBackupStatus({}, callOptions(request));
+  return json(backupStatusJson(backups, await listNodes(control, request)));
+}
+
+async function run({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const body = await readFields(request, ['Volume', 'Node', 'Target']);
+  const query = RunBackupRequest.create({
+    volumeName: body.text('Volume'),
+    node: body.text('Node'),
+    target: body.text('Target'),
+  });
+  const response = await control.runBackup(query, repositoryCallOptions(request));
+  return json({
+    Operations: response.operations.map(operationJson),
+    StateBackups: response.stateBackups.map(backupJson),
+    Errors: response.errors,
+  } satisfies BackupRunJson);
+}
+
+function timeOf(body: Reader): Timestamp | undefined {
+  if (!body.has('At')) return undefined;
+  if (body.text('BackupID') !== '') throw invalidJson('At', 'send either At or BackupID');
+  const time = parseRfc3339(body.text('At'));
+  if (time === undefined) throw invalidJson('At', 'want a time such as 2026-01-31T12:00:00Z');
+  return time;
+}
+
+async function restore(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+  isRecovery: boolean,
+): Promise<Answer> {
+  const control = backend.swarm.control();
+  const fields = ['From', 'To', 'At', 'BackupID', 'Target', 'DryRun'];
+  const body = await readFields(request, [...fields, isRecovery ? 'AllowEmpty' : 'Together']);
+  const query = RestoreBackupRequest.create({
+    volumeName: request.param('name'),
+    fromNode: body.text('From'),
+    toNode: body.text('To'),
+    at: timeOf(body),
+    backupId: body.text('BackupID'),
+    target: body.text('Target'),
+    isRecovery,
+    allowsEmpty: body.flag('AllowEmpty'),
+    includesGroup: body.flag('Together'),
+    isDryRun: body.flag('DryRun'),
+  });
+  const begun = await control.restoreBackup(query, repositoryCallOptions(request));
+  return json(operationJson(begun), query.isDryRun ? 200 : 201);
+}
+
+const volume = '/shoal/v1/volumes/{name}';
+
+export const volumeBackupRoutes: Routes = [
+  route('GET', '/shoal/v1/backups', list, {
+    role: 'viewer',
+    description: 'Lists the backups in the repositories of the targets.',
+  }),
+  route('GET', '/shoal/v1/backups/status', status, {
+    role: 'viewer',
+    description: "Returns the last and next backup of each volume and of the cluster's state.",
+  }),
+  route('POST', '/shoal/v1/backups/run', run, {
+    role: 'operator',
+    description: "Starts a backup of a volume or, for admins, backs up the cluster's state.",
+  }),
+  route('POST', `${volume}/restore`, (deps, request) => restore(deps, request, false), {
+    role: 'admin',
+    description: 'Starts to replace the data of a volume with a backup.',
+  }),
+  route('POST', `${volume}/recover`, (deps, request) => restore(deps, request, true), {
+    role: 'admin',
+    description: 'Starts to restore the volume of a lost node on another node.',
+  }),
+];

@@ -1,0 +1,92 @@
+/** Finds the replicas that use the volumes of an operation, so that a client can wait for them. */
+import { groupBy } from '#lib/collections';
+import {
+  ListServicesRequestFilters,
+  type ReplicaVolumes,
+  type Service,
+  type Task,
+  TaskState,
+  type VolumeOperation,
+} from '#proto/gen/swarm';
+import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
+import { msOfTimestamp } from '#proto/model/time';
+import { volumeNamesOf } from '#proto/model/volumes/operations';
+import { replicaVolumesKind, replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
+import type { ResourceView } from '#proto/model/volumes/resources';
+import { ifSet } from '../../convert/meta.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import { type Control, callOptions, listTasks } from '../cluster/control.ts';
+
+/** A follower's copy of the records may still name the former owner. */
+function recordsOf(view: ResourceView, operation: VolumeOperation): readonly ReplicaVolumes[] {
+  const names = volumeNamesOf(operation);
+  const nodeIds = [operation.fromNodeId, operation.toNodeId];
+  return view.resource
+    .where('kind', replicaVolumesKind)
+    .map(replicaVolumesOf)
+    .filter(({ places }) =>
+      places.some(({ name, nodeId }) => names.includes(name) && nodeIds.includes(nodeId)),
+    );
+}
+
+function createdMs({ meta }: Task): number {
+  return msOfTimestamp(meta?.createdAt);
+}
+
+/** `tasks` are those of one replica since the operation began, and `current` is the one to run. */
+export function replicaJson(name: string, current: Task, tasks: readonly Task[]) {
+  const failed = tasks.findLast(hasFailed);
+  const state = observedState(current);
+  return {
+    Name: name,
+    TaskID: current.id,
+    State: taskStateText(state),
+    // Why the task waits, or why it or the one before it has failed.
+    ...ifSet(
+      'Problem',
+      state === TaskState.RUNNING ? '' : current.status?.err || failed?.status?.err,
+    ),
+  };
+}
+
+function replicasOf(
+  service: Service,
+  records: readonly ReplicaVolumes[],
+  tasks: readonly Task[],
+  sinceMs: number,
+): ReturnType<typeof replicaJson>[] {
+  const name = service.spec?.annotations?.name ?? '';
+  const byReplica = groupBy(tasks, ({ slot, nodeId }) => (slot === 0 ? nodeId : String(slot)));
+  return records
+    .filter(({ serviceName }) => serviceName === name.toLowerCase())
+    .flatMap(({ replica }) => {
+      const own = (byReplica.get(replica) ?? []).toSorted((a, b) => createdMs(a) - createdMs(b));
+      const current = own.findLast(({ desiredState }) => isActive(desiredState));
+      const recent = own.filter((task) => createdMs(task) >= sinceMs);
+      // A replica that is scaled away has nothing to start, and one that is not restarted has failed.
+      const shown = current ?? recent.slice(-1).find(hasFailed);
+      return shown === undefined ? [] : [replicaJson(`${name}.${replica}`, shown, recent)];
+    });
+}
+
+/** Leaves out jobs, whose tasks need not run. */
+export async function readReplicas(
+  control: Control,
+  view: ResourceView,
+  request: ApiRequest,
+  operation: VolumeOperation,
+): Promise<ReturnType<typeof replicaJson>[]> {
+  const records = recordsOf(view, operation);
+  if (records.length === 0) return [];
+  const names = [...new Set(records.map(({ serviceName }) => serviceName))];
+  const filters = ListServicesRequestFilters.create({ names });
+  const { services } = await control.listServices({ filters }, callOptions(request));
+  const lasting = services.filter(({ spec }) => !spec?.replicatedJob && !spec?.globalJob);
+  if (lasting.length === 0) return [];
+  const tasks = await listTasks(control, request, { serviceIds: lasting.map(({ id }) => id) });
+  const byService = groupBy(tasks, ({ serviceId }) => serviceId);
+  const sinceMs = msOfTimestamp(operation.createdAt);
+  return lasting.flatMap((service) =>
+    replicasOf(service, records, byService.get(service.id) ?? [], sinceMs),
+  );
+}
