@@ -2,6 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import { ShoalCommand } from './command.ts';
+import { backupCommand } from './commands/backup/backup.ts';
 import { buildCommand, builderCommand } from './commands/build/build.ts';
 import { clusterCommand } from './commands/cluster.ts';
 import { attachCommands } from './commands/container/attach.ts';
@@ -73,6 +74,7 @@ export function makeProgram(version: string, env: Environment, context?: Context
   program.addCommand(dataCommand(shared, 'secret'));
   program.addCommand(dataCommand(shared, 'config'));
   program.addCommand(userCommand(shared));
+  program.addCommand(backupCommand(shared));
   program.addCommand(clusterCommand(shared));
   program.addCommand(takeoverCommand(shared));
   program.addCommand(dashboardCommand(shared));

@@ -73,7 +73,10 @@ describe('settings', () => {
       [`${update} --label-add shoal.volumes.away=yes a`, /"yes" is not wait or move \(Labels/],
       ['node update --label-add shoal.image-tag=trusted n1', /did you mean shoal\.image-tags\?/],
       ['node update --label-add shoal.image-tags=yes n1', /"yes" is not trusted or ignored/],
-      ['node update --label-add shoal.zone=a n1', /write one of shoal\.image-tags, or use a name/],
+      [
+        'node update --label-add shoal.zone=a n1',
+        /write one of .*shoal\.image-tags, or use a name/,
+      ],
       ['network create -d overlay --label shoal.affinity=client n', /belongs on a service \(/],
       ['network create -d bridge --label shoal.x=1 n', /use a name .* \(Labels\.shoal\.x\)/],
       [`${update} --mount-add src=vv,dst=/v,volume-label=shoal.x=1 a`, /Mounts\[0\].VolumeOptions/],

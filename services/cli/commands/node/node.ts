@@ -16,6 +16,7 @@ import { changeEach, forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { printTasksOf, type TaskFlags } from '../tasks.ts';
 import { addCommand } from './add.ts';
+import { addDrain } from './drain.ts';
 
 /** Replaces `self` by the id of this node, because the API does not know the name. */
 async function resolveNode(client: Client, name: string): Promise<string> {
@@ -138,6 +139,7 @@ export function nodeCommand(context: Context): Command {
   const node = new ShoalCommand('node').description('Manage the nodes of the swarm');
   addLooking(node, context);
   addChanging(node, context);
+  addDrain(node, context, (name) => resolveNode(context.client(), name));
   node.addCommand(addCommand(context));
   return node;
 }

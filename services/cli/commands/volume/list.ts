@@ -2,8 +2,8 @@
 import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
-import { labelsText } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { ago, labelsText } from '../../output/human.ts';
+import { type Column, isTable, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 
 interface VolumesJson<T> {
@@ -28,24 +28,68 @@ const localColumns: readonly Column<VolumeJson>[] = [
   { head: 'LABELS', name: 'Labels', cell: ({ Labels }) => labelsText(Labels), hidden: true },
 ];
 
-const clusterColumns: readonly Column<NodeVolumeJson>[] = [
-  { head: 'DRIVER', name: 'Driver', cell: ({ Driver }) => Driver },
-  {
-    head: 'VOLUME NAME',
-    name: 'Name',
-    cell: ({ Name }) => Name,
-    shown: ({ Name, Damaged }) => nameShown(Name, Damaged === true),
-  },
-  {
-    head: 'NODE',
-    name: 'Node',
-    cell: ({ Hostname }) => Hostname,
-    shown: ({ Hostname, NodeState }) =>
-      NodeState === 'ready' ? Hostname : `${Hostname} (${NodeState})`,
-  },
-  { head: 'NODE ID', name: 'NodeID', cell: ({ NodeID }) => NodeID, hidden: true },
-  { head: 'CREATED', name: 'CreatedAt', cell: ({ CreatedAt }) => CreatedAt, hidden: true },
-];
+const doing = {
+  move: 'moving',
+  backup: 'backing up',
+  restore: 'restoring',
+  recover: 'recovering',
+} as const;
+
+function statusText({ SetAside, Outdated, Operation, NodeID }: NodeVolumeJson): string {
+  if (Operation !== undefined) {
+    const { Kind, To } = Operation;
+    return To.NodeID === NodeID ? doing[Kind] : `${doing[Kind]} to ${To.Hostname}`;
+  }
+  if (SetAside !== undefined) return `set aside (${SetAside})`;
+  return Outdated ? 'outdated' : '';
+}
+
+function lastBackupText(nowMs: number, { Backups }: NodeVolumeJson): string {
+  if (Backups === undefined) return '';
+  const age = ago(nowMs, Backups.LastAt) || 'never';
+  return Backups.Warning === undefined ? age : `${age} (!)`;
+}
+
+/** A swarm without backups and moves has no columns for them. */
+function clusterColumns(nowMs: number, all: readonly NodeVolumeJson[]): Column<NodeVolumeJson>[] {
+  return [
+    { head: 'DRIVER', name: 'Driver', cell: ({ Driver }) => Driver },
+    {
+      head: 'VOLUME NAME',
+      name: 'Name',
+      cell: ({ Name }) => Name,
+      shown: ({ Name, Damaged }) => nameShown(Name, Damaged === true),
+    },
+    {
+      head: 'NODE',
+      name: 'Node',
+      cell: ({ Hostname }) => Hostname,
+      shown: ({ Hostname, NodeState }) =>
+        NodeState === 'ready' ? Hostname : `${Hostname} (${NodeState})`,
+    },
+    {
+      head: 'LAST BACKUP',
+      name: 'LastBackup',
+      cell: ({ Backups }) => Backups?.LastAt ?? '',
+      shown: (volume) => lastBackupText(nowMs, volume),
+      hidden: all.every(({ Backups }) => Backups === undefined),
+    },
+    {
+      head: 'STATUS',
+      name: 'Status',
+      cell: statusText,
+      hidden: all.every((volume) => statusText(volume) === ''),
+    },
+    {
+      head: 'BACKUP WARNING',
+      name: 'BackupWarning',
+      cell: ({ Backups }) => Backups?.Warning ?? '',
+      hidden: true,
+    },
+    { head: 'NODE ID', name: 'NodeID', cell: ({ NodeID }) => NodeID, hidden: true },
+    { head: 'CREATED', name: 'CreatedAt', cell: ({ CreatedAt }) => CreatedAt, hidden: true },
+  ];
+}
 
 /** Filters by what only the node itself knows. */
 const localFilters = ['dangling', 'label'];
@@ -78,7 +122,12 @@ export async function listVolumes(context: Context, flags: ListFlags): Promise<v
   const sorted = volumes.sort(
     (a, b) => compareNatural(a.Name, b.Name) || compareNatural(a.Hostname, b.Hostname),
   );
-  context.print(renderList(sorted, clusterColumns, ({ Name }) => Name, flags));
+  const columns = clusterColumns(context.nowMs(), sorted);
+  context.print(renderList(sorted, columns, ({ Name }) => Name, flags));
+  if (flags.quiet === true || !isTable(flags)) return;
+  for (const { Name, Hostname, Backups } of sorted) {
+    if (Backups?.Warning) context.note(`WARNING: ${Name} on ${Hostname}: ${Backups.Warning}\n`);
+  }
 }
 
 async function isManager(context: Context): Promise<boolean> {

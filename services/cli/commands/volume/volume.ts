@@ -1,4 +1,4 @@
-/** `shoal volume`: lists the volumes of the swarm, and manages those of this node. */
+/** `shoal volume`: lists and moves the volumes of the swarm, and manages those of this node. */
 
 import type { Command } from 'commander';
 import { parsePairs } from '#lib/text/units';
@@ -11,6 +11,8 @@ import { type PruneFlags, pruneVolumes } from '../image/prune.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { addArchives } from './archive.ts';
 import { type ListFlags, listVolumes } from './list.ts';
+import { addMoves } from './move.ts';
+import { addRecover } from './recover.ts';
 
 interface CreateFlags {
   readonly driver: string;
@@ -34,7 +36,7 @@ async function create(
 }
 
 export function volumeCommand(context: Context): Command {
-  const volume = new ShoalCommand('volume').description('Manage the volumes of this node');
+  const volume = new ShoalCommand('volume').description('Manage volumes');
   volume
     .command('create')
     .description('Create a volume')
@@ -87,5 +89,7 @@ export function volumeCommand(context: Context): Command {
     .examples('shoal volume prune --all')
     .action((flags: PruneFlags) => pruneVolumes(context, flags));
   addArchives(volume, context);
+  addMoves(volume, context);
+  addRecover(volume, context);
   return volume;
 }

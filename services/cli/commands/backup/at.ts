@@ -1,0 +1,39 @@
+/** Parses `--at`, which selects the newest backup up to a time. */
+import { parseDurationMs } from '#lib/text/duration';
+import { parseTimestamp } from '#services/parse/timestamp';
+
+const hourMs = 3_600_000;
+const longUnitsMs: Readonly<Record<string, number>> = { d: 24 * hourMs, w: 7 * 24 * hourMs };
+const datePattern =
+  /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d)(?::(\d\d)(?::(\d\d)(\.\d+)?)?)?)?(Z|[+-]\d\d:\d\d)?$/;
+/** Seconds since 1970 have ten digits. A shorter number is a date or a duration with a typo. */
+const epochPattern = /^\d{10}(\.\d+)?$/;
+
+function durationMs(text: string): number {
+  const [, count = '0', unit = '', rest = ''] = /^(?:(\d+(?:\.\d+)?)([dw]))?(.*)$/.exec(text) ?? [];
+  if (/^[+-]?\d*$/.test(text)) throw new Error('a duration needs a unit');
+  return Number(count) * (longUnitsMs[unit] ?? 0) + (rest === '' ? 0 : parseDurationMs(rest));
+}
+
+/** A date, hour, minute or second includes all of itself: `03:00` finds the backup of 03:00:02. */
+function endOfDateMs(parts: RegExpExecArray): number {
+  const [, date, hour = '23', minute = '59', second = '59', fraction = '.999', zone = ''] = parts;
+  // JavaScript takes February 30 for a day in March.
+  if (!new Date(`${date}T00:00Z`).toISOString().startsWith(`${date}`)) throw new Error('no date');
+  return Number(parseTimestamp(`${date}T${hour}:${minute}:${second}${fraction}${zone}`, 0)) * 1000;
+}
+
+/** Returns RFC 3339. A time without a zone is local. */
+export function parseAt(text: string, nowMs: number): string {
+  const trimmed = text.trim();
+  try {
+    const date = datePattern.exec(trimmed.toUpperCase());
+    if (date !== null) return new Date(Math.round(endOfDateMs(date))).toISOString();
+    if (epochPattern.test(trimmed)) return new Date(Number(trimmed) * 1000).toISOString();
+    return new Date(Math.max(0, nowMs - durationMs(trimmed))).toISOString();
+  } catch (cause) {
+    const forms =
+      '2026-01-31, "2026-01-31 12:00", 2026-01-31T12:00:00Z, or an age such as 2h or 3d';
+    throw new Error(`invalid time "${text}" for --at: write ${forms}`, { cause });
+  }
+}

@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { backup, on, operation, refusal } from '../../testing/operations.ts';
+import { type Outcome, shoal } from '../../testing/shoal.ts';
+
+const Volumes = [{ ID: 'v1', Name: 'db', Backup: backup }];
+const status = 'GET /shoal/v1/backups/status';
+const ofOperation = 'GET /shoal/v1/volume-operations/op1';
+
+function posted({ seen }: Outcome): unknown[] {
+  return seen.filter(({ request }) => request.startsWith('POST')).map(({ body }) => body);
+}
+
+test('backup target: create and update → send only the given fields; warnings are shown', async () => {
+  const body = { Target: { Name: 't', URL: '/mnt' }, IsNew: true, Warnings: ['keep the password'] };
+  const route = 'POST /shoal/v1/backup-targets';
+  const answers = { [`${route}/create`]: { body }, [`${route}/t/update`]: { body } };
+  const run = (line: string): Promise<Outcome> =>
+    shoal(`backup target ${line}`.split(' '), { answers });
+  const created = await run('create t --url /mnt --password-secret key');
+  assert.deepEqual(posted(created), [{ Name: 't', URL: '/mnt', PasswordSecret: 'key' }]);
+  assert.equal(created.err, 'Created a restic repository at /mnt\nWARNING: keep the password\n');
+  assert.deepEqual(posted(await run('update t --keep=')), [{ Keep: '' }]);
+  assert.match((await run('create t --url /mnt')).err, /required option '--password-secret/);
+});
+
+test('backup ls: a target cannot be read → the other backups, a warning and exit code 1', async () => {
+  const state = { ID: 'ffffffffff', Target: 'offsite', Time: backup.Time };
+  const body = { Backups: [backup, state], Warnings: ['target nas: no answer'] };
+  const answers = { 'GET /shoal/v1/backups': { body } };
+  const { code, out, err } = await shoal(['backup', 'ls'], { answers });
+  assert.match(
+    out,
+    /\n1a2b3c4d +db +w1 +offsite +2025-12-31T22:00:00Z +2 hours ago\n.*cluster state/,
+  );
+  assert.deepEqual([code, err], [1, 'WARNING: target nas: no answer\n']);
+});
+
+test('backup run: no volume → each task once, then the state; a failure → exit code 1', async () => {
+  const both = [...Volumes, { ID: 'v2', Name: 'logs' }];
+  const begun = operation({ Kind: 'backup', To: on('w1'), Volumes: both, Target: 'offsite' });
+  const none = { Operations: [], StateBackups: [], Errors: [] };
+  const known = ['db', 'logs'].map((Name) => ({ Name, ...on('w1'), ServiceName: 'pg' }));
+  const answers = {
+    [status]: { body: { Volumes: [...known, { Name: 'old', ...on('w1') }] } },
+    'POST /shoal/v1/backups/run': [
+      { body: { ...none, Operations: [begun] } },
+      { body: { ...none, StateBackups: [backup], Errors: ['target nas: no answer'] } },
+    ],
+    [ofOperation]: { body: { ...begun, Phase: 'succeeded' } },
+  };
+  const run = await shoal(['backup', 'run', '-q'], { answers });
+  assert.deepEqual(posted(run), [{ Volume: 'db', Node: 'id-w1' }, {}]);
+  assert.match(run.out, /^Backed up db, logs on w1 to offsite \(backup 1a2b3c4d\)\n.*state to/);
+  assert.deepEqual([run.code, run.err], [1, 'Error: target nas: no answer\n']);
+});
+
+const restore = operation({ Kind: 'restore', To: on('w1'), Volumes });
+const restoring = {
+  'POST /shoal/v1/volumes/db/restore': { body: restore },
+  [ofOperation]: { body: { ...restore, Phase: 'succeeded' } },
+  [`${ofOperation}/replicas`]: { body: [] },
+};
+
+test('backup restore: yes → says the age first, then restores exactly that backup', async () => {
+  const options = { answers: restoring, isTerminal: true, input: 'y\n' };
+  const run = await shoal(['backup', 'restore', 'db', '--at', '1h'], options);
+  assert.match(run.err, /^Restore of db on w1:\n {2}db: backup 1a2b3c4d in offsite is 2 hours old/);
+  assert.deepEqual(posted(run), [
+    { At: '2025-12-31T23:00:00.000Z', DryRun: true },
+    { From: 'id-w1', To: 'id-w1', BackupID: backup.ID, Target: 'offsite' },
+  ]);
+  assert.deepEqual([run.code, run.out], [0, 'Restored db on w1 (backup 1a2b3c4d)\n']);
+});
+
+test('backup restore: no, a yes from a pipe, or --dry-run → nothing begins', async () => {
+  const words = ['backup', 'restore', 'db'];
+  const runs = [
+    await shoal(words, { answers: restoring, isTerminal: true, input: '\n' }),
+    await shoal(words, { answers: restoring, input: 'y\n' }),
+    await shoal([...words, '--dry-run', '--yes'], { answers: restoring }),
+  ];
+  for (const run of runs) assert.deepEqual(posted(run), [{ DryRun: true }]);
+  assert.deepEqual([runs[0]?.code, runs[1]?.code, runs[2]?.code], [1, 1, 0]);
+  assert.match(runs[1]?.err ?? '', /without a terminal, add --yes/);
+});
+
+test('volume recover --all: → each task of a lost node once, and names what it cannot recover', async () => {
+  const place = (Name: string, NodeState: string) => ({ Name, ...on('w1'), NodeState });
+  const ready = { ...place('fine', 'ready'), ...on('w2') };
+  const lost = ['db', 'logs', 'new'].map((name) => place(name, 'down'));
+  const plan = operation({ Kind: 'recover', Volumes: [...Volumes, { ID: 'v2', Name: 'logs' }] });
+  const answers = {
+    [status]: [
+      { body: { Volumes: [place('db', 'unknown')] } },
+      { body: { Volumes: [...lost, ready, { ...place('gone', 'down'), Retired: true }] } },
+    ],
+    'GET /shoal/v1/volumes': {
+      body: { Volumes: [{ ...place('cache', 'down'), NodeBound: true }] },
+    },
+    'POST /shoal/v1/volumes/db/recover': { body: plan },
+    'POST /shoal/v1/volumes/new/recover': refusal(404, 'it has no backup'),
+  };
+  const run = await shoal('volume recover --all --allow-empty --yes -d'.split(' '), { answers });
+  assert.deepEqual([run.code, run.out, posted(run).length], [1, 'op1\n', 3]);
+  assert.match(run.err, /no backup is known of volume cache on node w1\n/);
+  assert.match(run.err, /logs: has no backup and STARTS EMPTY\n/);
+  assert.match(run.err, /Error: volume new was not recovered: it has no backup\n$/);
+  assert.match((await shoal(['volume', 'recover'])).err, /name volumes, or use --all/);
+});

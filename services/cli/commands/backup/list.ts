@@ -1,0 +1,118 @@
+/** `shoal backup ls` lists what the repositories have, and `status` what the managers know. */
+import type {
+  BackupJson,
+  BackupStatusJson,
+  BackupsJson,
+  VolumeBackupJson,
+} from '#services/api-types/storage';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { Exit } from '../../exit.ts';
+import { ago, humanSize } from '../../output/human.ts';
+import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { compareNatural } from '../../output/natural.ts';
+import { backupId, backupTime } from '../../output/operations.ts';
+import { notEmpty } from '../not-empty.ts';
+
+interface ListFlags extends ListOptions {
+  readonly target?: string;
+  readonly node?: string;
+  readonly trunc: boolean;
+}
+
+function backupColumns(nowMs: number, { trunc }: ListFlags): readonly Column<BackupJson>[] {
+  return [
+    { head: 'ID', name: 'ID', cell: (backup) => (trunc ? backupId(backup) : backup.ID) },
+    {
+      head: 'VOLUME',
+      name: 'Volume',
+      cell: ({ VolumeName = '' }) => VolumeName,
+      shown: ({ VolumeName = '(cluster state)' }) => VolumeName,
+    },
+    { head: 'NODE', name: 'Node', cell: ({ Hostname = '' }) => Hostname },
+    { head: 'TARGET', name: 'Target', cell: ({ Target }) => Target },
+    { head: 'TIME', name: 'Time', cell: backupTime },
+    { head: 'AGE', name: 'Age', cell: ({ Time }) => ago(nowMs, Time) },
+    { head: 'SIZE', name: 'Size', cell: ({ Size }) => (Size === undefined ? '' : humanSize(Size)) },
+    { head: 'VOLUME ID', name: 'VolumeID', cell: ({ VolumeID = '' }) => VolumeID, hidden: true },
+  ];
+}
+
+async function list(context: Context, volume: string | undefined, flags: ListFlags): Promise<void> {
+  const query = { volume, target: flags.target };
+  const { Backups, Warnings } = await context.client().get<BackupsJson>('/shoal/v1/backups', query);
+  const shown = Backups.filter(({ Hostname }) => (flags.node ?? Hostname) === Hostname);
+  const idOf = (backup: BackupJson): string => (flags.trunc ? backupId(backup) : backup.ID);
+  context.print(renderList(shown, backupColumns(context.nowMs(), flags), idOf, flags));
+  for (const warning of Warnings) context.note(`WARNING: ${warning}\n`);
+  // A script must not take the list for complete.
+  if (Warnings.length > 0) throw new Exit(1);
+}
+
+function statusColumns(nowMs: number): readonly Column<VolumeBackupJson>[] {
+  return [
+    {
+      head: 'VOLUME',
+      name: 'Name',
+      cell: ({ Name }) => Name,
+      shown: ({ Name, Retired }) => (Retired ? `${Name} (removed)` : Name),
+    },
+    {
+      head: 'NODE',
+      name: 'Node',
+      cell: ({ Hostname }) => Hostname,
+      shown: ({ Hostname, NodeState }) =>
+        NodeState === 'ready' ? Hostname : `${Hostname} (${NodeState})`,
+    },
+    { head: 'SERVICE', name: 'Service', cell: ({ ServiceName = '' }) => ServiceName },
+    {
+      head: 'TARGET',
+      name: 'Target',
+      cell: ({ Target, LastBackup }) => Target ?? LastBackup?.Target ?? '',
+    },
+    { head: 'SCHEDULE', name: 'Schedule', cell: ({ Schedule = '' }) => Schedule },
+    {
+      head: 'LAST BACKUP',
+      name: 'LastBackup',
+      cell: ({ LastBackup }) => LastBackup?.Time ?? '',
+      shown: ({ LastBackup }) => ago(nowMs, LastBackup?.Time) || 'never',
+    },
+    { head: 'NEXT', name: 'NextAt', cell: ({ NextAt = '' }) => NextAt },
+    { head: 'WARNING', name: 'Warning', cell: ({ Warning = '' }) => Warning },
+  ];
+}
+
+async function status(context: Context, flags: ListOptions): Promise<void> {
+  const { Volumes, Targets } = await context
+    .client()
+    .get<BackupStatusJson>('/shoal/v1/backups/status');
+  const sorted = Volumes.toSorted(
+    (a, b) => compareNatural(a.Name, b.Name) || compareNatural(a.Hostname, b.Hostname),
+  );
+  context.print(renderList(sorted, statusColumns(context.nowMs()), ({ Name }) => Name, flags));
+  for (const { Name, Warning } of Targets) {
+    if (Warning !== undefined) context.note(`WARNING: target ${Name}: ${Warning}\n`);
+  }
+}
+
+export function addLists(backup: ShoalCommand, context: Context): void {
+  backup
+    .command('ls')
+    .alias('list')
+    .description("List the backups of volumes and of the cluster's state, oldest first")
+    .argument('[volume]')
+    .option('--target <string>', 'Only list this backup target', notEmpty)
+    .option('--node <hostname>', 'Only list backups that were made on this node', notEmpty)
+    .option('--no-trunc', 'Do not truncate IDs')
+    .option('-q, --quiet', 'Only display IDs')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .examples('shoal backup ls', 'shoal backup ls db')
+    .action((volume: string | undefined, flags: ListFlags) => list(context, volume, flags));
+  backup
+    .command('status')
+    .description('Show the last and next backup of each volume, and what has failed')
+    .option('-q, --quiet', 'Only display volume names')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .examples('shoal backup status')
+    .action((flags: ListOptions) => status(context, flags));
+}

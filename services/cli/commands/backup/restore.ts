@@ -1,0 +1,174 @@
+/** Restores and recovers volumes: says what would be lost, asks, and then restores what it said. */
+import { Option } from 'commander';
+import { humanDuration } from '#lib/text/human-duration';
+import type { OperationJson } from '#services/api-types/storage';
+import { path } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { capitalize } from '../../output/human.ts';
+import { backupId, backupTime, operationText } from '../../output/operations.ts';
+import { type FollowFlags, followOperations, throwAll } from '../../wait/operations.ts';
+import { confirms } from '../confirm.ts';
+import { notEmpty } from '../not-empty.ts';
+import { parseAt } from './at.ts';
+
+export interface RestoreFlags extends FollowFlags {
+  readonly at?: string;
+  readonly id?: string;
+  readonly node?: string;
+  readonly from?: string;
+  readonly target?: string;
+  readonly allowEmpty?: boolean;
+  readonly together?: boolean;
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+}
+
+type Kind = 'restore' | 'recover';
+
+/** The operation that would begin for the volume `name`. */
+export interface Plan {
+  readonly kind: Kind;
+  readonly name: string;
+  readonly operation: OperationJson;
+}
+
+function post(context: Context, kind: Kind, name: string, body: object): Promise<OperationJson> {
+  return context.client().post<OperationJson>(path`/shoal/v1/volumes/${name}/${kind}`, { body });
+}
+
+export async function planRestore(
+  context: Context,
+  kind: Kind,
+  name: string,
+  flags: RestoreFlags,
+): Promise<Plan> {
+  const operation = await post(context, kind, name, {
+    From: flags.from,
+    To: flags.node,
+    At: flags.at === undefined ? undefined : parseAt(flags.at, context.nowMs()),
+    BackupID: flags.id,
+    Target: flags.target,
+    AllowEmpty: flags.allowEmpty,
+    Together: flags.together,
+    DryRun: true,
+  });
+  return { kind, name, operation };
+}
+
+function planText({ kind, operation }: Plan, nowMs: number): string {
+  const lines = operation.Volumes.map(({ Name, Backup }) => {
+    if (Backup === undefined) {
+      return `  ${Name}: ${kind === 'recover' ? 'has no backup and STARTS EMPTY' : 'keeps its data'}\n`;
+    }
+    const age = humanDuration(nowMs - Date.parse(Backup.Time)).toLowerCase();
+    const made = `made on ${Backup.Hostname} at ${backupTime(Backup)}`;
+    return `  ${Name}: backup ${backupId(Backup)} in ${Backup.Target} is ${age} old (${made})\n`;
+  });
+  const notes = operation.Message?.split('\n').map((note) => `  Note: ${note}\n`) ?? [];
+  return `${capitalize(operationText(operation))}:\n${[...lines, ...notes].join('')}`;
+}
+
+const consequences: Readonly<Record<Kind, string>> = {
+  restore:
+    'The tasks restart without what was written after the backup.\n' +
+    'The present data is not deleted: it is set aside as a volume with another name.',
+  recover:
+    'The tasks start without what was written after the backup.\n' +
+    'If the lost node returns, it sets its copy aside as a volume with another name.',
+};
+
+async function requireConsent(context: Context, kind: Kind, { yes }: RestoreFlags): Promise<void> {
+  if (yes !== true && context.console().hasKeyboard) {
+    if (await confirms(context, consequences[kind])) return;
+    throw new Error('nothing was changed');
+  }
+  context.note(`${consequences[kind]}\n`);
+  if (yes !== true)
+    throw new Error(`nothing was changed: without a terminal, add --yes to ${kind}`);
+}
+
+/** Names the backup by its id, so that a newer one cannot take the place of the one that was shown. */
+function begin(
+  context: Context,
+  { kind, name, operation }: Plan,
+  flags: RestoreFlags,
+  isAlone: boolean,
+): Promise<OperationJson> {
+  const backup = operation.Volumes.find(({ Name }) => Name === name)?.Backup;
+  return post(context, kind, name, {
+    From: operation.From.NodeID || flags.from,
+    // Plans do not know of each other, so several may have chosen a node that has room for one.
+    To: isAlone ? operation.To.NodeID : flags.node,
+    BackupID: backup?.ID,
+    Target: backup?.Target ?? flags.target,
+    AllowEmpty: flags.allowEmpty,
+    Together: flags.together,
+  });
+}
+
+/** Returns what has failed. */
+export async function carryOut(
+  context: Context,
+  plans: readonly Plan[],
+  flags: RestoreFlags,
+): Promise<readonly unknown[]> {
+  const [first] = plans;
+  if (first === undefined) return [];
+  const text = plans.map((plan) => planText(plan, context.nowMs())).join('');
+  if (flags.dryRun === true) {
+    context.print(text);
+    return [];
+  }
+  context.note(text);
+  if (plans.length > 1 && flags.node === undefined) {
+    context.note('The scheduler may choose other nodes.\n');
+  }
+  await requireConsent(context, first.kind, flags);
+  const begun: OperationJson[] = [];
+  const refusals: unknown[] = [];
+  for (const plan of plans) {
+    await begin(context, plan, flags, plans.length === 1).then(
+      (operation) => begun.push(operation),
+      (error: unknown) => refusals.push(error),
+    );
+  }
+  return [...refusals, ...(await followOperations(context, begun, flags))];
+}
+
+/** Adds the options that `backup restore` and `volume recover` share. */
+export function addRestoreOptions(command: ShoalCommand): ShoalCommand {
+  return command
+    .option('--at <time>', 'Use the newest backup up to this date, time or age (2h, 3d)', notEmpty)
+    .addOption(
+      new Option('--id <string>', 'Use the backup with this ID')
+        .conflicts('at')
+        .argParser(notEmpty),
+    )
+    .option('--from <node>', 'Node that has or had the volume, if several did', notEmpty)
+    .option('--target <string>', 'Only look in this backup target', notEmpty)
+    .option('--dry-run', 'Only show which backups would be used')
+    .option('-y, --yes', 'Do not prompt for confirmation')
+    .option('-d, --detach', 'Do not wait; print the ID of the operation')
+    .option('-q, --quiet', 'Suppress progress output');
+}
+
+export function addRestore(backup: ShoalCommand, context: Context): void {
+  const command = backup
+    .command('restore')
+    .summary('Replace the data of a volume with a backup')
+    .description(
+      'Replace the data of a volume with a backup, by default the newest. The task runs during ' +
+        'the download, and then restarts. The present data is set aside under another name. For ' +
+        'a volume of a lost node, use "shoal volume recover".',
+    )
+    .argument('<volume>')
+    .option('--node <node>', 'Restore on this node, and move the task there', notEmpty)
+    .option('--together', "Also restore the task's other volumes from the same moment");
+  addRestoreOptions(command)
+    .examples('shoal backup restore db', 'shoal backup restore db --at 2026-12-01 --node worker3')
+    .action(async (name: string, flags: RestoreFlags) => {
+      const plan = await planRestore(context, 'restore', name, flags);
+      throwAll(await carryOut(context, [plan], flags));
+    });
+}

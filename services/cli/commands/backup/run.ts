@@ -1,0 +1,126 @@
+/** `shoal backup run`: backs up volumes and the cluster's state now. */
+import { Option } from 'commander';
+import type { NodeVolumeJson } from '#services/api-types/node';
+import type { BackupRunJson, BackupStatusJson, OperationJson } from '#services/api-types/storage';
+import { hasStatus } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { backupId } from '../../output/operations.ts';
+import { type FollowFlags, followOperations, throwAll } from '../../wait/operations.ts';
+import { notEmpty } from '../not-empty.ts';
+
+interface RunFlags extends FollowFlags {
+  readonly node?: string;
+  readonly target?: string;
+  readonly state?: boolean;
+}
+
+type Place = Pick<NodeVolumeJson, 'Name' | 'NodeID' | 'Hostname'>;
+
+/** The backups of one command. A backup takes all volumes of a task, so each may begin only once. */
+class Run {
+  readonly begun: OperationJson[] = [];
+  readonly failures: unknown[] = [];
+  readonly #context: Context;
+  readonly #flags: RunFlags;
+
+  constructor(context: Context, flags: RunFlags) {
+    this.#context = context;
+    this.#flags = flags;
+  }
+
+  async beginNamed(name: string): Promise<void> {
+    if (!this.#hasBegun(name)) return this.#begin(name, this.#flags.node);
+    const client = this.#context.client();
+    const { Volumes } = await client.get<{ Volumes: NodeVolumeJson[] }>('/shoal/v1/volumes');
+    await this.#beginEach(Volumes.filter(({ Name, Outdated }) => Name === name && !Outdated));
+  }
+
+  async beginConfigured(): Promise<void> {
+    const client = this.#context.client();
+    const { Volumes } = await client.get<BackupStatusJson>('/shoal/v1/backups/status');
+    const configured = Volumes.filter(({ ServiceName, Retired }) => ServiceName && !Retired);
+    await this.#beginEach(configured);
+    if (this.begun.length + this.failures.length > 0) return;
+    const { node } = this.#flags;
+    if (node !== undefined) throw new Error(`no volume on node ${node} has backup settings`);
+    this.#context.note('No volume has backup settings.\n');
+  }
+
+  async backUpState(): Promise<void> {
+    const { target, state, detach } = this.#flags;
+    try {
+      for (const backup of (await this.#post({ Target: target })).StateBackups) {
+        const line = `Backed up the cluster's state to ${backup.Target} (backup ${backupId(backup)})\n`;
+        // With --detach, standard output has only the ids of operations.
+        this.#context[detach === true ? 'note' : 'print'](line);
+      }
+    } catch (error) {
+      if (state === true || !hasStatus(error, 403)) this.failures.push(error);
+      else this.#context.note("Only admins back up the cluster's state.\n");
+    }
+  }
+
+  #hasBegun(name: string, nodeId?: string): boolean {
+    return this.begun.some(
+      ({ From, Volumes }) =>
+        (nodeId ?? From.NodeID) === From.NodeID && Volumes.some(({ Name }) => Name === name),
+    );
+  }
+
+  async #beginEach(places: readonly Place[]): Promise<void> {
+    const { node } = this.#flags;
+    for (const { Name, NodeID, Hostname } of places) {
+      const isWanted = node === undefined || Hostname === node || NodeID.startsWith(node);
+      if (isWanted && !this.#hasBegun(Name, NodeID)) await this.#begin(Name, NodeID);
+    }
+  }
+
+  async #begin(Volume: string, Node: string | undefined): Promise<void> {
+    await this.#post({ Volume, Node, Target: this.#flags.target }).then(
+      ({ Operations }) => this.begun.push(...Operations),
+      (error: unknown) => this.failures.push(error),
+    );
+  }
+
+  async #post(body: object): Promise<BackupRunJson> {
+    const run = await this.#context.client().post<BackupRunJson>('/shoal/v1/backups/run', { body });
+    this.failures.push(...run.Errors.map((message) => new Error(message)));
+    return run;
+  }
+}
+
+async function runBackups(
+  context: Context,
+  names: readonly string[],
+  flags: RunFlags,
+): Promise<void> {
+  if (flags.state === true && names.length > 0) throw new Error('--state takes no volumes');
+  // To the daemon, no name means the cluster's state.
+  if (names.includes('')) throw new Error('the name of a volume must not be empty');
+  const run = new Run(context, flags);
+  for (const name of names) await run.beginNamed(name);
+  if (names.length === 0 && flags.state !== true) await run.beginConfigured();
+  run.failures.push(...(await followOperations(context, run.begun, flags)));
+  // The state comes last, so that it knows of the new backups.
+  if (names.length === 0 && flags.node === undefined) await run.backUpState();
+  throwAll(run.failures);
+}
+
+export function addRun(backup: ShoalCommand, context: Context): void {
+  backup
+    .command('run')
+    .summary("Back up volumes or the cluster's state now")
+    .description(
+      'Back up volumes now, with the other volumes of their tasks. Without a volume, back up all ' +
+        "that have backup settings, and then the cluster's state.",
+    )
+    .argument('[volume...]')
+    .option('--node <node>', 'Only back up volumes of this node', notEmpty)
+    .option('--target <string>', "Backup target (default: the volume's, or the only one)", notEmpty)
+    .addOption(new Option('--state', "Only back up the cluster's state").conflicts('node'))
+    .option('-d, --detach', 'Do not wait for volumes; print the IDs of the operations')
+    .option('-q, --quiet', 'Suppress progress output')
+    .examples('shoal backup run', 'shoal backup run db --node worker1')
+    .action((names: string[], flags: RunFlags) => runBackups(context, names, flags));
+}

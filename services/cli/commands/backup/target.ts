@@ -1,0 +1,140 @@
+/** `shoal backup target`: names the restic repositories of the swarm. */
+import type { Command } from 'commander';
+import type { BackupTargetJson, SavedTargetJson } from '#services/api-types/storage';
+import { path } from '../../client.ts';
+import { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { ago } from '../../output/human.ts';
+import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { compareNatural } from '../../output/natural.ts';
+import { changeEach } from '../each.ts';
+import { type InspectFlags, inspectNames } from '../inspect.ts';
+
+const targetsPath = '/shoal/v1/backup-targets';
+
+interface SpecFlags {
+  readonly url?: string;
+  readonly passwordSecret?: string;
+  readonly secret?: string;
+  readonly schedule?: string;
+  readonly keep?: string;
+}
+
+function routeOf(name: string): string {
+  return `${targetsPath}${path`/${name}`}`;
+}
+
+function bodyOf({ url, passwordSecret, secret, schedule, keep }: SpecFlags) {
+  return {
+    URL: url,
+    PasswordSecret: passwordSecret,
+    Secret: secret,
+    Schedule: schedule,
+    Keep: keep,
+  };
+}
+
+function printSaved(context: Context, { Target, Warnings }: SavedTargetJson): void {
+  for (const warning of Warnings) context.note(`WARNING: ${warning}\n`);
+  context.print(`${Target.Name}\n`);
+}
+
+async function create(context: Context, Name: string, flags: SpecFlags): Promise<void> {
+  const body = { Name, ...bodyOf(flags) };
+  const saved = await context.client().post<SavedTargetJson>(`${targetsPath}/create`, { body });
+  const done = saved.IsNew ? 'Created a restic repository' : 'Opened the restic repository';
+  context.note(`${done} at ${saved.Target.URL}\n`);
+  printSaved(context, saved);
+}
+
+async function update(context: Context, name: string, flags: SpecFlags): Promise<void> {
+  const options = { body: bodyOf(flags) };
+  printSaved(context, await context.client().post(`${routeOf(name)}/update`, options));
+}
+
+function columns(nowMs: number, all: readonly BackupTargetJson[]): Column<BackupTargetJson>[] {
+  return [
+    { head: 'NAME', name: 'Name', cell: ({ Name }) => Name },
+    { head: 'URL', name: 'URL', cell: ({ URL }) => URL },
+    {
+      head: 'LAST STATE BACKUP',
+      name: 'LastStateBackup',
+      cell: ({ LastStateBackup }) => LastStateBackup?.Time ?? '',
+      shown: ({ LastStateBackup }) => ago(nowMs, LastStateBackup?.Time) || 'never',
+    },
+    {
+      head: 'WARNING',
+      name: 'Warning',
+      cell: ({ Warning = '' }) => Warning,
+      hidden: all.every(({ Warning }) => Warning === undefined),
+    },
+    { head: 'SCHEDULE', name: 'Schedule', cell: ({ Schedule }) => Schedule, hidden: true },
+    { head: 'KEEP', name: 'Keep', cell: ({ Keep }) => Keep, hidden: true },
+  ];
+}
+
+async function list(context: Context, flags: ListOptions): Promise<void> {
+  const all = await context.client().get<BackupTargetJson[]>(targetsPath);
+  all.sort((a, b) => compareNatural(a.Name, b.Name));
+  context.print(renderList(all, columns(context.nowMs(), all), ({ Name }) => Name, flags));
+}
+
+function addSpecOptions(command: ShoalCommand, isNew: boolean): ShoalCommand {
+  const add = isNew ? 'requiredOption' : 'option';
+  command[add]('--url <string>', 'Repository: s3:…, sftp:…, rest:… or a directory on all nodes');
+  command[add]('--password-secret <string>', 'Secret with the password of the repository');
+  return command
+    .option('--secret <string>', 'Secret with the credentials of the storage')
+    .option('--schedule <cron>', "When to back up the cluster's state (default: hourly)")
+    .option('--keep <rules>', "Backups of the cluster's state to keep (daily=7,weekly=4)");
+}
+
+export function targetCommand(context: Context): Command {
+  const target = new ShoalCommand('target').description('Manage the repositories for backups');
+  addSpecOptions(target.command('create'), true)
+    .summary('Create a backup target')
+    .description(
+      'Create a backup target, and its restic repository if there is none. Keep the password ' +
+        'outside the swarm, too: nothing can be restored without it.',
+    )
+    .argument('<name>')
+    .examples(
+      'shoal backup target create nas --url /mnt/nas/shoal --password-secret key',
+      'shoal backup target create offsite --url s3:s3.example.com/backups \\',
+      '  --password-secret key --secret s3-credentials',
+    )
+    .action((name: string, flags: SpecFlags) => create(context, name, flags));
+  target
+    .command('ls')
+    .alias('list')
+    .description('List backup targets')
+    .option('-q, --quiet', 'Only display names')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .examples('shoal backup target ls')
+    .action((flags: ListOptions) => list(context, flags));
+  target
+    .command('inspect')
+    .description('Display detailed information on one or more backup targets')
+    .argument('<target...>')
+    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .examples("shoal backup target inspect --format '{{.URL}}' offsite")
+    .action((names: string[], flags: InspectFlags) =>
+      inspectNames(context, names, flags, (name) => context.client().get(routeOf(name))),
+    );
+  addSpecOptions(target.command('update'), false)
+    .summary('Update a backup target')
+    .description('Update a backup target. An empty value resets --secret, --schedule and --keep.')
+    .argument('<target>')
+    .examples('shoal backup target update offsite --keep daily=14,monthly=12')
+    .action((name: string, flags: SpecFlags) => update(context, name, flags));
+  target
+    .command('rm')
+    .alias('remove')
+    .description('Remove one or more backup targets; their repositories stay')
+    .argument('<target...>')
+    .examples('shoal backup target rm offsite')
+    .action((names: string[]) =>
+      changeEach(context, names, (name) => context.client().delete(routeOf(name))),
+    );
+  return target;
+}

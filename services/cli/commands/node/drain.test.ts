@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { DrainedVolumeJson, OperationJson } from '#services/api-types/storage';
+import { on, operation, replica } from '../../testing/operations.ts';
+import { type Answer, type Outcome, shoal } from '../../testing/shoal.ts';
+
+const failed = operation({ ID: 'op0', Phase: 'failed', Error: 'full' });
+const succeeded = operation({ Phase: 'succeeded' });
+const db = { Name: 'db', Needed: true };
+
+function state(TasksLeft: number, ...Volumes: readonly DrainedVolumeJson[]): Answer {
+  return { body: { ...on('w1'), NodeState: 'ready', TasksLeft, Volumes } };
+}
+
+/** The first state and the first list are those at the start of the command. */
+function drain(
+  [begun = {}, ...states]: readonly Answer[],
+  lists: readonly (readonly OperationJson[])[],
+): Promise<Outcome> {
+  const answers = {
+    'POST /shoal/v1/nodes/w1/drain': begun,
+    'GET /shoal/v1/nodes/id-w1/drain': states,
+    'GET /shoal/v1/volume-operations': lists.map((body) => ({ body })),
+    'GET /shoal/v1/volume-operations/op1/replicas': [replica('preparing'), replica('running')],
+    'POST /shoal/v1/volumes/db/move': { body: operation() },
+  };
+  return shoal(['node', 'drain', 'w1'], { answers });
+}
+
+test('node drain: → waits for the moves, the other tasks and the moved task', async () => {
+  const idle = { Name: 'tmp', Needed: false, Refusal: 'no service uses it' };
+  const { code, out, err } = await drain(
+    [state(2, db), state(2, db), state(0), state(1, idle), state(0, idle)],
+    [[], [], [operation({ Phase: 'committed' })], [succeeded]],
+  );
+  assert.deepEqual([code, out], [0, 'Moved db from w1 to w2\nNode w1 is drained\n']);
+  assert.deepEqual(err.trimEnd().split('\n'), [
+    'move of db from w1: waits for its turn',
+    'move of db from w1 to w2: committed',
+    '1 task left on w1',
+    'task pg.1: preparing',
+    'task pg.1: running',
+    'Note: volume tmp stays on node w1: no service uses it',
+  ]);
+});
+
+test('node drain: a move fails, a needed volume stays, or the node is down → exit code 1', async () => {
+  const blocked = { Name: 'logs', Needed: true, Refusal: 'no node has room' };
+  const { code, out, err } = await drain(
+    [state(1, db), state(1, { ...db, Move: failed }, blocked)],
+    [[], [failed]],
+  );
+  assert.deepEqual([code, out], [1, '']);
+  assert.match(err, /has failed: full\n.*logs stays on node w1, and a task needs it: no node has/);
+  const down = { body: { ...on('w1'), NodeState: 'down', TasksLeft: 1, Volumes: [db] } };
+  assert.match((await drain([down, down], [[]])).err, /Error: .*needs it: the node is down\n$/);
+});
+
+test('node drain: again after a failed move → repeats that move', async () => {
+  const { code, seen } = await drain(
+    [state(1, { ...db, Move: failed }), state(0)],
+    [[failed], [failed, succeeded]],
+  );
+  assert.deepEqual([code, seen[2]?.body], [0, { From: 'id-w1' }]);
+});

@@ -1,0 +1,140 @@
+/** `shoal volume move`, `operations` and `cancel`. */
+import type { OperationJson } from '#services/api-types/storage';
+import { path } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { ago, shortId } from '../../output/human.ts';
+import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { bytesText, isEnded, namesText, operationText, stepOf } from '../../output/operations.ts';
+import {
+  type FollowFlags,
+  following,
+  followOperations,
+  operationPath,
+  operationsPath,
+  throwAll,
+} from '../../wait/operations.ts';
+import { changeEach } from '../each.ts';
+import { notEmpty } from '../not-empty.ts';
+
+interface MoveFlags extends FollowFlags {
+  readonly to?: string;
+  readonly from?: string;
+}
+
+export function beginMove(
+  context: Context,
+  name: string,
+  { to, from }: MoveFlags,
+): Promise<OperationJson> {
+  const body = { From: from, To: to };
+  return context.client().post<OperationJson>(path`/shoal/v1/volumes/${name}/move`, { body });
+}
+
+async function move(context: Context, name: string, flags: MoveFlags): Promise<void> {
+  throwAll(await followOperations(context, [await beginMove(context, name, flags)], flags));
+}
+
+function nodesText({ From, To }: OperationJson): string {
+  return From.NodeID === To.NodeID ? To.Hostname : `${From.Hostname} -> ${To.Hostname}`;
+}
+
+function columns(nowMs: number): readonly Column<OperationJson>[] {
+  return [
+    { head: 'ID', name: 'ID', cell: ({ ID }) => ID, shown: ({ ID }) => shortId(ID) },
+    { head: 'KIND', name: 'Kind', cell: ({ Kind }) => Kind },
+    { head: 'VOLUMES', name: 'Volumes', cell: namesText },
+    { head: 'NODE', name: 'Node', cell: nodesText },
+    { head: 'PHASE', name: 'Phase', cell: ({ Phase }) => Phase },
+    { head: 'PROGRESS', name: 'Progress', cell: bytesText },
+    {
+      head: 'STARTED',
+      name: 'CreatedAt',
+      cell: ({ CreatedAt }) => CreatedAt,
+      shown: ({ CreatedAt }) => ago(nowMs, CreatedAt),
+    },
+    { head: 'MESSAGE', name: 'Message', cell: (each) => each.Error ?? each.Message ?? '' },
+    { head: 'ENDED', name: 'EndedAt', cell: ({ EndedAt = '' }) => EndedAt, hidden: true },
+    { head: 'TARGET', name: 'Target', cell: ({ Target = '' }) => Target, hidden: true },
+  ];
+}
+
+async function list(context: Context, flags: ListOptions & { all?: boolean }): Promise<void> {
+  const all = await context.client().get<OperationJson[]>(operationsPath);
+  const shown = all.filter((operation) => flags.all === true || !isEnded(operation));
+  context.print(renderList(shown, columns(context.nowMs()), ({ ID }) => ID, flags));
+}
+
+/** A volume of that name wins over an id that begins with it. */
+function openOperation(all: readonly OperationJson[], wanted: string): OperationJson {
+  const open = all.filter((operation) => !isEnded(operation));
+  const named = open.filter(({ Volumes }) => Volumes.some(({ Name }) => Name === wanted));
+  const isId = ({ ID }: OperationJson): boolean => ID === wanted || shortId(ID) === wanted;
+  const [first, ...others] = named.length > 0 ? named : open.filter(isId);
+  if (first === undefined) {
+    throw new Error(`no open operation has the volume or the id "${wanted}"`);
+  }
+  if (others.length === 0) return first;
+  const choices = [first, ...others].map((each) => `${shortId(each.ID)} (${operationText(each)})`);
+  throw new Error(`volume ${wanted} has several operations: name one of ${choices.join(', ')}`);
+}
+
+async function cancel(
+  context: Context,
+  names: readonly string[],
+  flags: FollowFlags,
+): Promise<void> {
+  const all = await context.client().get<OperationJson[]>(operationsPath);
+  const cancelled = new Set<string>();
+  await changeEach(context, names, async (name) => {
+    const { ID } = openOperation(all, name);
+    if (cancelled.has(ID)) return;
+    let seen = await context.client().post<OperationJson>(`${operationPath(ID)}/cancel`);
+    cancelled.add(ID);
+    if (flags.detach === true) return;
+    const goesOn = 'The operation is cancelled, and the managers end it in the background.';
+    await following(context, flags, goesOn, async (follower) => {
+      while (!isEnded(seen)) {
+        follower.display.show([stepOf(seen)]);
+        await follower.pause();
+        seen = await follower.read(operationPath(ID));
+      }
+    });
+    if (seen.Phase === 'succeeded') {
+      throw new Error(`the ${operationText(seen)} has succeeded before it could be cancelled`);
+    }
+  });
+}
+
+export function addMoves(volume: ShoalCommand, context: Context): void {
+  volume
+    .command('move')
+    .summary('Move a volume to another node, with its task')
+    .description(
+      'Move a volume to another node, with its task and the other volumes of that task. The task ' +
+        'runs during the copy, and stops only for the last changes. The old copy is kept for a day.',
+    )
+    .argument('<volume>')
+    .option('--to <node>', 'Node to move to (default: the scheduler chooses)', notEmpty)
+    .option('--from <node>', 'Node to move from, if several have the volume', notEmpty)
+    .option('-d, --detach', 'Do not wait; print the ID of the operation')
+    .option('-q, --quiet', 'Suppress progress output')
+    .examples('shoal volume move db --to worker2')
+    .action((name: string, flags: MoveFlags) => move(context, name, flags));
+  volume
+    .command('operations')
+    .description('List the moves, backups and restores that are under way')
+    .option('-a, --all', 'Also list those that have ended recently')
+    .option('-q, --quiet', 'Only display IDs')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .examples('shoal volume operations --all')
+    .action((flags) => list(context, flags));
+  volume
+    .command('cancel')
+    .description('Cancel the move, backup or restore of volumes')
+    .argument('<volume...>', 'Name of a volume, or ID of an operation')
+    .option('-d, --detach', 'Do not wait until the operation has ended')
+    .option('-q, --quiet', 'Suppress progress output')
+    .examples('shoal volume cancel db')
+    .action((names: string[], flags: FollowFlags) => cancel(context, names, flags));
+}

@@ -1,0 +1,119 @@
+/** Describes backups and the operations on volumes, and shows their progress. */
+import type { BackupJson, OperationJson } from '#services/api-types/storage';
+import type { Context } from '../context.ts';
+import { humanSize } from './human.ts';
+import { Display } from './progress.ts';
+
+/** A log gets the number of bytes this often. */
+const pipePeriodMs = 10_000;
+
+export function isEnded({ Phase }: OperationJson): boolean {
+  return Phase === 'succeeded' || Phase === 'failed';
+}
+
+export function namesText({ Volumes }: OperationJson): string {
+  return Volumes.map(({ Name }) => Name).join(', ');
+}
+
+/** As long as restic shows it. */
+export function backupId({ ID }: BackupJson): string {
+  return ID.slice(0, 8);
+}
+
+/** Without the fraction of a second. `--at` takes this text. */
+export function backupTime({ Time }: BackupJson): string {
+  return Time.replace(/\.\d+Z$/, 'Z');
+}
+
+export function placeText({ From, To }: OperationJson): string {
+  const isInPlace = From.NodeID === To.NodeID || From.Hostname === '';
+  return isInPlace ? `on ${To.Hostname}` : `from ${From.Hostname} to ${To.Hostname}`;
+}
+
+/** `move of db from w1 to w2`. */
+export function operationText(operation: OperationJson): string {
+  const noun = operation.Kind === 'recover' ? 'recovery' : operation.Kind;
+  return `${noun} of ${namesText(operation)} ${placeText(operation)}`;
+}
+
+const doneVerbs = {
+  move: 'Moved',
+  backup: 'Backed up',
+  restore: 'Restored',
+  recover: 'Recovered',
+} as const;
+
+export function successText(operation: OperationJson): string {
+  const { Kind, Target, Volumes } = operation;
+  const ids = Volumes.flatMap(({ Backup }) => (Backup === undefined ? [] : backupId(Backup)));
+  const target = Kind === 'backup' ? ` to ${Target}` : '';
+  const used = ids.length === 0 ? '' : ` (backup ${ids.join(', ')})`;
+  return `${doneVerbs[Kind]} ${namesText(operation)} ${placeText(operation)}${target}${used}`;
+}
+
+export function failureText(operation: OperationJson): string {
+  return `the ${operationText(operation)} has failed: ${operation.Error ?? 'no reason is known'}`;
+}
+
+/** `1.2GB of 2GB`; empty before the first byte. */
+export function bytesText({ DoneBytes = 0, TotalBytes = 0 }: OperationJson): string {
+  if (DoneBytes === 0) return '';
+  const done = humanSize(DoneBytes);
+  return TotalBytes < DoneBytes ? done : `${done} of ${humanSize(TotalBytes)}`;
+}
+
+export interface Step {
+  readonly key: string;
+  readonly text: string;
+  /** Changes all the time. */
+  readonly amount?: string;
+}
+
+export function stepOf(operation: OperationJson): Step {
+  const text = `${operationText(operation)}: ${operation.Message ?? operation.Phase}`;
+  return { key: operation.ID, text, amount: bytesText(operation) };
+}
+
+function lineOf({ text, amount = '' }: Step): string {
+  return amount === '' ? text : `${text} (${amount})`;
+}
+
+/** A terminal gets one line that is overwritten, and a pipe a line for each change of a step. */
+export class StepDisplay {
+  readonly #context: Context;
+  readonly #display: Display;
+  readonly #printed = new Map<string, { readonly text: string; readonly atMs: number }>();
+
+  constructor(context: Context, isQuiet: boolean) {
+    this.#context = context;
+    this.#display = new Display(context, isQuiet);
+  }
+
+  show(steps: readonly Step[]): void {
+    if (this.#context.isTerminal) this.#overwrite(steps);
+    else for (const step of steps) this.#append(step);
+  }
+
+  /** Call this before any other output. */
+  leave(): void {
+    this.#display.leave();
+  }
+
+  #overwrite(steps: readonly Step[]): void {
+    const first = steps.find(({ amount = '' }) => amount !== '') ?? steps[0];
+    if (first === undefined) return;
+    const line = `${lineOf(first)}${steps.length > 1 ? `, and ${steps.length - 1} more` : ''}`;
+    // A line that wraps cannot be overwritten. Its end has the news.
+    const room = (this.#context.console().size()?.columns || Infinity) - 1;
+    this.#display.show(line.length <= room ? line : `…${line.slice(1 - room)}`);
+  }
+
+  #append(step: Step): void {
+    const nowMs = this.#context.nowMs();
+    const last = this.#printed.get(step.key);
+    const isDue = Boolean(step.amount) && nowMs - (last?.atMs ?? 0) >= pipePeriodMs;
+    if (last?.text === step.text && !isDue) return;
+    this.#printed.set(step.key, { text: step.text, atMs: nowMs });
+    this.#display.show(lineOf(step));
+  }
+}
