@@ -663,7 +663,85 @@ export declare function createPullTaskImagesResponse(init?: Partial<PullTaskImag
 export declare function readPullTaskImagesResponse(reader: Reader, end: number): PullTaskImagesResponse;
 export declare function writePullTaskImagesResponse(message: PullTaskImagesResponse, writer: Writer): Writer;
 
-/** Names the operation of a call. A node refuses the calls of an older term than it has seen, and those of an operation that it has released. */
+/** The first request has `start`, the others have `frame`. */
+export interface TransferRequest {
+  readonly start: TransferStart | undefined;
+  readonly frame: TransferFrame | undefined;
+}
+export declare const TransferRequest: MessageType<TransferRequest>;
+export declare function createTransferRequest(init?: Partial<TransferRequest>): TransferRequest;
+export declare function readTransferRequest(reader: Reader, end: number): TransferRequest;
+export declare function writeTransferRequest(message: TransferRequest, writer: Writer): Writer;
+
+export interface TransferStart {
+  /** Has one volume. */
+  readonly work: VolumeWork | undefined;
+  /** Nothing writes to the volume any more, and tasks wait. */
+  readonly isLast: boolean;
+  /** The IP address on which the receiver listens. If it is empty, the data goes through the leader. */
+  readonly receiverHost: string;
+}
+export declare const TransferStart: MessageType<TransferStart>;
+export declare function createTransferStart(init?: Partial<TransferStart>): TransferStart;
+export declare function readTransferStart(reader: Reader, end: number): TransferStart;
+export declare function writeTransferStart(message: TransferStart, writer: Writer): Writer;
+
+/** Has one of its fields. */
+export interface TransferFrame {
+  readonly offer: TransferOffer | undefined;
+  readonly route: TransferRoute | undefined;
+  readonly data: Uint8Array;
+  readonly endsData: boolean;
+}
+export declare const TransferFrame: MessageType<TransferFrame>;
+export declare function createTransferFrame(init?: Partial<TransferFrame>): TransferFrame;
+export declare function readTransferFrame(reader: Reader, end: number): TransferFrame;
+export declare function writeTransferFrame(message: TransferFrame, writer: Writer): Writer;
+
+export interface TransferOffer {
+  /** 0 if the receiver does not listen. */
+  readonly port: number;
+  /** The identity and the pre-shared key of one TLS connection. */
+  readonly id: string;
+  readonly key: Uint8Array;
+}
+export declare const TransferOffer: MessageType<TransferOffer>;
+export declare function createTransferOffer(init?: Partial<TransferOffer>): TransferOffer;
+export declare function readTransferOffer(reader: Reader, end: number): TransferOffer;
+export declare function writeTransferOffer(message: TransferOffer, writer: Writer): Writer;
+
+export interface TransferRoute {
+  readonly isDirect: boolean;
+}
+export declare const TransferRoute: MessageType<TransferRoute>;
+export declare function createTransferRoute(init?: Partial<TransferRoute>): TransferRoute;
+export declare function readTransferRoute(reader: Reader, end: number): TransferRoute;
+export declare function writeTransferRoute(message: TransferRoute, writer: Writer): Writer;
+
+/** Has one of its fields. */
+export interface TransferResponse {
+  readonly frame: TransferFrame | undefined;
+  readonly progress: VolumeProgress | undefined;
+  /** The last response. That of the receiver is empty. */
+  readonly result: TransferResult | undefined;
+}
+export declare const TransferResponse: MessageType<TransferResponse>;
+export declare function createTransferResponse(init?: Partial<TransferResponse>): TransferResponse;
+export declare function readTransferResponse(reader: Reader, end: number): TransferResponse;
+export declare function writeTransferResponse(message: TransferResponse, writer: Writer): Writer;
+
+export interface TransferResult {
+  readonly sentBytes: number;
+  /** The size of the files that the pass had to read. */
+  readonly changedBytes: number;
+  readonly notes: readonly string[];
+}
+export declare const TransferResult: MessageType<TransferResult>;
+export declare function createTransferResult(init?: Partial<TransferResult>): TransferResult;
+export declare function readTransferResult(reader: Reader, end: number): TransferResult;
+export declare function writeTransferResult(message: TransferResult, writer: Writer): Writer;
+
+/** Names the operation of a call. A node refuses the calls of an operation that it has released, and those of an older term than it has seen for the operation. Publishing and releasing follow from committed state, so any term may ask for them. */
 export interface VolumeWork {
   readonly operationId: string;
   readonly term: number;
@@ -709,7 +787,7 @@ export declare function writeVolumeProgress(message: VolumeProgress, writer: Wri
 
 export interface AdoptVolumesRequest {
   readonly work: VolumeWork | undefined;
-  /** The ids that a volume without one may get. */
+  /** The ids that no volume has yet. Each may replace an id from another swarm. */
   readonly newIds: readonly string[];
   /** The data is going to leave or be replaced, so no stand-alone container may have the volumes. */
   readonly isExclusive: boolean;
@@ -808,6 +886,8 @@ export interface RepositoryAccess {
   readonly password: Uint8Array;
   /** The data of the target's secret. */
   readonly credentials: Uint8Array;
+  /** Empty unless the cluster was restored from a backup. It keeps the snapshots and locks of that cluster apart from those of its original. */
+  readonly lineage: string;
 }
 export declare const RepositoryAccess: MessageType<RepositoryAccess>;
 export declare function createRepositoryAccess(init?: Partial<RepositoryAccess>): RepositoryAccess;
@@ -1352,84 +1432,6 @@ export declare function createCallStatus(init?: Partial<CallStatus>): CallStatus
 export declare function readCallStatus(reader: Reader, end: number): CallStatus;
 export declare function writeCallStatus(message: CallStatus, writer: Writer): Writer;
 
-/** The first request has `start`, the others have `frame`. */
-export interface TransferRequest {
-  readonly start: TransferStart | undefined;
-  readonly frame: TransferFrame | undefined;
-}
-export declare const TransferRequest: MessageType<TransferRequest>;
-export declare function createTransferRequest(init?: Partial<TransferRequest>): TransferRequest;
-export declare function readTransferRequest(reader: Reader, end: number): TransferRequest;
-export declare function writeTransferRequest(message: TransferRequest, writer: Writer): Writer;
-
-export interface TransferStart {
-  /** Has one volume. */
-  readonly work: VolumeWork | undefined;
-  /** Nothing writes to the volume any more, and tasks wait. */
-  readonly isLast: boolean;
-  /** The IP address on which the receiver listens. If it is empty, the data goes through the leader. */
-  readonly receiverHost: string;
-}
-export declare const TransferStart: MessageType<TransferStart>;
-export declare function createTransferStart(init?: Partial<TransferStart>): TransferStart;
-export declare function readTransferStart(reader: Reader, end: number): TransferStart;
-export declare function writeTransferStart(message: TransferStart, writer: Writer): Writer;
-
-/** Has one of its fields. */
-export interface TransferFrame {
-  readonly offer: TransferOffer | undefined;
-  readonly route: TransferRoute | undefined;
-  readonly data: Uint8Array;
-  readonly endsData: boolean;
-}
-export declare const TransferFrame: MessageType<TransferFrame>;
-export declare function createTransferFrame(init?: Partial<TransferFrame>): TransferFrame;
-export declare function readTransferFrame(reader: Reader, end: number): TransferFrame;
-export declare function writeTransferFrame(message: TransferFrame, writer: Writer): Writer;
-
-export interface TransferOffer {
-  /** 0 if the receiver does not listen. */
-  readonly port: number;
-  /** The identity and the pre-shared key of one TLS connection. */
-  readonly id: string;
-  readonly key: Uint8Array;
-}
-export declare const TransferOffer: MessageType<TransferOffer>;
-export declare function createTransferOffer(init?: Partial<TransferOffer>): TransferOffer;
-export declare function readTransferOffer(reader: Reader, end: number): TransferOffer;
-export declare function writeTransferOffer(message: TransferOffer, writer: Writer): Writer;
-
-export interface TransferRoute {
-  readonly isDirect: boolean;
-}
-export declare const TransferRoute: MessageType<TransferRoute>;
-export declare function createTransferRoute(init?: Partial<TransferRoute>): TransferRoute;
-export declare function readTransferRoute(reader: Reader, end: number): TransferRoute;
-export declare function writeTransferRoute(message: TransferRoute, writer: Writer): Writer;
-
-/** Has one of its fields. */
-export interface TransferResponse {
-  readonly frame: TransferFrame | undefined;
-  readonly progress: VolumeProgress | undefined;
-  /** The last response. That of the receiver is empty. */
-  readonly result: TransferResult | undefined;
-}
-export declare const TransferResponse: MessageType<TransferResponse>;
-export declare function createTransferResponse(init?: Partial<TransferResponse>): TransferResponse;
-export declare function readTransferResponse(reader: Reader, end: number): TransferResponse;
-export declare function writeTransferResponse(message: TransferResponse, writer: Writer): Writer;
-
-export interface TransferResult {
-  readonly sentBytes: number;
-  /** The size of the files that the pass had to read. */
-  readonly changedBytes: number;
-  readonly notes: readonly string[];
-}
-export declare const TransferResult: MessageType<TransferResult>;
-export declare function createTransferResult(init?: Partial<TransferResult>): TransferResult;
-export declare function readTransferResult(reader: Reader, end: number): TransferResult;
-export declare function writeTransferResult(message: TransferResult, writer: Writer): Writer;
-
 export declare const AgentService: {
   readonly name: 'shoal.v1.Agent';
   readonly methods: {
@@ -1437,6 +1439,9 @@ export declare const AgentService: {
     readonly restoreVolume: Method<RestoreVolumeRequest, RestoreVolumeResponse, true, false>;
     readonly adoptVolumes: Method<AdoptVolumesRequest, AdoptVolumesResponse, false, false>;
     readonly stageVolumes: Method<StageVolumesRequest, VolumeWorkResponse, false, false>;
+    readonly sendVolume: Method<TransferRequest, TransferResponse, true, true>;
+    readonly receiveVolume: Method<TransferRequest, TransferResponse, true, true>;
+    readonly pullTaskImages: Method<PullTaskImagesRequest, PullTaskImagesResponse, false, false>;
     readonly sealVolumes: Method<VolumeWork, VolumeWorkResponse, false, false>;
     readonly fenceVolumes: Method<VolumeWork, VolumeWorkResponse, false, false>;
     readonly publishVolumes: Method<PublishVolumesRequest, VolumeWorkResponse, false, false>;

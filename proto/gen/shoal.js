@@ -1979,6 +1979,234 @@ export function readPullTaskImagesResponse(r, end) {
 }
 export const PullTaskImagesResponse = messageType('shoal.v1.PullTaskImagesResponse', createPullTaskImagesResponse, writePullTaskImagesResponse, readPullTaskImagesResponse);
 
+export function createTransferRequest(init) {
+  return { start: undefined, frame: undefined, ...init };
+}
+export function writeTransferRequest(m, w) {
+  if (m.start !== undefined) writeTransferStart(m.start, w.uint32(10).fork()).ldelim();
+  if (m.frame !== undefined) writeTransferFrame(m.frame, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readTransferRequest(r, end) {
+  const m = createTransferRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.start = readTransferStart(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.frame = readTransferFrame(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TransferRequest = messageType('shoal.v1.TransferRequest', createTransferRequest, writeTransferRequest, readTransferRequest);
+
+export function createTransferStart(init) {
+  return { work: undefined, isLast: false, receiverHost: '', ...init };
+}
+export function writeTransferStart(m, w) {
+  if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
+  if (m.isLast !== false) w.uint32(16).bool(m.isLast);
+  if (m.receiverHost !== '') w.uint32(26).string(m.receiverHost);
+  return w;
+}
+export function readTransferStart(r, end) {
+  const m = createTransferStart();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.work = readVolumeWork(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.isLast = r.bool();
+        break;
+      }
+      case 3: {
+        m.receiverHost = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TransferStart = messageType('shoal.v1.TransferStart', createTransferStart, writeTransferStart, readTransferStart);
+
+export function createTransferFrame(init) {
+  return { offer: undefined, route: undefined, data: emptyBytes, endsData: false, ...init };
+}
+export function writeTransferFrame(m, w) {
+  if (m.offer !== undefined) writeTransferOffer(m.offer, w.uint32(10).fork()).ldelim();
+  if (m.route !== undefined) writeTransferRoute(m.route, w.uint32(18).fork()).ldelim();
+  if (m.data.length > 0) w.uint32(26).bytes(m.data);
+  if (m.endsData !== false) w.uint32(32).bool(m.endsData);
+  return w;
+}
+export function readTransferFrame(r, end) {
+  const m = createTransferFrame();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.offer = readTransferOffer(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.route = readTransferRoute(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.data = readBytes(r);
+        break;
+      }
+      case 4: {
+        m.endsData = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TransferFrame = messageType('shoal.v1.TransferFrame', createTransferFrame, writeTransferFrame, readTransferFrame);
+
+export function createTransferOffer(init) {
+  return { port: 0, id: '', key: emptyBytes, ...init };
+}
+export function writeTransferOffer(m, w) {
+  if (m.port !== 0) w.uint32(8).uint32(m.port);
+  if (m.id !== '') w.uint32(18).string(m.id);
+  if (m.key.length > 0) w.uint32(26).bytes(m.key);
+  return w;
+}
+export function readTransferOffer(r, end) {
+  const m = createTransferOffer();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.port = r.uint32();
+        break;
+      }
+      case 2: {
+        m.id = r.string();
+        break;
+      }
+      case 3: {
+        m.key = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TransferOffer = messageType('shoal.v1.TransferOffer', createTransferOffer, writeTransferOffer, readTransferOffer);
+
+export function createTransferRoute(init) {
+  return { isDirect: false, ...init };
+}
+export function writeTransferRoute(m, w) {
+  if (m.isDirect !== false) w.uint32(8).bool(m.isDirect);
+  return w;
+}
+export function readTransferRoute(r, end) {
+  const m = createTransferRoute();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.isDirect = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TransferRoute = messageType('shoal.v1.TransferRoute', createTransferRoute, writeTransferRoute, readTransferRoute);
+
+export function createTransferResponse(init) {
+  return { frame: undefined, progress: undefined, result: undefined, ...init };
+}
+export function writeTransferResponse(m, w) {
+  if (m.frame !== undefined) writeTransferFrame(m.frame, w.uint32(10).fork()).ldelim();
+  if (m.progress !== undefined) writeVolumeProgress(m.progress, w.uint32(18).fork()).ldelim();
+  if (m.result !== undefined) writeTransferResult(m.result, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readTransferResponse(r, end) {
+  const m = createTransferResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.frame = readTransferFrame(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.progress = readVolumeProgress(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.result = readTransferResult(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TransferResponse = messageType('shoal.v1.TransferResponse', createTransferResponse, writeTransferResponse, readTransferResponse);
+
+export function createTransferResult(init) {
+  return { sentBytes: 0, changedBytes: 0, notes: [], ...init };
+}
+export function writeTransferResult(m, w) {
+  if (m.sentBytes !== 0) writeUint64(w.uint32(8), m.sentBytes);
+  if (m.changedBytes !== 0) writeUint64(w.uint32(16), m.changedBytes);
+  for (const v of m.notes) w.uint32(26).string(v);
+  return w;
+}
+export function readTransferResult(r, end) {
+  const m = createTransferResult();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.sentBytes = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.changedBytes = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.notes.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TransferResult = messageType('shoal.v1.TransferResult', createTransferResult, writeTransferResult, readTransferResult);
+
 export function createVolumeWork(init) {
   return { operationId: '', term: 0, volumes: [], ...init };
 }
@@ -2395,7 +2623,7 @@ export function readCaptureVolumesRequest(r, end) {
 export const CaptureVolumesRequest = messageType('shoal.v1.CaptureVolumesRequest', createCaptureVolumesRequest, writeCaptureVolumesRequest, readCaptureVolumesRequest);
 
 export function createRepositoryAccess(init) {
-  return { target: '', url: '', repositoryId: '', password: emptyBytes, credentials: emptyBytes, ...init };
+  return { target: '', url: '', repositoryId: '', password: emptyBytes, credentials: emptyBytes, lineage: '', ...init };
 }
 export function writeRepositoryAccess(m, w) {
   if (m.target !== '') w.uint32(10).string(m.target);
@@ -2403,6 +2631,7 @@ export function writeRepositoryAccess(m, w) {
   if (m.repositoryId !== '') w.uint32(26).string(m.repositoryId);
   if (m.password.length > 0) w.uint32(34).bytes(m.password);
   if (m.credentials.length > 0) w.uint32(42).bytes(m.credentials);
+  if (m.lineage !== '') w.uint32(50).string(m.lineage);
   return w;
 }
 export function readRepositoryAccess(r, end) {
@@ -2428,6 +2657,10 @@ export function readRepositoryAccess(r, end) {
       }
       case 5: {
         m.credentials = readBytes(r);
+        break;
+      }
+      case 6: {
+        m.lineage = r.string();
         break;
       }
       default:
@@ -4062,234 +4295,6 @@ export function readCallStatus(r, end) {
 }
 export const CallStatus = messageType('shoal.v1.CallStatus', createCallStatus, writeCallStatus, readCallStatus);
 
-export function createTransferRequest(init) {
-  return { start: undefined, frame: undefined, ...init };
-}
-export function writeTransferRequest(m, w) {
-  if (m.start !== undefined) writeTransferStart(m.start, w.uint32(10).fork()).ldelim();
-  if (m.frame !== undefined) writeTransferFrame(m.frame, w.uint32(18).fork()).ldelim();
-  return w;
-}
-export function readTransferRequest(r, end) {
-  const m = createTransferRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.start = readTransferStart(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.frame = readTransferFrame(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const TransferRequest = messageType('shoal.v1.TransferRequest', createTransferRequest, writeTransferRequest, readTransferRequest);
-
-export function createTransferStart(init) {
-  return { work: undefined, isLast: false, receiverHost: '', ...init };
-}
-export function writeTransferStart(m, w) {
-  if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
-  if (m.isLast !== false) w.uint32(16).bool(m.isLast);
-  if (m.receiverHost !== '') w.uint32(26).string(m.receiverHost);
-  return w;
-}
-export function readTransferStart(r, end) {
-  const m = createTransferStart();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.work = readVolumeWork(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.isLast = r.bool();
-        break;
-      }
-      case 3: {
-        m.receiverHost = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const TransferStart = messageType('shoal.v1.TransferStart', createTransferStart, writeTransferStart, readTransferStart);
-
-export function createTransferFrame(init) {
-  return { offer: undefined, route: undefined, data: emptyBytes, endsData: false, ...init };
-}
-export function writeTransferFrame(m, w) {
-  if (m.offer !== undefined) writeTransferOffer(m.offer, w.uint32(10).fork()).ldelim();
-  if (m.route !== undefined) writeTransferRoute(m.route, w.uint32(18).fork()).ldelim();
-  if (m.data.length > 0) w.uint32(26).bytes(m.data);
-  if (m.endsData !== false) w.uint32(32).bool(m.endsData);
-  return w;
-}
-export function readTransferFrame(r, end) {
-  const m = createTransferFrame();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.offer = readTransferOffer(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.route = readTransferRoute(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.data = readBytes(r);
-        break;
-      }
-      case 4: {
-        m.endsData = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const TransferFrame = messageType('shoal.v1.TransferFrame', createTransferFrame, writeTransferFrame, readTransferFrame);
-
-export function createTransferOffer(init) {
-  return { port: 0, id: '', key: emptyBytes, ...init };
-}
-export function writeTransferOffer(m, w) {
-  if (m.port !== 0) w.uint32(8).uint32(m.port);
-  if (m.id !== '') w.uint32(18).string(m.id);
-  if (m.key.length > 0) w.uint32(26).bytes(m.key);
-  return w;
-}
-export function readTransferOffer(r, end) {
-  const m = createTransferOffer();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.port = r.uint32();
-        break;
-      }
-      case 2: {
-        m.id = r.string();
-        break;
-      }
-      case 3: {
-        m.key = readBytes(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const TransferOffer = messageType('shoal.v1.TransferOffer', createTransferOffer, writeTransferOffer, readTransferOffer);
-
-export function createTransferRoute(init) {
-  return { isDirect: false, ...init };
-}
-export function writeTransferRoute(m, w) {
-  if (m.isDirect !== false) w.uint32(8).bool(m.isDirect);
-  return w;
-}
-export function readTransferRoute(r, end) {
-  const m = createTransferRoute();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.isDirect = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const TransferRoute = messageType('shoal.v1.TransferRoute', createTransferRoute, writeTransferRoute, readTransferRoute);
-
-export function createTransferResponse(init) {
-  return { frame: undefined, progress: undefined, result: undefined, ...init };
-}
-export function writeTransferResponse(m, w) {
-  if (m.frame !== undefined) writeTransferFrame(m.frame, w.uint32(10).fork()).ldelim();
-  if (m.progress !== undefined) writeVolumeProgress(m.progress, w.uint32(18).fork()).ldelim();
-  if (m.result !== undefined) writeTransferResult(m.result, w.uint32(26).fork()).ldelim();
-  return w;
-}
-export function readTransferResponse(r, end) {
-  const m = createTransferResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.frame = readTransferFrame(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.progress = readVolumeProgress(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.result = readTransferResult(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const TransferResponse = messageType('shoal.v1.TransferResponse', createTransferResponse, writeTransferResponse, readTransferResponse);
-
-export function createTransferResult(init) {
-  return { sentBytes: 0, changedBytes: 0, notes: [], ...init };
-}
-export function writeTransferResult(m, w) {
-  if (m.sentBytes !== 0) writeUint64(w.uint32(8), m.sentBytes);
-  if (m.changedBytes !== 0) writeUint64(w.uint32(16), m.changedBytes);
-  for (const v of m.notes) w.uint32(26).string(v);
-  return w;
-}
-export function readTransferResult(r, end) {
-  const m = createTransferResult();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.sentBytes = readUint64(r);
-        break;
-      }
-      case 2: {
-        m.changedBytes = readUint64(r);
-        break;
-      }
-      case 3: {
-        m.notes.push(r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const TransferResult = messageType('shoal.v1.TransferResult', createTransferResult, writeTransferResult, readTransferResult);
-
 export const AgentService = {
   name: 'shoal.v1.Agent',
   methods: {
@@ -4321,6 +4326,30 @@ export const AgentService = {
       path: '/shoal.v1.Agent/StageVolumes',
       request: StageVolumesRequest,
       response: VolumeWorkResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    sendVolume: {
+      path: '/shoal.v1.Agent/SendVolume',
+      request: TransferRequest,
+      response: TransferResponse,
+      requestStream: true,
+      responseStream: true,
+      roles: ["manager"],
+    },
+    receiveVolume: {
+      path: '/shoal.v1.Agent/ReceiveVolume',
+      request: TransferRequest,
+      response: TransferResponse,
+      requestStream: true,
+      responseStream: true,
+      roles: ["manager"],
+    },
+    pullTaskImages: {
+      path: '/shoal.v1.Agent/PullTaskImages',
+      request: PullTaskImagesRequest,
+      response: PullTaskImagesResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],
