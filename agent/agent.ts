@@ -99,6 +99,7 @@ export class Agent {
     });
     this.#describer = new Describer({
       ...deps,
+      volumeWork: deps.machine.volumeWork,
       prepare: () => this.edge.lookForProgram(),
       describe: () => this.#describe(),
       onChange: (description) => this.#session.describe(description),
@@ -219,11 +220,16 @@ export class Agent {
   async #resume(networks: ContainerNetworks): Promise<void> {
     const parts = await this.#startWorker(networks);
     this.#parts = parts;
-    this.#stopWatching = this.#deps.runtime.watch((event) => {
+    const endFences = this.#deps.machine.volumeWork.watch(() => parts.worker.retry());
+    const endEvents = this.#deps.runtime.watch((event) => {
       if (event.kind !== 'reconnected') return;
       this.#parts?.worker.recheck();
       this.#orphans.wake();
     });
+    this.#stopWatching = () => {
+      endFences();
+      endEvents();
+    };
     this.#reporting = parts.reporter.run(this.#stop.signal).catch(this.#deps.onBroken);
     this.#orphans.start();
     this.edge.start(networks.edge);

@@ -42,6 +42,7 @@ export type AgentMachine = Pick<
   | 'edgeProxy'
   | 'volumes'
   | 'volumeArchives'
+  | 'volumeWork'
   | 'taskFiles'
   | 'containers'
   | 'standalone'

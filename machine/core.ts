@@ -19,6 +19,9 @@ import type { Runtime } from './runtime/types.ts';
 import { VolumeUnmounter } from './volumes/unmounter.ts';
 import { VolumeArchives } from './volumes/volume-archives.ts';
 import { LocalVolumes } from './volumes/volumes.ts';
+import { Fences } from './volumes/work/fences.ts';
+import type { VolumeTools } from './volumes/work/types.ts';
+import { VolumeWork } from './volumes/work/volume-work.ts';
 
 export interface MachineCoreOptions extends NetworksOptions {
   /** The API's socket, which containers get when they mount Docker's. */
@@ -27,7 +30,8 @@ export interface MachineCoreOptions extends NetworksOptions {
 
 export interface MachineCoreDeps
   extends Omit<NetworksDeps, 'presence'>,
-    Pick<MountParts, 'refuseDockerUsers'> {
+    Pick<MountParts, 'refuseDockerUsers'>,
+    VolumeTools {
   readonly edgeProxy: EdgeProxy;
   hostname(): string;
   /** Reads a file in /proc or of a cgroup; empty if it does not exist. */
@@ -49,6 +53,8 @@ export interface MachineCore {
   readonly edgeProxy: EdgeProxy;
   readonly volumes: LocalVolumes;
   readonly volumeArchives: VolumeArchives;
+  /** The node's part of moves, restores and backups. */
+  readonly volumeWork: VolumeWork;
   /** All containers, those of tasks included. */
   readonly containers: NodeContainers;
   /** The containers of `docker run`. */
@@ -67,7 +73,11 @@ export async function openMachineCore(
   deps: MachineCoreDeps,
 ): Promise<MachineCore> {
   const { dataRoot, execRoot, apiSocket, netnsDirectory, namespacePrefix } = options;
-  const volumes = new LocalVolumes({ directory: `${dataRoot}/volumes`, apiSocket }, deps);
+  const directory = `${dataRoot}/volumes`;
+  // The fences must be known before any container starts.
+  const fences = await Fences.open(directory, deps);
+  const volumes = new LocalVolumes({ directory, apiSocket }, { ...deps, fences });
+  const volumeWork = await VolumeWork.open({ ...deps, fences, volumes });
   const places = { dataRoot, execRoot, netnsDirectory, namespacePrefix };
   let loaded: Standalone | undefined;
   const networks = await Networks.open(places, { ...deps, presence: () => loaded?.presence });
@@ -79,6 +89,7 @@ export async function openMachineCore(
   const holdVolumes = (names: readonly string[]) => volumes.hold(names);
   return {
     ...{ runtime: deps.runtime, edgeProxy: deps.edgeProxy, networks, volumes, standalone, tasks },
+    volumeWork,
     volumeArchives: new VolumeArchives({ ...all, tasks, sync: syncFileSystem }),
     containers: new NodeContainers({ ...all, holdVolumes, own: standalone }),
     taskFiles: new TaskFiles(options, all),
@@ -90,6 +101,7 @@ export async function openMachineCore(
       return { network, health: standalone.health(id), standalone: record, bridges };
     },
     stop: async () => {
+      await volumeWork.stop();
       await standalone.stop();
       await deps.edgeProxy.close();
       await networks.close();

@@ -3,6 +3,7 @@
  * The daemon opens it once, for both the API and the agent.
  */
 
+import type { Disks } from '#lib/disk/space';
 import { Builds, type BuildsOptions } from './builds/builds.ts';
 import type { Environment } from './builds/program.ts';
 import type { NodeConditions } from './conditions/node-conditions.ts';
@@ -16,6 +17,8 @@ import {
 } from './core.ts';
 import { nodePlatform } from './images/registry-client/platform.ts';
 import { LocalRegistry } from './images/registry-server/local-registry.ts';
+import { RsyncCopier } from './volumes/copy/rsync-copier.ts';
+import { systemVolumeHost } from './volumes/work/system-host.ts';
 
 export interface MachineOptions
   extends MachineCoreOptions,
@@ -26,6 +29,7 @@ export interface MachineOptions
 export interface MachineDeps extends Omit<MachineCoreDeps, 'runtime'> {
   readonly conditions: NodeConditions;
   readonly defaults: NodeDefaults;
+  readonly disks: Disks;
   /** The daemon's environment, which the programs of builds inherit. */
   readonly environment: Environment;
 }
@@ -43,7 +47,10 @@ export async function openMachine(options: MachineOptions, deps: MachineDeps): P
     { ...options.containerd, dataRoot, execRoot },
     { ...deps, logger: deps.log },
   );
-  const core = await openMachineCore(options, { ...deps, runtime });
+  const treeCopier = new RsyncCopier({ directory: `${dataRoot}/volume-copies` }, deps);
+  const socketPath = options.containerd.socketPath ?? runtime.daemon?.paths.socket ?? '';
+  const volumeHost = systemVolumeHost({ socketPath, namespace: 'shoal' });
+  const core = await openMachineCore(options, { ...deps, runtime, treeCopier, volumeHost });
   const localRegistry = new LocalRegistry({ ...deps, content: runtime.content });
   const { images, imageTransfers } = runtime;
   const builds = new Builds(

@@ -1,4 +1,4 @@
-/** The calls that a node answers for managers: archives, images, logs, exec, verification, the edge. */
+/** The calls that a node answers for managers: volumes, images, logs, exec, verification, the edge. */
 
 import type { Handlers } from '#lib/rpc/types';
 import { fileCalls } from '#machine/containers/archive/file-calls';
@@ -12,6 +12,8 @@ import { logCalls } from '../logs/log-calls.ts';
 import type { NodeTables } from '../tables/tables.ts';
 import { containerIdOf } from '../task/executor/container-request.ts';
 import type { AgentDeps } from '../types.ts';
+import { transferCalls } from '../volumes/transfer-calls.ts';
+import { workCalls } from '../volumes/work-calls.ts';
 import type { AssignedTask } from '../worker/worker.ts';
 import { taskCalls } from './task-calls.ts';
 import { verifyCalls } from './verify-calls.ts';
@@ -31,12 +33,14 @@ export function managerCalls(
   nodeId: string,
   deps: ManagerCallsDeps,
 ): Handlers<typeof AgentService> {
-  const { volumeArchives, containers } = deps.machine;
+  const { volumeArchives, volumeWork, containers } = deps.machine;
   const isActive = (taskId: string): boolean =>
     deps.tasks().some(({ task, status }) => task.id === taskId && !isTerminal(status.state));
   return {
     ...deps.daemonCalls,
     ...archiveCalls(volumeArchives),
+    ...workCalls(volumeWork, deps.clock),
+    ...transferCalls(volumeWork, deps.clock),
     ...imageCalls(deps.runtime.content, deps.clock),
     ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
     ...taskCalls({ ...deps, containerIdOf, nodeId }),

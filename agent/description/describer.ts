@@ -5,7 +5,8 @@
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
-import type { NodeDescription } from '#proto/gen/swarm';
+import type { VolumeWork } from '#machine/volumes/work/volume-work';
+import { createVolumeSupport, type NodeDescription } from '#proto/gen/swarm';
 import { isSameDescription } from './node-description.ts';
 import { VolumeReport, type VolumeReportDeps } from './volume-report.ts';
 
@@ -14,6 +15,7 @@ const describePeriodMs = 20_000;
 
 export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
   readonly random: Random;
+  readonly volumeWork: Pick<VolumeWork, 'operationIds' | 'watch' | 'versions' | 'lookForPrograms'>;
   readonly conditions?: Pick<NodeConditions, 'all' | 'watch'>;
   /** Reads what `describe` cannot read synchronously. Never rejects. */
   prepare?(): Promise<void>;
@@ -41,8 +43,8 @@ export class Describer {
   }
 
   /** Reads the volumes. Call this before the managers get the first description. */
-  readVolumes(): Promise<void> {
-    return this.#volumes.start();
+  async readVolumes(): Promise<void> {
+    await Promise.all([this.#volumes.start(), this.#deps.volumeWork.lookForPrograms()]);
   }
 
   /** Describes the node again, and returns the description without passing it on. */
@@ -72,11 +74,13 @@ export class Describer {
     const conditions = this.#deps.conditions?.all ?? [];
     // A manager of version 0.2.0 drops `conditions`, but shows `lacks`.
     const lacks = [...conditions.map(({ message }) => message), ...description.lacks];
-    return { ...description, conditions, lacks, ...this.#volumes.reported };
+    const { operationIds } = this.#volumes;
+    const volumeSupport = createVolumeSupport({ ...this.#deps.volumeWork.versions, operationIds });
+    return { ...description, conditions, lacks, volumeSupport, ...this.#volumes.reported };
   }
 
   async #round(): Promise<number> {
-    await this.#deps.prepare?.();
+    await Promise.all([this.#deps.prepare?.(), this.#deps.volumeWork.lookForPrograms()]);
     const volumesDueAtMs = await this.#volumes.refresh();
     const before = this.#current;
     const description = this.#describe();

@@ -107,6 +107,12 @@ test('node description: volumes change → one new description for all; no chang
   let reads = 0;
   const sent: string[][] = [];
   const describer = new Describer({
+    volumeWork: {
+      operationIds: [],
+      watch: () => () => undefined,
+      versions: { rsyncVersion: '', resticVersion: '' },
+      lookForPrograms: async () => undefined,
+    },
     clock,
     random: seededRandom(1),
     log: nullLogger,

@@ -6,8 +6,12 @@
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { asideOf } from '#machine/volumes/records';
 import type { LocalVolumes, Removal, Volume } from '#machine/volumes/volumes';
+import { trackingOf } from '#machine/volumes/work/rules';
+import type { VolumeWork } from '#machine/volumes/work/volume-work';
 import { createNodeVolume, type NodeDescription, NodeVolume } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
 import { reportedVolumesBytesMax } from '#proto/model/limits';
 import { timestampOfMs } from '#proto/model/time';
 import { isNodeBound } from '#proto/model/volumes/node-bound';
@@ -23,6 +27,8 @@ import {
 const reportDelayMs = 200;
 /** After a failed read. */
 const retryMs = 10_000;
+/** The description must stay small. The others are reported when these have been released. */
+const reportedOperationsMax = 32;
 /** Tag and length of an entry in the description. */
 const entryBytes = 4;
 
@@ -33,8 +39,8 @@ export type ReportedVolumes = Pick<
 
 /**
  * Volumes with options come first, because managers refuse them to operators, who could otherwise
- * push them out of the list. The others follow, oldest first, so that another volume does not change
- * what the managers know about those in use.
+ * push them out of the list. Next are those that were moved or backed up. The others follow, oldest
+ * first, so that another volume does not change what the managers know about those in use.
  */
 export function reportedVolumes(
   volumes: readonly Volume[],
@@ -45,6 +51,7 @@ export function reportedVolumes(
   all.sort(
     (a, b) =>
       Number(mayHaveOptions(b)) - Number(mayHaveOptions(a)) ||
+      Number(b.trackedId !== '') - Number(a.trackedId !== '') ||
       secondsOf(a) - secondsOf(b) ||
       (a.name < b.name ? -1 : 1),
   );
@@ -66,7 +73,9 @@ function isReported({ labels, options, ownerTaskId }: Volume): boolean {
   return ownerTaskId === '' && Object.keys(options).length > 0;
 }
 
-function nodeVolumeOf({ name, driver, options, createdAt, damage }: Volume): NodeVolume {
+function nodeVolumeOf(volume: Volume): NodeVolume {
+  const { name, driver, options, createdAt, damage } = volume;
+  const { id: trackedId = '', generation = 0 } = trackingOf(volume) ?? {};
   const createdMs = Date.parse(createdAt);
   return createNodeVolume({
     name,
@@ -75,6 +84,9 @@ function nodeVolumeOf({ name, driver, options, createdAt, damage }: Volume): Nod
     hasOptions: Object.keys(options).length > 0,
     optionsDigest: optionsDigest(options),
     isDamaged: damage !== undefined,
+    trackedId,
+    generation,
+    setAside: asideOf(volume)?.kind ?? '',
     createdAt: createdMs > 0 ? timestampOfMs(Math.floor(createdMs / 1000) * 1000) : undefined,
   });
 }
@@ -90,6 +102,7 @@ function fitting(volumes: readonly NodeVolume[], bytesMax: number): readonly Nod
 
 export interface VolumeReportDeps {
   readonly volumes: Pick<LocalVolumes, 'list' | 'removals' | 'watch'>;
+  readonly volumeWork?: Pick<VolumeWork, 'operationIds' | 'watch'>;
   readonly clock: Clock;
   readonly log: Logger;
   /** Called when `refresh` has work to do. */
@@ -102,7 +115,8 @@ export class VolumeReport {
   /** When to read the volumes again, in monotonic time; Infinity if none has changed. */
   #dueAtMs = Number.POSITIVE_INFINITY;
   #readAtMs = Number.NEGATIVE_INFINITY;
-  #unwatch: () => void = () => {};
+  #operationIds: readonly string[] = [];
+  #unwatch: readonly ((() => void) | undefined)[] = [];
 
   constructor(deps: VolumeReportDeps) {
     this.#deps = deps;
@@ -112,9 +126,14 @@ export class VolumeReport {
     return this.#current;
   }
 
+  /** The operations that had a fence or a copy here when the volumes were read. */
+  get operationIds(): readonly string[] {
+    return this.#operationIds;
+  }
+
   async start(): Promise<void> {
-    const { volumes, clock, onChange } = this.#deps;
-    this.#unwatch = volumes.watch(() => {
+    const { volumes, volumeWork, clock, onChange } = this.#deps;
+    const changed = (): void => {
       const dueAtMs = Math.max(
         clock.monotonic() + reportDelayMs,
         this.#readAtMs + volumeReportPeriodMs,
@@ -122,12 +141,20 @@ export class VolumeReport {
       if (this.#dueAtMs <= dueAtMs) return;
       this.#dueAtMs = dueAtMs;
       onChange();
-    });
+    };
+    const operationsChanged = (): void => {
+      if (!deepEqual(this.#listOperations(), this.#operationIds)) changed();
+    };
+    this.#unwatch = [volumes.watch(changed), volumeWork?.watch(operationsChanged)];
     await this.#read();
   }
 
   stop(): void {
-    this.#unwatch();
+    for (const unwatch of this.#unwatch) unwatch?.();
+  }
+
+  #listOperations(): readonly string[] {
+    return this.#deps.volumeWork?.operationIds.slice(0, reportedOperationsMax) ?? [];
   }
 
   /** Reads the volumes if they have changed. Returns the time of day at which to call this again. */
@@ -144,6 +171,7 @@ export class VolumeReport {
 
   async #read(): Promise<void> {
     const { volumes, clock, log } = this.#deps;
+    this.#operationIds = this.#listOperations();
     try {
       const all = await volumes.list();
       this.#current = reportedVolumes(all, await volumes.removals());

@@ -4,6 +4,7 @@
  */
 import type { ErrorCode } from '#lib/errors';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { FencedError } from '#machine/volumes/gate';
 
 /** The service behind the operation is away, slow, full or busy. */
 const temporaryCodes: ReadonlySet<ErrorCode> = new Set([
@@ -19,6 +20,11 @@ const temporaryCodes: ReadonlySet<ErrorCode> = new Set([
  * could not start on another node either.
  */
 export class AwaitedError extends ShoalError {}
+
+/** A task also waits without a time limit for the end of a move or a restore of its volumes. */
+export function isAwaited(error: unknown): boolean {
+  return error instanceof AwaitedError || error instanceof FencedError;
+}
 
 export function isTemporary(error: unknown): boolean {
   return isShoalError(error) && temporaryCodes.has(error.code);

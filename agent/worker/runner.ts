@@ -27,7 +27,7 @@ import type { NodeTables } from '../tables/tables.ts';
 import { Monitor } from '../task/monitor.ts';
 import type { ContainerView, HealthView, Step, StepKind, TaskFailure } from '../task/next-step.ts';
 import { nextStep } from '../task/next-step.ts';
-import { AwaitedError, isTemporary } from '../task/temporary.ts';
+import { isAwaited, isTemporary } from '../task/temporary.ts';
 import type { StartObserver, TaskExecutor, WatchOutcome } from '../task/types.ts';
 
 /** The first retry comes quickly, because the usual cause is a daemon that restarts. */
@@ -399,7 +399,7 @@ export class Runner {
   #handleFailure(kind: OperationKind, error: unknown): void {
     const now = this.#deps.clock.monotonic();
     const mayGiveUp = isSetup(kind);
-    if (this.#failing?.kind !== kind || error instanceof AwaitedError) {
+    if (this.#failing?.kind !== kind || isAwaited(error)) {
       this.#failing = { kind, sinceMs: now };
     }
     const isOver =

@@ -117,7 +117,7 @@ export class Worker {
     const hasDependency = message.changes.some(
       ({ assignment }) => (assignment?.secret ?? assignment?.config) !== undefined,
     );
-    if (hasDependency) for (const runner of this.#runners.values()) runner.retry();
+    if (hasDependency) this.retry();
     for (const change of message.changes) {
       const task = change.assignment?.task;
       if (task === undefined) continue;
@@ -145,6 +145,11 @@ export class Worker {
   /** The ids of the tasks whose containers may start without another assignment. */
   startingTasks(): string[] {
     return [...this.#runners].filter(([, runner]) => runner.isStarting).map(([taskId]) => taskId);
+  }
+
+  /** Call when something has arrived or ended that tasks may wait for. */
+  retry(): void {
+    for (const runner of this.#runners.values()) runner.retry();
   }
 
   /** Inspects every container again, as after a reconnect of the runtime. */

@@ -18,6 +18,8 @@ export interface ProberDeps {
   /** Shared by all containers of the node: a probe costs tens of milliseconds of CPU time. */
   readonly limiter: Limiter;
   exec(command: readonly string[], timeoutMs: number): Promise<ExecResult>;
+  /** Delays or repeats a probe, so that the freeze of a backup does not make it fail. */
+  outsideFreezes?<T>(probe: () => Promise<T>, signal: AbortSignal): Promise<T>;
   /** Called after each probe. */
   onProbe(state: HealthState, probe: ProbeRecord): void;
 }
@@ -39,10 +41,12 @@ export async function probeUntilChange(
   let state = initialHealth(check, isStarting);
   for (;;) {
     await sleep(deps.clock, Math.max(0, nextProbeMs(state) - elapsed()), signal);
-    const { result, startedAt: begunAt } = await deps.limiter.run(async () => {
-      const now = timeText(deps.clock);
-      return { result: await tryProbe(check, deps), startedAt: now };
-    }, signal);
+    const probe = (): Promise<{ result: ExecResult; begunAt: string }> =>
+      deps.limiter.run(async () => {
+        const begunAt = timeText(deps.clock);
+        return { result: await tryProbe(check, deps), begunAt };
+      }, signal);
+    const { result, begunAt } = await (deps.outsideFreezes?.(probe, signal) ?? probe());
     signal.throwIfAborted();
     const before = state.status;
     state = afterProbe(state, check, result.code === 0, elapsed());

@@ -12,6 +12,7 @@ import { ModelKernel } from '../network/kernel/testing/model-kernel.ts';
 import { Directory } from '../network/resolver/directory/directory.ts';
 import { memoryResolver } from '../network/resolver/testing/memory-resolver.ts';
 import { FakeRuntime } from '../runtime/testing/fake.ts';
+import { ModelCopier } from '../volumes/copy/testing/model-copier.ts';
 
 /** These paths do not exist, so code that bypasses the injected disk fails or finds nothing. */
 export const modelPlaces = {
@@ -45,6 +46,7 @@ export class ModelHost {
       kernel: this.kernel,
       edgeProxy: this.edgeProxy,
       disk: this.disk,
+      treeCopier: new ModelCopier(this.disk),
       runCommand: async () => {
         this.programs++;
         return { code: 0, stdout: '', stderr: '' };

@@ -54,14 +54,17 @@ export class VolumeLinks {
     if (!(await this.areShared())) await this.#save('shared');
   }
 
-  /** Returns undefined if the volume's data is in its own directory. */
-  async find(name: string): Promise<VolumeLink | undefined> {
+  /**
+   * Returns undefined if the volume's data is in its own directory. A copy that is set aside had
+   * `formerName` in Docker.
+   */
+  async find(name: string, formerName: string = name): Promise<VolumeLink | undefined> {
     const state = await this.#load();
     if (state === 'none') return undefined;
     const path = join(this.#directory, name, dataDirectory);
     const target = await unlessMissing(readlink(path), 'EINVAL', 'ENOTDIR');
     // An operator may have linked a volume to another disk.
-    if (target?.endsWith(`/${name}/${dataDirectory}`) !== true) return undefined;
+    if (target?.endsWith(`/${formerName}/${dataDirectory}`) !== true) return undefined;
     return { target, isShared: state === 'shared' };
   }
 

@@ -15,6 +15,24 @@ import { anonymousLabel } from '#proto/model/volumes/report';
 
 type Texts = Readonly<Record<string, string>>;
 
+/** How the managers know a volume; see `TrackedVolume`. */
+export interface Tracking {
+  readonly id: string;
+  readonly generation: number;
+}
+
+const asideKinds = ['moved', 'outdated', 'replaced'] as const;
+export type AsideKind = (typeof asideKinds)[number];
+
+/** Is written before a copy gets its new name, so that one rename sets it aside. */
+export interface Aside {
+  readonly kind: AsideKind;
+  readonly name: string;
+  readonly formerName: string;
+  /** It has been opened for writing under its new name. */
+  readonly isUsed?: boolean;
+}
+
 export interface VolumeRecord {
   readonly labels: Texts;
   readonly options: Texts;
@@ -22,6 +40,8 @@ export interface VolumeRecord {
   readonly createdAt: string;
   /** The task that the volume is removed with; empty for a named volume. */
   readonly ownerTaskId: string;
+  readonly tracking?: Tracking | undefined;
+  readonly aside?: Aside | undefined;
 }
 
 /** Where the data of a volume is that was taken over from a Docker Engine. */
@@ -41,6 +61,21 @@ export interface Volume extends VolumeRecord {
   readonly link?: VolumeLink;
 }
 
+/** Shown on copies that are set aside. The value is the kind. */
+export const setAsideLabel = 'shoal.set-aside';
+
+/** Undefined unless the volume is a copy that has been set aside. */
+export function asideOf({ name, aside }: Pick<Volume, 'name' | 'aside'>): Aside | undefined {
+  return aside?.name === name ? aside : undefined;
+}
+
+/** The volume's record as it is stored. */
+export function recordOf(volume: Volume): VolumeRecord {
+  const { options, createdAt, ownerTaskId, tracking, aside } = volume;
+  const { [setAsideLabel]: _, ...labels } = volume.labels;
+  return { labels, options, createdAt, ownerTaskId, tracking, aside };
+}
+
 export const recordFile = 'volume.json';
 export const dataDirectory = '_data';
 /** The characters and lengths that Docker accepts; path separators are not among them. */
@@ -58,7 +93,7 @@ export interface VolumeRecordsDeps {
   readonly disk: Disk;
   readonly log: Logger;
   isMounted(path: string): Promise<boolean>;
-  linkOf(name: string): Promise<VolumeLink | undefined>;
+  linkOf(name: string, formerName?: string): Promise<VolumeLink | undefined>;
   /** Called when a record turns out to be damaged, or whole again. */
   onChange(): void;
 }
@@ -104,9 +139,12 @@ export class VolumeRecords {
   async find(name: string): Promise<Volume | undefined> {
     if (!namePattern.test(name)) return undefined;
     const path = join(this.#directory, name, recordFile);
-    const link = await this.#deps.linkOf(name);
-    const mountpoint = link?.target ?? join(this.#directory, name, dataDirectory);
-    const found = (await this.#read(path, mountpoint)) ?? (link && 'is missing');
+    const own = join(this.#directory, name, dataDirectory);
+    const read = await this.#read(path, own);
+    const aside = typeof read === 'object' ? read.aside : undefined;
+    const link = await this.#deps.linkOf(name, aside?.formerName);
+    const mountpoint = link?.target ?? own;
+    const found = read ?? (link && 'is missing');
     const place = { name, driver: 'local', mountpoint, ...(link && { link }) } as const;
     if (typeof found === 'string') {
       const damage =
@@ -117,7 +155,11 @@ export class VolumeRecords {
     }
     this.#note(name, undefined);
     if (found === undefined) return undefined;
-    const labels = { ...found.labels, ...(found.ownerTaskId ? { [anonymousLabel]: '' } : {}) };
+    const labels = {
+      ...found.labels,
+      ...(found.ownerTaskId ? { [anonymousLabel]: '' } : {}),
+      ...(aside?.name === name ? { [setAsideLabel]: aside.kind } : {}),
+    };
     return { ...found, ...place, labels };
   }
 
@@ -174,7 +216,7 @@ export class VolumeRecords {
 }
 
 /** Returns the record, or what is wrong with the text. Never quotes it: it may have a password. */
-function parseRecord(text: string): VolumeRecord | string {
+export function parseRecord(text: string): VolumeRecord | string {
   if (text === '') return 'is empty';
   let value: unknown;
   try {
@@ -186,10 +228,24 @@ function parseRecord(text: string): VolumeRecord | string {
   if (!isObject(value)) return 'is not the record of a volume';
   const [labels, options] = [value.labels ?? {}, value.options ?? {}];
   const times = { createdAt: value.createdAt ?? '', ownerTaskId: value.ownerTaskId ?? '' };
-  if (!isTexts(labels) || !isTexts(options) || !isTexts(times)) {
-    return 'has a field of the wrong type';
-  }
-  return { ...blank, ...(times as Texts), labels, options };
+  const { tracking, aside } = value;
+  const wrongType = 'has a field of the wrong type';
+  if (!isTexts(labels) || !isTexts(options) || !isTexts(times)) return wrongType;
+  if (tracking !== undefined && !isTracking(tracking)) return wrongType;
+  if (aside !== undefined && !isAside(aside)) return wrongType;
+  const optional = { ...(tracking && { tracking }), ...(aside && { aside }) };
+  return { ...blank, ...(times as Texts), labels, options, ...optional };
+}
+
+export function isTracking(value: unknown): value is Tracking {
+  return isObject(value) && typeof value.id === 'string' && Number.isSafeInteger(value.generation);
+}
+
+function isAside(value: unknown): value is Aside {
+  if (!isObject(value) || !asideKinds.some((kind) => kind === value.kind)) return false;
+  return [value.name, value.formerName].every(
+    (name) => typeof name === 'string' && namePattern.test(name),
+  );
 }
 
 function isTexts(value: unknown): value is Texts {

@@ -24,15 +24,24 @@ export async function subpathOf(disk: Disk, volume: Volume, path: string): Promi
 
 /**
  * Throws if `source`, which `subpathOf` returned earlier, would now lead elsewhere: a container with
- * the same volume may have put a symbolic link there meanwhile.
+ * the same volume may have put a symbolic link there meanwhile, or the data may have been set aside.
  */
 export async function requireUnmoved(
   disk: Disk,
   volume: Volume | undefined,
   source: string,
 ): Promise<void> {
-  if (volume === undefined || source === volume.mountpoint) return;
-  if ((await disk.realPath(source).catch(() => undefined)) === source) return;
+  if (volume === undefined) {
+    throw new ShoalError(
+      'failed_precondition',
+      `the volume at ${source} is gone: it may have moved to another node; create the container again`,
+    );
+  }
+  if (source === volume.mountpoint) return;
+  const [root, real] = await Promise.all(
+    [volume.mountpoint, source].map((path) => disk.realPath(path).catch(() => undefined)),
+  );
+  if (real === source && root !== undefined && (source + sep).startsWith(root + sep)) return;
   throw new ShoalError(
     'failed_precondition',
     `volume ${volume.name}: ${source} is gone or has become a symbolic link: restore it, or ` +

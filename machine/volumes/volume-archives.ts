@@ -42,7 +42,7 @@ export class VolumeArchives {
   async *backup(name: string, signal: AbortSignal): AsyncIterable<ArchivePart> {
     const { volumes } = this.#deps;
     const { mountpoint } = await volumes.inspect(name);
-    const release = await volumes.hold([name]);
+    const release = await volumes.hold([name], 'read');
     try {
       const users = await this.#usersOf(name);
       if (users.length > 0) {

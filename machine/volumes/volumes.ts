@@ -15,7 +15,8 @@ import type { NodeConditions } from '../conditions/node-conditions.ts';
 import { finishReplacements, type ReplaceablePlace, Replacement } from './archive/replacement.ts';
 import type { ContainingMount } from './file-system.ts';
 import { FileSystems, type FileSystemsDeps } from './file-systems.ts';
-import { fillInPlace, syncFilling } from './fill-in-place.ts';
+import { Fillings, fillingDirectory } from './fillings.ts';
+import { type VolumeAccess, VolumeGate } from './gate.ts';
 import { VolumeLinks } from './links.ts';
 import { dockerVolumes, resolveNodePath } from './node-paths.ts';
 import { dataDirectory, namePattern, type Volume, VolumeRecords } from './records.ts';
@@ -31,6 +32,8 @@ import {
   type VolumeDemands,
   type VolumeRequest,
 } from './requests.ts';
+import type { Fences } from './work/fences.ts';
+import { Shelf } from './work/shelf.ts';
 
 export type { Removal, Volume, VolumeDemands, VolumeRequest };
 
@@ -41,6 +44,8 @@ export interface LocalVolumesDeps extends FileSystemsDeps {
   readonly clock: Clock;
   readonly log?: Logger;
   readonly conditions?: Pick<NodeConditions, 'set'>;
+  /** Without them, no move or restore keeps a volume from being used. */
+  readonly fences?: Fences;
 }
 
 export interface LocalVolumesOptions {
@@ -50,13 +55,14 @@ export interface LocalVolumesOptions {
   readonly apiSocket?: string;
 }
 
-/** The first content of a volume is collected here, where no container can see it. */
-const stagingDirectory = '_data.new';
 /** Notes about unfinished replacements of the content, and their files. */
 const replacementDirectory = '_restore';
 
 export class LocalVolumes {
   readonly links: VolumeLinks;
+  readonly gate = new VolumeGate();
+  /** The changes that moves, restores and backups make. */
+  readonly shelf: Shelf;
   readonly #directory: string;
   readonly #apiSocket: string;
   readonly #clock: Clock;
@@ -67,10 +73,7 @@ export class LocalVolumes {
   /** Serializes creating and removing a volume, by name. */
   readonly #mutex = new KeyedMutex();
   readonly #fileSystems: FileSystems;
-  /** How many callers of `use` need a volume now, by name. */
-  readonly #users = new Map<string, number>();
-  /** The last `fill` of each volume, by name. */
-  readonly #fillings = new Map<string, Promise<void>>();
+  readonly #fillings: Fillings;
   readonly #watchers = new Set<VolumeWatcher>();
   /** The volumes whose content is being replaced, by name. */
   readonly #replaced = new Set<string>();
@@ -88,11 +91,22 @@ export class LocalVolumes {
       disk: deps.disk,
       log: this.#log,
       isMounted: (path) => this.#fileSystems.isMounted(path),
-      linkOf: (name) => this.links.find(name),
+      linkOf: (name, formerName) => this.links.find(name, formerName),
       onChange: () => {
         deps.conditions?.set('volumes', this.#records.condition);
         this.#changed();
       },
+    });
+    this.#fillings = new Fillings(options.directory, deps.disk);
+    this.shelf = new Shelf(options.directory, {
+      ...{ clock: deps.clock, disk: deps.disk, fences: deps.fences, gate: this.gate },
+      ...{ records: this.#records, removals: this.#removals, fileSystems: this.#fileSystems },
+      exclusively: (name, work) => this.#mutex.run(name, work),
+      delete: async (volume) => {
+        await this.links.removeData(volume);
+        await this.#delete(volume.name, false);
+      },
+      onChange: (change) => this.#changed(change),
     });
   }
 
@@ -147,6 +161,7 @@ export class LocalVolumes {
   async create(request: VolumeRequest): Promise<Volume> {
     // Replicas of one service create their volume at the same time.
     return this.#mutex.run(request.name, async () => {
+      this.shelf.refuseFenced(request.name, await this.find(request.name));
       const volume = await this.#create(request);
       // The volume may be from a request that was interrupted before its record was durable.
       await this.#disk.syncDirectory(join(this.#directory, volume.name));
@@ -165,6 +180,7 @@ export class LocalVolumes {
         throw new ShoalError('unavailable', `volume ${name} is being restored`);
       }
       const present = await this.find(name);
+      this.shelf.refuseFenced(name, present);
       if (present !== undefined) await this.links.requireTarget(present);
       if (demands?.isExpected === true) await this.#requireData(name, present);
       if (present?.damage !== undefined) {
@@ -187,13 +203,14 @@ export class LocalVolumes {
     await this.links.beginSharing();
     await this.#mutex.run(name, async () => {
       const present = await this.find(name);
+      this.shelf.refuseFenced(name, present);
       const record = { labels, options, createdAt, ownerTaskId: '' };
       if (present?.link?.target === target) {
         if (present.createdAt === createdAt && deepEqual(present.labels, labels)) return;
-        await this.#records.write(name, record);
+        await this.#records.write(name, { ...record, tracking: present.tracking });
         return this.#changed();
       }
-      const isNeeded = async (): Promise<boolean> => (this.#users.get(name) ?? 0) > 0 || isUsed();
+      const isNeeded = async (): Promise<boolean> => this.gate.isHeld(name) || isUsed();
       const hasData = present !== undefined && (await this.#mayHaveData(present));
       if (hasData || (present !== undefined && (await isNeeded()))) throw otherDataError(name);
       await this.links.create(name, target, record);
@@ -265,54 +282,8 @@ export class LocalVolumes {
     }
   }
 
-  /**
-   * Gives an empty volume its first content. `gather` writes it into an empty directory and returns
-   * whether there was any. After a crash, the volume has all of it or nothing. A volume that has
-   * content stays as it is, and so does one that `isUsed`, because its directory is replaced. A
-   * volume with a file system of its own must be mounted, see `fillInPlace`.
-   */
-  async fill(
-    volume: Volume,
-    isUsed: () => Promise<boolean>,
-    gather: (directory: string) => Promise<boolean>,
-  ): Promise<void> {
-    const { name } = volume;
-    const work = (): Promise<void> => this.#fill(volume, isUsed, gather);
-    // Each caller checks the volume itself, so the result of the previous one does not matter.
-    const mine = (this.#fillings.get(name) ?? Promise.resolve()).then(work, work);
-    this.#fillings.set(name, mine);
-    try {
-      await mine;
-    } finally {
-      if (this.#fillings.get(name) === mine) this.#fillings.delete(name);
-    }
-  }
-
-  async #fill(
-    { name, mountpoint, options, link }: Volume,
-    isUsed: () => Promise<boolean>,
-    gather: (directory: string) => Promise<boolean>,
-  ): Promise<void> {
-    const isTaken = async (): Promise<boolean> =>
-      (await this.#disk.hasEntries(mountpoint)) || (await isUsed());
-    const staging = join(this.#directory, name, stagingDirectory);
-    if (hasFileSystem(options) || link !== undefined) {
-      return fillInPlace({ mountpoint, notes: staging }, isUsed, gather);
-    }
-    if (await isTaken()) return;
-    await this.#disk.removeUntrusted([staging]);
-    await this.#disk.makeDirectory(staging, 0o755);
-    try {
-      if (!(await gather(staging))) return;
-      await syncFilling(this.#disk, staging);
-      // Gathering takes time: a container may have mounted the directory in the meantime.
-      if (await isTaken()) return;
-      await this.#disk.rename(staging, mountpoint);
-      await this.#disk.syncDirectory(join(this.#directory, name));
-    } finally {
-      await this.#disk.removeUntrusted([staging]);
-    }
-  }
+  /** Gives an empty volume its first content. */
+  readonly fill: Fillings['fill'] = (...args) => this.#fillings.fill(...args);
 
   /** Bytes of the volume's files. This reads the whole directory tree. */
   bytes({ mountpoint }: Volume): Promise<number> {
@@ -326,9 +297,11 @@ export class LocalVolumes {
   async remove(name: string, usedBy: readonly string[]): Promise<void> {
     return this.#mutex.run(name, async () => {
       const volume = await this.inspect(name);
-      const isNeeded = (this.#users.get(name) ?? 0) > 0;
-      if (usedBy.length > 0 || isNeeded) {
-        const users = usedBy.length > 0 ? usedBy.join(', ') : 'a container that is being created';
+      this.shelf.refuseRemoval(volume);
+      if (usedBy.length > 0 || this.gate.isHeld(name)) {
+        const isRead = this.gate.isHeld(name, 'read');
+        const holder = isRead ? 'a backup or a move' : 'a container that is being created';
+        const users = usedBy.length > 0 ? usedBy.join(', ') : holder;
         throw new ShoalError('already_exists', `remove ${name}: volume is in use - [${users}]`);
       }
       await this.links.removeData(volume);
@@ -344,7 +317,7 @@ export class LocalVolumes {
     await this.#fileSystems.unmount(folder);
     // The record goes last, so that after a failure the volume still exists and can be removed
     // again.
-    const contents = [dataDirectory, stagingDirectory, replacementDirectory];
+    const contents = [dataDirectory, fillingDirectory, replacementDirectory];
     await this.#disk.removeUntrusted(contents.map((name) => join(folder, name)));
     if (isNoted) await this.#noteRemoval(name);
     await this.#disk.removeTree(folder);
@@ -362,7 +335,7 @@ export class LocalVolumes {
 
   /**
    * Mounts the file systems of these volumes and keeps them mounted during `work`. They stay mounted
-   * until `unmountUnused`.
+   * until `unmountUnused`. Waits while one is frozen, and throws a `FencedError` if one is fenced.
    */
   async use<T>(names: readonly string[], work: () => Promise<T>): Promise<T> {
     const release = await this.hold(names);
@@ -374,22 +347,20 @@ export class LocalVolumes {
   }
 
   /** Like `use`, until the result is called. */
-  async hold(names: readonly string[]): Promise<() => void> {
-    const change = (by: number): void => {
-      for (const name of names) this.#users.set(name, (this.#users.get(name) ?? 0) + by);
-    };
-    change(1);
+  async hold(names: readonly string[], access: VolumeAccess = 'write'): Promise<() => void> {
+    const leave = await this.gate.enter(names, access);
     try {
-      for (const name of names) await this.#mutex.run(name, () => this.#mount(name));
+      for (const name of names) await this.#mutex.run(name, () => this.#mount(name, access));
     } catch (error) {
-      change(-1);
+      leave();
       throw error;
     }
-    return () => change(-1);
+    return leave;
   }
 
-  async #mount(name: string): Promise<void> {
+  async #mount(name: string, access: VolumeAccess): Promise<void> {
     const volume = await this.find(name);
+    if (access === 'write') await this.shelf.admitWriter(name, volume);
     if (volume === undefined) return;
     await this.links.requireTarget(volume);
     if (volume.damage !== undefined) {
@@ -433,7 +404,7 @@ export class LocalVolumes {
   async #discard(name: string, { isUsed }: Replacing): Promise<void> {
     try {
       await this.#mutex.run(name, async () => {
-        if ((await this.find(name)) === undefined || (this.#users.get(name) ?? 0) > 0) return;
+        if ((await this.find(name)) === undefined || this.gate.isHeld(name)) return;
         if (!(await isUsed())) await this.#delete(name, false);
       });
     } catch (error) {
@@ -472,7 +443,7 @@ export class LocalVolumes {
       try {
         await this.#mutex.run(name, async () => {
           // A container that is being started is a user here until it is one for `readUsed`.
-          if ((this.#users.get(name) ?? 0) > 0 || (await readUsed()).has(name)) return;
+          if (this.gate.isHeld(name) || (await readUsed()).has(name)) return;
           await this.#fileSystems.unmount(mountpoint);
         });
       } catch (error) {

@@ -27,6 +27,7 @@ import {
   renderResolvConf,
 } from '#machine/network/resolver/resolv-conf';
 import type { ContainerInfo, ImageInfo, MountRequest, Runtime } from '#machine/runtime/types';
+import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { removedLogMs } from '#proto/model/logging/removed-log';
@@ -62,6 +63,7 @@ export interface ExecutorDeps extends DefaultsDeps, ListeningDeps {
   readonly copier: ImagePullerDeps['copier'];
   readonly network: TaskNetwork;
   readonly taskFiles: TaskFiles;
+  readonly volumes: { readonly gate: Pick<VolumeGate, 'probe'> };
   readonly dependencies: DependencyStore;
   readonly clock: Clock;
   readonly log: Logger;
@@ -248,10 +250,12 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const status = isStarting ? 'starting' : 'healthy';
     const first = this.#health.get(id) ?? { status, failures: 0, probes: [] };
     this.#health.set(id, first);
+    const { runtime, volumes } = this.#deps;
     return {
       clock: this.#deps.clock,
       limiter: this.#probes,
-      exec: (command, timeoutMs) => this.#deps.runtime.containers.exec(id, command, timeoutMs),
+      exec: (command, timeoutMs) => runtime.containers.exec(id, command, timeoutMs),
+      outsideFreezes: (probe, signal) => volumes.gate.probe(id, probe, signal),
       onProbe: (state, probe) => {
         const before = this.#health.get(id) ?? first;
         const after = afterReport(before, state, probe);

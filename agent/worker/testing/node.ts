@@ -188,6 +188,7 @@ export class Node {
     const roots = { dataRoot: '/data', execRoot: '/run' };
     const runCommand = async () => ({ code: 0, stdout: '', stderr: '' });
     const containers = new ContainerExecutor({
+      volumes,
       copier: noCopies,
       ...shared,
       runtime,

@@ -8,6 +8,7 @@ import { explain, isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import type { ContainerInfo, Runtime } from '../../runtime/types.ts';
+import type { VolumeGate } from '../../volumes/gate.ts';
 import {
   afterReport,
   type HealthCheck,
@@ -22,6 +23,7 @@ const retryMs = 1_000;
 
 export interface HealthWatchDeps {
   readonly runtime: Pick<Runtime, 'containers' | 'emit'>;
+  readonly volumes: { readonly gate: Pick<VolumeGate, 'probe'> };
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -91,11 +93,12 @@ export class HealthWatch {
   }
 
   #proberDeps(id: string, watched: Watched): ProberDeps {
-    const { clock, runtime } = this.#deps;
+    const { clock, runtime, volumes } = this.#deps;
     return {
       clock,
       limiter: this.#probes,
       exec: (command, timeoutMs) => runtime.containers.exec(id, command, timeoutMs),
+      outsideFreezes: (probe, signal) => volumes.gate.probe(id, probe, signal),
       onProbe: (state, probe) => {
         // An unhealthy container stays unhealthy until a check succeeds.
         const isStill = state.status === 'starting' && watched.report.status === 'unhealthy';

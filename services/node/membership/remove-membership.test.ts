@@ -26,6 +26,7 @@ function setUp() {
   const machine = {
     runtime,
     volumes,
+    volumeWork: { releaseAll: async (): Promise<void> => undefined },
     edgeProxy: new ModelProxy(),
     taskFiles: new TaskFiles(paths, {
       ...parts,
@@ -68,6 +69,13 @@ test('node: leaves while a tunnel cannot be removed → fails and keeps its stat
   assert.deepEqual(memory.paths(), [paths.nodeState]);
   await removeSwarm(paths, deps, true);
   assert.deepEqual(memory.paths(), []);
+});
+
+test('node: leaves while a fence cannot be lifted → fails and keeps its state', async () => {
+  const { memory, machine, deps } = setUp();
+  machine.volumeWork.releaseAll = () => Promise.reject(new ShoalError('unavailable', 'read-only'));
+  await assert.rejects(removeSwarm(paths, deps, false), /volumes may still be locked.*read-only/);
+  assert.deepEqual(memory.paths(), [paths.nodeState]);
 });
 
 test('node: leaves while it serves routes → the proxy ends and no keys stay', async (t) => {

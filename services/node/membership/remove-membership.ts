@@ -75,6 +75,7 @@ export interface RemoveSwarmDeps extends RemoveMembershipDeps {
     readonly runtime: Runtime;
     readonly edgeProxy: Pick<EdgeProxy, 'apply'>;
     readonly taskFiles: Pick<TaskFiles, 'removeStrays'>;
+    readonly volumeWork: { releaseAll(): Promise<void> };
     readonly standalone: { has(id: string): boolean };
     readonly networks: { leave(): Promise<void>; removeTunnels(): Promise<void> };
   };
@@ -96,6 +97,10 @@ export async function removeSwarm(
     failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
   });
   await removeTaskContainers(machine).catch(failed);
+  await machine.volumeWork.releaseAll().catch((error: unknown) => {
+    const why = `volumes may still be locked for a move or a restore (${explain(error)})`;
+    failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
+  });
   await machine.networks.leave();
   await machine.networks.removeTunnels().catch((error: unknown) => {
     const why = `networks of the swarm may still be open (${explain(error)})`;

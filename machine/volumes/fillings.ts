@@ -1,0 +1,63 @@
+/** Gives empty volumes their first content. */
+import { join } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
+import { KeyedMutex } from '#lib/keyed-mutex';
+import { hasFileSystem } from '#proto/model/validate/volume-options';
+import { fillInPlace, syncFilling } from './fill-in-place.ts';
+import type { Volume } from './records.ts';
+
+/** The first content of a volume is collected here, where no container can see it. */
+export const fillingDirectory = '_data.new';
+
+export class Fillings {
+  readonly #directory: string;
+  readonly #disk: Disk;
+  readonly #mutex = new KeyedMutex();
+
+  /** `directory` is that of all volumes. */
+  constructor(directory: string, disk: Disk) {
+    this.#directory = directory;
+    this.#disk = disk;
+  }
+
+  /**
+   * `gather` writes the content into an empty directory and returns whether there was any. After a
+   * crash, the volume has all of it or nothing. A volume that has content stays as it is, and so
+   * does one that `isUsed`, because its directory is replaced. A volume with a file system of its
+   * own must be mounted, see `fillInPlace`.
+   */
+  fill(
+    volume: Volume,
+    isUsed: () => Promise<boolean>,
+    gather: (directory: string) => Promise<boolean>,
+  ): Promise<void> {
+    // Each caller checks the volume itself, so the result of the previous one does not matter.
+    return this.#mutex.run(volume.name, () => this.#fill(volume, isUsed, gather));
+  }
+
+  async #fill(
+    { name, mountpoint, options, link }: Volume,
+    isUsed: () => Promise<boolean>,
+    gather: (directory: string) => Promise<boolean>,
+  ): Promise<void> {
+    const isTaken = async (): Promise<boolean> =>
+      (await this.#disk.hasEntries(mountpoint)) || (await isUsed());
+    const staging = join(this.#directory, name, fillingDirectory);
+    if (hasFileSystem(options) || link !== undefined) {
+      return fillInPlace({ mountpoint, notes: staging }, isUsed, gather);
+    }
+    if (await isTaken()) return;
+    await this.#disk.removeUntrusted([staging]);
+    await this.#disk.makeDirectory(staging, 0o755);
+    try {
+      if (!(await gather(staging))) return;
+      await syncFilling(this.#disk, staging);
+      // Gathering takes time: a container may have mounted the directory in the meantime.
+      if (await isTaken()) return;
+      await this.#disk.rename(staging, mountpoint);
+      await this.#disk.syncDirectory(join(this.#directory, name));
+    } finally {
+      await this.#disk.removeUntrusted([staging]);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+/** Runs the command that prepares a task for a backup, such as the dump of a database. */
+import { within } from '#lib/clock';
+import { isShoalError, messageOf, ShoalError } from '#lib/errors';
+import { abortable, ignoreRejection } from '#lib/signal';
+import { printable } from '#lib/text/printable';
+import { taskIdLabel } from '#proto/model/task-name';
+import type { ContainerProcess } from '../../runtime/process.ts';
+import type { ContainerInfo } from '../../runtime/types.ts';
+import type { WorkDeps } from './types.ts';
+
+/** Enough for the dump of a database that fits on one node. */
+export const beforeMsMax = 60 * 60_000;
+/** The error goes into events and tables. Programs print the reason of a failure last. */
+const outputBytesMax = 400;
+/** A child that the command has left running may keep its output open. */
+const outputWaitMs = 1_000;
+
+type Deps = Pick<WorkDeps, 'clock' | 'runtime' | 'volumeHost'>;
+
+/** Throws unless the command ends with 0. The errors do not quote it: it may have a password. */
+export async function runBefore(
+  command: string,
+  taskId: string,
+  deps: Deps,
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock, runtime, volumeHost } = deps;
+  const all = await runtime.containers.list();
+  const container = all.find(({ labels }) => labels[taskIdLabel] === taskId);
+  if (container?.state !== 'running') {
+    const state = container?.state === 'paused' ? 'is paused' : 'does not run';
+    throw failure(`cannot run: task ${container?.name ?? printable(taskId)} ${state}`);
+  }
+  signal.throwIfAborted();
+  const process = await start(command, container, deps);
+  let tail = Buffer.alloc(0);
+  const read = async (): Promise<void> => {
+    for await (const { data } of process.output) {
+      tail = Buffer.concat([tail, data.subarray(-outputBytesMax)]).subarray(-outputBytesMax);
+    }
+  };
+  const reading = ignoreRejection(read());
+  let code: number | undefined;
+  try {
+    code = await within(clock, beforeMsMax, abortable(process.exit, signal));
+    if (code === 0) return;
+    if (code !== undefined) await within(clock, outputWaitMs, Promise.allSettled([reading]));
+  } finally {
+    process.output.close();
+    if (code === undefined) volumeHost?.killProcess(process.pid);
+  }
+  const how =
+    code === undefined ? `was killed after ${beforeMsMax / 60_000} minutes` : `ended with ${code}`;
+  const output = printable(
+    tail
+      .toString()
+      .trim()
+      .replace(/\s*\n\s*/g, ' | '),
+  );
+  throw failure(`${how} in task ${container.name}${output === '' ? '' : `: ${output}`}`);
+}
+
+async function start(
+  command: string,
+  { id, name }: ContainerInfo,
+  { runtime }: Deps,
+): Promise<ContainerProcess> {
+  try {
+    return await runtime.containers.startProcess(id, {
+      ...{ command: ['/bin/sh', '-c', command], env: [], workingDirectory: '', user: '' },
+      ...{ hasTerminal: false, isPrivileged: false },
+      streams: { stdin: false, stdout: true, stderr: true },
+    });
+  } catch (error) {
+    if (!isShoalError(error) || error.code === 'unavailable') throw error;
+    throw failure(`cannot be started with /bin/sh in task ${name}: ${messageOf(error)}`);
+  }
+}
+
+function failure(what: string): ShoalError {
+  return new ShoalError('failed_precondition', `the command of shoal.backup.before ${what}`);
+}

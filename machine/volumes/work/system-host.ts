@@ -1,0 +1,80 @@
+/** The programs of a real host that moves and backups need besides rsync and restic. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { explain, hasCode, ShoalError } from '#lib/errors';
+import type { VolumeHost } from './types.ts';
+
+/**
+ * Waits for a line, and thaws the containers if the input ends or the time is over instead. It goes
+ * through containerd, whose shims would otherwise take the containers for paused from then on.
+ */
+const guardScript = `
+trap '' HUP INT TERM
+seconds=$1 address=$2 namespace=$3
+shift 3
+[ "$(timeout -s KILL "$seconds" head -n 1)" = thawed ] && exit
+for id; do timeout -s KILL "$seconds" ctr -a "$address" -n "$namespace" tasks resume "$id" & done
+wait
+`;
+
+export interface ContainerdAddress {
+  readonly socketPath: string;
+  readonly namespace: string;
+}
+
+export function systemVolumeHost({ socketPath, namespace }: ContainerdAddress): VolumeHost {
+  return {
+    measure,
+    async guardFreeze(containerIds, limitMs) {
+      const args = [String(Math.ceil(limitMs / 1000)), socketPath, namespace, ...containerIds];
+      const guard = spawn('/bin/sh', ['-c', guardScript, 'shoal-thaw', ...args], {
+        detached: true,
+        cwd: '/',
+        stdio: ['pipe', 'ignore', 'ignore'],
+      });
+      await once(guard, 'spawn').catch(cannotRun('sh'));
+      guard.unref();
+      // The guard may have ended by itself.
+      guard.stdin.on('error', () => undefined);
+      return () => void guard.stdin.end('thawed\n');
+    },
+    killProcess(pid) {
+      // The runtime gives each process a session, and so a group, of its own.
+      for (const target of pid > 1 ? [-pid, pid] : []) {
+        try {
+          process.kill(target, 'SIGKILL');
+          return;
+        } catch (error) {
+          if (!hasCode(error, 'ESRCH')) throw error;
+        }
+      }
+    },
+  };
+}
+
+/** Holes take no room, and hard links count once. Files that vanish meanwhile are left out. */
+async function measure(directory: string, signal: AbortSignal): Promise<number> {
+  const args = ['--summarize', '--one-file-system', '--block-size=1', '--', `${directory}/.`];
+  const du = spawn('du', args, {
+    stdio: ['ignore', 'pipe', 'ignore'],
+    signal,
+    killSignal: 'SIGKILL',
+  });
+  let output = '';
+  du.stdout.setEncoding('utf8').on('data', (text: string) => {
+    output += text;
+  });
+  await once(du, 'close').catch((error: unknown) => {
+    signal.throwIfAborted();
+    cannotRun('du')(error);
+  });
+  const bytes = Number.parseInt(output, 10);
+  if (Number.isSafeInteger(bytes)) return bytes;
+  throw new ShoalError('failed_precondition', `${directory} is missing or cannot be read`);
+}
+
+function cannotRun(program: string): (cause: unknown) => never {
+  return (cause) => {
+    throw new ShoalError('unavailable', `${program} cannot be run: ${explain(cause)}`, { cause });
+  };
+}
