@@ -55,6 +55,8 @@ export interface SessionDeps extends Pick<RegistrationDeps, 'runningTasks' | 'st
 export interface SessionState {
   /** The leader's address while registered. */
   readonly manager: string | undefined;
+  /** What the swarm's policy allowed at the last contact; absent if no leader has said it. */
+  readonly allowed?: readonly string[];
   /** Why there is no session; empty while there is one. */
   readonly reason: string;
   /** The node was removed, or it trusts another root than the managers: it must join again. */
@@ -89,6 +91,7 @@ export class Session {
   /** When the last session ended or the search began, on the monotonic clock. */
   #lostAtMs = Number.POSITIVE_INFINITY;
   readonly #loggedReasons = new Set<string>();
+  #allowed: readonly string[] | undefined;
   #state: SessionState = { manager: undefined, reason: 'not connected to a manager yet' };
 
   constructor(options: SessionOptions, deps: SessionDeps) {
@@ -98,7 +101,8 @@ export class Session {
   }
 
   get state(): SessionState {
-    return this.#isLasting ? { ...this.#state, isLasting: true } : this.#state;
+    const state: SessionState = this.#isLasting ? { ...this.#state, isLasting: true } : this.#state;
+    return this.#allowed === undefined ? state : { ...state, allowed: this.#allowed };
   }
 
   get #isLasting(): boolean {
@@ -347,6 +351,7 @@ export class Session {
       peer === undefined ? [] : [{ nodeId: peer.nodeId, address: peer.addr }],
     );
     if (this.#remotes.replace(managers)) listener.onManagers(managers);
+    this.#allowed = message.policy?.allowed;
     if (message.node !== undefined) listener.onNode(message.node);
     if (message.rootCa.length > 0) listener.onRootCa(message.rootCa);
   }

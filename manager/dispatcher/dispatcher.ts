@@ -374,8 +374,7 @@ export class Dispatcher {
   #message(session: Session): SessionMessage {
     const { store, managers } = this.#deps;
     const node = mustGetNode(store.view, session.nodeId);
-    const rootCa = store.view.cluster.all()[0]?.rootCa?.caCert ?? new Uint8Array(0);
-    return sessionMessage(session, node, managers(), rootCa);
+    return sessionMessage(session, node, managers(), store.view.cluster.all()[0]);
   }
 
   /**

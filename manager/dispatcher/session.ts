@@ -3,8 +3,9 @@
  * leader change agents register again, and old session ids are invalid.
  */
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
-import type { Node, SessionMessage, WeightedPeer } from '#proto/gen/swarm';
+import type { Cluster, Node, SessionMessage, WeightedPeer } from '#proto/gen/swarm';
 import { SessionMessage as SessionMessageType } from '#proto/gen/swarm';
+import { allowedBy } from '#proto/model/host-access/policy';
 import { AssignmentSet } from './assignment-set.ts';
 
 /** One of a session's streams. A node may open it again, which ends the previous one. */
@@ -74,19 +75,21 @@ export class Session {
   }
 }
 
-/** Builds the message that tells an agent about its node and the managers. */
+/** Builds the message that tells an agent about its node, the managers and the policy. */
 export function sessionMessage(
   session: Session,
   node: Node,
   managers: readonly WeightedPeer[],
-  rootCa: Uint8Array,
+  cluster: Cluster | undefined,
 ): SessionMessage {
-  return SessionMessageType.create({ sessionId: session.id, node, managers, rootCa });
+  const rootCa = cluster?.rootCa?.caCert ?? new Uint8Array(0);
+  const policy = { allowed: allowedBy(cluster?.spec?.annotations?.labels) };
+  return SessionMessageType.create({ sessionId: session.id, node, managers, rootCa, policy });
 }
 
 /** The parts of a session message that an agent acts on, which exclude the node's own status. */
 export function fingerprint(message: SessionMessage): string {
-  const { node, managers, rootCa } = message;
+  const { node, managers, rootCa, policy } = message;
   const info = {
     spec: node?.spec,
     role: node?.role,
@@ -94,6 +97,7 @@ export function fingerprint(message: SessionMessage): string {
     gatewaySubnet: node?.gatewaySubnet,
     managers: managers.map(({ peer, weight }) => [peer?.nodeId, peer?.addr, weight]),
     rootCa: Buffer.from(rootCa).toString('base64'),
+    policy,
   };
   return JSON.stringify(info);
 }

@@ -4687,11 +4687,22 @@ export interface SessionMessage {
   readonly networkBootstrapKeys: readonly EncryptionKey[];
   /** The root certificates to trust, in PEM; two during a root rotation. */
   readonly rootCa: Uint8Array;
+  /** A worker checks the plugins that are installed on it against this. Older managers leave it out. */
+  readonly policy: HostAccessPolicy | undefined;
 }
 export declare const SessionMessage: MessageType<SessionMessage>;
 export declare function createSessionMessage(init?: Partial<SessionMessage>): SessionMessage;
 export declare function readSessionMessage(reader: Reader, end: number): SessionMessage;
 export declare function writeSessionMessage(message: SessionMessage, writer: Writer): Writer;
+
+export interface HostAccessPolicy {
+  /** The words of the cluster's label `shoal.allow`. */
+  readonly allowed: readonly string[];
+}
+export declare const HostAccessPolicy: MessageType<HostAccessPolicy>;
+export declare function createHostAccessPolicy(init?: Partial<HostAccessPolicy>): HostAccessPolicy;
+export declare function readHostAccessPolicy(reader: Reader, end: number): HostAccessPolicy;
+export declare function writeHostAccessPolicy(message: HostAccessPolicy, writer: Writer): Writer;
 
 export interface HeartbeatRequest {
   readonly sessionId: string;

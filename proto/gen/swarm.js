@@ -13200,7 +13200,7 @@ export function readRunningTasks(r, end) {
 export const RunningTasks = messageType('docker.swarmkit.v1.RunningTasks', createRunningTasks, writeRunningTasks, readRunningTasks);
 
 export function createSessionMessage(init) {
-  return { sessionId: '', node: undefined, managers: [], networkBootstrapKeys: [], rootCa: emptyBytes, ...init };
+  return { sessionId: '', node: undefined, managers: [], networkBootstrapKeys: [], rootCa: emptyBytes, policy: undefined, ...init };
 }
 export function writeSessionMessage(m, w) {
   if (m.sessionId !== '') w.uint32(10).string(m.sessionId);
@@ -13208,6 +13208,7 @@ export function writeSessionMessage(m, w) {
   for (const v of m.managers) writeWeightedPeer(v, w.uint32(26).fork()).ldelim();
   for (const v of m.networkBootstrapKeys) writeEncryptionKey(v, w.uint32(34).fork()).ldelim();
   if (m.rootCa.length > 0) w.uint32(42).bytes(m.rootCa);
+  if (m.policy !== undefined) writeHostAccessPolicy(m.policy, w.uint32(8002).fork()).ldelim();
   return w;
 }
 export function readSessionMessage(r, end) {
@@ -13235,6 +13236,10 @@ export function readSessionMessage(r, end) {
         m.rootCa = readBytes(r);
         break;
       }
+      case 1000: {
+        m.policy = readHostAccessPolicy(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -13242,6 +13247,30 @@ export function readSessionMessage(r, end) {
   return m;
 }
 export const SessionMessage = messageType('docker.swarmkit.v1.SessionMessage', createSessionMessage, writeSessionMessage, readSessionMessage);
+
+export function createHostAccessPolicy(init) {
+  return { allowed: [], ...init };
+}
+export function writeHostAccessPolicy(m, w) {
+  for (const v of m.allowed) w.uint32(10).string(v);
+  return w;
+}
+export function readHostAccessPolicy(r, end) {
+  const m = createHostAccessPolicy();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.allowed.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HostAccessPolicy = messageType('docker.swarmkit.v1.HostAccessPolicy', createHostAccessPolicy, writeHostAccessPolicy, readHostAccessPolicy);
 
 export function createHeartbeatRequest(init) {
   return { sessionId: '', stop: undefined, ...init };
