@@ -24,7 +24,7 @@ import { nodePlatform, type Platform } from '../images/registry-client/platform.
 import { RegistryQueries } from '../images/registry-client/queries.ts';
 import { type RegistrySettings, registrySettings } from '../images/registry-client/settings.ts';
 import { RegistryCircuitBreaker } from '../images/registry-client/transport/circuit-breaker.ts';
-import { RegistryClient } from '../images/registry-client/transport/http.ts';
+import { type Fetch, RegistryClient } from '../images/registry-client/transport/http.ts';
 import { LookupLimiter } from '../images/registry-client/transport/lookup.ts';
 import { createImageTransfers, type ImageTransfers } from '../images/transfer/transfers.ts';
 import { ImageViews } from '../images/view.ts';
@@ -63,6 +63,8 @@ const run = promisify(execFile);
 const versionWaitMsMax = 5_000;
 /** containerd's namespace for our images and containers. */
 const namespace = 'shoal';
+/** Plugins have their own, so that they count neither as containers nor as images. */
+const pluginNamespace = 'shoal-plugins';
 const mountFolderIn = (execRoot: string): string => join(execRoot, 'image-mounts');
 
 export interface ContainerdRuntimeOptions {
@@ -86,9 +88,24 @@ export interface ContainerdRuntimeDeps {
   readonly logger: Logger;
 }
 
+/** What plugins use of the runtime. */
+export interface PluginHost extends Pick<NodeProbe, 'info' | 'cgroups'> {
+  /** To the namespace of plugins. It is opened at the first call. */
+  readonly connection: () => Connection;
+  readonly registries: {
+    readonly settings: RegistrySettings;
+    readonly fetch: Fetch;
+    readonly platform: Platform;
+  };
+  readonly cgroupParent: string;
+  /** Aborts when the runtime is closed. */
+  readonly signal: AbortSignal;
+}
+
 /** What `open` has set up and found out before it creates the runtime. */
 interface OpenedDeps extends ContainerdRuntimeDeps, NodeProbe {
   readonly connection: Connection;
+  readonly socketPath: string;
   readonly shims: ShimExits;
   readonly daemon: PrivateContainerd | undefined;
   readonly snapshotter: string;
@@ -107,6 +124,7 @@ export class ContainerdRuntime implements Runtime {
   readonly containers: Containers;
   readonly registries: Registries & TagDigests;
   readonly features: RuntimeFeatures;
+  readonly pluginHost: PluginHost;
   /** The private containerd; undefined when a socket was given. */
   readonly daemon: PrivateContainerd | undefined;
   readonly #client: RegistryClient;
@@ -115,6 +133,7 @@ export class ContainerdRuntime implements Runtime {
   readonly #containers: ContainerdContainers;
   readonly #deps: OpenedDeps;
   readonly #listeners = new Set<(event: RuntimeEvent) => void>();
+  #pluginConnection: Connection | undefined;
   #loops: readonly (Promise<void> | undefined)[] = [];
   /** Undefined once they were taken. */
   #earlyEvents: RuntimeEvent[] | undefined = [];
@@ -132,6 +151,11 @@ export class ContainerdRuntime implements Runtime {
     const { fetch } = this.#client;
     const registryAccess = { fetch, breaker: new RegistryCircuitBreaker(fetch, deps.clock) };
     this.registries = new RegistryQueries(registries, registryAccess);
+    this.pluginHost = {
+      ...{ info, cgroups: deps.cgroups, cgroupParent, signal },
+      connection: () => this.#connectPlugins(),
+      registries: { settings: registries, fetch, platform },
+    };
 
     const views = new ImageViews({ snapshotter, mountFolder: mountFolderIn(execRoot) }, deps);
     const users = new ImageUsers(views);
@@ -196,7 +220,7 @@ export class ContainerdRuntime implements Runtime {
       const node = await probeNode(platform.architecture, '/', loadWithParser);
       for (const warning of node.warnings) deps.logger.warn(warning);
       await mkdir(mountFolderIn(options.execRoot), { recursive: true, mode: 0o700 });
-      const opened = { connection, shims, daemon, snapshotter, platform, stopping };
+      const opened = { connection, socketPath, shims, daemon, snapshotter, platform, stopping };
       const runtime = new ContainerdRuntime(options, { ...deps, ...node, ...opened });
       await runtime.#start(isWaiting);
       return runtime;
@@ -232,6 +256,13 @@ export class ContainerdRuntime implements Runtime {
     this.#loops = [copyingLogs, feed.run(signal), this.daemon?.supervise(signal)];
   }
 
+  #connectPlugins(): Connection {
+    const { socketPath, stopping } = this.#deps;
+    stopping.signal.throwIfAborted();
+    this.#pluginConnection ??= new Connection({ socketPath, namespace: pluginNamespace });
+    return this.#pluginConnection;
+  }
+
   watch(listener: (event: RuntimeEvent) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -260,6 +291,7 @@ export class ContainerdRuntime implements Runtime {
     this.#deps.stopping.abort(new ShoalError('cancelled', 'the container runtime was closed'));
     await Promise.all([...this.#loops, this.#forwarders.close()]);
     this.#deps.connection.close();
+    this.#pluginConnection?.close();
     await this.#client.close();
   }
 

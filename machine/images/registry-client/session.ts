@@ -29,6 +29,8 @@ export interface RepositoryRequest extends Pick<HttpRequest, 'headers' | 'method
 
 export interface RegistryDeps {
   readonly fetch: Fetch;
+  /** Tokens are also requested for the scope `repository(CLASS):…`. */
+  readonly repositoryClass?: string;
 }
 
 export class RepositorySession {
@@ -84,7 +86,11 @@ export class RepositorySession {
   async #authorize(challengeHeader: string, source: string, signal: AbortSignal): Promise<void> {
     const { insecure, registry } = this.#endpoint;
     const action = this.#action;
-    const own = `repository:${this.#reference.path}:${action === 'push' ? 'pull,push' : 'pull'}`;
+    const access = `${this.#reference.path}:${action === 'push' ? 'pull,push' : 'pull'}`;
+    const { repositoryClass } = this.#deps;
+    const ofClass =
+      repositoryClass === undefined ? '' : ` repository(${repositoryClass}):${access}`;
+    const own = `repository:${access}${ofClass}`;
     const scope = source === '' ? own : `${own} repository:${source}:pull`;
     const { subject } = this;
     const input = { challengeHeader, auth: this.#auth, scope, subject, action, insecure, registry };
