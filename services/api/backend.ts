@@ -18,6 +18,7 @@ import type { ImageTransfers } from '#machine/images/transfer/transfers';
 import type { Bridges } from '#machine/network/bridge/bridges';
 import type { BridgeAddresses } from '#machine/network/networks';
 import type { AttachmentRequest, NetworkAttachments } from '#machine/network/table-source';
+import type { Plugins } from '#machine/plugins/plugins';
 import type { Registries, Runtime } from '#machine/runtime/types';
 import type { VolumeArchives } from '#machine/volumes/volume-archives';
 import type { LocalVolumes } from '#machine/volumes/volumes';
@@ -260,6 +261,10 @@ export interface Backend {
   readonly disk?: NodeDisk;
   volumes(): Promise<readonly VolumeInfo[]>;
   readonly localVolumes: Pick<LocalVolumes, 'create' | 'inspect' | 'remove' | 'bytes' | 'watch'>;
+  /** The volume plugins that are installed on this node. */
+  readonly plugins?: Plugins;
+  /** What the swarm's policy allows, as the leader has told this node; undefined if it has not. */
+  readonly allowedHostAccess?: () => readonly string[] | undefined;
   readonly volumeArchives: Pick<VolumeArchives, 'backup' | 'restore'>;
   /** Addresses of the node's own network; undefined before its first container. */
   bridge(): Promise<BridgeAddresses | undefined>;

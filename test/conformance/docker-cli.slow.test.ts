@@ -264,7 +264,7 @@ describe('docker client', { skip }, () => {
 
   test('unsupported commands → error exit code with the reason', async () => {
     const cases: readonly [string[], RegExp][] = [
-      [['plugin', 'install', 'x'], /plugins are not available/],
+      [['plugin', 'enable', 'x'], /cannot run plugins/],
       [['service', 'create', '-d', '--network', 'nope', 'busybox'], /network nope not found/],
       [['pull', 'nope'], /nope(:latest)? not found/],
       [['inspect', 'nope'], /No such object: nope|no such object: nope/i],

@@ -26,6 +26,7 @@ export const auditedRoutes: Readonly<Record<string, Kind>> = {
   'GET /shoal/v1/takeover': ['takeover', 'read'],
   'POST /shoal/v1/takeover/sync': ['takeover', 'sync'],
   'POST /shoal/v1/takeover/compare': ['takeover', 'compare'],
+  'POST /shoal/v1/plugins/adopt': ['takeover', 'adopt-plugin'],
   'GET /swarm/unlockkey': ['cluster', 'read-unlock-key'],
 };
 
@@ -34,7 +35,9 @@ function changesNode({ verb, pattern }: Route): boolean {
   if (verb === 'GET' || verb === 'HEAD' || /\/(wait|resize)$/.test(pattern)) return false;
   if (/^\/shoal\/v1\/takeover\/(containers|networks|port|settings|steps)\b/.test(pattern))
     return true;
-  return /^\/(containers|images|volumes|build|grpc|session|commit|swarm\/leave)\b/.test(pattern);
+  return /^\/(containers|images|volumes|plugins|build|grpc|session|commit|swarm\/leave)\b/.test(
+    pattern,
+  );
 }
 
 /** Arguments may hold passwords, so they stay in the node's log, under the same id. */

@@ -111,5 +111,4 @@ export const systemRoutes: Routes = [
   route('GET', '/_ping', ping, { role: 'viewer' }),
   route('GET', '/info', info, { role: 'viewer' }),
   route('GET', '/version', version, { role: 'viewer' }),
-  route('GET', '/plugins', () => json([]), { role: 'viewer' }),
 ];
