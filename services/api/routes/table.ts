@@ -38,6 +38,7 @@ import { takeoverSettingsRoutes } from './node/takeover-settings.ts';
 import { takeoverStepRoutes } from './node/takeover-steps.ts';
 import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
+import { pluginRoutes } from './plugins/plugins.ts';
 import { storageRoutes } from './storage/routes.ts';
 import { takeoverRecordRoutes } from './takeover/records.ts';
 import { unsupportedRoutes } from './unsupported.ts';
@@ -45,6 +46,7 @@ import { unsupportedRoutes } from './unsupported.ts';
 export const routeTable: Routes = withAudit([
   ...systemRoutes,
   ...unsupportedRoutes,
+  ...pluginRoutes,
   ...swarmRoutes,
   ...backupRoutes,
   ...takeoverMemberRoutes,
