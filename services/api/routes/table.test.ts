@@ -40,7 +40,7 @@ test("routes: every path of Docker's API → an answer or a reason, never 405 or
   }
 });
 
-test('unsupported routes: → a reason; a plugin → not found, so that a search continues', async () => {
+test('unsupported routes: → a reason', async () => {
   const router = new Router(unsupportedRoutes);
   const outcome = async (method: string, path: string): Promise<string> => {
     const { route, params } = router.find(method, path);
@@ -53,11 +53,7 @@ test('unsupported routes: → a reason; a plugin → not found, so that a search
     }
     return 'answered';
   };
-  assert.match(await outcome('POST', '/plugins/pull'), /^unimplemented: plugins are not/);
-  assert.match(
-    await outcome('GET', '/plugins/a/b:1/json'),
-    /^not_found: plugin "a\/b:1" not found/,
-  );
+  assert.match(await outcome('PUT', '/volumes/x'), /^unimplemented: cluster volumes are not/);
 });
 
 test('routes: a container with the name of an image → 404, so that `inspect` tries images', () => {
