@@ -46,7 +46,7 @@ export interface Upload extends SnapshotLabels {
   /** Its last name should be `_data`: a plain `restic restore` creates a directory of that name. */
   readonly directory: string;
   readonly timeMs: number;
-  /** Containers write to the directory, so a file that vanishes is no error. */
+  /** Containers write to the directory, so a file that vanishes is not an error. */
   readonly isLive?: boolean;
 }
 
@@ -57,8 +57,6 @@ export interface Download {
    * parent must exist, and also gets the work directory `DIRECTORY.restic`. Nothing is synced.
    */
   readonly directory: string;
-  /** Names the cluster in locks. Without it, a dead lock of the cluster counts as a stranger's. */
-  readonly clusterId?: string;
 }
 
 export interface StateUpload {
@@ -102,11 +100,12 @@ export type OnProgress = (doneBytes: number, totalBytes: number) => void;
  * - `unavailable`: anything else
  *
  * `forget` and `prune` need the repository for themselves. While one of them runs, the cluster must
- * not upload or download on any other node, and the reverse: a call takes a conflicting lock of its
- * own cluster for the remains of a killed restic, and removes it. Calls in one process take turns.
+ * not upload on any other node, and the reverse: a call takes a conflicting lock of its own cluster
+ * for the remains of a killed restic, and removes it. Calls in one process take turns. Calls that
+ * only read take no lock; a download may fail during a prune, but never gives wrong data.
  */
 export interface Repositories {
-  /** Returns the version of restic, or '' if it is not installed. It looks anew each time. */
+  /** Returns the version of restic, or '' if it is not installed. It looks again at each call. */
   version(): Promise<string>;
   /** Opens the repository. Creates it if the URL has none and `repositoryId` is empty. */
   initialize(

@@ -9,14 +9,15 @@ const urlCharsMax = 1024;
 const forms =
   's3:https://HOST/BUCKET[/PATH], sftp:USER@HOST:PATH, sftp://USER@HOST:PORT//PATH, rest:https://HOST/[PATH] or an absolute path';
 
-const host = String.raw`(?:[A-Za-z0-9_][\w.-]*|\[[0-9A-Fa-f:.]+\])`;
+const name = String.raw`\w[\w.-]*`;
+const host = String.raw`(?:${name}|\[[0-9A-Fa-f:.]+\])`;
 const port = String.raw`(?::(?<port>\d{1,5}))?`;
 const user = String.raw`(?:\w[\w.@-]*@)?`;
 
 const patterns: Readonly<Record<Exclude<StorageKind, 'directory'>, RegExp>> = {
   s3: new RegExp(`^s3:(?:https?://|//)?${host}${port}/[^/?#]+(?:/[^?#]*)?$`),
   rest: new RegExp(`^rest:https?://${host}${port}(?:/[^?#]*)?$`),
-  sftp: new RegExp(`^sftp:(?://${user}${host}${port}/[^?#]+|${user}${host}:.+)$`),
+  sftp: new RegExp(`^sftp:(?://${user}${host}${port}/[^?#]+|${user}${name}:.+)$`),
 };
 
 const credentialsAdvice: Readonly<Record<keyof typeof patterns, string>> = {

@@ -1,0 +1,71 @@
+/**
+ * Reads snapshots back. It takes no lock, so that neither a dead lock nor credentials that only
+ * allow reading stand in the way of a recovery. restic checks all data against its hashes.
+ */
+import { mkdir, readdir, rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ownerOnly } from '../disk/disk.ts';
+import { removeTrees } from '../disk/remove-trees.ts';
+import { digHoles } from './holes.ts';
+import { problem, shortId } from './problems.ts';
+import { isAtLeast } from './program.ts';
+import type { Session } from './session.ts';
+import { type StoredSnapshot, stateFileName } from './tags.ts';
+import type { Download, OnProgress } from './types.ts';
+
+const sparseSince = '0.15.0';
+/** As for the file of `shoal cluster restore`. */
+const stateBytesMax = 512 * 1024 * 1024;
+
+async function find(session: Session, id: string, isState: boolean): Promise<StoredSnapshot> {
+  const found = (await session.snapshots()).find(
+    ({ snapshot }) => snapshot.id === id && (snapshot.volumeId === '') === isState,
+  );
+  if (found !== undefined) return found;
+  const what = isState ? "the cluster's state" : 'a volume';
+  throw problem('not_found', session.repository, `there is no backup ${shortId(id)} of ${what}`);
+}
+
+export async function downloadVolume(
+  session: Session,
+  { snapshotId, directory }: Download,
+  onProgress?: OnProgress,
+): Promise<void> {
+  const { snapshot, hasHoles } = await find(session, snapshotId, false);
+  const { sizeBytes } = snapshot;
+  const work = `${directory}.restic`;
+  const isSparse = hasHoles && isAtLeast(session.version, sparseSince);
+  await removeTrees([work]);
+  try {
+    await mkdir(work, ownerOnly.directory);
+    const args = ['restore', snapshot.id, '--no-lock', '--target', work];
+    const exit = await session.run([...args, ...(isSparse ? ['--sparse'] : [])], {
+      isUrgent: true,
+      onLine: () => undefined,
+      // Old versions go on after such an error, and then report success.
+      isFatal: (line) => line.startsWith('ignoring error for '),
+      // Versions before 0.16 report no progress.
+      onWritten: (bytes) => onProgress?.(Math.min(bytes, sizeBytes), sizeBytes),
+    });
+    session.outputOf(exit);
+    const [root, ...others] = await readdir(work, { withFileTypes: true });
+    if (!root?.isDirectory() || others.length > 0) {
+      const text = `backup ${shortId(snapshot.id)} does not hold exactly one directory`;
+      throw problem('failed_precondition', session.repository, text);
+    }
+    const restored = join(work, root.name);
+    if (hasHoles && !isSparse) await digHoles(restored, `${restored}.times`, session.signal);
+    await removeTrees([directory]);
+    await rename(restored, directory);
+    onProgress?.(sizeBytes, sizeBytes);
+  } finally {
+    await removeTrees([work]);
+  }
+}
+
+export async function downloadState(session: Session, snapshotId: string): Promise<Buffer> {
+  const { snapshot } = await find(session, snapshotId, true);
+  const args = ['dump', '--no-lock', '--quiet', snapshot.id, `/${stateFileName}`];
+  const options = { isUrgent: true, outputBytesMax: stateBytesMax };
+  return session.outputOf(await session.run(args, options));
+}

@@ -1,0 +1,33 @@
+/** Finds files with holes, and makes the holes again where an old restic has written zeros. */
+import { runProgram } from '../run-program.ts';
+
+/** Holes in smaller files save too little. */
+const largeFiles = ['-xdev', '-type', 'f', '-size', '+1024k'];
+
+/** Whether a large file below the directory takes less space than its length. */
+export function hasHoles(directory: string, signal: AbortSignal): Promise<boolean> {
+  const script = `find "$@" -printf '%b %s\\n' | awk '$1 * 512 < $2 { found = 1 } END { exit !found }'`;
+  return runProgram(['sh', '-c', script, 'sh', directory, ...largeFiles], { signal }).then(
+    () => true,
+    () => false,
+  );
+}
+
+/**
+ * Frees the blocks of zeros in large files, and keeps their times in `scratchFile` meanwhile. It
+ * leaves programs alone, which would lose their capabilities. The content is right in any case, so
+ * a file system without holes is not an error.
+ */
+export async function digHoles(
+  directory: string,
+  scratchFile: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const script = `for file; do
+    touch -r "$file" "$0" && { fallocate --dig-holes "$file"; touch -r "$0" "$file"; }
+  done`;
+  const action = ['!', '-perm', '/7111', '-exec', 'sh', '-c', script, scratchFile, '{}', '+'];
+  await runProgram(['find', directory, ...largeFiles, ...action], { signal }).catch(() =>
+    signal.throwIfAborted(),
+  );
+}

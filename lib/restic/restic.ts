@@ -1,0 +1,282 @@
+/** `Repositories` with the installed restic. Nothing runs and no file exists until it is used. */
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock } from '../clock.ts';
+import { type Disk, ownerOnly } from '../disk/disk.ts';
+import { hasCode, isShoalError, messageOf, ShoalError } from '../errors.ts';
+import { treeBytes } from '../files/tree-bytes.ts';
+import type { Random } from '../random.ts';
+import { runProgram } from '../run-program.ts';
+import { connect, type Environment, NamelessFiles } from './connection.ts';
+import { checkRepository } from './credentials.ts';
+import { downloadState, downloadVolume } from './download.ts';
+import { lockGraceMs, underHostname, withoutOtherProcesses } from './locks.ts';
+import { missingRestic, problem } from './problems.ts';
+import { isAtLeast, type Program, ProgramFinder, versionMin } from './program.ts';
+import { Session } from './session.ts';
+import { seriesTags, snapshotHost, storedSnapshotOf } from './tags.ts';
+import { Turns } from './turns.ts';
+import type {
+  Download,
+  OnProgress,
+  Repositories,
+  Repository,
+  Series,
+  Snapshot,
+  StateUpload,
+  Upload,
+} from './types.ts';
+import { uploadState, uploadVolume } from './upload.ts';
+
+const defaults = {
+  /** How long the storage may be silent. */
+  patienceMs: 60_000,
+  lockGraceMs,
+  /** A larger cache is removed after its use. It holds only encrypted indexes and directories. */
+  cacheBytesMax: 1024 ** 3,
+};
+
+export interface ResticOptions extends Partial<typeof defaults> {
+  /** For the cache and for temporary files, all of which are encrypted. */
+  readonly directory: string;
+  /** The first of these that is a tmpfs holds the credentials, in files without a name. */
+  readonly memoryDirectories: readonly string[];
+}
+
+export interface ResticDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly disk: Pick<Disk, 'isInMemory' | 'removeTree'>;
+  readonly environment: Environment;
+}
+
+const periods = ['hourly', 'daily', 'weekly', 'monthly', 'yearly'] as const;
+
+export class Restic implements Repositories {
+  readonly #options: Required<ResticOptions>;
+  readonly #deps: ResticDeps;
+  readonly #finder: ProgramFinder;
+  readonly #daemonId: string;
+  /** By URL. */
+  readonly #turns = new Turns();
+  #names = 0;
+  #sessions = 0;
+  #trimmed: Promise<void> = Promise.resolve();
+  #canMarkLocks = false;
+
+  constructor(options: ResticOptions, deps: ResticDeps) {
+    this.#options = { ...defaults, ...options };
+    this.#deps = deps;
+    this.#finder = new ProgramFinder(deps.environment.PATH ?? '/usr/local/bin:/usr/bin:/bin');
+    this.#daemonId = Buffer.from(deps.random.bytes(6)).toString('hex');
+  }
+
+  async version(): Promise<string> {
+    return (await this.#finder.find())?.version ?? '';
+  }
+
+  initialize(repository: Repository, signal: AbortSignal): ReturnType<Repositories['initialize']> {
+    const work = async (session: Session) => {
+      const known = await (repository.repositoryId === '' ? session.find() : session.open());
+      if (known !== undefined) return { repositoryId: known, isNew: false };
+      session.outputOf(await session.run(['init'], { isUrgent: true }));
+      return { repositoryId: await session.open(), isNew: true };
+    };
+    // Two at once could both find no repository, and overwrite each other's key.
+    return this.#turns.run(`init ${repository.url}`, true, signal, () =>
+      this.#session(repository, signal, work),
+    );
+  }
+
+  check(repository: Repository, signal: AbortSignal): Promise<void> {
+    return this.#open(repository, signal, async () => undefined);
+  }
+
+  list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]> {
+    return this.#open(repository, signal, async (session) =>
+      (await session.snapshots()).map(({ snapshot }) => snapshot),
+    );
+  }
+
+  upload(
+    repository: Repository,
+    upload: Upload,
+    signal: AbortSignal,
+    onProgress?: OnProgress,
+  ): Promise<Snapshot> {
+    return this.#inTurn(repository, false, signal, (session) =>
+      uploadVolume(session, upload, onProgress),
+    );
+  }
+
+  download(
+    repository: Repository,
+    download: Download,
+    signal: AbortSignal,
+    onProgress?: OnProgress,
+  ): Promise<void> {
+    return this.#inTurn(repository, false, signal, (session) =>
+      downloadVolume(session, download, onProgress),
+    );
+  }
+
+  uploadState(repository: Repository, state: StateUpload, signal: AbortSignal): Promise<Snapshot> {
+    return this.#inTurn(repository, false, signal, (session) => uploadState(session, state));
+  }
+
+  downloadState(repository: Repository, snapshotId: string, signal: AbortSignal): Promise<Buffer> {
+    return this.#inTurn(repository, false, signal, (session) => downloadState(session, snapshotId));
+  }
+
+  forget(repository: Repository, series: Series, signal: AbortSignal): Promise<string[]> {
+    const { keep, clusterId } = series;
+    const tags = seriesTags({ ...series, lineage: repository.lineage ?? '' });
+    const args = [
+      ...['forget', '--json', '--host', snapshotHost, '--tag', tags.join(',')],
+      // By default, snapshots of different paths would each keep their own history.
+      ...['--group-by', 'host', `--keep-last=${Math.max(keep.last ?? 0, 1)}`],
+      ...periods.map((period) => `--keep-${period}=${keep[period] ?? 0}`),
+    ];
+    return this.#inTurn(repository, true, signal, async (session) => {
+      const exit = await session.runLocking(clusterId, args);
+      // Without any snapshot in the series, some versions print nothing.
+      if (session.outputOf(exit).toString().trim() === '') return [];
+      const groups = session.jsonOf(exit) as { remove?: unknown[] | null }[] | null;
+      const removed = (groups ?? []).flatMap(({ remove }) => remove ?? []);
+      const ids = removed.flatMap((entry) => storedSnapshotOf(entry)?.snapshot.id ?? []);
+      // restic reports success even if the storage has refused to delete.
+      if (exit.errorLines.some((line) => /^unable to remove /.test(line))) {
+        throw session.failureOf(exit);
+      }
+      return ids;
+    });
+  }
+
+  prune(repository: Repository, clusterId: string, signal: AbortSignal): Promise<void> {
+    return this.#inTurn(repository, true, signal, async (session) => {
+      const options = { onLine: () => undefined };
+      session.outputOf(await session.runLocking(clusterId, ['prune'], options));
+    });
+  }
+
+  #inTurn<T>(
+    repository: Repository,
+    isExclusive: boolean,
+    signal: AbortSignal,
+    work: (session: Session) => Promise<T>,
+  ): Promise<T> {
+    // Two URLs may lead to one repository.
+    const key = repository.repositoryId || repository.url;
+    return this.#turns.run(key, isExclusive, signal, () => this.#open(repository, signal, work));
+  }
+
+  #open<T>(
+    repository: Repository,
+    signal: AbortSignal,
+    work: (session: Session) => Promise<T>,
+  ): Promise<T> {
+    return this.#session(repository, signal, async (session) => {
+      await session.open();
+      return work(session);
+    });
+  }
+
+  async #session<T>(
+    repository: Repository,
+    signal: AbortSignal,
+    work: (session: Session) => Promise<T>,
+  ): Promise<T> {
+    const credentials = checkRepository(repository);
+    const program = await this.#program();
+    const newName = (): string => String(++this.#names);
+    const files = new NamelessFiles(() => `${this.#daemonId}-${newName()}`);
+    this.#sessions += 1;
+    try {
+      await this.#trimmed;
+      const memory = await this.#memoryDirectory();
+      const own = await this.#ownDirectory();
+      const { args, environment } = await connect(
+        repository,
+        credentials,
+        this.#deps.environment,
+        (content) => files.path(memory, content),
+      );
+      const cache = own ? ['--cache-dir', join(own, 'cache'), '--cleanup-cache'] : ['--no-cache'];
+      const connection = {
+        args: [...args, ...cache],
+        environment: { ...environment, TMPDIR: own ?? memory },
+      };
+      const options = { repository, credentials, connection, program, signal };
+      const session = new Session(
+        { ...this.#options, ...options, daemonId: this.#daemonId },
+        {
+          ...{ clock: this.#deps.clock, newName, canMarkLocks: () => this.#probeNamespaces() },
+          inputOf: (content) => files.create(own ?? memory, content),
+        },
+      );
+      return await work(session);
+    } catch (error) {
+      signal.throwIfAborted();
+      if (isShoalError(error) || !(error instanceof Error && 'syscall' in error)) throw error;
+      const isFull = hasCode(error, 'ENOSPC', 'EDQUOT');
+      throw problem(isFull ? 'resource_exhausted' : 'unavailable', repository, messageOf(error));
+    } finally {
+      await files.close();
+      this.#sessions -= 1;
+      if (this.#sessions === 0) this.#trimmed = this.#trimCache();
+      await this.#trimmed;
+    }
+  }
+
+  async #program(): Promise<Program> {
+    const program = await this.#finder.find();
+    if (program === undefined) throw missingRestic();
+    if (isAtLeast(program.version, versionMin)) return program;
+    const message = `restic ${program.version} is too old: install version ${versionMin} or newer`;
+    throw new ShoalError('failed_precondition', message);
+  }
+
+  async #memoryDirectory(): Promise<string> {
+    const { memoryDirectories } = this.#options;
+    for (const directory of memoryDirectories) {
+      if (await this.#deps.disk.isInMemory(directory).catch(() => false)) return directory;
+    }
+    const message = `credentials are kept off the disk, but there is no tmpfs at ${memoryDirectories.join(' or ')}: mount one`;
+    throw new ShoalError('failed_precondition', message);
+  }
+
+  /** Returns undefined if the disk refuses it: backups matter most when a disk is failing. */
+  async #ownDirectory(): Promise<string | undefined> {
+    const { directory } = this.#options;
+    const probe = new NamelessFiles(() => `${this.#daemonId}-${++this.#names}`);
+    try {
+      await mkdir(directory, { recursive: true, mode: ownerOnly.directory });
+      await probe.create(directory, 'probe');
+      return directory;
+    } catch {
+      return undefined;
+    } finally {
+      await probe.close();
+    }
+  }
+
+  /** Without the right to create namespaces, locks have no mark and count as a stranger's. */
+  async #probeNamespaces(): Promise<boolean> {
+    const [program = '', ...args] = [...withoutOtherProcesses, ...underHostname('shoal'), 'true'];
+    this.#canMarkLocks ||= await runProgram([program, ...args]).then(
+      () => true,
+      () => false,
+    );
+    return this.#canMarkLocks;
+  }
+
+  async #trimCache(): Promise<void> {
+    const cache = join(this.#options.directory, 'cache');
+    try {
+      const isLarge = (await treeBytes(cache)) > this.#options.cacheBytesMax;
+      if (isLarge) await this.#deps.disk.removeTree(cache);
+    } catch {
+      // The next call tries again.
+    }
+  }
+}

@@ -1,0 +1,122 @@
+/** Makes the snapshots of volumes and of the cluster's state. */
+
+import { existsSync } from 'node:fs';
+import { realpath } from 'node:fs/promises';
+import { basename, dirname, resolve } from 'node:path';
+import { messageOf, ShoalError } from '../errors.ts';
+import { treeBytes } from '../files/tree-bytes.ts';
+import { printable } from '../text/printable.ts';
+import { messageIn, type UnreadFile, unreadFileIn } from './failure.ts';
+import { hasHoles } from './holes.ts';
+import { problem, shortId } from './problems.ts';
+import type { RunOptions, Session } from './session.ts';
+import { seriesTags, snapshotHost, stateFileName, tagsOf } from './tags.ts';
+import type { OnProgress, Snapshot, StateUpload, Upload } from './types.ts';
+
+/** restic has made a snapshot without some files. */
+const exitIncomplete = 3;
+
+type Wanted = Omit<Snapshot, 'id'>;
+
+function backupArgs(wanted: Wanted, withHoles: boolean): string[] {
+  const time = new Date(wanted.timeMs).toISOString().replace('T', ' ').replace('Z', '');
+  const tags = tagsOf(wanted, withHoles).join(',');
+  return ['backup', '--json', '--host', snapshotHost, '--time', time, '--tag', tags];
+}
+
+/** Runs `restic backup`. `savedId` may be short, and is empty if no snapshot was made. */
+async function backUp(
+  session: Session,
+  wanted: Wanted,
+  args: readonly string[],
+  options: RunOptions & { readonly onProgress?: OnProgress | undefined },
+) {
+  let savedId = '';
+  const onLine = (line: string): void => {
+    const { message_type: type, bytes_done: done, snapshot_id: id } = messageIn(line);
+    if (type === 'summary' && /^[0-9a-f]{8,64}$/.test(String(id))) savedId = String(id);
+    if (type !== 'status' || typeof done !== 'number') return;
+    options.onProgress?.(Math.min(done, wanted.sizeBytes), wanted.sizeBytes);
+  };
+  const exit = await session.runLocking(wanted.clusterId, args, { ...options, onLine });
+  return { exit, savedId };
+}
+
+/** Reads the snapshot back, which gives its full id and shows that the storage lists it. */
+async function saved(session: Session, wanted: Wanted, id: string): Promise<Snapshot> {
+  const series = await session.snapshots(seriesTags(wanted));
+  const found = series.find(({ snapshot }) => id !== '' && snapshot.id.startsWith(id));
+  if (found !== undefined) return found.snapshot;
+  throw problem('unavailable', session.repository, 'the repository does not list the new snapshot');
+}
+
+/** A snapshot that lacks files must not pass for a backup. */
+async function refuseIncomplete(
+  session: Session,
+  { clusterId, volumeName }: Wanted,
+  { path, reason }: UnreadFile,
+  savedId: string,
+): Promise<never> {
+  let text = `a file of volume ${volumeName} cannot be read: ${printable(`${path} ${reason}`.trim(), 400)}`;
+  if (savedId !== '') {
+    const exit = await session.runLocking(clusterId, ['forget', savedId]).catch(() => undefined);
+    if (exit?.code !== 0) text += `; remove the rest with "restic forget ${shortId(savedId)}"`;
+  }
+  throw new ShoalError('unavailable', text);
+}
+
+export async function uploadVolume(
+  session: Session,
+  upload: Upload,
+  onProgress?: OnProgress,
+): Promise<Snapshot> {
+  const { clusterId, volumeId, volumeName, hostname, operationId, timeMs } = upload;
+  const lineage = session.repository.lineage ?? '';
+  const labels = { clusterId, volumeId, volumeName, hostname, operationId, timeMs, lineage };
+  const series = (await session.snapshots(seriesTags(labels))).map(({ snapshot }) => snapshot);
+  const earlier = series.find((each) => operationId !== '' && each.operationId === operationId);
+  if (earlier !== undefined) return earlier;
+  // restic would store a link, and not the directory that it leads to.
+  const directory = await realpath(upload.directory).catch((error: unknown) => {
+    throw new ShoalError('unavailable', `volume ${volumeName} cannot be read: ${messageOf(error)}`);
+  });
+  const wanted: Wanted = { ...labels, sizeBytes: await treeBytes(directory) };
+  // restic skips a file only if its inode, size, mtime and ctime are those in the parent. By
+  // itself, it would choose by the path, which volumes of other nodes have too.
+  const parent = series.at(-1);
+  const args = [
+    ...backupArgs(wanted, await hasHoles(directory, session.signal)),
+    '--one-file-system',
+    ...(parent === undefined ? ['--force'] : ['--parent', parent.id]),
+    // With a relative path, the snapshot has none of the directories above.
+    `./${basename(directory)}`,
+  ];
+  const cwd = dirname(directory);
+  let unread: UnreadFile | undefined;
+  const isFatal = (line: string): boolean => {
+    const file = unreadFileIn(line);
+    if (file === undefined) return false;
+    const isGone = file.hasVanished || (file.reason === '' && !existsSync(resolve(cwd, file.path)));
+    if (upload.isLive !== true || !isGone) unread = file;
+    return unread !== undefined;
+  };
+  const { exit, savedId } = await backUp(session, wanted, args, { cwd, isFatal, onProgress });
+  if (unread !== undefined) return refuseIncomplete(session, wanted, unread, savedId);
+  if (exit.code !== exitIncomplete || upload.isLive !== true) session.outputOf(exit);
+  onProgress?.(wanted.sizeBytes, wanted.sizeBytes);
+  return saved(session, wanted, savedId);
+}
+
+export async function uploadState(session: Session, state: StateUpload): Promise<Snapshot> {
+  const { clusterId, hostname, timeMs, content } = state;
+  const wanted: Wanted = {
+    ...{ clusterId, hostname, timeMs, volumeId: '', volumeName: '', operationId: '' },
+    lineage: session.repository.lineage ?? '',
+    sizeBytes: content.length,
+  };
+  const args = [...backupArgs(wanted, false), '--stdin', '--stdin-filename', stateFileName];
+  // The input is a file: a pipe would end early if the daemon died, and restic would save a part.
+  const { exit, savedId } = await backUp(session, wanted, args, { input: content });
+  session.outputOf(exit);
+  return saved(session, wanted, savedId);
+}
