@@ -100,7 +100,7 @@ usage() {
 Usage: ${0##*/} [--remove]
 
 Prepares this machine to run shoald, and starts nothing: installs missing packages of the distribution
-(containerd, nftables, haproxy, …), the commands shoald and shoal in $BIN_DIR, and the systemd units.
+(containerd, nftables, restic, …), the commands shoald and shoal in $BIN_DIR, and the systemd units.
 Run it again after an upgrade. With --remove, stops shoald and removes the units and commands; data is
 kept, and containers run on.
 EOF

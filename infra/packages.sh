@@ -6,7 +6,8 @@
 packages_node() {
   printf '%s\n' \
     containerd:containerd runc:runc ip:iproute2 nft:nftables \
-    nsenter:util-linux mount:mount ps:procps wg:wireguard-tools haproxy:haproxy
+    nsenter:util-linux mount:mount ps:procps wg:wireguard-tools haproxy:haproxy \
+    restic:restic rsync:rsync
 }
 
 # What the lab, the demo and the tests use.
@@ -32,7 +33,8 @@ packages_buildah() {
 # Only for the end-to-end tests.
 packages_test() {
   printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server \
-    mkfs.ext4:e2fsprogs ssh-add:openssh-client conntrack:conntrack pebble:pebble
+    mkfs.ext4:e2fsprogs ssh-add:openssh-client conntrack:conntrack pebble:pebble \
+    sqlite3:sqlite3 fusermount3:fuse3 setfattr:attr setfacl:acl
 }
 
 # Only for a lab with Docker Engines: what the unpacked dockerd needs.
@@ -43,7 +45,7 @@ packages_engine() {
 # Only for benchmarks: the programs to compare with, and ethtool to switch off network offloads.
 packages_bench() {
   printf '%s\n' dockerd:docker.io dnsmasq:dnsmasq-base ethtool:ethtool \
-    etcd:etcd-server h2load:nghttp2-client
+    etcd:etcd-server h2load:nghttp2-client sshd:openssh-server
 }
 
 # Only for the lab of virtual machines.
@@ -97,10 +99,10 @@ install_missing() {
   }
   printf 'installing %s\n' "${missing[*]##*:}"
   without_service_starts apt_install "${missing[@]##*:}" </dev/null || return
-  # The package has enabled a containerd for the next boot, which Shoal does not use.
-  if [[ " ${missing[*]} " == *' containerd:'* ]] && command -v systemctl >/dev/null; then
-    systemctl --quiet disable containerd.service || true
-  fi
+  command -v systemctl >/dev/null || return 0
+  # These packages have enabled services for the next boot, which Shoal does not use.
+  [[ " ${missing[*]} " != *' containerd:'* ]] || systemctl --quiet disable containerd.service || true
+  [[ " ${missing[*]} " != *' sshd:'* ]] || systemctl --quiet disable ssh.service ssh.socket || true
 }
 
 # Retries after `apt-get update`, because the package lists may be missing or out of date.

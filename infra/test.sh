@@ -113,6 +113,7 @@ main() {
   ensure_build_packages
   ensure_node_modules
   infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
+  infra/storage-tools.sh true || step 'tests with rclone and SeaweedFS will be skipped'
   trap stop_jobs EXIT
   start_job "$consensus" simulate --profile raft --profile store --profile core \
     --seeds "$CONSENSUS_SEEDS"
