@@ -15,6 +15,8 @@ import { readKernelFile, readProcNet, readResolvConf } from '#lib/linux/kernel-f
 import { shareDirectory } from '#lib/linux/namespaces';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import { Restic } from '#lib/restic/restic';
+import type { Repositories } from '#lib/restic/types';
 import { systemTransport } from '#lib/rpc/transport';
 import type { Handlers } from '#lib/rpc/types';
 import { parsePairs } from '#lib/text/units';
@@ -72,6 +74,7 @@ export interface DaemonDeps extends Pick<MachineDeps, 'environment'> {
 /** What the daemon gives to all of its parts. */
 interface SharedDeps extends DaemonDeps, MachineDeps {
   readonly diskWatch: DiskWatch;
+  readonly repositories: Repositories;
 }
 
 export class Daemon {
@@ -95,6 +98,10 @@ export class Daemon {
       ...deps,
       ...{ conditions, diskWatch, runCommand, startDetached, openProbe, hostname },
       kernel,
+      repositories: new Restic(
+        { directory: `${flags.dataRoot}/restic`, memoryDirectories: [flags.execRoot, '/dev/shm'] },
+        deps,
+      ),
       edgeProxy: new Haproxy({ directory: `${flags.execRoot}/edge` }, deps),
       dockerFirewall: new DockerFirewall({ ...deps, kernel, runCommand, readProcNet, hasChain }),
       ...{ readResolvConf, readProcNet, readKernelFile },

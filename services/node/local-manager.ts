@@ -11,6 +11,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { keepHeapTight } from '#lib/memory/collector';
 import type { Random } from '#lib/random';
+import type { Repositories } from '#lib/restic/types';
 import { askManagers } from '#lib/rpc/leader-client';
 import type { Server, Transport } from '#lib/rpc/transport';
 import type { Client, Peer } from '#lib/rpc/types';
@@ -30,6 +31,7 @@ import type { LockSettings, NodeLock } from './lock/node-lock.ts';
 import { RaftKeys } from './lock/raft-keys.ts';
 import { ManagerPorts } from './manager-ports.ts';
 import type { Paths } from './paths.ts';
+import { stateSaver } from './recovery/target-state.ts';
 
 /** Time for running requests to finish when the daemon stops. */
 const stopDeadlineMs = 2_000;
@@ -44,6 +46,7 @@ const largeClusterNodes = 200;
 
 export interface LocalManagerOptions {
   readonly paths: Paths;
+  readonly version: string;
   readonly listenAddr: string;
   readonly advertiseAddr: string;
   readonly formerPort?: number | undefined;
@@ -70,6 +73,7 @@ export interface LocalManagerDeps {
   readonly ownImages: ImageCalls;
   readonly tagDigests?: TagDigests;
   readonly acmeNetwork?: AcmeNetwork;
+  readonly repositories?: Repositories;
   /** The manager has stopped by itself, usually because of its disk. */
   readonly onFailed: (error: Error) => void;
   /** The cluster removed this manager from the Raft group. */
@@ -91,7 +95,8 @@ export class LocalManager {
   private constructor(options: LocalManagerOptions, deps: LocalManagerDeps, raftKeys: RaftKeys) {
     const { clock, random, log, connections, transport } = deps;
     const { clusterId, nodeId } = deps.material();
-    const { advertiseAddr, listenAddr, paths } = options;
+    const { advertiseAddr, listenAddr, paths, version } = options;
+    const backUpState = stateSaver(() => this.manager, { clusterId, nodeId, version }, deps);
     const rules = {
       organization: clusterId,
       standingOf: (id: string) => this.manager.standingOf(id),
@@ -130,6 +135,7 @@ export class LocalManager {
         ownImages: deps.ownImages,
         tagDigests: deps.tagDigests,
         acmeNetwork: deps.acmeNetwork,
+        ...{ repositories: deps.repositories, backUpState },
         notifyOwnAgent: deps.notifyOwnAgent,
       },
     );

@@ -69,7 +69,7 @@ export interface SwarmNodeOptions {
 
 export interface SwarmNodeDeps
   extends DefaultsDeps,
-    Pick<LocalManagerDeps, 'raftLimits' | 'tagDigests' | 'acmeNetwork'> {
+    Pick<LocalManagerDeps, 'raftLimits' | 'tagDigests' | 'acmeNetwork' | 'repositories'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -485,8 +485,8 @@ export class SwarmNode {
 
   async #startManager(mode: StartMode): Promise<LocalManager> {
     await this.#stopManager();
-    const { paths } = this.#options;
-    const local = await LocalManager.start({ ...this.state, paths }, this.#managerDeps(), mode);
+    const options = { ...this.#options, ...this.state };
+    const local = await LocalManager.start(options, this.#managerDeps(), mode);
     this.#localManager = local;
     return local;
   }

@@ -6,6 +6,7 @@ import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { nodeCertificateExpiryMs, signerOf, textOf } from '#manager/ca/cluster-signer';
 import {
+  BackupTarget,
   type Cluster,
   Meta,
   Node,
@@ -13,9 +14,11 @@ import {
   NodeSpec,
   NodeSpecAvailability,
   NodeSpecMembership,
+  type Resource,
   StoreSnapshot,
   Version,
 } from '#proto/gen/swarm';
+import { backupTargets } from '#proto/model/backups/targets';
 import { timestampOfMs } from '#proto/model/time';
 import { type Bootstrapped, bootstrapIdentity } from '../identity/bootstrap.ts';
 import type { Material } from '../identity/material.ts';
@@ -46,6 +49,13 @@ function identityIn(cluster: Cluster, nodeId: string, nowMs: number, random: Ran
   return { ...identity, material: { ...identity.material, rootCaPem: trusted } };
 }
 
+/** With a lineage of its own, the cluster never removes the backups or locks of its original. */
+function withLineage(resource: Resource, lineage: string): Resource {
+  if (resource.kind !== backupTargets.kind) return resource;
+  const value = BackupTarget.encode({ ...backupTargets.of(resource), lineage });
+  return { ...resource, payload: { type_url: '', value } };
+}
+
 /** The state of a backup, plus a new manager node for this machine. */
 export function restoredState(
   state: Uint8Array,
@@ -73,8 +83,9 @@ export function restoredState(
       availability: NodeSpecAvailability.ACTIVE,
     }),
   });
-  const added = StoreSnapshot.encode(StoreSnapshot.create({ version, nodes: [node] }));
-  return { cluster, material, chunks: [state, added] };
+  const nodes = [...snapshot.nodes, node];
+  const resources = snapshot.resources.map((resource) => withLineage(resource, nodeId));
+  return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes, resources })] };
 }
 
 function decode(state: Uint8Array): StoreSnapshot {

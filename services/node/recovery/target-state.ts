@@ -1,0 +1,142 @@
+/** Saves the state of the cluster in a backup target, and fetches it from one. */
+import type { Clock } from '#lib/clock';
+import { isShoalError, ShoalError } from '#lib/errors';
+import type { Random } from '#lib/random';
+import { passwordOf } from '#lib/restic/credentials';
+import { missingRestic, shortId } from '#lib/restic/problems';
+import type { BackUpState, Repositories, Repository, Snapshot } from '#lib/restic/types';
+import { printable } from '#lib/text/printable';
+import type { Manager } from '#manager/manager';
+import { StoreSnapshot } from '#proto/gen/swarm';
+import { backupTargets, targetName } from '#proto/model/backups/targets';
+import { unlockKeyOf } from '#proto/model/unlock-key';
+import type { TargetRestoreRequest } from '#services/api/target-restore';
+import { backupOf } from './backup.ts';
+import { type Backup, openBackup } from './backup-file.ts';
+
+export interface TargetStateDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Without them, the node acts as if restic were not installed. */
+  readonly repositories?: Repositories;
+}
+
+interface Author {
+  readonly clusterId: string;
+  readonly nodeId: string;
+  readonly version: string;
+}
+
+export function stateSaver(
+  manager: () => Manager,
+  { clusterId, nodeId, version }: Author,
+  { clock, random, repositories }: TargetStateDeps,
+): BackUpState {
+  return async (repository, signal) => {
+    if (repositories === undefined) throw missingRestic();
+    const timeMs = clock.now();
+    const hostname = manager().store.view.node.get(nodeId)?.description?.hostname ?? nodeId;
+    const head = { clusterId, shoal: version };
+    const content = await backupOf(manager(), head, passwordOf(repository), signal, clock, random);
+    return repositories.uploadState(repository, { clusterId, hostname, timeMs, content }, signal);
+  };
+}
+
+function describe({ id, clusterId, lineage, hostname, timeMs }: Snapshot): string {
+  const cluster = `${lineage === '' ? '' : 'a restored copy of '}cluster ${clusterId}`;
+  const time = new Date(timeMs).toISOString();
+  return printable(`${shortId(id)} of ${cluster}, made ${time} on ${hostname}`);
+}
+
+/**
+ * Returns the newest backups of all clusters that the user may mean. A restored cluster takes the
+ * place of its original, unless the original has gone on: then the restore may have been a drill.
+ */
+function candidatesIn(oldestFirst: readonly Snapshot[]): Snapshot[] {
+  const spans = new Map<string, { readonly first: Snapshot; readonly last: Snapshot }>();
+  for (const last of oldestFirst) {
+    const key = `${last.clusterId}/${last.lineage}`;
+    spans.set(key, { first: spans.get(key)?.first ?? last, last });
+  }
+  const all = [...spans.values()];
+  const current = all.filter(
+    ({ last }) =>
+      !all.some((other) => {
+        const isLater = other.first.timeMs > last.timeMs;
+        // The original has outlived the drill.
+        const isLonger = last.lineage !== '' && other.last.timeMs > last.timeMs;
+        const isOriginal = other.first.lineage === '';
+        return other.last.clusterId === last.clusterId && (isLater || (isLonger && isOriginal));
+      }),
+  );
+  return current.map(({ last }) => last);
+}
+
+/** Throws `not_found`, or `failed_precondition` if several backups fit. */
+export function chooseState(
+  oldestFirst: readonly Snapshot[],
+  { url, atMs, backupId }: Pick<TargetRestoreRequest, 'url' | 'atMs' | 'backupId'>,
+): Snapshot {
+  const states = oldestFirst.filter(({ volumeId }) => volumeId === '');
+  const [oldest] = states;
+  if (oldest === undefined) {
+    throw new ShoalError('not_found', `${url} has no backup of a cluster's state`);
+  }
+  const [chosen, ...others] =
+    backupId === ''
+      ? candidatesIn(states.filter(({ timeMs }) => timeMs <= (atMs ?? timeMs)))
+      : states.filter(({ id }) => id.startsWith(backupId));
+  if (chosen === undefined) {
+    const what = backupId === '' ? 'from that time or before' : `with the id ${backupId}`;
+    const message = `${url} has no backup of a cluster's state ${what}; the oldest is ${describe(oldest)}`;
+    throw new ShoalError('not_found', message);
+  }
+  if (others.length === 0) return chosen;
+  const list = [chosen, ...others].map((snapshot) => `\n  ${describe(snapshot)}`).join('');
+  throw new ShoalError('failed_precondition', `several backups fit; choose one with --id:${list}`);
+}
+
+export interface FetchedState extends Backup {
+  readonly snapshot: Snapshot;
+  readonly warnings: readonly string[];
+}
+
+export async function fetchState(
+  request: TargetRestoreRequest,
+  { repositories }: TargetStateDeps,
+  signal: AbortSignal,
+): Promise<FetchedState> {
+  if (repositories === undefined) throw missingRestic();
+  const { url, password, credentials, passphrase } = request;
+  const repository: Repository = { target: '', url, repositoryId: '', password, credentials };
+  const snapshot = chooseState(await repositories.list(repository, signal), request);
+  const file = await repositories.downloadState(repository, snapshot.id, signal);
+  try {
+    const backup = await openBackup(file, passphrase || passwordOf(repository));
+    return { ...backup, snapshot, warnings: warningsOf(backup.state, url) };
+  } catch (error) {
+    if (!isShoalError(error) || !error.message.includes('the passphrase is not')) throw error;
+    const advice = 'give the password that the repository had then with --passphrase-file';
+    throw new ShoalError(error.code, `${error.message}: ${advice}`, { cause: error });
+  }
+}
+
+/** What the user must know about a cluster that was restored from `url`. */
+function warningsOf(state: Uint8Array, url: string): string[] {
+  const { clusters, resources } = StoreSnapshot.decode(state);
+  const targets = resources
+    .filter(({ kind }) => kind === backupTargets.kind)
+    .map((resource) => backupTargets.of(resource));
+  const warnings: string[] = [];
+  if (!targets.some(({ spec }) => spec?.url === url)) {
+    const known = targets.map((target) => `${targetName(target)} has ${target.spec?.url}`);
+    const advice = 'before you recover volumes, correct it with "shoal backup target update"';
+    warnings.push(
+      `no backup target has this URL (${known.join(', ') || 'there is none'}): ${advice}`,
+    );
+  }
+  if (clusters.some((cluster) => unlockKeyOf(cluster) !== undefined)) {
+    warnings.push('the managers are locked: save the key that "shoal swarm unlock-key" prints');
+  }
+  return warnings;
+}
