@@ -33,6 +33,7 @@ import type {
 } from '#proto/gen/shoal';
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
 import type { Archive } from './archive/types.ts';
+import type { TargetRestore } from './target-restore.ts';
 
 /** State of a node's membership in a swarm, in Docker's terms. */
 export type LocalNodeState = 'inactive' | 'pending' | 'active' | 'error' | 'locked';
@@ -120,7 +121,7 @@ export interface TakeoverRequest
   readonly state?: Uint8Array;
 }
 
-export interface Swarm {
+export interface Swarm extends TargetRestore {
   membership(): SwarmMembership;
   /** Returns the node id. Fails with `unavailable` if the node is already in a swarm. */
   init(request: InitRequest): Promise<string>;
