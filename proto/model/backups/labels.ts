@@ -20,3 +20,11 @@ export function hasBackupLabels({ volumeOptions }: Mount): boolean {
 export function mountsWithBackups(spec: TaskSpec | undefined): readonly Mount[] {
   return spec?.container?.mounts.filter(hasBackupLabels) ?? [];
 }
+
+/** Only the leader acts on these labels, so they make no difference to a container. */
+export function withoutBackupLabels(mount: Mount): Mount {
+  const { volumeOptions } = mount;
+  if (volumeOptions === undefined || !hasBackupLabels(mount)) return mount;
+  const others = Object.entries(volumeOptions.labels).filter(([name]) => !isBackupLabel(name));
+  return { ...mount, volumeOptions: { ...volumeOptions, labels: Object.fromEntries(others) } };
+}

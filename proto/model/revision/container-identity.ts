@@ -1,6 +1,6 @@
 /**
  * Tells whether two task specs result in the same container. A spec also has settings for restarts,
- * placement and the stop grace period, which may change while the container keeps running.
+ * placement, backups and the stop grace period, which may change while the container keeps running.
  */
 import {
   type ContainerSpec,
@@ -9,6 +9,7 @@ import {
   PortConfigPublishMode,
   type TaskSpec,
 } from '#proto/gen/swarm';
+import { withoutBackupLabels } from '../backups/labels.ts';
 import { deepEqual } from '../equal.ts';
 import { parseImageReference } from '../image-reference.ts';
 import { effectiveLogSettings, isFileLogDriver } from '../logging/log-driver.ts';
@@ -98,7 +99,7 @@ function containerSpecInputs(container: ContainerSpec): object {
     groups: asSet(container.groups),
     hosts: normalHosts(container.hosts),
     // Targets are unique, and a node mounts outer ones first in any case.
-    mounts: sortedBy(container.mounts, ({ target }) => target),
+    mounts: sortedBy(container.mounts.map(withoutBackupLabels), ({ target }) => target),
     secrets: sortedBy(container.secrets, ({ file }) => file?.name ?? ''),
     configs: sortedBy(container.configs, ({ file }) => file?.name ?? ''),
     ulimits: sortedBy(container.ulimits, ({ name }) => name),
