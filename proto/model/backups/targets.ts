@@ -1,8 +1,14 @@
 /** Reads and writes backup targets, and finds their credentials. */
 import { ShoalError } from '#lib/errors';
 import { RepositoryAccess } from '#proto/gen/shoal';
-import { BackupTarget, type BackupTargetSpec, type Secret } from '#proto/gen/swarm';
+import {
+  BackupTarget,
+  type BackupTargetSpec,
+  type Secret,
+  type VolumeOperation,
+} from '#proto/gen/swarm';
 import { msOfTimestamp } from '../time.ts';
+import { openOperations } from '../volumes/operations.ts';
 import { type ResourceView, type ResourceWriter, StoredKind } from '../volumes/resources.ts';
 
 /** The key is the name. */
@@ -32,6 +38,20 @@ export function requireTarget(view: ResourceView, name: string): BackupTarget {
   );
 }
 
+/** The named target or, for an empty name, the only one. `how` says how a user names one. */
+export function chooseTarget(view: ResourceView, name: string, how: string): BackupTarget {
+  if (name !== '') return requireTarget(view, name);
+  const all = backupTargets.all(view);
+  const [first] = all;
+  if (first !== undefined && all.length === 1) return first;
+  throw new ShoalError(
+    'failed_precondition',
+    first === undefined
+      ? 'the swarm has no backup target: create one with "shoal backup target create"'
+      : `the swarm has several backup targets: name ${all.map(targetName).join(' or ')} with ${how}`,
+  );
+}
+
 /**
  * The target of settings that name none. Such settings are accepted only while the swarm has one
  * target, so the oldest is the one that they meant.
@@ -41,9 +61,25 @@ export function defaultTarget(view: ResourceView): BackupTarget | undefined {
   return [...backupTargets.all(view)].sort((a, b) => age(a) - age(b))[0];
 }
 
+/** The open operations that upload to the target or download from it. */
+export function operationsOn(view: ResourceView, name: string): readonly VolumeOperation[] {
+  return openOperations(view).filter(
+    ({ target, volumes }) =>
+      target === name || volumes.some(({ backup }) => backup?.target === name),
+  );
+}
+
 /** The names of the secrets that the target needs. */
 export function secretNamesOf(spec: BackupTargetSpec | undefined): readonly string[] {
   return [spec?.passwordSecret ?? '', spec?.secret ?? ''].filter((name) => name !== '');
+}
+
+/** The targets that need the secret of this name. Names of secrets ignore case. */
+export function targetsUsing(view: ResourceView, secretName: string): readonly BackupTarget[] {
+  const wanted = secretName.toLowerCase();
+  return backupTargets
+    .all(view)
+    .filter(({ spec }) => secretNamesOf(spec).some((name) => name.toLowerCase() === wanted));
 }
 
 /** The target's address with the present data of its secrets. Never store or log the result. */
@@ -67,6 +103,7 @@ export function accessTo(view: SecretsView, target: BackupTarget): RepositoryAcc
     target: name,
     url,
     repositoryId: target.repositoryId,
+    lineage: target.lineage,
     password: dataOf(passwordSecret),
     credentials: secret === '' ? new Uint8Array(0) : dataOf(secret),
   });

@@ -1,0 +1,159 @@
+/** Chooses the volume that a restore or recovery is about, and its backup. Pure. */
+import { ShoalError } from '#lib/errors';
+import type { ServiceVolume } from '#manager/scheduler/volumes/inventory';
+import type { ReadTx } from '#manager/store/types';
+import { hostnameOf, isLost } from '#manager/volumes/nodes';
+import type { RestoreBackupRequest } from '#proto/gen/swarm';
+import { msOfTimestamp } from '#proto/model/time';
+import { configuredVolumes } from '../configured.ts';
+import { findNode, isCalled, type Place, placesOf } from '../places.ts';
+import { belongTogether } from '../run.ts';
+import { timeText } from '../snapshots.ts';
+import {
+  ambiguous,
+  backupsUpTo,
+  backupWithId,
+  candidatesFor,
+  type Found,
+  type Series,
+  seriesNamed,
+} from './series.ts';
+
+export interface RestoreFacts {
+  readonly view: ReadTx;
+  readonly request: RestoreBackupRequest;
+  /** All snapshots of the targets in question. */
+  readonly found: readonly Found[];
+  readonly inventory: readonly ServiceVolume[];
+}
+
+export interface Source {
+  /** Undefined if the store knows of no such volume: it was removed, or is newer than the store. */
+  readonly place: Place | undefined;
+  readonly backup: Found;
+  /** What the user should know about the choice. */
+  readonly notes: readonly string[];
+}
+
+export function refusal({ request }: RestoreFacts, why: string): ShoalError {
+  const verb = request.isRecovery ? 'recover' : 'restore';
+  const message = `cannot ${verb} volume ${request.volumeName}: ${why}`;
+  return new ShoalError('failed_precondition', message);
+}
+
+export function atMsOf({ at }: RestoreBackupRequest): number | undefined {
+  return at && msOfTimestamp(at);
+}
+
+export function chooseSource(facts: RestoreFacts): Source {
+  const { view, request, found, inventory } = facts;
+  const { volumeName: name, backupId } = request;
+  const all = seriesNamed(view, found, name);
+  const named = backupId === '' ? undefined : backupWithId(found, name, backupId);
+  if (all.length === 0) {
+    const where = request.target ? `backup target ${request.target} has no` : 'no target has a';
+    throw new ShoalError('not_found', refusal(facts, `${where} backup of it`).message);
+  }
+  const places = placesOf(view, name, inventory);
+  const hasBackups = (place: Place): boolean =>
+    named === undefined
+      ? candidatesFor(view, all, place, places).length > 0
+      : place.volumeId === named.volumeId;
+  const place = choosePlace(facts, places, hasBackups);
+  const { backup, notes } = named
+    ? { backup: named, notes: [] }
+    : newestOf(facts, chooseSeries(facts, all, place, places), place);
+  const isOther = place !== undefined && ![backup.volumeId, ''].includes(place.volumeId);
+  const origin = `The backup is of another volume named ${name}, which was on node ${backup.hostname}.`;
+  return { place, backup, notes: isOther ? [...notes, origin] : notes };
+}
+
+function choosePlace(
+  facts: RestoreFacts,
+  places: readonly Place[],
+  hasBackups: (place: Place) => boolean,
+): Place | undefined {
+  const { volumeName: name, fromNode, toNode, isRecovery } = facts.request;
+  const called = places.filter((place) => fromNode === '' || isCalled(place, fromNode));
+  const fitting = called.filter(({ node }) => isLost(node) === isRecovery);
+  const [other] = called;
+  if (fitting.length === 0 && other !== undefined) {
+    const state = other.node === undefined ? 'was removed' : 'is down';
+    throw refusal(
+      facts,
+      isRecovery
+        ? `its node ${other.hostname} is not down; use "shoal volume move ${name}" to move it, or "shoal backup restore ${name}" to go back to a backup`
+        : `its node ${other.hostname} ${state}; use "shoal volume recover ${name}" to restore it on another node`,
+    );
+  }
+  const preferred = [
+    fitting.filter((place) => !isRecovery && toNode !== '' && isCalled(place, toNode)),
+    fitting.filter(hasBackups),
+    fitting,
+  ];
+  const [first, second] = preferred.find(({ length }) => length > 0) ?? [];
+  if (second === undefined) return first;
+  const isUnique = (place: Place): boolean =>
+    fitting.filter(({ hostname }) => hostname === place.hostname).length === 1;
+  const nodes = fitting.map((place) => (isUnique(place) ? place.hostname : place.nodeId));
+  const why = `the nodes ${nodes.join(', ')} each have their own volume of that name`;
+  throw refusal(facts, `${why}; choose one with --from`);
+}
+
+function chooseSeries(
+  facts: RestoreFacts,
+  all: readonly Series[],
+  place: Place | undefined,
+  places: readonly Place[],
+): Series {
+  const { view, request } = facts;
+  const { volumeName: name, fromNode } = request;
+  const from = place === undefined && fromNode !== '' ? findNode(view, fromNode) : undefined;
+  const wanted = place === undefined ? (from ? hostnameOf(from) : fromNode) : '';
+  const candidates = candidatesFor(view, all, place, places).filter(
+    ({ backups }) => wanted === '' || backups.some(({ hostname }) => hostname === wanted),
+  );
+  const [first, second] = candidates;
+  if (second !== undefined) throw ambiguous(name, candidates);
+  if (first !== undefined) return first;
+  const hosts = [...new Set(all.map(({ newest }) => newest.hostname))].sort().join(', ');
+  throw refusal(
+    facts,
+    `the one on node ${place?.hostname ?? fromNode} has no backup, unlike the volumes of that ` +
+      `name on ${hosts}; choose one of their backups with --id`,
+  );
+}
+
+/** The volumes that are backed up together with this one, and that the request also brings back. */
+function partnersOf({ view, request }: RestoreFacts, place: Place | undefined): string[] {
+  if (!request.isRecovery && !request.includesGroup) return [];
+  const here = configuredVolumes(view).filter(({ nodeId }) => nodeId === place?.nodeId);
+  const own = here.find(({ name }) => name === request.volumeName);
+  return here
+    .filter((one) => own && one !== own && belongTogether(one, own))
+    .map(({ name }) => name);
+}
+
+/** An upload may fail after the first volume of a group, whose parts would then not fit together. */
+function newestOf(
+  facts: RestoreFacts,
+  series: Series,
+  place: Place | undefined,
+): Pick<Source, 'backup' | 'notes'> {
+  const atMs = atMsOf(facts.request);
+  const backups = backupsUpTo(series, atMs);
+  const newest = backups.at(-1);
+  if (newest === undefined) {
+    const oldest = timeText(series.backups[0]?.timeMs ?? 0);
+    const why = `it has no backup up to ${timeText(atMs ?? 0)}; its oldest is of ${oldest}`;
+    throw refusal(facts, why);
+  }
+  const partners = partnersOf(facts, place);
+  const parts = new Set(facts.found.map((one) => `${one.operationId} ${one.volumeName}`));
+  const lacking = ({ operationId }: Found): string[] =>
+    partners.filter((partner) => !parts.has(`${operationId} ${partner}`));
+  const backup = backups.findLast((one) => lacking(one).length === 0) ?? newest;
+  if (backup === newest) return { backup, notes: [] };
+  const note = `The newer backup of ${timeText(newest.timeMs)} is not used, because it lacks volume ${lacking(newest).join(', ')} of the same task.`;
+  return { backup, notes: [note] };
+}

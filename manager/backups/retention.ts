@@ -1,0 +1,49 @@
+/** Decides which series of backups are thinned out, and when a repository is pruned. Pure. */
+import type { Keep } from '#lib/restic/types';
+import { aheadMsMax } from '#manager/cron/decide';
+import type { ReadTx } from '#manager/store/types';
+import { isReady } from '#manager/volumes/nodes';
+import type { BackupTarget } from '#proto/gen/swarm';
+import { statePolicyOf } from '#proto/model/backups/target-spec';
+import { targetName } from '#proto/model/backups/targets';
+import { msOfTimestamp } from '#proto/model/time';
+import { configuredVolumes } from './configured.ts';
+import { never } from './schedule.ts';
+import { dayMs } from './state.ts';
+
+export interface KeptSeries {
+  /** Empty for the state of the cluster. */
+  readonly volumeId: string;
+  readonly newestId: string;
+  readonly keep: Keep;
+}
+
+/**
+ * The series that may lose old backups. All backups stay if a volume is lost, removed or without
+ * settings, if its newest attempt has failed, or if services disagree about it.
+ */
+export function seriesToThin(view: ReadTx, target: BackupTarget): KeptSeries[] {
+  const name = targetName(target);
+  const ofVolumes = configuredVolumes(view).flatMap((volume) => {
+    const { tracked, policy, rival, nodeId } = volume;
+    const newest = tracked?.backupError === '' ? tracked.lastBackup : undefined;
+    if (newest?.target !== name || volume.target !== name || rival !== undefined) return [];
+    if (!isReady(view.node.get(nodeId)) || newest.volumeId !== tracked?.id) return [];
+    return [{ volumeId: tracked.id, newestId: newest.id, keep: policy?.keep }];
+  });
+  const { lastStateBackup, stateError, spec } = target;
+  const ofState =
+    lastStateBackup === undefined || stateError !== ''
+      ? []
+      : [{ volumeId: '', newestId: lastStateBackup.id, keep: statePolicyOf(spec)?.keep }];
+  return [...ofVolumes, ...ofState].flatMap(({ keep, ...series }) =>
+    keep === undefined || keep === 'all' ? [] : [{ ...series, keep }],
+  );
+}
+
+/** A prune reads the metadata of all backups and may copy much data, so it runs once a day. */
+export function pruneDueMs({ garbageSince, prunedAt }: BackupTarget, nowMs: number): number {
+  if (garbageSince === undefined) return never;
+  const lastMs = msOfTimestamp(prunedAt);
+  return prunedAt === undefined || lastMs > nowMs + aheadMsMax ? nowMs : lastMs + dayMs;
+}

@@ -1,0 +1,121 @@
+/** Says from the store alone how old the backups are, and which need attention. Pure. */
+import type { ReadTx } from '#manager/store/types';
+import { isReady } from '#manager/volumes/nodes';
+import {
+  BackupStatus,
+  type BackupTarget,
+  BackupTargetStatus,
+  TrackedVolume,
+  VolumeBackupStatus,
+  type VolumeOperation,
+} from '#proto/gen/swarm';
+import { parseBackupPolicy } from '#proto/model/backups/policy';
+import { backupTargets } from '#proto/model/backups/targets';
+import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
+import { refusalOf } from '#proto/model/validate/common';
+import { verbOf } from '#proto/model/volumes/operations';
+import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { type ConfiguredVolume, configuredVolumes, placeKey, serviceName } from './configured.ts';
+import { type Attempts, attemptsIn, busyPlaces, never, retryMs, scheduledMs } from './schedule.ts';
+import { timeText } from './snapshots.ts';
+import { dayMs, stateDeadlineMs } from './state.ts';
+
+/** Covers a change of the leader, the restart of a node, and a backup that waits for its turn. */
+export const overdueAfterMs = 10 * 60_000;
+/** A prune is due daily, and waits while other work uses the target. */
+const pruneOverdueAfterMs = 7 * dayMs;
+
+interface Facts {
+  readonly view: ReadTx;
+  readonly nowMs: number;
+  readonly attempts: Attempts;
+  readonly busy: ReadonlyMap<string, VolumeOperation>;
+}
+
+export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
+  const facts: Facts = { view, nowMs, attempts: attemptsIn(view), busy: busyPlaces(view) };
+  const configured = configuredVolumes(view).filter(({ nodeId }) => view.node.get(nodeId));
+  const listed = new Set(configured.map(({ tracked }) => tracked?.id));
+  const others = trackedVolumes
+    .all(view)
+    .filter(({ id, lastBackup, backupError }) => !listed.has(id) && (lastBackup || backupError));
+  return BackupStatus.create({
+    targets: backupTargets
+      .all(view)
+      .map((target) =>
+        BackupTargetStatus.create({ target, warning: targetWarning(target, nowMs) }),
+      ),
+    volumes: [
+      ...configured.map((volume) => configuredStatus(facts, volume)),
+      ...others.map((volume) => unconfiguredStatus(view, volume)),
+    ],
+  });
+}
+
+function targetWarning(target: BackupTarget, nowMs: number): string {
+  const { stateError, pruneError, garbageSince } = target;
+  if (stateError !== '') return `the last backup of the cluster's state failed: ${stateError}`;
+  const dueMs = stateDeadlineMs(target);
+  if (nowMs > dueMs + overdueAfterMs) {
+    return `the backup of the cluster's state is overdue since ${timeText(dueMs)}`;
+  }
+  if (pruneError !== '') return `old backups cannot be removed: ${pruneError}`;
+  const garbageMs = garbageSince === undefined ? never : msOfTimestamp(garbageSince);
+  if (nowMs <= garbageMs + pruneOverdueAfterMs) return '';
+  return `no prune has ended since ${timeText(garbageMs)}, because backups use the target all the time: leave a gap in their schedules`;
+}
+
+function failureOf(record: TrackedVolume | undefined): string | undefined {
+  return record?.backupError ? `the last backup failed: ${record.backupError}` : undefined;
+}
+
+function unconfiguredStatus(view: ReadTx, volume: TrackedVolume): VolumeBackupStatus {
+  // No later backup could clear the warning of a volume that is gone.
+  const isGone = volume.isRetired || view.node.get(volume.nodeId) === undefined;
+  return VolumeBackupStatus.create({ volume, warning: (isGone ? '' : failureOf(volume)) ?? '' });
+}
+
+function configuredStatus(facts: Facts, volume: ConfiguredVolume): VolumeBackupStatus {
+  const { name, nodeId, hostname, tracked, service, target, policy } = volume;
+  const nextMs = Math.min(scheduledMs(volume, facts.nowMs), retryMs(volume, facts.attempts));
+  return VolumeBackupStatus.create({
+    volume: tracked ?? TrackedVolume.create({ name, nodeId, hostname }),
+    serviceName: serviceName(service),
+    target,
+    schedule: policy?.schedule ?? '',
+    nextAt: nextMs === never ? undefined : timestampOfMs(nextMs),
+    warning:
+      settingsProblem(facts.view, volume) ??
+      failureOf(tracked) ??
+      delayOf(facts, volume) ??
+      disagreementOf(volume) ??
+      '',
+  });
+}
+
+function settingsProblem(view: ReadTx, volume: ConfiguredVolume): string | undefined {
+  const { policy, mount, service, target } = volume;
+  const [refusal] = policy === undefined ? refusalOf(() => parseBackupPolicy(mount)) : [];
+  if (refusal !== undefined) {
+    return `the backup settings of service ${serviceName(service)} are invalid: ${refusal.message}`;
+  }
+  if (backupTargets.get(view, target) !== undefined) return undefined;
+  const lack = target ? `backup target ${target} does not exist` : 'the swarm has no backup target';
+  return `${lack}: create it with "shoal backup target create"`;
+}
+
+function delayOf({ view, nowMs, busy }: Facts, volume: ConfiguredVolume): string | undefined {
+  const { nodeId, hostname, service } = volume;
+  const dueMs = scheduledMs(volume, nowMs);
+  if (service.isHeld || nowMs <= dueMs + overdueAfterMs) return undefined;
+  const overdue = `the backup is overdue since ${timeText(dueMs)}`;
+  if (!isReady(view.node.get(nodeId))) return `${overdue}: node ${hostname} is not ready`;
+  const operation = busy.get(placeKey(volume));
+  return operation ? `${overdue}: an earlier ${verbOf(operation)} has not ended` : overdue;
+}
+
+function disagreementOf({ service, rival }: ConfiguredVolume): string | undefined {
+  if (rival === undefined) return undefined;
+  const [own, other] = [service, rival].map(serviceName);
+  return `services ${own} and ${other} have different backup settings: those of ${own} count, and no old backups are removed until they agree`;
+}

@@ -1,0 +1,157 @@
+/** The leader's loop that begins the scheduled backups of volumes. `manager/volumes` runs them. */
+import type { Clock } from '#lib/clock';
+import { explain, isShoalError } from '#lib/errors';
+import { newId } from '#lib/ids';
+import type { Logger } from '#lib/log';
+import type { Random } from '#lib/random';
+import { ReconcileLoop } from '#lib/reconcile-loop';
+import { lookMs } from '#manager/cron/decide';
+import type { Change, Store, WriteTx } from '#manager/store/types';
+import { beginBackup, type Moment } from '#manager/volumes/begin';
+import { endOperation } from '#manager/volumes/end';
+import { track } from '#manager/volumes/identity';
+import { openOperationsMax } from '#manager/volumes/limits';
+import { hostnameOf } from '#manager/volumes/nodes';
+import { OperationVolume, VolumeOperation, VolumeOperationKind } from '#proto/gen/swarm';
+import { requireTarget } from '#proto/model/backups/targets';
+import { timestampOfMs } from '#proto/model/time';
+import { openOperations, volumeOperations } from '#proto/model/volumes/operations';
+import { replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
+import {
+  type ConfiguredVolume,
+  configuredVolumes,
+  hasBackupSettings,
+  methodOf,
+} from './configured.ts';
+import { type Attempts, attemptsIn, type DueGroup, never, planBackups } from './schedule.ts';
+
+/** The rest is left for the moves and restores that people ask for. */
+const scheduledOperationsMax = openOperationsMax / 2;
+/** Keeps a transaction small, and the event loop responsive. */
+const volumesPerTransactionMax = 25;
+
+export interface VolumeSchedulesDeps {
+  readonly store: Store;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+}
+
+const watchedKinds = [replicaVolumesKind, trackedVolumes.kind, volumeOperations.kind];
+
+export class VolumeSchedules extends ReconcileLoop {
+  readonly #deps: VolumeSchedulesDeps;
+  #attempts: Attempts = new Map();
+  /** Whether a service has backup settings. If none has, only a service can wake the loop. */
+  #isNeeded = false;
+
+  constructor(deps: VolumeSchedulesDeps) {
+    super({
+      ...deps,
+      round: () => this.#round(),
+      subscribe: (wake) =>
+        deps.store.watch(({ changes }) => {
+          if (changes.some((change) => this.#matters(change))) wake();
+        }),
+    });
+    this.#deps = deps;
+  }
+
+  #matters(change: Change): boolean {
+    if (change.table === 'service') return hasBackupSettings(change.object);
+    if (!this.#isNeeded) return false;
+    if (change.table === 'resource') return watchedKinds.includes(change.object.kind);
+    return (
+      change.table === 'node' && change.object.status?.state !== change.previous?.status?.state
+    );
+  }
+
+  async #round(): Promise<number> {
+    const { store, clock, random } = this.#deps;
+    const { view } = store;
+    this.#isNeeded = view.service.all().some(hasBackupSettings);
+    if (!this.#isNeeded) return never;
+    const configured = configuredVolumes(view);
+    const ids = new Set(configured.map(({ tracked }) => tracked?.id));
+    this.#attempts = new Map([...attemptsIn(view, this.#attempts)].filter(([id]) => ids.has(id)));
+    const plan = planBackups(view, configured, this.#attempts, clock.now());
+    if (plan.starting.length + plan.due.length > 0) {
+      // Decides again on the newest proposed state. The commit wakes the loop for the rest.
+      await store.update((tx) => this.#write(tx, { nowMs: clock.now(), random }));
+    }
+    return Math.min(plan.wakeAtMs, clock.now() + lookMs);
+  }
+
+  #write(tx: WriteTx, moment: Moment): void {
+    const attempts = attemptsIn(tx, this.#attempts);
+    const { starting, due } = planBackups(tx, configuredVolumes(tx), attempts, moment.nowMs);
+    let written = 0;
+    for (const group of due) {
+      if (written >= volumesPerTransactionMax) return;
+      if (openOperations(tx).length >= scheduledOperationsMax) break;
+      const { volumes, scheduled } = group;
+      if (!volumes.every((one) => this.#track(tx, one, moment, scheduled.includes(one)))) continue;
+      this.#begin(tx, group, moment);
+      written += volumes.length;
+    }
+    for (const volume of starting) {
+      if (written >= volumesPerTransactionMax) return;
+      if (this.#track(tx, volume, moment, true)) written += 1;
+    }
+  }
+
+  /** Makes sure that the volume has a record. Returns false for an outdated copy, which gets none. */
+  #track(
+    tx: WriteTx,
+    { nodeId, name }: ConfiguredVolume,
+    moment: Moment,
+    isDone: boolean,
+  ): boolean {
+    const node = tx.node.get(nodeId);
+    try {
+      const record = node && track(tx, node, name, moment);
+      if (record && isDone) putTracked(tx, { ...record, backupDueAt: timestampOfMs(moment.nowMs) });
+      return record !== undefined;
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      this.#deps.log.debug('a volume gets no backup', { name, nodeId, reason: explain(error) });
+      return false;
+    }
+  }
+
+  #begin(tx: WriteTx, { volumes }: DueGroup, moment: Moment): void {
+    const { nodeId = '', target = '' } = volumes[0] ?? {};
+    const names = volumes.map(({ name }) => name);
+    try {
+      requireTarget(tx, target);
+      beginBackup(tx, { names, nodeId, target, ...methodOf(tx, volumes) }, moment);
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      recordRefusal(tx, { names, nodeId, target }, error.message, moment);
+    }
+  }
+}
+
+/** No client waits for a scheduled backup, so a refusal must show like any other failure. */
+function recordRefusal(
+  tx: WriteTx,
+  { names, nodeId, target }: { names: readonly string[]; nodeId: string; target: string },
+  reason: string,
+  { nowMs, random }: Moment,
+): void {
+  const node = tx.node.get(nodeId);
+  const hostname = node === undefined ? nodeId : hostnameOf(node);
+  const operation = VolumeOperation.create({
+    id: newId(random),
+    kind: VolumeOperationKind.BACKUP,
+    volumes: names.map((name) => {
+      const { id = '', generation = 0 } = trackedOn(tx, nodeId, name) ?? {};
+      return OperationVolume.create({ id, name, generation });
+    }),
+    ...{ fromNodeId: nodeId, fromHostname: hostname, toNodeId: nodeId, toHostname: hostname },
+    target,
+    createdAt: timestampOfMs(nowMs),
+  });
+  endOperation(tx, operation, reason, nowMs);
+}

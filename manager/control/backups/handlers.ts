@@ -1,0 +1,171 @@
+/** Backup targets, and the requests to list, make and restore backups. */
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { planRestore } from '#manager/backups/restore/plan';
+import type { Found } from '#manager/backups/restore/series';
+import { planRun } from '#manager/backups/run';
+import { backupOf } from '#manager/backups/snapshots';
+import { backupStatus } from '#manager/backups/status';
+import type { ReadTx } from '#manager/store/types';
+import { beginBackup, beginRestore } from '#manager/volumes/begin';
+import {
+  type BackupTarget,
+  type ListBackupsRequest,
+  ListBackupsResponse,
+  type RestoreBackupRequest,
+  type RunBackupRequest,
+  RunBackupResponse,
+  VolumeOperationStatus,
+} from '#proto/gen/swarm';
+import { accessTo, backupTargets, chooseTarget, targetName } from '#proto/model/backups/targets';
+import { requireId } from '../request.ts';
+import type { ControlHandlers } from '../types.ts';
+import { type BackupDeps, requireKeeper } from './keeper.ts';
+import { createTarget, removeTarget, updateTarget } from './targets.ts';
+
+type BackupMethods =
+  | `${'create' | 'update' | 'remove'}BackupTarget`
+  | 'getBackupStatus'
+  | 'listBackups'
+  | 'runBackup'
+  | 'restoreBackup';
+
+/** A response must stay within the size of a message. */
+const listedBackupsMax = 10_000;
+
+export function backupHandlers(deps: BackupDeps): Pick<ControlHandlers, BackupMethods> {
+  return {
+    createBackupTarget: ({ spec }, { signal }) => createTarget(deps, spec, signal),
+    updateBackupTarget: ({ spec }, { signal }) => updateTarget(deps, spec, signal),
+    removeBackupTarget: async ({ name }) => {
+      await removeTarget(deps, requireId('backup target', name));
+      return {};
+    },
+    getBackupStatus: async () => backupStatus(deps.store.view, deps.clock.now()),
+    listBackups: (request, { signal }) => listBackups(deps, request, signal),
+    runBackup: (request, { signal }) =>
+      request.volumeName === ''
+        ? backUpState(deps, request.target, signal)
+        : backUpVolumes(deps, request),
+    restoreBackup: (request, { signal }) => restoreBackup(deps, request, signal),
+  };
+}
+
+/** The named target, or all. Throws if there is none. */
+function targetsFor(view: ReadTx, name: string): readonly BackupTarget[] {
+  const all = backupTargets.all(view);
+  return name === '' && all.length > 0 ? all : [chooseTarget(view, name, '--target')];
+}
+
+interface Outcomes<T> {
+  readonly results: readonly T[];
+  readonly errors: readonly ShoalError[];
+}
+
+/** Lets all attempts end. Throws only if none has succeeded. */
+async function outcomesOf<T>(attempts: readonly Promise<T>[]): Promise<Outcomes<T>> {
+  const results: T[] = [];
+  const errors: ShoalError[] = [];
+  for (const outcome of await Promise.allSettled(attempts)) {
+    if (outcome.status === 'fulfilled') results.push(outcome.value);
+    else if (isShoalError(outcome.reason)) errors.push(outcome.reason);
+    else throw outcome.reason;
+  }
+  if (results.length > 0 || errors[0] === undefined) return { results, errors };
+  throw new ShoalError(errors[0].code, errors.map(explain).join('; '));
+}
+
+function readTargets(
+  deps: BackupDeps,
+  name: string,
+  signal: AbortSignal,
+): Promise<Outcomes<Found[]>> {
+  const { view } = deps.store;
+  const read = async (target: BackupTarget): Promise<Found[]> => {
+    const snapshots = await requireKeeper(deps).repositories.list(accessTo(view, target), signal);
+    return snapshots.map((snapshot) => ({ ...snapshot, target: targetName(target) }));
+  };
+  return outcomesOf(targetsFor(view, name).map(read));
+}
+
+async function listBackups(
+  deps: BackupDeps,
+  { target, volumeName }: ListBackupsRequest,
+  signal: AbortSignal,
+): Promise<ListBackupsResponse> {
+  const { results, errors } = await readTargets(deps, target, signal);
+  const found = results.flat().filter((one) => volumeName === '' || one.volumeName === volumeName);
+  const newest = found.sort((a, b) => a.timeMs - b.timeMs).slice(-listedBackupsMax);
+  const cut = `only the newest ${listedBackupsMax} of ${found.length} backups are listed: name a volume or a target`;
+  return ListBackupsResponse.create({
+    backups: newest.map((snapshot) => backupOf(snapshot, snapshot.target)),
+    warnings: [...errors.map(explain), ...(newest.length < found.length ? [cut] : [])],
+  });
+}
+
+async function backUpState(
+  deps: BackupDeps,
+  name: string,
+  signal: AbortSignal,
+): Promise<RunBackupResponse> {
+  const names = targetsFor(deps.store.view, name).map(targetName);
+  const keeper = requireKeeper(deps);
+  const { results, errors } = await outcomesOf(names.map((one) => keeper.backUpState(one, signal)));
+  return RunBackupResponse.create({ stateBackups: results, errors: errors.map(explain) });
+}
+
+/** Each operation has its own transaction, so that a node that is down keeps no other from its backup. */
+async function backUpVolumes(
+  { store, clock, random }: BackupDeps,
+  wanted: RunBackupRequest,
+): Promise<RunBackupResponse> {
+  const { results, errors } = await outcomesOf(
+    planRun(store.view, wanted).map((request) =>
+      store.update((tx) => {
+        chooseTarget(tx, request.target, '--target');
+        return beginBackup(tx, request, { nowMs: clock.now(), random });
+      }),
+    ),
+  );
+  return RunBackupResponse.create({
+    operations: results.map((operation) => VolumeOperationStatus.create({ operation })),
+    errors: errors.map(explain),
+  });
+}
+
+/** Ends the transaction of a dry run, so that nothing is written. */
+class DryRunEnd extends ShoalError {
+  readonly status: VolumeOperationStatus;
+
+  constructor(status: VolumeOperationStatus) {
+    super('cancelled', 'the restore is only a dry run');
+    this.status = status;
+  }
+}
+
+async function restoreBackup(
+  deps: BackupDeps,
+  request: RestoreBackupRequest,
+  signal: AbortSignal,
+): Promise<VolumeOperationStatus> {
+  const { store, clock, random } = deps;
+  const name = requireId('volume', request.volumeName);
+  const { results, errors } = await readTargets(deps, request.target, signal);
+  const [error] = errors;
+  if (error !== undefined) {
+    const message = `cannot tell which backup of volume ${name} is the newest: ${explain(error)}; name another target with --target`;
+    throw new ShoalError('failed_precondition', message);
+  }
+  try {
+    return await store.update((tx) => {
+      const plan = planRestore(tx, request, results.flat());
+      chooseTarget(tx, plan.request.target, '--target');
+      const operation = beginRestore(tx, plan.request, { nowMs: clock.now(), random });
+      const status = VolumeOperationStatus.create({ operation, message: plan.notes.join('\n') });
+      if (request.isDryRun) throw new DryRunEnd(status);
+      return status;
+    });
+  } catch (thrown) {
+    if (thrown instanceof DryRunEnd) return thrown.status;
+    throw thrown;
+  }
+}

@@ -1,0 +1,15 @@
+/** Gives the handlers the repositories of the leader. */
+import { ShoalError } from '#lib/errors';
+import type { BackupKeeper } from '#manager/backups/keeper';
+import type { ControlDeps } from '../types.ts';
+
+export interface BackupDeps extends Pick<ControlDeps, 'store' | 'clock' | 'random'> {
+  /** Undefined while this manager does not lead. */
+  readonly backups?: () => BackupKeeper | undefined;
+}
+
+export function requireKeeper({ backups }: BackupDeps): BackupKeeper {
+  const keeper = backups?.();
+  if (keeper !== undefined) return keeper;
+  throw new ShoalError('unavailable', 'only the leader opens backup targets: try again');
+}

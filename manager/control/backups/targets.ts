@@ -1,0 +1,163 @@
+/** Creates, changes and removes backup targets. The leader opens a repository before it stores it. */
+import { ShoalError } from '#lib/errors';
+import { serviceName } from '#manager/backups/configured';
+import type { ReadTx } from '#manager/store/types';
+import { requireNewManagers } from '#manager/volumes/nodes';
+import { BackupTarget, BackupTargetResponse, type BackupTargetSpec } from '#proto/gen/swarm';
+import { mountsWithBackups } from '#proto/model/backups/labels';
+import { backupPolicyOf } from '#proto/model/backups/policy';
+import { backupTargetsMax, validateTargetSpec } from '#proto/model/backups/target-spec';
+import {
+  accessTo,
+  backupTargets,
+  defaultTarget,
+  operationsOn,
+  putTarget,
+  requireTarget,
+  secretNamesOf,
+  targetName,
+} from '#proto/model/backups/targets';
+import { timestampOfMs } from '#proto/model/time';
+import { verbOf, volumeNamesOf } from '#proto/model/volumes/operations';
+import { type BackupDeps, requireKeeper } from './keeper.ts';
+import { refuseIndirectSecrets } from './secrets.ts';
+
+export async function createTarget(
+  deps: BackupDeps,
+  spec: BackupTargetSpec | undefined,
+  signal: AbortSignal,
+): Promise<BackupTargetResponse> {
+  const { store, clock } = deps;
+  validateTargetSpec(spec);
+  // Checked twice, so that a request that is refused creates no repository.
+  refuseFurther(store.view, spec);
+  const access = accessTo(store.view, BackupTarget.create({ spec }));
+  const { repositoryId, isNew } = await requireKeeper(deps).repositories.initialize(access, signal);
+  return store.update((tx) => {
+    refuseFurther(tx, spec);
+    const twin = backupTargets.all(tx).find((other) => other.repositoryId === repositoryId);
+    if (twin !== undefined) {
+      const message = `cannot create backup target ${spec.name}: backup target ${targetName(twin)} is the same repository`;
+      throw new ShoalError('already_exists', message);
+    }
+    const target = BackupTarget.create({
+      spec,
+      repositoryId,
+      createdAt: timestampOfMs(clock.now()),
+    });
+    refuseChangedSecrets(tx, target, access);
+    putTarget(tx, target);
+    const warnings = [passwordWarning(spec), ...warningsAbout(tx, spec)];
+    return BackupTargetResponse.create({ target, isNew, warnings });
+  });
+}
+
+/** The URL may change only to another address of the same repository. */
+export async function updateTarget(
+  deps: BackupDeps,
+  spec: BackupTargetSpec | undefined,
+  signal: AbortSignal,
+): Promise<BackupTargetResponse> {
+  const { store } = deps;
+  validateTargetSpec(spec);
+  const stored = requireTarget(store.view, spec.name);
+  refuseIndirectSecrets(store.view, spec);
+  const access = accessTo(store.view, { ...stored, spec });
+  const changed = (['url', 'passwordSecret', 'secret'] as const).filter(
+    (field) => spec[field] !== stored.spec?.[field],
+  );
+  if (changed.length > 0) await requireKeeper(deps).repositories.check(access, signal);
+  return store.update((tx) => {
+    const target = { ...requireTarget(tx, spec.name), spec };
+    refuseChangedSecrets(tx, target, access);
+    putTarget(tx, target);
+    const warnings = [
+      ...(changed.includes('passwordSecret') ? [passwordWarning(spec)] : []),
+      ...(changed.length > 0 ? warningsAbout(tx, spec) : []),
+    ];
+    return BackupTargetResponse.create({ target, warnings });
+  });
+}
+
+export function removeTarget({ store }: BackupDeps, name: string): Promise<void> {
+  return store.update((tx) => {
+    requireTarget(tx, name);
+    const refusal = (why: string): ShoalError =>
+      new ShoalError('failed_precondition', `cannot remove backup target ${name}: ${why}`);
+    const users = servicesUsing(tx, name).join(', ');
+    if (users !== '') {
+      throw refusal(`it gets the backups of ${users}; change their shoal.backup labels first`);
+    }
+    const [operation] = operationsOn(tx, name);
+    if (operation !== undefined) {
+      const [volume] = volumeNamesOf(operation);
+      const advice = `wait for it, or run "shoal volume cancel ${volume}"`;
+      throw refusal(`a ${verbOf(operation)} of volume ${volume} has not ended; ${advice}`);
+    }
+    backupTargets.put(tx, name, undefined);
+  });
+}
+
+function servicesUsing(view: ReadTx, name: string): string[] {
+  const fallback = defaultTarget(view)?.spec?.name;
+  const users = view.service.all().filter(({ spec }) =>
+    mountsWithBackups(spec?.task).some((mount) => {
+      const target = backupPolicyOf(mount)?.target;
+      return (target === '' ? fallback : target) === name;
+    }),
+  );
+  return users.map(serviceName).sort();
+}
+
+function refuseFurther(view: ReadTx, spec: BackupTargetSpec): void {
+  const what = `cannot create backup target ${spec.name}`;
+  const all = backupTargets.all(view);
+  const namesake = all
+    .map(targetName)
+    .find((name) => name.toLowerCase() === spec.name.toLowerCase());
+  if (namesake !== undefined) {
+    throw new ShoalError('already_exists', `backup target ${namesake} already exists`);
+  }
+  if (all.length >= backupTargetsMax) {
+    const message = `${what}: a swarm has at most ${backupTargetsMax} targets`;
+    throw new ShoalError('failed_precondition', message);
+  }
+  requireNewManagers(view, what);
+  refuseIndirectSecrets(view, spec);
+}
+
+/** Nothing protects the secrets while the repository is opened. */
+function refuseChangedSecrets(
+  view: ReadTx,
+  target: BackupTarget,
+  tried: ReturnType<typeof accessTo>,
+): void {
+  const { password, credentials, repositoryId } = accessTo(view, target);
+  const isSame =
+    Buffer.compare(password, tried.password) === 0 &&
+    Buffer.compare(credentials, tried.credentials) === 0 &&
+    [repositoryId, ''].includes(tried.repositoryId);
+  if (isSame) return;
+  const message = `backup target ${targetName(target)} or its secrets have changed meanwhile: try again`;
+  throw new ShoalError('aborted', message);
+}
+
+function passwordWarning({ passwordSecret, secret }: BackupTargetSpec): string {
+  const what = secret === '' ? 'password' : `password, the credentials in secret ${secret}`;
+  return `keep the ${what} and the URL outside the swarm: no command shows secret ${passwordSecret}, and without it no backup can be restored`;
+}
+
+function warningsAbout(view: ReadTx, spec: BackupTargetSpec): string[] {
+  const exposed = secretNamesOf(spec).flatMap((name) => {
+    const [secret] = view.secret.where('name', name);
+    const users = view.service.where('secret', secret?.id ?? '').map(serviceName);
+    if (users.length === 0) return [];
+    return `the tasks of ${users.sort().join(', ')} can read secret ${name}, which gives access to the backups`;
+  });
+  if (!spec.url.startsWith('/')) return exposed;
+  const advice =
+    view.node.size > 1
+      ? 'must be the same share on every manager and on every node with volumes to back up'
+      : 'should be a share or another disk: backups on the disk of this node are lost with it';
+  return [...exposed, `the directory ${spec.url} ${advice}`];
+}
