@@ -1,14 +1,19 @@
 /**
  * Keeps versions before 0.3.0 from leading a swarm that needs what they do not know: held services,
- * routes, releases and followed images.
+ * routes, releases, followed images, and backups and moves of volumes.
  */
 import { ShoalError } from '#lib/errors';
 import { type Node, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
+import { mountsWithBackups } from './backups/labels.ts';
+import { backupTargets } from './backups/targets.ts';
 import { hasRoutes, type ServicesView } from './edge/routes.ts';
 import { releasePolicyOf } from './release/release.ts';
 import { readStored } from './settings/read.ts';
 import { settings } from './settings/table.ts';
 import { isTakingOver } from './takeover.ts';
+import { openOperations } from './volumes/operations.ts';
+import type { ResourceView } from './volumes/resources.ts';
+import { trackedVolumes } from './volumes/tracked.ts';
 
 export function predatesHolds({ description }: Node): boolean {
   return /^0\.[12]\./.test(description?.engine?.engineVersion ?? '');
@@ -17,10 +22,13 @@ export function predatesHolds({ description }: Node): boolean {
 /** What the spec uses that such a version would ignore. */
 function newerFeaturesOf(spec: ServiceSpec | undefined): string[] {
   const follows = readStored(spec?.annotations?.labels, settings.imageFollow);
+  const drains = readStored(spec?.annotations?.labels, settings.volumesDrain);
   return [
     ...(hasRoutes(spec) ? ['routes'] : []),
     ...(releasePolicyOf(spec) ? ['release steps'] : []),
     ...(follows ? ['an image to follow'] : []),
+    ...(mountsWithBackups(spec?.task).length > 0 ? ['backups'] : []),
+    ...(drains === 'move' ? ['volumes that move in a drain'] : []),
   ];
 }
 
@@ -64,8 +72,31 @@ export function refuseManagerWithoutHolds(
   );
 }
 
-/** For a node that predates holds. As the leader, it would take the routes off all nodes. */
-export function refuseManagerWithoutRoutes(view: ServicesView, nodeId: string): void {
+/** What the swarm does with volumes that such a version would ignore. */
+function volumeWorkOf(view: ResourceView): string | undefined {
+  if (backupTargets.all(view).length > 0) return 'a backup target';
+  if (openOperations(view).length > 0) return 'an operation on volumes under way';
+  const copies = trackedVolumes.all(view).flatMap(({ formerCopies }) => formerCopies);
+  const isOutdated = copies.some(({ asideName }) => asideName === '');
+  return isOutdated ? 'an outdated copy of a volume that is not set aside yet' : undefined;
+}
+
+/**
+ * For a node that predates holds. As the leader, it would take the routes off all nodes, make no
+ * backups, and start tasks with volumes that have gone to another node.
+ */
+export function refuseManagerWithoutRoutes(
+  view: ServicesView & ResourceView,
+  nodeId: string,
+): void {
+  const work = volumeWorkOf(view);
+  if (work !== undefined) {
+    throw new ShoalError(
+      'failed_precondition',
+      `node ${nodeId} cannot become a manager: the swarm has ${work}, which its version would ` +
+        'ignore; upgrade it first',
+    );
+  }
   for (const { spec } of view.service.all()) {
     const [feature] = newerFeaturesOf(spec);
     if (feature === undefined) continue;

@@ -5,6 +5,7 @@
 import { newId } from '#lib/ids';
 import { Config, Secret } from '#proto/gen/swarm';
 import { validateConfigSpec, validateSecretSpec } from '#proto/model/validate/data';
+import { refuseLockout, refuseUsedByTargets } from '../backups/secrets.ts';
 import { redactSecret } from '../redact.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { refuseBadReplacement, refuseUsedForCertificates } from './certificate-checks.ts';
@@ -17,7 +18,10 @@ export function dataHandlers(deps: ControlDeps): Pick<ControlHandlers, DataMetho
   const { store, clock, random } = deps;
   const secrets = new DataObjects('secret', store, {
     beforeReplace: (view, next) => refuseBadReplacement(view, next, clock.now()),
-    beforeRemove: refuseUsedForCertificates,
+    beforeRemove: (view, secret) => {
+      refuseUsedForCertificates(view, secret);
+      refuseUsedByTargets(view, secret);
+    },
   });
   const configs = new DataObjects('config', store);
   return {
@@ -25,8 +29,9 @@ export function dataHandlers(deps: ControlDeps): Pick<ControlHandlers, DataMetho
     getConfig: async ({ configId }) => ({ config: configs.get(configId) }),
     listSecrets: async ({ filters }) => ({ secrets: secrets.list(filters).map(redactSecret) }),
     listConfigs: async ({ filters }) => ({ configs: configs.list(filters) }),
-    createSecret: async ({ spec, replace }) => {
+    createSecret: async ({ spec, replace }, { signal }) => {
       validateSecretSpec(spec);
+      if (replace) await refuseLockout(deps, spec, signal);
       const secret = await secrets.create(Secret.create({ id: newId(random), spec }), replace);
       return { secret: redactSecret(secret) };
     },

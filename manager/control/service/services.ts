@@ -28,6 +28,7 @@ import { redactService } from '../redact.ts';
 import { requireId, requireStored } from '../request.ts';
 import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
+import { refuseMissingTarget } from './backup-target.ts';
 import { refuseOverCapacity } from './capacity.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
@@ -105,6 +106,7 @@ function createService(
     refuseTunnelPorts(tx, spec);
     refusePortConflicts(tx, id, spec);
     refuseChangedVolumeOptions(tx, spec);
+    refuseMissingTarget(tx, spec);
     recordApprovals(tx, id, { before: undefined, after: spec.task, rights, isRollback: false });
     const attached = withNetworkIds(tx, spec);
     refuseBadRoutes(tx, { spec: attached, stored: undefined, rights });

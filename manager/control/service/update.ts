@@ -35,6 +35,7 @@ import { redactService } from '../redact.ts';
 import { isCurrent, requireId, requireStored, requireVersion } from '../request.ts';
 import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps } from '../types.ts';
+import { refuseMissingTarget } from './backup-target.ts';
 import { refuseOverCapacity } from './capacity.ts';
 import { withFollowedImage } from './followed-image.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
@@ -86,6 +87,7 @@ async function replaceSpec(
     refuseTunnelPorts(tx, spec);
     refusePortConflicts(tx, id, spec);
     refuseChangedVolumeOptions(tx, spec, service.spec);
+    if (restored === 0) refuseMissingTarget(tx, spec, service.spec);
     recordApprovals(tx, id, {
       before: service.spec?.task,
       after: spec.task,

@@ -46,7 +46,10 @@ function inMount({ message, details }: ShoalError, mount: Mount, path: string): 
 }
 
 function placeRefusal(mount: Mount): string | undefined {
-  if (mount.source === '' || /\{\{[^}]*\.Task\.(ID|Name)\b/.test(mount.source)) {
+  if (
+    mount.source === '' ||
+    (mount.source.includes('{{') && /\.Task\.(ID|Name)\b/.test(mount.source))
+  ) {
     return 'each task gets a new volume; give it a name that stays the same';
   }
   const driver = mount.volumeOptions?.driverConfig?.name ?? '';

@@ -23,6 +23,7 @@ import {
 } from '../network.ts';
 import { restartPolicyOf } from '../spec-defaults.ts';
 import { ignoredVolumeOption, localVolumeOptions } from './mount.ts';
+import { backupWarnings } from './mount-settings.ts';
 import { routeWarnings } from './routes.ts';
 
 /** `spec` must have passed `validateServiceSpec`. */
@@ -44,6 +45,7 @@ export function serviceWarnings(spec: ServiceSpec): string[] {
       .map(sizeWarning),
     ...(task.container?.mounts ?? []).flatMap(driverWarnings),
     ...routeWarnings(spec),
+    ...backupWarnings(spec),
   ];
 }
 

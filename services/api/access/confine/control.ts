@@ -19,6 +19,7 @@ import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { ownRoutes } from './routes.ts';
 import { notFound, type Scope } from './scope.ts';
+import { storageFilters } from './storage.ts';
 import { seesVolume } from './volumes.ts';
 import { writeChecks } from './writes.ts';
 
@@ -68,6 +69,7 @@ function readFilters(scope: Scope): ReadFilters {
     return response;
   };
   return {
+    ...storageFilters(scope),
     getCluster: ({ cluster }) => ({ cluster: cluster && withoutTokens(cluster) }),
     getNode: ({ node }) => ({ node: node && shown(node) }),
     listNodes: ({ nodes }) => ({ nodes: nodes.map(shown) }),

@@ -5,6 +5,7 @@ import type { ServiceSpec, UserSpec } from '#proto/gen/swarm';
 import { coversStack, stackOf } from '#proto/model/access/roles';
 import { dependenciesOf } from '#proto/model/depends-on';
 import { allSettings } from '#proto/model/settings/table';
+import { sharedVolumeObjections } from './backup-settings.ts';
 
 interface LabelFacts {
   readonly user: UserSpec;
@@ -41,5 +42,9 @@ export function labelObjections(facts: LabelFacts): readonly string[] {
   const used = adminLabels.filter(
     (name) => (annotations?.labels[name] ?? task?.container?.labels[name]) !== undefined,
   );
-  return [...used.map((name) => `the label ${name}`), ...foreignDependencies(facts)];
+  return [
+    ...used.map((name) => `the label ${name}`),
+    ...foreignDependencies(facts),
+    ...sharedVolumeObjections(facts.user, facts.spec, facts.before),
+  ];
 }

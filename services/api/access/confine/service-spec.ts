@@ -21,6 +21,8 @@ import { capabilityName, defaultCapabilities, sysctlOwner } from '#proto/model/k
 import { isFileLogDriver, noLogDriver } from '#proto/model/logging/log-driver';
 import { driverOf, networkName, overlayDriver } from '#proto/model/network';
 import { settings } from '#proto/model/settings/table';
+import type { ResourceView } from '#proto/model/volumes/resources';
+import { targetSecretObjections } from './backup-settings.ts';
 import { type VolumeView, volumeObjection } from './volumes.ts';
 
 /** What the decision needs to know besides the spec. */
@@ -31,7 +33,7 @@ export interface Facts {
   readonly networks: readonly Network[];
   readonly secrets: readonly Annotations[];
   readonly configs: readonly Annotations[];
-  readonly view: VolumeView;
+  readonly view: VolumeView & ResourceView;
 }
 
 /** Names settings that need an admin, each so that it can follow the word "uses". */
@@ -70,7 +72,10 @@ function mountObjections(mount: Mount, facts: Facts): readonly string[] {
 const containerChecks: Readonly<Record<keyof ContainerSpec, Check>> = {
   labels: ({ labels }) => neededBy(labels).map((permission) => `host access (${permission})`),
   mounts: ({ mounts }, facts) => mounts.flatMap((mount) => mountObjections(mount, facts)),
-  secrets: (_, { user, secrets }) => foreign(user, 'secret', secrets),
+  secrets: (_, { user, secrets, view }) => [
+    ...foreign(user, 'secret', secrets),
+    ...secrets.flatMap((secret) => targetSecretObjections(view, secret)),
+  ],
   configs: (_, { user, configs }) => foreign(user, 'config', configs),
   privileges: ({ privileges }) =>
     when(

@@ -19,7 +19,9 @@ import { parseImageReference } from '#proto/model/image-reference';
 import { driverOf, overlayDriver, vniOption } from '#proto/model/network';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
+import { targetSecretObjections } from './backup-settings.ts';
 import type { Labelled, Scope } from './scope.ts';
+import { checkRunBackup } from './storage.ts';
 
 type WriteChecks = {
   readonly [M in keyof Control]?: (...call: Parameters<Control[M]>) => unknown;
@@ -84,6 +86,10 @@ async function checkData(
   const similar = scope.view[kind].where('name', annotations?.name.toLowerCase() ?? '');
   const replaced = holders === undefined ? [] : [...holders, ...similar];
   if (replaced.length === 0) scope.requireCreatable(kind, annotations);
+  if (kind === 'secret' && targetSecretObjections(scope.view, annotations).length > 0) {
+    const reason = 'a backup target uses it; ask an admin';
+    throw refusal(scope.user, `replace secret ${annotations?.name}`, reason);
+  }
   for (const { id, spec } of replaced) {
     for (const each of [spec?.annotations, annotations]) scope.requireOwn(`replace ${kind}`, each);
     for (const service of scope.view.service.where(kind, id).filter(scope.owns)) {
@@ -146,6 +152,7 @@ export function writeChecks(scope: Scope): WriteChecks {
     updateService: (request, options) => checkUpdate(scope, request, options),
     removeService: ({ serviceId }, options) => scope.service(serviceId, options),
     rebalanceService: ({ serviceId }, options) => scope.service(serviceId, options),
+    runBackup: (request, options) => checkRunBackup(scope, request, options),
     createNetwork: ({ spec }) => {
       requireOverlay(scope, 'create', spec);
       scope.requireCreatable('network', spec?.annotations);
