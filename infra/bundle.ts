@@ -13,7 +13,7 @@ import { bundleOptions } from './bundle-options.ts';
 
 const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
-const programs = ['daemon', 'cli', 'resolver', 'output', 'takeover'];
+const programs = ['daemon', 'cli', 'resolver', 'output', 'files', 'takeover'];
 const licenseFile = /^(licen[cs]e|notice|copying)/i;
 
 /** Renames the new file into place, so that a program that starts meanwhile reads a whole file. */

@@ -8,6 +8,8 @@ import { entryPath, fromBytes, type Place, toBytes, walk } from '#lib/files/walk
 import { ignoreRejection } from '#lib/signal';
 import { resolveUser } from '../oci/user.ts';
 import type { ContainerInfo, ContainerRoot, Runtime } from '../runtime/types.ts';
+import { type ContainerMounts, isPluginMount } from '../volumes/plugins/container-mounts.ts';
+import { ChildFiles, type FileWork, type OpenFiles } from './archive/child-files.ts';
 import { fileError, noSuchFile } from './archive/file-errors.ts';
 import { type PathStat, pathStat } from './archive/path-stat.ts';
 import { type Owner, unpack } from './archive/unpack.ts';
@@ -65,6 +67,7 @@ export interface ContainerFilesDeps {
   };
   /** Keeps the file systems of these volumes mounted until the result is called. */
   holdVolumes(names: readonly string[]): Promise<() => void>;
+  readonly pluginVolumes?: { readonly containers: Pick<ContainerMounts, 'hold'> } | undefined;
 }
 
 /** Far more than any real passwd or group file has. */
@@ -87,7 +90,10 @@ export class ContainerFiles {
   }
 
   async #stat(target: Target, path: string): Promise<PathStat> {
-    const { name, root, close } = await this.#open(target);
+    const opened = await this.#open(target);
+    const child = this.#inChild(opened, { kind: 'stat', path });
+    if (child !== undefined) return child.stat();
+    const { name, root, close } = opened;
     try {
       const { place, stats } = await find(root, name, path);
       return await pathStat(root, path, place, stats).finally(() => place.close());
@@ -99,7 +105,10 @@ export class ContainerFiles {
   }
 
   async #read(target: Target, path: string, signal: AbortSignal): Promise<ReadFiles> {
-    const { name, root, close } = await this.#open(target);
+    const opened = await this.#open(target);
+    const child = this.#inChild(opened, { kind: 'read', path }, signal);
+    if (child !== undefined) return child.read();
+    const { name, root, close } = opened;
     try {
       const wanted = cleanPath(path);
       const { place, stats } = await find(root, name, wanted);
@@ -137,7 +146,10 @@ export class ContainerFiles {
     archive: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<void> {
-    const { info, name, root, close } = await this.#open(target);
+    const opened = await this.#open(target);
+    const child = this.#inChild(opened, { kind: 'write', path, keepsKinds, belongsToUser }, signal);
+    if (child !== undefined) return child.write(archive);
+    const { info, name, root, close } = opened;
     try {
       const place = await walk(root.directory, toBytes(cleanPath(path)), true);
       await place.close();
@@ -146,7 +158,7 @@ export class ContainerFiles {
         throw new ShoalError('invalid_argument', 'extraction point is not a directory');
       }
       refuseReadOnly(info, fromBytes(place.path));
-      const owner = belongsToUser ? await this.#ownerOf(info, root) : undefined;
+      const owner = belongsToUser ? await ownerOf(info, root) : undefined;
       const options = { target: place.path, keepsKinds, owner, isDurable: true };
       await unpack(root, archive, options, signal);
     } catch (error) {
@@ -156,19 +168,29 @@ export class ContainerFiles {
     }
   }
 
-  async #open(target: Target): Promise<{
-    readonly info: ContainerInfo;
-    readonly name: string;
-    readonly root: ContainerRoot;
-    readonly close: () => Promise<void>;
-  }> {
-    const { runtime, holdVolumes } = this.#deps;
+  /** Starts the work in a child process if the container has a volume of a plugin. */
+  #inChild(opened: OpenFiles, work: FileWork, signal?: AbortSignal): ChildFiles | undefined {
+    const hasPlugin = opened.info.request.mounts.some(isPluginMount);
+    return hasPlugin && this.#deps.pluginVolumes ? new ChildFiles(opened, work, signal) : undefined;
+  }
+
+  /** The `user` of the result's request is that of the image if the container names none. */
+  async #open(target: Target): Promise<OpenFiles> {
+    const { runtime, holdVolumes, pluginVolumes } = this.#deps;
     const { id } = target;
-    const info = await runtime.containers.inspect(id);
-    const name = target.name ?? info?.name ?? id;
-    if (info === undefined) throw new ShoalError('not_found', `No such container: ${name}`);
-    const release = await holdVolumes(info.request.mounts.flatMap(({ volume }) => volume ?? []));
+    const found = await runtime.containers.inspect(id);
+    const name = target.name ?? found?.name ?? id;
+    if (found === undefined) throw new ShoalError('not_found', `No such container: ${name}`);
+    const { request, image, imageId = image } = found;
+    const user = request.user || ((await runtime.images.find(imageId))?.config.user ?? '');
+    const info = { ...found, request: { ...request, user } };
+    const releases = [await pluginVolumes?.containers.hold(info)];
+    const release = (): void => {
+      for (const each of releases) each?.();
+    };
     try {
+      const local = request.mounts.filter((mount): boolean => !isPluginMount(mount));
+      releases.push(await holdVolumes(local.flatMap(({ volume }) => volume ?? [])));
       const root = await runtime.containers.openRoot(id);
       return { info, name, root, close: () => root.close().finally(release) };
     } catch (error) {
@@ -176,18 +198,17 @@ export class ContainerFiles {
       throw error;
     }
   }
+}
 
-  /** Undefined if the container's user is the default one: then the archive decides, as in Docker. */
-  async #ownerOf(
-    { request, image, imageId = image }: ContainerInfo,
-    root: ContainerRoot,
-  ): Promise<Owner | undefined> {
-    const user = request.user || (await this.#deps.runtime.images.find(imageId))?.config.user;
-    if (!user) return undefined;
-    const passwd = await readText(root.directory, '/etc/passwd');
-    const group = await readText(root.directory, '/etc/group');
-    return resolveUser(user, [], { passwd, group });
-  }
+/** Undefined if the container's user is the default one: then the archive decides, as in Docker. */
+async function ownerOf(
+  { request }: ContainerInfo,
+  root: ContainerRoot,
+): Promise<Owner | undefined> {
+  if (!request.user) return undefined;
+  const passwd = await readText(root.directory, '/etc/passwd');
+  const group = await readText(root.directory, '/etc/group');
+  return resolveUser(request.user, [], { passwd, group });
 }
 
 async function find(

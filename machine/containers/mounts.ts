@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { isAbsolute, posix } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
-import { settleAll } from '#lib/signal';
+import { abortable, settleAll } from '#lib/signal';
 import type { Mount, TaskVolumes } from '#proto/gen/swarm';
-import { createMount, MountType } from '#proto/gen/swarm';
+import { createDriver, createMount, createMountVolumeOptions, MountType } from '#proto/gen/swarm';
 import type { TemplateContext } from '#proto/model/template';
 import { expandTemplate } from '#proto/model/template';
 import {
@@ -16,6 +16,9 @@ import {
 import { sourceKey } from '#proto/model/volumes/mounts';
 import type { ImageInfo, MountRequest, Runtime } from '../runtime/types.ts';
 import { isSocketPath } from '../volumes/node-paths.ts';
+import { isPluginMount } from '../volumes/plugins/container-mounts.ts';
+import type { PluginVolumes } from '../volumes/plugins/plugin-volumes.ts';
+import { isPluginDriver } from '../volumes/plugins/requests.ts';
 import { requireUnmoved, subpathOf } from '../volumes/subpaths.ts';
 import type { LocalVolumes, Volume, VolumeDemands } from '../volumes/volumes.ts';
 import { bindOptions, neededPropagation, tmpfsOptions } from './mount-options.ts';
@@ -25,6 +28,8 @@ export interface MountInput {
   readonly mounts: readonly Mount[];
   /** Paths that the image declares as volumes. */
   readonly imageVolumes: readonly string[];
+  /** The driver of the image's volumes; absent for `local`. */
+  readonly volumeDriver?: string | undefined;
   readonly taskId: string;
   /** Values for the templates in the mounts; undefined if there are no templates. */
   readonly context: TemplateContext | undefined;
@@ -37,6 +42,8 @@ export interface MountParts {
   readonly disk: Disk;
   readonly runtime: Runtime;
   readonly volumes: LocalVolumes;
+  /** Without it, volumes of other drivers than `local` are refused. */
+  readonly pluginVolumes?: PluginVolumes | undefined;
   /** During a takeover: throws if Docker still runs a container with one of these volumes. */
   readonly refuseDockerUsers?: RefuseDockerUsers;
 }
@@ -48,6 +55,8 @@ export type RefuseDockerUsers = (
 ) => Promise<void>;
 
 export interface MountDeps extends Omit<MountParts, 'runtime'> {
+  /** Ends the wait for a plugin. */
+  readonly signal?: AbortSignal;
   /** Finds an image that is to be mounted, or pulls it. */
   findImage(reference: string): Promise<ImageInfo>;
   /** Copies what the image has at `path` into a volume that is still empty. */
@@ -57,7 +66,7 @@ export interface MountDeps extends Omit<MountParts, 'runtime'> {
 /** The volumes of this node, each of which starts with the image's content at its path. */
 export function mountDepsOf(
   image: ImageInfo,
-  { disk, volumes, runtime }: MountParts,
+  { disk, volumes, pluginVolumes, runtime }: MountParts,
   signal: AbortSignal,
   findImage: MountDeps['findImage'],
 ): MountDeps {
@@ -72,6 +81,8 @@ export function mountDepsOf(
   return {
     disk,
     volumes,
+    pluginVolumes,
+    signal,
     findImage,
     fill: (volume, path) =>
       volumes.fill(
@@ -84,7 +95,8 @@ export function mountDepsOf(
 
 export async function prepareMounts(input: MountInput, deps: MountDeps): Promise<MountRequest[]> {
   const expanded = input.mounts.map((mount) => expandMount(mount, input.context));
-  const all = [...expanded, ...missingVolumes(expanded, input.imageVolumes)];
+  const ofImage = missingVolumes(expanded, input.imageVolumes);
+  const all = [...expanded, ...ofImage.map((mount) => withDriver(mount, input.volumeDriver))];
   const demands = demandsOf(input, expanded);
   // A volume that appears after a failure would be missed by the cleanup.
   return settleAll(
@@ -127,6 +139,16 @@ function missingVolumes(mounts: readonly Mount[], paths: readonly string[]): Mou
     .map((path) => createMount({ type: MountType.VOLUME, target: posix.join('/', path) }));
 }
 
+/** Gives a volume the driver of `docker run --volume-driver`. */
+export function withDriver(mount: Mount, name = ''): Mount {
+  if (mount.type !== MountType.VOLUME || name === '') return mount;
+  const driverConfig = createDriver({ name });
+  return {
+    ...mount,
+    volumeOptions: createMountVolumeOptions({ ...mount.volumeOptions, driverConfig }),
+  };
+}
+
 function expandMount(mount: Mount, context: TemplateContext | undefined): Mount {
   if (context === undefined) return mount;
   const source = expandTemplate(mount.source, context);
@@ -149,8 +171,8 @@ async function prepareMount(
     case MountType.TMPFS:
       return { type: 'tmpfs', source: '', target, options: tmpfsOptions(mount) };
     case MountType.VOLUME: {
-      const { source, volume } = await prepareVolume(mount, input, deps);
-      return { type: 'bind', source, target, options: bindOptions(mount), volume };
+      const { source, ...volume } = await prepareVolume(mount, input, deps);
+      return { type: 'bind', source, target, options: bindOptions(mount), ...volume };
     }
     case MountType.IMAGE: {
       const subpath = mount.imageOptions?.subpath ?? '';
@@ -199,11 +221,11 @@ async function requirePropagation(
 async function prepareVolume(
   mount: Mount,
   { taskId, context, demands }: OneMountInput,
-  { disk, volumes, fill }: MountDeps,
-): Promise<{ readonly source: string; readonly volume: string }> {
+  { disk, volumes, pluginVolumes, signal, fill }: MountDeps,
+): Promise<Pick<MountRequest, 'source' | 'volume' | 'plugin'>> {
   const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
   const driver = driverConfig?.name ?? '';
-  if (driver !== '' && driver !== 'local') {
+  if (isPluginDriver(driver) && pluginVolumes === undefined) {
     throw invalid(mount, `the volume driver "${driver}" is not installed on this node`);
   }
   const isAnonymous = mount.source === '';
@@ -222,45 +244,76 @@ async function prepareVolume(
     options: expanded(driverConfig?.options ?? {}),
     ownerTaskId: isAnonymous ? taskId : '',
   };
+  // A subpath can only be mounted if the volume has content already.
+  const takesContent = !nocopy && subpath === '';
+  if (pluginVolumes !== undefined) {
+    const providing = pluginVolumes.provide({ ...request, driver }, demands);
+    // An anonymous volume that appears after an abort would be missed by the cleanup.
+    const found = await (signal && !isAnonymous ? abortable(providing, signal) : providing);
+    if (found !== undefined) {
+      const source = pluginVolumes.containers.sourceOf(found.name, subpath);
+      return { source, volume: found.name, plugin: { driver: found.driver, takesContent } };
+    }
+  }
   const volume = await volumes.provide(request, demands);
   return volumes.use([volume.name], async () => {
-    // A subpath can only be mounted if the volume has content already.
-    if (!nocopy && subpath === '') await fill(volume, mount.target);
+    if (takesContent) await fill(volume, mount.target);
     return { source: await subpathOf(disk, volume, subpath), volume: volume.name };
   });
 }
 
-/** Calls `start` once the file systems of the container's volumes are mounted. */
+/**
+ * Calls `start` once the file systems of the container's volumes are mounted. The signal ends the
+ * wait for a plugin.
+ */
 export async function startWithVolumes<T>(
   id: string,
-  { disk, runtime, volumes, refuseDockerUsers }: MountParts,
+  { disk, runtime, volumes, pluginVolumes, refuseDockerUsers }: MountParts,
   start: () => Promise<T>,
+  signal?: AbortSignal,
 ): Promise<T> {
   const info = await runtime.containers.inspect(id);
-  const mounted = (info?.request.mounts ?? []).flatMap(({ volume, source }) =>
-    volume === undefined ? [] : [{ volume, source }],
-  );
-  const names = mounted.map(({ volume }) => volume);
-  if (refuseDockerUsers !== undefined && names.length > 0 && (await volumes.links.areShared())) {
+  const mounts = info?.request.mounts ?? [];
+  const all = mounts.flatMap(({ volume }) => volume ?? []);
+  if (refuseDockerUsers !== undefined && all.length > 0 && (await volumes.links.areShared())) {
     const ownNames = (await runtime.containers.list()).map(({ name }) => name);
-    await refuseDockerUsers(names, ownNames);
+    await refuseDockerUsers(all, ownNames);
   }
-  return volumes.use(names, async () => {
-    for (const { volume, source } of mounted)
-      await requireUnmoved(disk, await volumes.find(volume), source);
-    return start();
-  });
+  const local = localMountsOf(mounts);
+  const names = local.map(({ volume }) => volume);
+  // Plugins come first, so that no local volume is held while one of them hangs.
+  const release = info && (await pluginVolumes?.containers.hold(info, signal));
+  try {
+    return await volumes.use(names, async () => {
+      for (const { volume, source } of local)
+        await requireUnmoved(disk, await volumes.find(volume), source);
+      return start();
+    });
+  } finally {
+    release?.();
+  }
+}
+
+/** The mounts of volumes of the driver `local`. */
+function localMountsOf(
+  mounts: readonly MountRequest[],
+): readonly { readonly volume: string; readonly source: string }[] {
+  return mounts
+    .filter((mount): boolean => !isPluginMount(mount))
+    .flatMap(({ volume, source }) => (volume === undefined ? [] : [{ volume, source }]));
 }
 
 /** Call after the removal of a container. Volumes that it lent with `--volumes-from` stay. */
-export function removeAnonymousVolumes(
+export async function removeAnonymousVolumes(
   ownerId: string,
-  { runtime, volumes }: Omit<MountParts, 'disk'>,
+  { runtime, volumes, pluginVolumes }: Omit<MountParts, 'disk'>,
 ): Promise<void> {
-  return volumes.removeOwnedBy(ownerId, async (name) => {
+  const isUsed = async (name: string): Promise<boolean> => {
     const all = await runtime.containers.list();
     return all.some(({ request }) => request.mounts.some(({ volume }) => volume === name));
-  });
+  };
+  await volumes.removeOwnedBy(ownerId, isUsed);
+  await pluginVolumes?.removeOwnedBy(ownerId, isUsed);
 }
 
 function requireInside(mount: Mount, subpath: string, where: 'image' | 'volume'): void {

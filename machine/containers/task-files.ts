@@ -43,8 +43,21 @@ export class TaskFiles {
   }
 
   /** Calls `start` once the file systems of the container's volumes are mounted. */
-  startWithVolumes<T>(containerId: string, start: () => Promise<T>): Promise<T> {
-    return startWithVolumes(containerId, this.#deps, start);
+  startWithVolumes<T>(
+    containerId: string,
+    start: () => Promise<T>,
+    signal?: AbortSignal,
+  ): Promise<T> {
+    return startWithVolumes(containerId, this.#deps, start, signal);
+  }
+
+  /**
+   * Resolves with the reason if a plugin's mount dies under the container, and rejects on abort.
+   * Undefined if the node has no volume of a plugin.
+   */
+  whenBroken(containerId: string, signal: AbortSignal): Promise<string> | undefined {
+    const { pluginVolumes } = this.#deps;
+    return pluginVolumes?.hasVolumes() ? pluginVolumes.whenBroken(containerId, signal) : undefined;
   }
 
   /** The content of the machine's own resolv.conf; empty if there is none. */

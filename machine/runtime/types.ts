@@ -56,8 +56,10 @@ export interface MountRequest {
   readonly options: readonly string[];
   /** The directory of the image to mount; empty or absent for all its files. */
   readonly subpath?: string;
-  /** The name of the local volume at `source`. Only for display. */
+  /** The name of the volume at `source`. The runtime only stores it. */
   readonly volume?: string;
+  /** Set for a volume of a plugin. With `takesContent`, it gets the image's files if it is empty. */
+  readonly plugin?: { readonly driver: string; readonly takesContent: boolean };
   /** Set for mounts that the agent adds itself. */
   readonly isInternal?: true;
 }

@@ -1,13 +1,11 @@
 /** Creates a standalone container with its image, mounts and files, without starting it. */
 import { join } from 'node:path';
-import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import { netnsPathOf } from '../../network/names.ts';
 import type { ContainerRequest, ImageInfo, MountRequest, Runtime } from '../../runtime/types.ts';
-import type { LocalVolumes } from '../../volumes/volumes.ts';
 import { etcMounts, writeEtcFiles } from '../etc-files.ts';
 import { mergeHealthcheck } from '../health.ts';
-import { mountDepsOf, prepareMounts } from '../mounts.ts';
+import { type MountParts, mountDepsOf, prepareMounts } from '../mounts.ts';
 import type { StandaloneRecord, StandaloneRequest } from './types.ts';
 
 export interface CreationOptions {
@@ -17,11 +15,7 @@ export interface CreationOptions {
   nodeHostname(): string;
 }
 
-export interface CreationDeps {
-  readonly disk: Disk;
-  readonly runtime: Runtime;
-  readonly volumes: LocalVolumes;
-}
+export type CreationDeps = MountParts;
 
 /** The directory of a container's own /etc files, next to those of tasks' containers. */
 export function etcDirectory({ dataRoot }: CreationOptions, id: string): string {
@@ -159,6 +153,7 @@ export async function createContainer(
   const input = {
     mounts: request.mounts,
     imageVolumes: image.volumes.filter((path) => !borrowed.has(join('/', path, '.'))),
+    volumeDriver: request.volumeDriver,
     taskId: record.id,
     context: undefined,
   };

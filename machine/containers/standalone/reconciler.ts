@@ -5,15 +5,13 @@
 
 import type { Clock } from '#lib/clock';
 import { within } from '#lib/clock';
-import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError, messageOf, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Bridges } from '../../network/bridge/bridges.ts';
-import type { ContainerInfo, Runtime } from '../../runtime/types.ts';
-import type { LocalVolumes } from '../../volumes/volumes.ts';
+import type { ContainerInfo } from '../../runtime/types.ts';
 import { AttachedClients } from '../attached.ts';
 import { exitCodeOfFailure } from '../exit-codes.ts';
-import { removeAnonymousVolumes, startWithVolumes } from '../mounts.ts';
+import { type MountParts, removeAnonymousVolumes, startWithVolumes } from '../mounts.ts';
 import { type CreationOptions, etcDirectory } from './creation.ts';
 import { HealthWatch } from './health-watch.ts';
 import { idlePeriodMs, outputWaitMs } from './limits.ts';
@@ -36,10 +34,7 @@ import { Waits } from './waits.ts';
 const stepsPerRoundMax = 100;
 const roundPauseMs = 100;
 
-export interface ContainerReconcilerDeps {
-  readonly disk: Disk;
-  readonly runtime: Runtime;
-  readonly volumes: LocalVolumes;
+export interface ContainerReconcilerDeps extends MountParts {
   readonly bridges: Bridges;
   readonly clock: Clock;
   readonly log: Logger;
@@ -262,11 +257,11 @@ export class ContainerReconciler {
    * removal is repeated.
    */
   async discard({ id, removal, exitCode }: StandaloneRecord, info?: ContainerInfo): Promise<void> {
-    const { runtime, volumes } = this.#deps;
+    const { runtime } = this.#deps;
     this.health.end(id);
     await runtime.containers.remove(id);
     await this.networking.takeDown(id, this.node);
-    if (removal === 'with volumes') await removeAnonymousVolumes(id, { runtime, volumes });
+    if (removal === 'with volumes') await removeAnonymousVolumes(id, this.#deps);
     await this.#deps.disk.removeTree(etcDirectory(this.#options, id));
     await this.records.remove(id);
     this.#pauses.forget(id);

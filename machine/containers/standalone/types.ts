@@ -87,6 +87,8 @@ export interface StandaloneRequest extends ContainerSettings {
   /** Undefined for the check of the image. */
   readonly healthcheck: HealthConfig | undefined;
   readonly mounts: readonly Mount[];
+  /** The driver of the image's volumes; absent for `local`. */
+  readonly volumeDriver?: string;
   /** Mounts of other containers, with targets that `mounts` does not have. */
   readonly borrowedMounts?: readonly MountRequest[];
   readonly access?: NodeAccess;

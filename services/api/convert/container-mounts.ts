@@ -23,10 +23,10 @@ function bindOptionsOf(target: string, requested: ShownContainer | undefined): s
 
 export function mountsJson(request: ContainerRequest, standalone?: StandaloneRecord) {
   return visibleMounts(request).map((mount) => {
-    const { type, source, target, options, volume } = mount;
+    const { type, source, target, options, volume, plugin } = mount;
     return {
       Type: volume === undefined ? type : 'volume',
-      ...(volume === undefined ? {} : { Name: volume, Driver: 'local' }),
+      ...(volume === undefined ? {} : { Name: volume, Driver: plugin?.driver ?? 'local' }),
       Source: source,
       Destination: target,
       Mode: bindOptionsOf(target, standalone?.shown),

@@ -23,10 +23,11 @@ export function containerEvent(
 
 function volumeEvents(action: 'mount' | 'unmount', info?: ContainerInfo): EventDetails[] {
   if (info === undefined) return [];
-  return mountsJson(info.request).flatMap(({ Name, Destination, RW, Propagation }) => {
+  return mountsJson(info.request).flatMap(({ Name, Driver, Destination, RW, Propagation }) => {
     if (Name === undefined) return [];
     const how = { destination: Destination, 'read/write': String(RW), propagation: Propagation };
-    return volumeEvent(action, Name, { container: info.id, ...(action === 'mount' ? how : {}) });
+    const who = { container: info.id, driver: Driver ?? 'local' };
+    return volumeEvent(action, Name, { ...who, ...(action === 'mount' ? how : {}) });
   });
 }
 

@@ -263,7 +263,6 @@ describe('container create', () => {
     const cases: readonly [object, object, RegExp][] = [
       [{ Image: '' }, {}, /Image: name the image/],
       [{}, { Runtime: 'nvidia' }, /HostConfig\.Runtime is not available.*--gpus/],
-      [{}, { VolumeDriver: 'nfs', Binds: ['a:/a'] }, /VolumeDriver.*all volumes are local/],
       [{}, { PidMode: 'node' }, /HostConfig\.PidMode: invalid mode "node"/],
       [{}, { IpcMode: 'container:x' }, /HostConfig\.IpcMode: No such container: x/],
       [{}, { Devices: [{ PathOnHost: 'null' }] }, /Devices\[0\]\.PathOnHost.*absolute path/],

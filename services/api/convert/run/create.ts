@@ -24,7 +24,7 @@ import { healthcheck, ulimit } from '../spec/container-spec.ts';
 import { flag, int32, list, text, textMap, uint32, uint64 } from '../values.ts';
 import { accessOf } from './access.ts';
 import { inspectConfigOf, resetsEntrypoint } from './inspect-config.ts';
-import { mountsOf, refuseVolumeDriver } from './mounts.ts';
+import { mountsOf } from './mounts.ts';
 import { networkSettingsOf } from './network-settings.ts';
 import { hostConfigWithDefaults } from './node-defaults.ts';
 import { borrowedMountsOf, joinedPeer, type Peers, refuseNetworkSettings } from './peers.ts';
@@ -224,6 +224,5 @@ export function createRequestOf(
     restart,
     autoRemove,
   };
-  refuseVolumeDriver(host, request.mounts, context.image?.volumes ?? []);
   return { ...request, shown: inspectConfigOf(config, host, request, context) };
 }

@@ -1,5 +1,6 @@
 /** Converts mounts, which Docker's clients request in three ways, to one form. */
 import { posix } from 'node:path';
+import { withDriver } from '#machine/containers/mounts';
 import type { StandaloneRequest } from '#machine/containers/standalone/types';
 import type { MountRequest } from '#machine/runtime/types';
 import {
@@ -67,16 +68,20 @@ const normalizedTarget = (target: string): string => posix.join(target, '.');
 /**
  * All mounts of a container. Throws `invalid_argument` if two have the same target. An anonymous
  * volume gives way to any other mount, because clients also list the targets of mounts as volumes.
- * The `offered` mounts of other containers give way to the container's own.
+ * The `offered` mounts of other containers give way to the container's own. As in Docker,
+ * `VolumeDriver` does not apply to `Mounts`.
  */
 export function mountsOf(
   config: Reader,
   host: Reader,
   offered: readonly MountRequest[],
-): Pick<StandaloneRequest, 'mounts' | 'borrowedMounts'> {
+): Pick<StandaloneRequest, 'mounts' | 'borrowedMounts' | 'volumeDriver'> {
+  const volumeDriver = host.text('VolumeDriver');
   const binds = host.texts('Binds');
   const all = [
-    ...binds.map((bind, index) => parseBind(bind, `${host.path('Binds')}[${index}]`)),
+    ...binds.map((bind, index) =>
+      withDriver(parseBind(bind, `${host.path('Binds')}[${index}]`), volumeDriver),
+    ),
     ...host.get('Mounts', list(mount), []),
     ...Object.entries(host.get('Tmpfs', textMap, {})).map(tmpfsMount),
   ];
@@ -91,23 +96,12 @@ export function mountsOf(
     !targets.has(normalizedTarget(target));
   const borrowedMounts = offered.filter(isFree);
   for (const { target } of borrowedMounts) targets.add(normalizedTarget(target));
+  const anonymous = anonymousVolumes(config.raw('Volumes')).filter(isFree);
   return {
-    mounts: [...all, ...anonymousVolumes(config.raw('Volumes')).filter(isFree)],
+    mounts: [...all, ...anonymous.map((each) => withDriver(each, volumeDriver))],
     borrowedMounts,
+    ...(volumeDriver !== '' && { volumeDriver }),
   };
-}
-
-/** As in Docker, a driver that the node does not have is an error only if a volume needs it. */
-export function refuseVolumeDriver(
-  host: Reader,
-  mounts: readonly Mount[],
-  imageVolumes: readonly string[],
-): void {
-  const driver = host.text('VolumeDriver') || 'local';
-  const hasVolumes =
-    imageVolumes.length > 0 || mounts.some(({ type }) => type === MountType.VOLUME);
-  if (driver !== 'local' && hasVolumes)
-    throw unsupportedError(host.path('VolumeDriver'), 'all volumes are local');
 }
 
 /** `{"/path": {}}`: an anonymous volume for each path. */

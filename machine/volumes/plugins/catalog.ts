@@ -1,0 +1,186 @@
+/**
+ * Finds, creates and removes the volumes of plugins. A plugin is authoritative for its volumes; the
+ * records add what it does not keep: labels, options and mounts. Changes need the volume's lock.
+ */
+import type { Clock } from '#lib/clock';
+import { isShoalError, ShoalError } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import type { VolumeRequest } from '../requests.ts';
+import { type DriverVolume, quickMs, RefusedError, type VolumeDriver } from './driver.ts';
+import { type Drivers, driverKey } from './drivers.ts';
+import { ignoreExpected, type Mounter, refusalOf } from './mounter.ts';
+import { type PluginVolumeRecord, type PluginVolumeRecords, recordIdOf } from './records.ts';
+import {
+  isVolumeName,
+  newRecord,
+  type PluginVolume,
+  saysMissing,
+  unrecordedVolume,
+  volumeOf,
+} from './requests.ts';
+
+/** The creation of a local volume waits this long to learn that no plugin has its name. */
+const searchMs = 2_000;
+
+export interface VolumeChange {
+  readonly action: 'create' | 'destroy';
+  readonly name: string;
+  readonly driver: string;
+}
+
+export interface PluginVolumeList {
+  readonly volumes: readonly PluginVolume[];
+  /** One for each plugin whose volumes may be missing from the list. */
+  readonly warnings: readonly string[];
+}
+
+export interface CatalogDeps {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly drivers: Drivers;
+  readonly records: PluginVolumeRecords;
+  readonly mounter: Mounter;
+  onChange(change: VolumeChange): void;
+}
+
+export class Catalog {
+  readonly #deps: CatalogDeps;
+
+  constructor(deps: CatalogDeps) {
+    this.#deps = deps;
+  }
+
+  /** Asks the plugins that answer, all at once. The volumes of the others come from the records. */
+  async list(): Promise<PluginVolumeList> {
+    const { drivers, records } = this.#deps;
+    await drivers.settled();
+    const problems = new Map(drivers.problems());
+    const lists = new Map<string, ReadonlyMap<string, DriverVolume>>();
+    const ready = drivers.ready();
+    const ask = async (driver: VolumeDriver): Promise<void> => {
+      try {
+        const named = (await driver.list()).filter(({ name }) => isVolumeName(name));
+        lists.set(driverKey(driver.name), new Map(named.map((seen) => [seen.name, seen])));
+      } catch (error) {
+        if (!isShoalError(error)) throw error;
+        problems.set(driverKey(driver.name), error.message);
+      }
+    };
+    await Promise.all(ready.map(ask));
+    const volumes = new Map<string, PluginVolume>();
+    for (const driver of ready) {
+      for (const seen of lists.get(driverKey(driver.name))?.values() ?? []) {
+        if (!volumes.has(seen.name)) volumes.set(seen.name, unrecordedVolume(seen, driver));
+      }
+    }
+    for (const record of records.all()) {
+      const key = driverKey(record.driver);
+      const seen = lists.get(key)?.get(record.name);
+      if (!lists.has(key) && !problems.has(key)) {
+        problems.set(key, `volume plugin ${record.driver} does not run on this node`);
+      }
+      // Another node has removed it.
+      if (lists.has(key) && seen === undefined && record.scope === 'global') continue;
+      volumes.set(record.name, volumeOf(record, seen));
+    }
+    const damaged = [...records.damaged.values()].map(
+      ({ path, reason }) => `the record ${path} of a plugin's volume is damaged: ${reason}`,
+    );
+    return { volumes: [...volumes.values()], warnings: [...problems.values(), ...damaged] };
+  }
+
+  /** Undefined if neither a record nor a plugin that answers has the volume. */
+  async inspect(name: string): Promise<PluginVolume | undefined> {
+    const record = this.#deps.records.get(recordIdOf(name));
+    if (record === undefined) {
+      const found = await this.search(name);
+      return found && unrecordedVolume(found.seen, found.driver);
+    }
+    try {
+      const driver = this.#deps.drivers.requireReady(record.driver);
+      const seen = await driver.get(record, quickMs);
+      const mountpoint = seen.mountpoint || (await driver.path(record).catch(ignoreExpected));
+      return volumeOf(record, { ...seen, mountpoint: mountpoint ?? '' });
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      return { ...volumeOf(record), status: { Error: error.message } };
+    }
+  }
+
+  /** Asks the plugins that answer for a volume without a record, such as one from another node. */
+  async search(name: string): Promise<{ driver: VolumeDriver; seen: DriverVolume } | undefined> {
+    if (!isVolumeName(name)) return undefined;
+    const ask = async (driver: VolumeDriver) => {
+      const seen = await driver.get({ name, options: {} }, searchMs).catch(ignoreExpected);
+      return seen && { driver, seen };
+    };
+    await this.#deps.drivers.settled(searchMs);
+    return (await Promise.all(this.#deps.drivers.ready().map(ask))).find(Boolean);
+  }
+
+  /** Records the volume. The plugin creates it unless it has it. */
+  async add(request: VolumeRequest, driver: VolumeDriver): Promise<PluginVolumeRecord> {
+    const { clock, records, onChange } = this.#deps;
+    if ((await refusalOf(driver.get(request))) !== undefined) await driver.create(request);
+    const record = newRecord(request, driver, new Date(clock.now()).toISOString());
+    await records.add(record);
+    onChange({ action: 'create', name: record.name, driver: record.driver });
+    return record;
+  }
+
+  /**
+   * Creates a recorded volume again if its plugin has forgotten it, as some do when they are killed.
+   * Without a `request` that names the driver, this needs options that say where the data is.
+   */
+  async ensure(
+    record: PluginVolumeRecord,
+    driver: VolumeDriver,
+    request?: VolumeRequest,
+  ): Promise<void> {
+    const { log, records } = this.#deps;
+    const refusal = await refusalOf(driver.get(record));
+    if (refusal === undefined) return;
+    const { id, name, scope } = record;
+    const hasOptions = Object.keys(record.options).length > 0;
+    if (request === undefined && (!hasOptions || scope === 'global')) {
+      const advice = `if it is gone, run "docker volume rm ${name}" on the node`;
+      throw new ShoalError('failed_precondition', `${refusal.message}: ${advice}`);
+    }
+    const options = Object.keys(request?.options ?? {}).length > 0 ? request?.options : undefined;
+    log.warn('a plugin has lost a volume, which is created again', { volume: name });
+    await driver.create({ name, options: options ?? record.options });
+    if (options !== undefined) await records.change(id, (stored) => ({ ...stored, options }));
+  }
+
+  /** With `isForced`, the node forgets the volume even if its plugin fails. */
+  async remove(record: PluginVolumeRecord, isForced: boolean): Promise<void> {
+    const { log, mounter, records, onChange } = this.#deps;
+    const { id, name, driver } = record;
+    try {
+      await mounter.release(id);
+      await this.#removeInPlugin(record);
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      if (!isForced) {
+        const advice =
+          error instanceof RefusedError ? '' : '; --force only forgets it on this node';
+        throw new ShoalError(error.code, `remove ${name}: ${error.message}${advice}`);
+      }
+      log.warn('a volume may stay in its plugin', { volume: name, reason: error.message });
+    }
+    await mounter.discard(id);
+    await records.remove(id);
+    onChange({ action: 'destroy', name, driver });
+  }
+
+  async #removeInPlugin(record: PluginVolumeRecord): Promise<void> {
+    const { drivers, mounter } = this.#deps;
+    const driver = await drivers.require(record.driver);
+    const refusal = await refusalOf(driver.remove(record));
+    if (refusal === undefined) return;
+    const absence = await refusalOf(driver.get(record));
+    if (absence !== undefined && saysMissing(absence)) return;
+    if (!(await mounter.releaseAllIds(record.id, driver))) throw refusal;
+    await driver.remove(record);
+  }
+}

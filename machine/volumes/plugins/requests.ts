@@ -1,0 +1,95 @@
+/** What callers ask of the volumes of plugins, and what they get. Pure. */
+import { ShoalError } from '#lib/errors';
+import type { Fields } from '#lib/objects';
+import { printable } from '#lib/text/printable';
+import { anonymousLabel } from '#proto/model/volumes/report';
+import type { VolumeRecord } from '../records.ts';
+import type { VolumeRequest } from '../requests.ts';
+import type { DriverVolume, VolumeDriver, VolumeScope } from './driver.ts';
+import { type PluginVolumeRecord, recordIdOf } from './records.ts';
+
+const nameLengthMax = 255;
+
+export interface PluginVolume extends VolumeRecord {
+  readonly name: string;
+  readonly driver: string;
+  readonly scope: VolumeScope;
+  readonly mountpoint: string;
+  /** What the plugin says about the volume. */
+  readonly status?: Fields;
+}
+
+export interface PluginVolumeRequest extends VolumeRequest {
+  /** Empty if the volume's name must tell. */
+  readonly driver: string;
+}
+
+export function isPluginDriver(driver: string): boolean {
+  return driver !== '' && driver !== 'local';
+}
+
+/** Plugins have their own rules, and some join the name to a directory without a check. */
+export function isVolumeName(name: string): boolean {
+  const hasGoodParts = !name.startsWith('/') && !/(^|\/)\.\.?(\/|$)/.test(name);
+  return name !== '' && name.length <= nameLengthMax && !/\p{Cc}/u.test(name) && hasGoodParts;
+}
+
+export function refuseMalformedName(name: string): void {
+  if (isVolumeName(name)) return;
+  throw new ShoalError(
+    'invalid_argument',
+    `create ${printable(name, nameLengthMax)}: the name of a plugin's volume has 1 to ` +
+      `${nameLengthMax} characters, no control characters, no "/" at its start and no part "." or ".."`,
+  );
+}
+
+export function otherDriverError(name: string, driver: string): ShoalError {
+  return new ShoalError(
+    'already_exists',
+    `create ${name}: volume name must be unique: volume ${name} exists with the driver ${driver}: ` +
+      'remove it first or choose another name',
+  );
+}
+
+export function unapprovedError(name: string, driver: string): ShoalError {
+  return new ShoalError(
+    'permission_denied',
+    `volume ${name} belongs to plugin ${driver} on this node, and no admin has approved its mount: ` +
+      `ask an admin to add the mount, or to share the volume (--share-add volume:${name}) before you deploy again`,
+  );
+}
+
+/** The protocol has no code for this, so the wording must tell. */
+export function saysMissing({ message }: ShoalError): boolean {
+  return /not found|no such|not exist|doesn't exist|unknown volume|unable to find/i.test(message);
+}
+
+export function newRecord(
+  { name, labels, options, ownerTaskId }: VolumeRequest,
+  { name: driver, scope }: VolumeDriver,
+  createdAt: string,
+): PluginVolumeRecord {
+  return {
+    ...{ id: recordIdOf(name), name, driver, scope, labels, options, ownerTaskId, createdAt },
+    ...{ mountId: '', staleMountIds: [], mountpoint: '', wasMountPoint: false },
+    ...{ brokenContainers: [], isAbandoned: false },
+  };
+}
+
+/** `seen` is what the plugin has just said. */
+export function volumeOf(record: PluginVolumeRecord, seen?: DriverVolume): PluginVolume {
+  const { name, driver, scope, options, ownerTaskId } = record;
+  return {
+    ...{ name, driver, scope, options, ownerTaskId },
+    labels: { ...record.labels, ...(ownerTaskId !== '' && { [anonymousLabel]: '' }) },
+    createdAt: record.createdAt,
+    mountpoint: seen?.mountpoint || record.mountpoint,
+    ...(seen?.status && { status: seen.status }),
+  };
+}
+
+/** A volume that the plugin has, but that was never used on this node. */
+export function unrecordedVolume(seen: DriverVolume, driver: VolumeDriver): PluginVolume {
+  const request = { name: seen.name, labels: {}, options: {}, ownerTaskId: '' };
+  return volumeOf(newRecord(request, driver, seen.createdAt), seen);
+}
