@@ -110,7 +110,8 @@ export function localCommand({ path }: Rsync, tuning: Pick<Tuning, 'isSparse'>):
 
 /** It talks to the server on descriptor 3, through a "remote shell" that only passes bytes on. */
 export function clientCommand({ path }: Rsync, tuning: Tuning): string[] {
-  const shell = ['--blocking-io', `--rsh=sh -c 'cat <&3 & exec cat >&3'`];
+  // rsync waits for the shell, so that must end with the server's output.
+  const shell = ['--blocking-io', `--rsh=sh -c 'exec 4<&0; cat <&4 >&3 & exec cat <&3'`];
   const options = [preserved, ...remoteOptions(tuning), ...progressOptions, ...shell];
   return [path, ...options, '/from/', 'peer:/to/'];
 }
