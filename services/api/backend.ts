@@ -20,6 +20,7 @@ import type { BridgeAddresses } from '#machine/network/networks';
 import type { AttachmentRequest, NetworkAttachments } from '#machine/network/table-source';
 import type { Plugins } from '#machine/plugins/plugins';
 import type { Registries, Runtime } from '#machine/runtime/types';
+import type { PluginVolumes } from '#machine/volumes/plugins/plugin-volumes';
 import type { VolumeArchives } from '#machine/volumes/volume-archives';
 import type { LocalVolumes } from '#machine/volumes/volumes';
 import type { EventLog } from '#manager/events/event-log';
@@ -201,6 +202,8 @@ export interface EngineInfo {
   readonly registries: RegistrySettings;
   /** Absent for `builtInDefaults`. */
   readonly defaults?: NodeDefaults;
+  /** The volume plugins that answer. */
+  readonly volumePlugins?: readonly string[];
   /** What the kernel or the machine lacks, as sentences for the user. */
   readonly warnings: readonly string[];
 }
@@ -266,6 +269,9 @@ export interface Backend {
   readonly plugins?: Plugins;
   /** What the swarm's policy allows, as the leader has told this node; undefined if it has not. */
   readonly allowedHostAccess?: () => readonly string[] | undefined;
+  readonly pluginVolumes?:
+    | Pick<PluginVolumes, 'list' | 'inspect' | 'create' | 'remove' | 'watch'>
+    | undefined;
   readonly volumeArchives: Pick<VolumeArchives, 'backup' | 'restore'>;
   /** Addresses of the node's own network; undefined before its first container. */
   bridge(): Promise<BridgeAddresses | undefined>;
