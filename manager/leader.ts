@@ -7,6 +7,7 @@ import type { AcmeNetwork } from '#lib/acme/network';
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import type { BackUpState, Repositories } from '#lib/restic/types';
 import { createClient } from '#lib/rpc/client';
 import type { Client } from '#lib/rpc/types';
 import { AgentService } from '#proto/gen/shoal';
@@ -16,6 +17,7 @@ import { Allocator } from './allocator/allocator.ts';
 import type { Releases } from './allocator/releases.ts';
 import { Attachments } from './attachments/attachments.ts';
 import { Autoscaler } from './autoscale/autoscaler.ts';
+import { BackupKeeper } from './backups/keeper.ts';
 import { RootRotation } from './ca/rotation/root-rotation.ts';
 import { UnseenNodes } from './ca/unseen-nodes.ts';
 import { CertificateKeeper } from './certificates/keeper.ts';
@@ -42,6 +44,11 @@ import { Rebalancer } from './scheduler/rebalance/rebalancer.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
 import { actingAs, type Store } from './store/types.ts';
 import { createHoldKeeper } from './takeover/holds.ts';
+import { VolumeChores } from './volumes/chores/chores.ts';
+import { Drainer } from './volumes/drain/drainer.ts';
+import { VolumeOperations } from './volumes/operations.ts';
+import { copyPass } from './volumes/transfer.ts';
+import type { OperationDeps } from './volumes/types.ts';
 
 /** Swarm's weight for a manager in the list that agents get. All managers have the same. */
 const managerWeight = 10;
@@ -63,6 +70,9 @@ export interface LeaderDeps extends Pick<DispatcherDeps, 'readTcpTable' | 'isMac
   readonly tagDigests?: TagDigests | undefined;
   /** Absent where no ACME authority can be asked. */
   readonly acmeNetwork?: AcmeNetwork | undefined;
+  /** Absent where no backups can be made. */
+  readonly repositories?: Repositories | undefined;
+  readonly backUpState?: BackUpState | undefined;
   /** `UpdateService` of the control API, in the name of the store's actor. */
   updateServiceIn(store: Store, request: UpdateServiceRequest): Promise<unknown>;
 }
@@ -80,6 +90,27 @@ function followerOf({ tagDigests, ...deps }: LeaderDeps): Loop[] {
   return [new Follower({ ...deps, store, tagDigests, updateService })];
 }
 
+function backupKeeperOf(deps: LeaderDeps): BackupKeeper | undefined {
+  const { repositories, backUpState } = deps;
+  return repositories && backUpState && new BackupKeeper({ ...deps, repositories, backUpState });
+}
+
+/** Calls about volumes have connections of their own, so that copies delay no heartbeat. */
+function volumeDepsOf(
+  { store, clock, log, raft, nodeCalls }: LeaderDeps,
+  backups: BackupKeeper | undefined,
+): OperationDeps {
+  const agentOf = (id: string): Client<typeof AgentService> =>
+    createClient(AgentService, nodeCalls.channel(id));
+  return {
+    ...{ store, clock, log, agentOf },
+    term: raft.status().term,
+    targetIsFree: async (target, signal) => backups?.targetIsFree(target, signal),
+    copy: (pass, signal, onProgress) =>
+      copyPass(pass, { store, clock, agentOf }, signal, onProgress),
+  };
+}
+
 export class Leader {
   readonly dispatcher: Dispatcher;
   readonly networkTables: NetworkTables;
@@ -87,6 +118,8 @@ export class Leader {
   readonly listeners: Listeners;
   readonly logBroker: LogBroker;
   readonly edge: LeaderEdge;
+  readonly volumeOperations: VolumeOperations;
+  readonly backups: BackupKeeper | undefined;
   readonly #deps: LeaderDeps;
   readonly #loops: readonly Loop[];
   #members = '';
@@ -115,6 +148,9 @@ export class Leader {
     this.edge = new LeaderEdge({ ...deps, revisionOfTask, agentOf: (id) => agentOf(id, true) });
     this.listeners = new Listeners({ ...deps, onListen: (id) => this.edge.nodeListens(id) });
     this.logBroker = new LogBroker(deps);
+    this.backups = backupKeeperOf(as('backups'));
+    const volumeDeps = volumeDepsOf(as('volumes'), this.backups);
+    this.volumeOperations = new VolumeOperations(volumeDeps);
     this.#loops = [
       this.dispatcher,
       this.networkTables,
@@ -137,6 +173,10 @@ export class Leader {
       new Orders({ ...as('certificates'), challenges: this.edge, network: deps.acmeNetwork }),
       createHistorySweeper(as('history')),
       createHoldKeeper(as('takeover')),
+      ...(this.backups ? [this.backups] : []),
+      this.volumeOperations,
+      new VolumeChores(volumeDeps),
+      new Drainer(as('drain')),
     ];
   }
 

@@ -67,7 +67,8 @@ type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
-  Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests' | 'acmeNetwork'> & {
+  Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests' | 'acmeNetwork'> &
+  Pick<LeaderDeps, 'repositories' | 'backUpState'> & {
     /** Connects to the leader, to call nodes. A transfer must not delay the messages of Raft. */
     connectRelay(address: string, nodeId: string, use?: 'transfer'): Client<typeof RelayService>;
     /** Passes a call of this manager to the agent of its own node. */
@@ -134,6 +135,8 @@ export class Manager {
         rotateJoinTokens(must(joinTokens, 'a cluster has join tokens'), roles, random),
       previewMoves,
       edge: () => this.#serving?.edge,
+      backups: () => this.#serving?.backups,
+      volumeOperations: () => this.#serving?.volumeOperations,
       newUnlockKey: () => newUnlockKey(random),
       updateRootCa: (rootCa, stored, requested) =>
         updatedRootCa(rootCa, stored, requested, clock.now(), random),
@@ -336,6 +339,8 @@ export class Manager {
       advertiseAddr: this.#options.address,
       acmeNetwork: this.#deps.acmeNetwork,
       tagDigests: this.#deps.tagDigests,
+      repositories: this.#deps.repositories,
+      backUpState: this.#deps.backUpState,
       updateServiceIn: this.#updateServiceIn,
     };
     return new Leader(this.#options.nodeId, deps);

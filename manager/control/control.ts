@@ -9,6 +9,7 @@ import { actingAs } from '#manager/store/types';
 import { ControlService } from '#proto/gen/swarm';
 import { actorOf } from './actor.ts';
 import { auditHandlers } from './audit.ts';
+import { backupHandlers } from './backups/handlers.ts';
 import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
 import { networkHandlers } from './networks.ts';
@@ -24,6 +25,7 @@ import { taskHandlers } from './tasks.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 import { unimplementedHandlers } from './unimplemented.ts';
 import { userHandlers } from './users/users.ts';
+import { volumeHandlers } from './volumes/handlers.ts';
 
 export type { ControlDeps, GroupMember, Membership } from './types.ts';
 
@@ -51,6 +53,8 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(dataHandlers),
     ...group(userHandlers),
     ...group(takeoverHandlers),
+    ...group(volumeHandlers),
+    ...group(backupHandlers),
     ...group(unimplementedHandlers),
   };
 }

@@ -5,8 +5,10 @@
 import type { Clock } from '#lib/clock';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
+import type { BackupKeeper } from '#manager/backups/keeper';
 import type { EdgeObservations } from '#manager/edge/route-status';
 import type { ReadTx, Store } from '#manager/store/types';
+import type { VolumeOperations } from '#manager/volumes/operations';
 import type {
   CAConfig,
   ControlService,
@@ -63,6 +65,10 @@ export interface ControlDeps {
   readonly previewMoves: (view: ReadTx, service: Service, count: number) => readonly TaskMove[];
   /** What the nodes have reported about routes; undefined while this manager does not lead. */
   readonly edge?: () => EdgeObservations | undefined;
+  /** The progress of operations on volumes; undefined while this manager does not lead. */
+  readonly volumeOperations?: () => Pick<VolumeOperations, 'statusOf'> | undefined;
+  /** The leader's access to backup targets; undefined while this manager does not lead. */
+  readonly backups?: () => BackupKeeper | undefined;
   /** Creates a key that locks the managers' disks. */
   readonly newUnlockKey: () => EncryptionKey;
 }

@@ -6,6 +6,7 @@ import { certificateEvent } from '#proto/model/edge/certificate-events';
 import { msOfTimestamp } from '#proto/model/time';
 import { replicaVolumesKind, replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
 import { attributesOf } from './attributes.ts';
+import { storageEvent } from './storage.ts';
 
 function stackOfChange({ table, object }: Change): string {
   if (table === 'task') return stackOf(object.serviceAnnotations);
@@ -71,6 +72,8 @@ export function eventsOf(commit: Commit, view: ReadTx, nowMs: number): StoreEven
     if (reset !== undefined) add(reset, index);
     const certificate = change.table === 'resource' && certificateEvent(change, view);
     if (certificate) add(certificate, index);
+    const storage = change.table === 'resource' && storageEvent(change, commit, view);
+    if (storage) add(storage, index);
     const attributes = attributesOf(change, view);
     if (attributes === undefined) continue;
     const { table: type, kind: action, object } = change;

@@ -1,9 +1,26 @@
 /** A node gets only the images of the tasks that it should run, like their secrets. */
 import { ShoalError } from '#lib/errors';
+import { imageTasks } from '#manager/scheduler/volumes/destination';
 import type { ReadTx } from '#manager/store/types';
-import { MountType } from '#proto/gen/swarm';
+import { MountType, type Task } from '#proto/gen/swarm';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { isActive } from '#proto/model/task-state';
+import { openOperations, volumeNamesOf } from '#proto/model/volumes/operations';
+
+function names({ spec }: Task, reference: string): boolean {
+  const { image, mounts = [] } = spec?.container ?? {};
+  const isMounted = mounts.some(
+    ({ type, source }) => type === MountType.IMAGE && source === reference,
+  );
+  return image === reference || isMounted;
+}
+
+/** The tasks that are about to follow their volumes to the node. */
+function arrivingTasks(view: ReadTx, nodeId: string): Task[] {
+  return openOperations(view)
+    .filter(({ fromNodeId, toNodeId }) => toNodeId === nodeId && fromNodeId !== nodeId)
+    .flatMap((operation) => imageTasks(view, operation.fromNodeId, volumeNamesOf(operation)));
+}
 
 /** Returns the full name of the image, which no node can take for the prefix of an id. */
 export function authorizeImage(
@@ -13,11 +30,11 @@ export function authorizeImage(
 ): string {
   const task = view.task.get(taskId);
   const isOwn = task?.nodeId === nodeId && isActive(task.desiredState);
-  const container = isOwn ? task.spec?.container : undefined;
-  const isMounted = container?.mounts.some(
-    ({ type, source }) => type === MountType.IMAGE && source === reference,
-  );
-  if (container?.image === reference || isMounted === true) {
+  // An arriving task may be replaced during the copy, so its id does not count.
+  if (
+    (isOwn && names(task, reference)) ||
+    arrivingTasks(view, nodeId).some((arriving) => names(arriving, reference))
+  ) {
     return imageReferenceText(parseImageReference(reference));
   }
   const message = `node ${nodeId} may not copy ${reference}: it has no task ${taskId} with this image`;

@@ -1,10 +1,11 @@
 /**
  * Begins operations on volumes: checks what the store can tell, and writes the operation, which the
- * leader then carries out. Each function throws `failed_precondition` with the reason, and may have
- * written to the transaction by then. The caller has chosen the volumes and the nodes.
+ * leader then carries out. Each function throws `failed_precondition` with the reason. Only a
+ * recovery may have written by then. The caller has chosen the volumes and the nodes.
  */
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
+import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import {
   type Backup,
@@ -15,6 +16,7 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
 import { timestampOfMs } from '#proto/model/time';
 import {
   holderOf,
@@ -23,9 +25,9 @@ import {
   verbOf,
   volumeNamesOf,
 } from '#proto/model/volumes/operations';
-import { trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
+import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import { endOperation } from './end.ts';
-import { hasVolume, type Moment, track } from './identity.ts';
+import { hasVolume, type Identity, identify, type Moment } from './identity.ts';
 import { openOperationsMax, volumesPerOperationMax } from './limits.ts';
 import {
   hostnameOf,
@@ -83,8 +85,8 @@ export function beginMove(tx: WriteTx, request: MoveRequest, moment: Moment): Vo
   const to = requireAble(tx, toNodeId, ['rsync'], what);
   if (from === to) throw refusal(what, `node ${hostnameOf(to)} is the owner already`);
   refuseBusy(tx, names, [fromNodeId, toNodeId], what);
-  const volumes = names.map((name) => presentVolume(track(tx, from, name, moment)));
-  return begin(tx, { kind: MOVE, ...between(from, to), volumes, isDrain }, what, moment);
+  const volumes = names.map((name) => presentVolume(identify(tx, from, name, moment)));
+  return begin(tx, { kind: MOVE, ...between(from, to), isDrain }, volumes, what, moment);
 }
 
 export function beginBackup(tx: WriteTx, request: BackupRequest, moment: Moment): VolumeOperation {
@@ -92,9 +94,9 @@ export function beginBackup(tx: WriteTx, request: BackupRequest, moment: Moment)
   const what = `cannot back up ${volumesText(names)}`;
   const node = requireAble(tx, nodeId, quiesce === 'none' ? ['restic'] : ['restic', 'rsync'], what);
   refuseBusy(tx, names, [nodeId], what);
-  const volumes = names.map((name) => presentVolume(track(tx, node, name, moment)));
-  const fields = { kind: BACKUP, ...between(node, node), volumes, target, quiesce, before };
-  return begin(tx, fields, what, moment);
+  const volumes = names.map((name) => presentVolume(identify(tx, node, name, moment)));
+  const fields = { kind: BACKUP, ...between(node, node), target, quiesce, before };
+  return begin(tx, fields, volumes, what, moment);
 }
 
 /** A recovery ends the operations that wait for the lost owner. */
@@ -123,11 +125,19 @@ export function beginRestore(
     restoredVolume(tx, volume, { holder, fromNodeId, isRecovery }, moment),
   );
   const lastHostname = volumes
-    .map(({ name, backup }) => trackedOn(tx, fromNodeId, name)?.hostname ?? backup?.hostname)
+    .map(
+      ({ volume: { name, backup } }) =>
+        trackedOn(tx, fromNodeId, name)?.hostname ?? backup?.hostname,
+    )
     .find((hostname) => hostname !== undefined);
   const fromHostname = from === undefined ? (lastHostname ?? '') : hostnameOf(from);
   const nodes = { fromNodeId, fromHostname, toNodeId, toHostname: hostnameOf(to) };
-  return begin(tx, { kind: RESTORE, ...nodes, volumes, isRecovery, target }, what, moment);
+  return begin(tx, { kind: RESTORE, ...nodes, isRecovery, target }, volumes, what, moment);
+}
+
+interface Planned {
+  readonly volume: OperationVolume;
+  readonly writes: readonly TrackedVolume[];
 }
 
 interface Restore {
@@ -141,14 +151,15 @@ interface Restore {
  * exists elsewhere. An empty one begins a new series, so that it displaces no good backups.
  */
 function restoredVolume(
-  tx: WriteTx,
+  tx: ReadTx,
   { name, backup }: RestoredVolume,
   { holder, fromNodeId, isRecovery }: Restore,
   moment: Moment,
-): OperationVolume {
+): Planned {
   const isCopied = backup === undefined && !isRecovery;
   const isPresent = isCopied || hasVolume(tx, holder, name);
-  const present = isPresent ? track(tx, holder, name, moment) : undefined;
+  const identity = isPresent ? identify(tx, holder, name, moment) : undefined;
+  const present = identity?.record;
   const seriesId = backup?.volumeId ?? '';
   const series = trackedVolumes.get(tx, seriesId);
   const isSeriesFree =
@@ -159,14 +170,15 @@ function restoredVolume(
         tx.node.get(series.nodeId) === undefined));
   const ownId = isRecovery ? undefined : present?.id;
   const id = seriesId !== '' && isSeriesFree ? seriesId : (ownId ?? newId(moment.random));
-  return OperationVolume.create({
+  const volume = OperationVolume.create({
     id,
     name,
-    generation: highestGeneration(tx, id),
+    generation: id === present?.id ? present.generation : highestGeneration(tx, id),
     backup,
     presentId: present?.id ?? '',
     presentGeneration: present?.generation ?? 0,
   });
+  return { volume, writes: identity?.writes ?? [] };
 }
 
 /** The store may be older than the nodes' copies, or lack the record. */
@@ -176,9 +188,7 @@ function highestGeneration(view: ReadTx, id: string): number {
     .flatMap(({ description }) => description?.volumes ?? [])
     .filter(({ trackedId }) => trackedId === id)
     .map(({ generation }) => generation);
-  const record = trackedVolumes.get(view, id);
-  // The holder's report of a recorded volume must not change what its calls are checked against.
-  return record?.generation ?? Math.max(1, ...reported);
+  return Math.max(trackedVolumes.get(view, id)?.generation ?? 1, ...reported);
 }
 
 function endStuck(tx: WriteTx, names: readonly string[], lostId: string, moment: Moment): void {
@@ -192,14 +202,17 @@ function endStuck(tx: WriteTx, names: readonly string[], lostId: string, moment:
   }
 }
 
-function presentVolume({ id, name, generation }: TrackedVolume): OperationVolume {
-  return OperationVolume.create({
-    id,
-    name,
-    generation,
-    presentId: id,
-    presentGeneration: generation,
-  });
+function presentVolume({ record: { id, name, generation }, writes }: Identity): Planned {
+  const present = { presentId: id, presentGeneration: generation };
+  return { volume: OperationVolume.create({ id, name, generation, ...present }), writes };
+}
+
+/** Users who are confined to a stack see the events of its volumes. */
+function stackOfVolumes(view: ReadTx, nodeId: string, names: readonly string[]): string {
+  const stacks = serviceVolumes(view)
+    .filter((one) => one.nodeId === nodeId && names.includes(one.name))
+    .map(({ service }) => stackOf(service.spec?.annotations));
+  return new Set(stacks).size === 1 ? (stacks[0] ?? '') : '';
 }
 
 function between(from: Node, to: Node): Partial<VolumeOperation> {
@@ -224,7 +237,7 @@ function busy(what: string, other: VolumeOperation): ShoalError {
   );
 }
 
-function refuseBusy(
+export function refuseBusy(
   view: ReadTx,
   names: readonly string[],
   nodeIds: readonly string[],
@@ -241,12 +254,19 @@ function refuseBusy(
 function begin(
   tx: WriteTx,
   fields: Partial<VolumeOperation>,
+  planned: readonly Planned[],
   what: string,
   { nowMs, random }: Moment,
 ): VolumeOperation {
   requireNewManagers(tx, what);
   const operation = VolumeOperation.create({
     ...fields,
+    volumes: planned.map(({ volume }) => volume),
+    stack: stackOfVolumes(
+      tx,
+      fields.fromNodeId ?? '',
+      planned.map(({ volume }) => volume.name),
+    ),
     id: newId(random),
     createdAt: timestampOfMs(nowMs),
   });
@@ -261,6 +281,7 @@ function begin(
   if (open.length >= openOperationsMax) {
     throw refusal(what, `${openOperationsMax} operations on volumes are open: try again later`);
   }
+  for (const record of planned.flatMap(({ writes }) => writes)) putTracked(tx, record);
   putOperation(tx, operation);
   return operation;
 }

@@ -1,4 +1,4 @@
-/** Ends an operation, in the transaction of whoever finds that it is over. */
+/** Ends an operation. The caller provides the transaction. */
 import type { WriteTx } from '#manager/store/types';
 import { type VolumeOperation, VolumeOperationKind, VolumeOperationPhase } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';

@@ -5,6 +5,7 @@ import type { Random } from '#lib/random';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { type Node, TrackedVolume } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
+import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import { hostnameOf } from './nodes.ts';
@@ -32,16 +33,28 @@ export function hasVolume(view: ReadTx, node: Node, name: string): boolean {
   return !record.isReported || (mayBeUnlisted && !isReportedGone(node, record));
 }
 
+export interface Identity {
+  /** Of the volume that has the name on the node now. */
+  readonly record: TrackedVolume;
+  /** The records to store: the new one, and that of a volume which no longer has the name. */
+  readonly writes: readonly TrackedVolume[];
+}
+
+/** Throws `failed_precondition` if the node has only a copy of another node's volume. */
+export function identify(view: ReadTx, node: Node, name: string, moment: Moment): Identity {
+  const known = trackedOn(view, node.id, name);
+  const isReportLate = known?.isAdopted === true && !known.isReported;
+  if (known !== undefined && (isReportLate || !isReportedGone(node, known))) {
+    return { record: known, writes: [] };
+  }
+  const record = recordOfReport(view, node, name, moment);
+  return { record, writes: known ? [{ ...known, isRetired: true }, record] : [record] };
+}
+
 /** The record of the volume that has this name on the node. Creates it if there is none. */
 export function track(tx: WriteTx, node: Node, name: string, moment: Moment): TrackedVolume {
-  const known = trackedOn(tx, node.id, name);
-  if (known !== undefined) {
-    const isReportLate = known.isAdopted && !known.isReported;
-    if (isReportLate || !isReportedGone(node, known)) return known;
-    putTracked(tx, { ...known, isRetired: true });
-  }
-  const record = recordOfReport(tx, node, name, moment);
-  putTracked(tx, record);
+  const { record, writes } = identify(tx, node, name, moment);
+  for (const one of writes) putTracked(tx, one);
   return record;
 }
 
@@ -50,12 +63,14 @@ function recordOfReport(view: ReadTx, node: Node, name: string, moment: Moment):
   const { trackedId = '', generation = 0 } = reportedVolume(node, name) ?? {};
   const hasId = trackedId !== '';
   const stored = hasId ? trackedVolumes.get(view, trackedId) : undefined;
+  const refuse = (why: string): ShoalError =>
+    new ShoalError('failed_precondition', `volume ${name} on node ${hostnameOf(node)} ${why}`);
+  if (new VolumeHolds(view).isOutdated(node, name)) {
+    throw refuse('is an outdated copy, which is about to be set aside');
+  }
   if (stored !== undefined && !mayOwn(view, stored, node, generation)) {
-    throw new ShoalError(
-      'failed_precondition',
-      `volume ${name} on node ${hostnameOf(node)} is an outdated copy, which is about to be set ` +
-        `aside: the volume belongs to node ${stored.hostname}`,
-    );
+    const advice = 'if that node is gone for good, remove it with "shoal node rm"';
+    throw refuse(`is a copy of the one that node ${stored.hostname} owns: ${advice}`);
   }
   return TrackedVolume.create({
     createdAt: timestampOfMs(moment.nowMs),
@@ -82,10 +97,17 @@ export function mayOwn(
   node: Node,
   generation: number,
 ): boolean {
-  if (generation < record.generation) return false;
+  if (generation < record.generation || isOutdated(record, node.id, generation)) return false;
   const owner = view.node.get(record.nodeId);
   if (owner === undefined || owner.id === node.id) return true;
   const { volumes = [], hasUnlistedVolumes = true } = owner.description ?? {};
   const ownerLacksIt = !hasUnlistedVolumes && volumes.every((one) => one.trackedId !== record.id);
   return generation > record.generation && ownerLacksIt;
+}
+
+/** After a move was given back, the copy of its target has a higher generation than the volume. */
+export function isOutdated(record: TrackedVolume, nodeId: string, generation: number): boolean {
+  if (record.nodeId === nodeId) return false;
+  const isFormer = record.formerCopies.some((copy) => copy.generation === generation);
+  return generation < record.generation || isFormer;
 }

@@ -1,5 +1,6 @@
 /** What operations on volumes need from nodes, and how their messages name nodes and volumes. */
 import { ShoalError } from '#lib/errors';
+import { printable } from '#lib/text/printable';
 import type { ReadTx } from '#manager/store/types';
 import { type Node, NodeRole, NodeStatusState } from '#proto/gen/swarm';
 import { predatesHolds } from '#proto/model/older-manager';
@@ -37,14 +38,37 @@ export function requireAble(
   if (node === undefined) throw refuse(`node ${nodeId} is not in the swarm`);
   const name = `node ${hostnameOf(node)}`;
   if (isLost(node)) throw refuse(`${name} is down`);
-  const support = node.description?.volumeSupport;
-  if (support === undefined) {
-    throw refuse(`${name} does not run Shoal 0.3.0 or later: upgrade it`);
-  }
+  const lack = lackOf(node, programs);
+  if (lack !== undefined) throw refuse(`${name} ${lack}`);
+  return node;
+}
+
+/** Completes "the node …". Undefined if it has all that it needs. */
+export function lackOf({ description }: Node, programs: readonly Program[]): string | undefined {
+  const support = description?.volumeSupport;
+  if (support === undefined) return 'does not run Shoal 0.3.0 or later: upgrade it';
   const missing = programs.filter((program) => support[`${program}Version`] === '');
-  if (missing.length === 0) return node;
-  const command = `apt-get install ${missing.join(' ')}`;
-  throw refuse(`${name} does not have ${missing.join(' and ')}: run "${command}" there`);
+  if (missing.length === 0) return undefined;
+  return `does not have ${missing.join(' and ')}: run "apt-get install ${missing.join(' ')}" there`;
+}
+
+/** Finds a node by its id, its name, its hostname or a prefix of its id, as the API does. */
+export function findNode(view: ReadTx, wanted: string): Node {
+  const exact = view.node.get(wanted);
+  if (exact !== undefined) return exact;
+  const named = view.node
+    .all()
+    .filter(({ spec, description }) =>
+      [spec?.annotations?.name, description?.hostname].includes(wanted),
+    );
+  const [first, ...others] = named.length > 0 ? named : view.node.withIdPrefix(wanted);
+  const subject = `node ${printable(wanted, 80)}`;
+  if (first === undefined) throw new ShoalError('not_found', `${subject} not found`);
+  if (others.length === 0) return first;
+  throw new ShoalError(
+    'invalid_argument',
+    `${subject} is ambiguous (${others.length + 1} matches found): use its id`,
+  );
 }
 
 /** As the leader, an older manager would start tasks with volumes that are on their way. */

@@ -190,6 +190,7 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'manager/explain': ['manager/history', 'manager/orchestrator', 'manager/scheduler'],
   'manager/follow': ['manager/history'],
+  'manager/images': ['manager/scheduler'],
   'manager/network-tables': ['manager/history'],
   'manager/orchestrator': ['manager/history'],
   'manager/releases': ['manager/autoscale'],

@@ -1,0 +1,67 @@
+/** Begins moves of volumes, shows and cancels operations, and shows how far a drain is. */
+import type { ReadTx } from '#manager/store/types';
+import { beginMove } from '#manager/volumes/begin';
+import { leavingVolumes } from '#manager/volumes/drain/plan';
+import { resolveMove } from '#manager/volumes/move-request';
+import { cancelOperation } from '#manager/volumes/transitions';
+import { type NodeDrain, type Task, TaskState, type VolumeOperation } from '#proto/gen/swarm';
+import { isTerminal, observedState } from '#proto/model/task-state';
+import { msOfTimestamp } from '#proto/model/time';
+import { volumeOperations } from '#proto/model/volumes/operations';
+import { requireId, requireObject, requireStored } from '../request.ts';
+import type { ControlDeps, ControlHandlers } from '../types.ts';
+import { statusOf } from './status.ts';
+
+type Methods =
+  | 'moveVolume'
+  | `${'get' | 'cancel'}VolumeOperation`
+  | 'listVolumeOperations'
+  | 'getNodeDrain';
+
+export function volumeHandlers(deps: ControlDeps): Required<Pick<ControlHandlers, Methods>> {
+  const { store, clock, random } = deps;
+  return {
+    moveVolume: async (request) => {
+      const operation = await store.update((tx) =>
+        beginMove(tx, resolveMove(tx, request), { nowMs: clock.now(), random }),
+      );
+      return statusOf(deps, operation);
+    },
+    getVolumeOperation: async ({ id }) => statusOf(deps, requireOperation(store.view, id)),
+    listVolumeOperations: async () => ({
+      operations: [...volumeOperations.all(store.view)]
+        .sort((a, b) => msOfTimestamp(a.createdAt) - msOfTimestamp(b.createdAt))
+        .map((operation) => statusOf(deps, operation)),
+    }),
+    cancelVolumeOperation: async ({ id }) => {
+      const operation = await store.update((tx) =>
+        cancelOperation(tx, requireOperation(tx, id), clock.now()),
+      );
+      return statusOf(deps, operation);
+    },
+    getNodeDrain: async ({ nodeId }) => drainOf(deps, nodeId),
+  };
+}
+
+function requireOperation(view: ReadTx, id: string): VolumeOperation {
+  const what = 'volume operation';
+  return requireObject(what, id, volumeOperations.get(view, requireId(what, id)));
+}
+
+/** A task without a container only attaches a stand-alone container to a network. */
+function isLeft(task: Task): boolean {
+  const state = observedState(task);
+  return task.spec?.container !== undefined && state >= TaskState.ASSIGNED && !isTerminal(state);
+}
+
+function drainOf(deps: ControlDeps, nodeId: string): NodeDrain {
+  const { view } = deps.store;
+  const node = requireStored(view, 'node', nodeId);
+  const volumes = [...leavingVolumes(view, node, deps.clock.now())].map(
+    ({ name, isNeeded, refusal = '', move }) => ({
+      ...{ name, isNeeded, refusal },
+      move: move && statusOf(deps, move),
+    }),
+  );
+  return { tasksLeft: view.task.where('node', nodeId).filter(isLeft).length, volumes };
+}

@@ -1,0 +1,146 @@
+/** The events about moves, backups and restores of volumes, and about backup targets. */
+import { printable, shortened } from '#lib/text/printable';
+import type { Change, Commit, ReadTx } from '#manager/store/types';
+import {
+  type BackupTarget,
+  type StoreRecord,
+  type TrackedVolume,
+  type VolumeOperation,
+  VolumeOperationKind,
+} from '#proto/gen/swarm';
+import { backupTargets, targetName } from '#proto/model/backups/targets';
+import { deepEqual } from '#proto/model/equal';
+import { rfc3339 } from '#proto/model/time';
+import { isOpen, verbOf, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
+import { trackedVolumes } from '#proto/model/volumes/tracked';
+
+type ResourceChange = Extract<Change, { table: 'resource' }>;
+type Attributes = Record<string, string>;
+
+/** The operation, or the status of the backups, has the whole text. */
+const messageCharsMax = 500;
+
+function messageOf(error: string): string {
+  return printable(shortened(error, messageCharsMax));
+}
+
+/** `view` is the state after the commit. */
+export function storageEvent(
+  change: ResourceChange,
+  commit: Commit,
+  view: ReadTx,
+): StoreRecord | undefined {
+  const { kind, object } = change;
+  const previous = kind === 'update' ? change.previous : undefined;
+  if (object.kind === backupTargets.kind) {
+    return targetEvent(kind, backupTargets.of(object), previous && backupTargets.of(previous));
+  }
+  if (kind === 'remove') return undefined;
+  if (object.kind === volumeOperations.kind) {
+    return operationEvent(volumeOperations.of(object), previous && volumeOperations.of(previous));
+  }
+  if (object.kind !== trackedVolumes.kind) return undefined;
+  const [record, before] = [trackedVolumes.of(object), previous && trackedVolumes.of(previous)];
+  return copyEvent(record, before, view) ?? refusedBackup(record, before, commit);
+}
+
+/** An operation has one event at its beginning and one at its end. */
+function operationEvent(
+  operation: VolumeOperation,
+  before: VolumeOperation | undefined,
+): StoreRecord | undefined {
+  if (before !== undefined && (isOpen(operation) || !isOpen(before))) return undefined;
+  const { id, kind, error, target, stack } = operation;
+  const names = volumeNamesOf(operation);
+  const [name = ''] = names;
+  const outcome = error === '' ? 'succeeded' : 'failed';
+  const backup = operation.volumes.find((volume) => volume.backup !== undefined)?.backup;
+  const attributes: Attributes = {
+    name,
+    state: isOpen(operation) ? 'started' : outcome,
+    operation: id,
+    'node.id': operation.toNodeId,
+    'node.name': operation.toHostname,
+    ...(names.length > 1 && { volumes: names.join(' ') }),
+    ...(kind !== VolumeOperationKind.BACKUP && {
+      'from.id': operation.fromNodeId,
+      'from.name': operation.fromHostname,
+    }),
+    ...(target !== '' && { target }),
+    ...(backup && { 'backup.id': backup.id, 'backup.time': rfc3339(backup.time) }),
+    ...(error !== '' && { message: messageOf(error) }),
+  };
+  return { type: 'volume', action: verbOf(operation), id: name, attributes, stack };
+}
+
+function volumeEvent(action: string, { name }: TrackedVolume, attributes: Attributes): StoreRecord {
+  return { type: 'volume', action, id: name, attributes: { name, ...attributes }, stack: '' };
+}
+
+function copyEvent(
+  record: TrackedVolume,
+  before: TrackedVolume | undefined,
+  view: ReadTx,
+): StoreRecord | undefined {
+  const copy = record.formerCopies.find(
+    ({ nodeId, asideName }) =>
+      asideName !== '' &&
+      !before?.formerCopies.some((one) => one.nodeId === nodeId && one.asideName === asideName),
+  );
+  if (copy === undefined) return undefined;
+  return volumeEvent('set-aside', record, {
+    copy: copy.asideName,
+    'node.id': copy.nodeId,
+    'node.name': view.node.get(copy.nodeId)?.description?.hostname ?? '',
+    ...(copy.expiresAt && { expires: rfc3339(copy.expiresAt) }),
+  });
+}
+
+/** A backup that could not even begin has no operation. */
+function refusedBackup(
+  record: TrackedVolume,
+  before: TrackedVolume | undefined,
+  { changes }: Commit,
+): StoreRecord | undefined {
+  const { id, backupError, nodeId, hostname } = record;
+  if (backupError === '' || backupError === before?.backupError) return undefined;
+  const hasOperation = changes.some(
+    ({ table, object }) =>
+      table === 'resource' &&
+      object.kind === volumeOperations.kind &&
+      volumeOperations.of(object).volumes.some((volume) => volume.id === id),
+  );
+  if (hasOperation) return undefined;
+  const node = { 'node.id': nodeId, 'node.name': hostname };
+  return volumeEvent('backup', record, {
+    state: 'failed',
+    ...node,
+    message: messageOf(backupError),
+  });
+}
+
+/** The URL is left out: it may name a user or a host that viewers need not know. */
+function targetEvent(
+  kind: ResourceChange['kind'],
+  target: BackupTarget,
+  before: BackupTarget | undefined,
+): StoreRecord | undefined {
+  const name = targetName(target);
+  const event = (action: string, attributes: Attributes = {}): StoreRecord => ({
+    type: 'backup-target',
+    action,
+    id: name,
+    attributes: { name, ...attributes },
+    stack: '',
+  });
+  if (before === undefined || !deepEqual(target.spec, before.spec)) return event(kind);
+  const { lastStateBackup: backup, stateError, pruneError } = target;
+  if (backup !== undefined && backup.id !== before.lastStateBackup?.id) {
+    return event('backup', { state: 'succeeded', 'backup.id': backup.id });
+  }
+  if (stateError !== '' && stateError !== before.stateError) {
+    return event('backup', { state: 'failed', message: messageOf(stateError) });
+  }
+  if (pruneError === '' || pruneError === before.pruneError) return undefined;
+  return event('prune', { state: 'failed', message: messageOf(pruneError) });
+}

@@ -1,0 +1,43 @@
+/** What the leader's work on volumes depends on. */
+import type { Clock } from '#lib/clock';
+import type { Logger } from '#lib/log';
+import type { Client } from '#lib/rpc/types';
+import type { Store } from '#manager/store/types';
+import type { AgentService } from '#proto/gen/shoal';
+import type { PassOutcome, PassProgress, PassRequest } from './transfer.ts';
+
+export type VolumeAgent = Pick<
+  Client<typeof AgentService>,
+  | 'adoptVolumes'
+  | 'stageVolumes'
+  | 'pullTaskImages'
+  | 'sealVolumes'
+  | 'fenceVolumes'
+  | 'publishVolumes'
+  | 'releaseVolumes'
+  | 'setAsideVolume'
+  | 'removeMovedCopy'
+  | 'captureVolumes'
+  | 'uploadVolume'
+  | 'downloadVolume'
+>;
+
+export interface VolumeDeps {
+  readonly store: Store;
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** Of this leader. */
+  readonly term: number;
+  agentOf(nodeId: string): VolumeAgent;
+}
+
+export interface OperationDeps extends VolumeDeps {
+  /** See `copyPass`. */
+  copy(
+    pass: PassRequest,
+    signal: AbortSignal,
+    onProgress: (progress: PassProgress) => void,
+  ): Promise<PassOutcome>;
+  /** Resolves once the leader neither forgets nor prunes in the target's repository. */
+  targetIsFree?(target: string, signal: AbortSignal): Promise<void>;
+}
