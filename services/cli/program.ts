@@ -18,6 +18,7 @@ import { diskCommand } from './commands/image/disk.ts';
 import { imageCommand } from './commands/image/image.ts';
 import { networkCommand } from './commands/network/network.ts';
 import { nodeCommand } from './commands/node/node.ts';
+import { pluginCommand } from './commands/plugin/plugin.ts';
 import { routeCommand } from './commands/route/route.ts';
 import { dataCommand } from './commands/secret/secret.ts';
 import { serviceCommand } from './commands/service/service.ts';
@@ -88,6 +89,7 @@ export function makeProgram(version: string, env: Environment, context?: Context
   program.addCommand(buildCommand(shared));
   program.addCommand(builderCommand(shared));
   program.addCommand(volumeCommand(shared));
+  program.addCommand(pluginCommand(shared));
   program.addCommand(diskCommand(shared).addCommand(dialStdioCommand(shared)));
   for (const command of systemCommands(shared, version)) program.addCommand(command);
   program.addCommand(doctorCommand(shared));
