@@ -10,12 +10,13 @@ import {
   describeLack,
 } from './checks/machine.ts';
 import { checkRoutes } from './checks/routes.ts';
+import { backupSummary, checkStorage } from './checks/storage.ts';
 import { checkBenchmark, checkSwarm } from './checks/swarm.ts';
 import { type EntranceFacts, type Facts, type Finding, type Topic, topics } from './types.ts';
 
 const checks = [
   ...[checkKernel, checkFirewall, checkLinks, checkPeers, checkDocker, checkDisk, checkTime],
-  ...[checkNames, checkBuilds, checkRoutes, checkSwarm, checkBenchmark],
+  ...[checkNames, checkBuilds, checkRoutes, checkStorage, checkSwarm, checkBenchmark],
 ];
 
 export function findingsOf(facts: Facts): readonly Finding[] {
@@ -49,9 +50,11 @@ export function renderReport(findings: readonly Finding[], facts: Facts): string
     .filter((topic) => isChecked(topic, facts))
     .map((topic) => {
       const found = findings.filter((finding) => finding.topic === topic);
+      const summary = topic === 'Volumes and backups' ? backupSummary(facts) : '';
+      const note = summary === '' ? '' : ` (${summary})`;
       return found.length === 0
-        ? `${topic}: ok\n`
-        : `${topic}\n${found.map(renderFinding).join('')}`;
+        ? `${topic}: ok${note}\n`
+        : `${topic}${note}\n${found.map(renderFinding).join('')}`;
     })
     .join('');
 }

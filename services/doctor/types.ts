@@ -1,7 +1,8 @@
 /** What `shoal doctor` reads of a machine, and what it reports. */
 import type { FirewallTable } from '#machine/network/firewall/verdict';
 import type { RoutesJson } from '#services/api-types/edge';
-import type { InfoJson } from '#services/api-types/node';
+import type { InfoJson, NodeVolumeJson } from '#services/api-types/node';
+import type { BackupStatusJson } from '#services/api-types/storage';
 
 /** Topics in the order of the report. */
 export const topics = [
@@ -14,6 +15,7 @@ export const topics = [
   'Names and registries',
   'Builds',
   'Routes',
+  'Volumes and backups',
   'Swarm',
   'CIS Docker Benchmark, section 7',
 ] as const;
@@ -78,9 +80,14 @@ export interface Edge {
   readonly takenPorts: readonly { readonly port: number; readonly owner: string }[];
 }
 
+export const copyPrograms = ['restic', 'rsync'] as const;
+export type CopyProgram = (typeof copyPrograms)[number];
+
 /** Facts that need no daemon. */
 export interface Machine extends Entrance {
   readonly missingPrograms: readonly string[];
+  /** Only backups and moves need these. */
+  readonly missingCopyPrograms: readonly CopyProgram[];
   /** Cgroup controllers that containers can use. */
   readonly controllers: ReadonlySet<string>;
   readonly hasSeccomp: boolean;
@@ -121,6 +128,13 @@ export interface SwarmSettings {
   readonly managers: number;
 }
 
+/** The backups and volumes of the swarm, which only managers know. */
+export interface Storage extends BackupStatusJson {
+  /** The volumes that the nodes report. */
+  readonly copies: readonly NodeVolumeJson[];
+  readonly nowMs: number;
+}
+
 export interface EntranceFacts {
   readonly machine: Entrance;
   /** Undefined if no daemon answers. */
@@ -135,4 +149,5 @@ export interface Facts extends EntranceFacts {
   readonly registries: readonly Reached[];
   /** Only managers know the routes. */
   readonly routes?: (RoutesJson & { readonly nowMs: number }) | undefined;
+  readonly storage?: Storage | undefined;
 }

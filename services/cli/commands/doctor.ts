@@ -3,7 +3,8 @@
 import type { Command } from 'commander';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { RoutesJson } from '#services/api-types/edge';
-import type { NetworkJson } from '#services/api-types/node';
+import type { NetworkJson, NodeVolumeJson } from '#services/api-types/node';
+import type { BackupStatusJson } from '#services/api-types/storage';
 import { reachPeers, reachRegistries } from '#services/doctor/read/reach';
 import { findingsAtEntrance, findingsOf, renderReport } from '#services/doctor/report';
 import type { DaemonInfo, Facts, Finding, SwarmSettings } from '#services/doctor/types';
@@ -70,6 +71,23 @@ async function readRoutes(
   }
 }
 
+/** Undefined on workers, without a leader, and with an older one. */
+async function readStorage(
+  context: Context,
+  info: DaemonInfo | undefined,
+): Promise<Facts['storage']> {
+  if (info?.Swarm.ControlAvailable !== true) return undefined;
+  const client = context.client();
+  try {
+    const status = await client.get<BackupStatusJson>('/shoal/v1/backups/status');
+    const { Volumes } = await client.get<{ Volumes: NodeVolumeJson[] }>('/shoal/v1/volumes');
+    return { ...status, copies: Volumes, nowMs: context.nowMs() };
+  } catch (error) {
+    if (error instanceof ApiError) return undefined;
+    throw error;
+  }
+}
+
 interface DoctorFlags {
   readonly json?: boolean;
   readonly peer: readonly string[];
@@ -89,6 +107,7 @@ async function examine(context: Context, flags: DoctorFlags): Promise<void> {
     machine: await machine.readAll(info?.DockerRootDir ?? defaultDataRoot),
     settings: await readSettings(client(), info),
     routes: await readRoutes(context, info),
+    storage: await readStorage(context, info),
     registries: info === undefined ? [] : await reachRegistries(info, machine.reach),
     peers: await reachPeers([...new Set([...managers, ...flags.peer])], machine.reach),
   };

@@ -15,19 +15,22 @@ import { hostLink } from '#machine/network/names';
 import { describeUnanswered, probeNetwork } from '#machine/network/probe/probe';
 import { netnsDirectory } from '#services/node/paths';
 import { takeoverFilePath } from '#services/node/takeover/settings-file';
-import type { Disk, Entrance, Link, Machine } from '../types.ts';
+import { copyPrograms, type Disk, type Entrance, type Link, type Machine } from '../types.ts';
 import { readBuilder } from './builder.ts';
 import { readEdge } from './edge.ts';
 import { parseListeners } from './listeners.ts';
 import { type Reach, reach } from './reach.ts';
 import { runProgram } from './run-program.ts';
 
-const programs = ['containerd', 'runc', 'ip', 'nft'];
+const basicPrograms = ['containerd', 'runc', 'ip', 'nft'];
 /** Interfaces that programs create for containers: other machines do not reach them. */
 const inner = /^(?:lo|docker|br-|veth|virbr|cni|flannel|shoal)/;
 const dockerPidFile = '/run/docker.pid';
 
-async function missingPrograms(run: RunCommand): Promise<readonly string[]> {
+async function missingOf<Name extends string>(
+  programs: readonly Name[],
+  run: RunCommand,
+): Promise<readonly Name[]> {
   const found = await Promise.all(
     programs.map(async (program) =>
       [0, killedCode].includes((await run('which', [program], '')).code),
@@ -112,7 +115,8 @@ export async function readMachine(
   return {
     ...entrance,
     isInTakeover: existsSync(takeoverFilePath(dataRoot)),
-    missingPrograms: await missingPrograms(run),
+    missingPrograms: await missingOf(basicPrograms, run),
+    missingCopyPrograms: await missingOf(copyPrograms, run),
     controllers: node.info.controllers,
     hasSeccomp: node.info.hasSeccomp,
     networkLacks: [...network.lacks, ...describeUnanswered(network.unanswered)],

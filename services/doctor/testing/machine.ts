@@ -4,6 +4,7 @@ import type { DaemonInfo, Machine } from '../types.ts';
 
 export const healthyMachine: Machine = {
   missingPrograms: [],
+  missingCopyPrograms: [],
   controllers: new Set(['memory', 'cpu', 'pids']),
   hasSeccomp: true,
   networkLacks: [],

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { NodeVolumeJson } from '#services/api-types/node';
+import type { VolumeBackupJson } from '#services/api-types/storage';
+import { checkStorage } from './checks/storage.ts';
+import { renderReport } from './report.ts';
+import { healthyMachine, idleInfo } from './testing/machine.ts';
+import type { CopyProgram, Facts, Storage } from './types.ts';
+
+const place = { NodeID: 'n1', Hostname: 'w1', NodeState: 'ready' };
+const LastBackup = { ID: 'b1', Target: 'nas', Time: '1970-01-01T00:00:00Z' };
+const db: VolumeBackupJson = { ...place, Name: 'db', Schedule: '@daily', LastBackup };
+
+function factsOf(storage?: Partial<Storage>, missing: readonly CopyProgram[] = []): Facts {
+  const none = { Targets: [], Volumes: [], Nodes: [], copies: [], nowMs: 3 * 3_600_000 };
+  return {
+    machine: { ...healthyMachine, missingCopyPrograms: missing },
+    info: { ...idleInfo, Swarm: { ...idleInfo.Swarm, NodeID: 'n1' } },
+    storage: storage && { ...none, ...storage },
+    settings: undefined,
+    registries: [],
+    peers: [],
+  };
+}
+
+function linesOf(facts: Facts): readonly string[] {
+  return checkStorage(facts).map(({ level, message, fix }) => `${level}: ${message} | ${fix}`);
+}
+
+test('doctor: a missing program → advice, or one problem where backups need it', () => {
+  assert.match(linesOf(factsOf(undefined, ['rsync'])).join(), /^advice: rsync .*install rsync$/);
+  const node = { State: 'ready', IsManager: false, Programs: { restic: '', rsync: '3.2.7' } };
+  const Nodes = [1, 2].map((n) => ({ ...node, ID: `n${n}`, Hostname: `w${n}` }));
+  assert.deepEqual(linesOf(factsOf({ Nodes, Volumes: [db] }, ['restic'])), [
+    'problem: node w1 lacks restic: its volumes have backup settings | apt-get install restic',
+  ]);
+});
+
+test('doctor: backups → their age; a warning is a problem, and a lost node gets its command', () => {
+  const fine = factsOf({ Volumes: [db, { ...db, Retired: true, NodeState: 'down' }] });
+  assert.match(renderReport(checkStorage(fine), fine), /backups: ok \(.*db on w1, is 3 hours old/);
+  const [failed, lost] = linesOf(
+    factsOf({
+      Volumes: [
+        { ...db, NodeState: 'down' },
+        { ...db, Warning: 'no space' },
+      ],
+    }),
+  );
+  assert.match(failed ?? '', /^problem: volume db on w1: no space; .* is 3 hours old/);
+  assert.match(lost ?? '', /^advice: .*the node is down.*shoal volume recover db --from w1/);
+  const many = Array.from({ length: 12 }, () => ({ ...db, Warning: 'no space' }));
+  assert.match(linesOf(factsOf({ Volumes: many })).at(-1) ?? '', /2 more volumes/);
+});
+
+test('doctor: outdated copies, and volumes without backups → advice only', () => {
+  const copy = (Name: string, fields: Partial<NodeVolumeJson>): NodeVolumeJson => {
+    return { ...place, Name, Driver: 'local', CreatedAt: '', NodeBound: true, ...fields };
+  };
+  const copies = [
+    copy('bare', {}),
+    copy('share', { NodeBound: false }),
+    copy('db', { Backups: { Schedule: '@daily' } }),
+    copy('db.moved', { SetAside: 'moved' }),
+    copy('db.outdated', { SetAside: 'outdated' }),
+  ];
+  const text = linesOf(factsOf({ copies })).join('\n');
+  assert.match(text, /^advice: [^:]*: db.outdated on w1 \|.*\nadvice: [^:]*: bare on w1 \|.*$/);
+});
