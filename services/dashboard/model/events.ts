@@ -30,11 +30,21 @@ export function objectName(cluster: Cluster, { Type, Actor }: EventJson): string
   return (Type === 'node' && name === Actor.ID && cluster.rows.node.get(name)?.Name) || name;
 }
 
+/** For example `move failed, from w1 to w2: the disk is full`. */
+function storageText(action: string, attributes: Readonly<Record<string, string>>): string {
+  const { state, copy, message, 'from.name': from, 'node.name': to } = attributes;
+  const what = [actionTexts[action] ?? action, state, copy && `as ${copy}`];
+  const where = from && from !== to ? `from ${from} to ${to}` : to && `on ${to}`;
+  const text = [what.filter(Boolean).join(' '), where].filter(Boolean).join(', ');
+  return message ? `${text}: ${message}` : text;
+}
+
 /** For example `starting → running, on w1`. */
 export function eventText(
   cluster: Cluster,
-  { Action, Actor: { Attributes = {} } }: EventJson,
+  { Type, Action, Actor: { Attributes = {} } }: EventJson,
 ): string {
+  if (Type === 'volume' || Type === 'backup-target') return storageText(Action, Attributes);
   const parts = Object.entries(Attributes)
     .filter(([key]) => key.endsWith('.old'))
     .flatMap(([key, old]) => {

@@ -13,6 +13,7 @@ import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Filter, PageHead } from '../parts/layout.tsx';
 import { Badge, Progress } from '../parts/status.tsx';
+import { BackupSummary } from './backups.tsx';
 import { Picture } from './picture.tsx';
 import { NoServices } from './services.tsx';
 
@@ -130,6 +131,7 @@ export function ClusterPage(): VNode {
       </PageHead>
       <Totals />
       <Attention />
+      <BackupSummary />
       <Picture query={query.trim()} />
       {cluster.rows.service.size === 0 && <NoServices />}
     </>

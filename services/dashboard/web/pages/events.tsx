@@ -15,7 +15,7 @@ import { Table } from '../parts/table.tsx';
 
 const eventsMax = 1_000;
 const pastSeconds = 3_600;
-const types = ['node', 'service', 'network', 'secret', 'config'];
+const types = ['node', 'service', 'network', 'secret', 'config', 'volume', 'backup-target'];
 
 export function EventsPage(): VNode {
   const { cluster, nowMs } = useLive();

@@ -11,6 +11,7 @@ import { Action, type Closable, Confirm } from '../parts/dialog.tsx';
 import { Facts, NotFound, Notice, PageHead } from '../parts/layout.tsx';
 import { Badge } from '../parts/status.tsx';
 import { TaskTable } from '../parts/task-table.tsx';
+import { backupFact, useBackups } from './backups.tsx';
 
 export function roleText({ managers }: Cluster, { ID, Role }: NodeRow): string {
   return managers.Leader === ID ? 'leader' : Role;
@@ -61,6 +62,12 @@ function AvailabilityDialog({
       <p>
         {node.Name} runs {counted(running.length, 'task')}. {effect}
       </p>
+      {availability === 'drain' && (
+        <p class="muted">
+          A replica with a local volume waits for this node. To move the volumes, too, run{' '}
+          <code>shoal node drain {node.Name}</code>.
+        </p>
+      )}
       {isLast && availability !== 'active' && (
         <Notice tone="warn">No other node can take tasks.</Notice>
       )}
@@ -70,6 +77,7 @@ function AvailabilityDialog({
 
 export function NodePage({ id }: { readonly id: string }): VNode {
   const { cluster, user } = useLive();
+  const volumes = useBackups().value?.Volumes ?? [];
   const node = cluster.rows.node.get(id);
   if (node === undefined) return <NotFound what={`node "${id}"`} />;
   const offered = choices.filter(
@@ -99,6 +107,7 @@ export function NodePage({ id }: { readonly id: string }): VNode {
           Size: sizeText(node),
           Platform: node.Platform,
           Engine: node.Engine,
+          Backups: backupFact(volumes.filter(({ NodeID }) => NodeID === id)),
           Labels: Object.entries(node.Labels)
             .map((pair) => pair.join('='))
             .join(', '),

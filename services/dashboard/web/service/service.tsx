@@ -5,6 +5,7 @@ import { isFine, rollbackText, serviceHealth } from '../../model/health.ts';
 import { withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
+import { backupFact, useBackups } from '../pages/backups.tsx';
 import { RouteLink, ServiceRoutes } from '../pages/routes.tsx';
 import { modeText } from '../pages/services.tsx';
 import { Facts, NotFound, Notice, PageHead } from '../parts/layout.tsx';
@@ -25,6 +26,7 @@ const routesMax = 3;
 function ServiceFacts({ service }: OfService): VNode {
   const { cluster } = useLive();
   const { Image, Stack, Schedule, Ports, Routes, Uses } = service;
+  const volumes = useBackups().value?.Volumes ?? [];
   const used = (kind: 'network' | 'secret' | 'config'): string =>
     Uses.flatMap((id) => cluster.rows[kind].get(id)?.Name ?? []).join(', ');
   return (
@@ -47,6 +49,7 @@ function ServiceFacts({ service }: OfService): VNode {
             )}
           </span>
         ),
+        Backups: backupFact(volumes.filter(({ ServiceName }) => ServiceName === service.Name)),
         Networks: used('network'),
         Secrets: used('secret'),
         Configs: used('config'),

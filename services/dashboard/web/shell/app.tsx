@@ -6,6 +6,7 @@ import type { Health } from '../../model/health.ts';
 import { hasStatus } from '../data/api.ts';
 import { LiveContext, useOverview } from '../data/live.ts';
 import { useRoute } from '../data/route.ts';
+import { BackupsPage } from '../pages/backups.tsx';
 import { ClusterPage } from '../pages/cluster.tsx';
 import { DataPage } from '../pages/data.tsx';
 import { EventsPage } from '../pages/events.tsx';
@@ -26,6 +27,8 @@ function pageOf([section = '', name = '', tab = 'tasks', taskId = '']: readonly 
       return <ClusterPage />;
     case 'nodes':
       return <NodePage id={name} />;
+    case 'backups':
+      return <BackupsPage />;
     case 'services':
       return name === '' ? <ServicesPage /> : <ServicePage name={name} tab={tab} taskId={taskId} />;
     case 'stacks':
@@ -83,7 +86,7 @@ export function App(): VNode {
   return (
     <LiveContext.Provider value={live}>
       <Sidebar
-        current={['', 'nodes'].includes(section) ? 'cluster' : section}
+        current={['', 'nodes', 'backups'].includes(section) ? 'cluster' : section}
         connection={connectionOf(error, problem)}
       />
       <div class="content">

@@ -27,6 +27,7 @@ function findPlaces(cluster: Cluster, query: string): readonly Place[] {
       .list('node')
       .map(({ ID, Name }) => ({ name: Name, kind: 'node', link: href('nodes', ID) })),
     ...sections.map(({ name, title }) => ({ name: title, kind: 'page', link: href(name) })),
+    { name: 'Backups', kind: 'page', link: href('backups') },
   ]
     .filter(({ name }) => matches(query, name))
     .sort((a, b) => Number(b.name === query) - Number(a.name === query))
