@@ -111,6 +111,19 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The certificate of {{ $labels.host }} is about to expire, or has. Run "shoal route ls".
+      # A failed backup is tried again, which often succeeds.
+      - alert: ShoalVolumeBackupFailing
+        expr: max by (job, volume, hostname) (shoal_volume_backup_warning) == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: The backups of {{ $labels.volume }} on {{ $labels.hostname }} fail or are overdue. Run "shoal backup status".
+      - alert: ShoalBackupTargetFailing
+        expr: max by (job, target) (shoal_backup_target_warning) == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: The backup target {{ $labels.target }} needs attention. Run "shoal backup target ls".
       - alert: ShoalNetworkOutOfSync
         expr: shoal_network_in_sync == 0
         for: 5m

@@ -42,6 +42,7 @@ import { clusterFamilies } from './families/cluster.ts';
 import { edgeFamilies } from './families/edge.ts';
 import { managerFamilies } from './families/manager.ts';
 import { processFamilies } from './families/process.ts';
+import { storageFamilies } from './families/storage.ts';
 import { taskFamilies } from './families/tasks.ts';
 import { total } from './testing/scraped.ts';
 
@@ -327,6 +328,7 @@ describe('metrics', () => {
       edgeFamilies,
       managerFamilies,
       processFamilies,
+      storageFamilies,
       taskFamilies,
     ].flat())
       known.add(name);

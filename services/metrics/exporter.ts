@@ -15,6 +15,7 @@ import { clusterFamilies, readCluster } from './families/cluster.ts';
 import { edgeFamilies, readEdge } from './families/edge.ts';
 import { type ManagerState, managerFamilies } from './families/manager.ts';
 import { processFamilies, readProcess } from './families/process.ts';
+import { readStorage, storageFamilies } from './families/storage.ts';
 import { taskFamilies } from './families/tasks.ts';
 import { type Family, family, renderFamily, type Sample } from './family.ts';
 import { TaskChanges } from './task-changes.ts';
@@ -79,6 +80,10 @@ export class Exporter {
       certificates: async () => {
         const store = this.#leaderStore();
         return render(certificateFamilies, store && readCertificates(store.view));
+      },
+      storage: async () => {
+        const store = this.#leaderStore();
+        return render(storageFamilies, store && readStorage(store.view, deps.clock.now()));
       },
     };
   }

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { createTestStore } from '#manager/store/testing/test-store';
+import { Backup, TrackedVolume, VolumeOperation, VolumeOperationPhase } from '#proto/gen/swarm';
+import { timestampOfMs } from '#proto/model/time';
+import { putOperation } from '#proto/model/volumes/operations';
+import { putTracked } from '#proto/model/volumes/tracked';
+import { renderFamily } from '../family.ts';
+import { readStorage, storageFamilies } from './storage.ts';
+
+test('metrics of backups: records and operations → their series, but none of removed volumes', async () => {
+  const store = createTestStore(new FakeClock());
+  const samples = async (): Promise<readonly string[]> => {
+    const state = readStorage(store.view, 0);
+    const texts = await Promise.all(storageFamilies.map((each) => renderFamily(each, state)));
+    return texts.join('').match(/^shoal_.*/gm) ?? [];
+  };
+  assert.deepEqual(await samples(), []);
+  await store.update((tx) => {
+    const lastBackup = Backup.create({ time: timestampOfMs(7_000) });
+    const db = { name: 'db', nodeId: 'n1', hostname: 'w1', lastBackup, backupError: 'no space' };
+    putTracked(tx, TrackedVolume.create({ ...db, id: 'v1' }));
+    putTracked(tx, TrackedVolume.create({ ...db, id: 'v2', isRetired: true }));
+    for (const [id, ms] of Object.entries({ a: 9_000, b: 8_000 })) {
+      const ended = { phase: VolumeOperationPhase.FAILED, endedAt: timestampOfMs(ms) };
+      putOperation(tx, VolumeOperation.create({ id, ...ended }));
+      putOperation(tx, VolumeOperation.create({ id: `open-${id}` }));
+    }
+  });
+  const labels = '{volume="db",node_id="n1",hostname="w1",service=""}';
+  assert.deepEqual(await samples(), [
+    `shoal_volume_backup_timestamp_seconds${labels} 7`,
+    `shoal_volume_backup_failed${labels} 1`,
+    `shoal_volume_backup_warning${labels} 0`,
+    'shoal_volume_operations{kind="move",phase="copying"} 2',
+    'shoal_volume_operation_failure_timestamp_seconds{kind="move"} 9',
+  ]);
+});
