@@ -76,7 +76,9 @@ export async function checkRunBackup(
     scope.control.listServices({ filters: undefined }, options),
   ]);
   const own = new Set(services.filter(scope.owns).map(({ spec }) => spec?.annotations?.name));
-  const named = volumes.filter(({ volume }) => volume?.name === volumeName && !volume.isRetired);
+  const named = volumes.filter(
+    ({ volume, serviceName }) => volume?.name === volumeName && serviceName !== '',
+  );
   const isOwn = named.length > 0 && named.every(({ serviceName }) => own.has(serviceName));
   if (isOwn && seesVolume(user, volumeName)) return;
   throw refusal(user, action, "no service of the user's stacks has backup settings for it");

@@ -45,9 +45,9 @@ async function run({ backend }: RouteDeps, request: ApiRequest): Promise<Answer>
   } satisfies BackupRunJson);
 }
 
+/** Beside `BackupID`, it limits the backups of the task's other volumes. */
 function timeOf(body: Reader): Timestamp | undefined {
   if (!body.has('At')) return undefined;
-  if (body.text('BackupID') !== '') throw invalidJson('At', 'send either At or BackupID');
   const time = parseRfc3339(body.text('At'));
   if (time === undefined) throw invalidJson('At', 'want a time such as 2026-01-31T12:00:00Z');
   return time;

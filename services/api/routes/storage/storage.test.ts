@@ -163,7 +163,7 @@ describe('backups and moves in the API', () => {
   test('restore: a misspelled field or a bad time → refused before the leader sees it', async () => {
     const path = '/shoal/v1/volumes/db/recover';
     const At = '1970-01-01T00:00:05Z';
-    for (const body of [{ Dry_Run: true }, { At: '' }, { At: '2h' }, { At, BackupID: 'b1' }]) {
+    for (const body of [{ Dry_Run: true }, { At: '' }, { At: '2h' }]) {
       assert.equal((await site.api.call('POST', path, { body })).status, 400);
     }
     assert.equal(sent.length, 0);

@@ -66,9 +66,10 @@ test('backup restore: yes → says the age first, then restores exactly that bac
   const options = { answers: restoring, isTerminal: true, input: 'y\n' };
   const run = await shoal(['backup', 'restore', 'db', '--at', '1h'], options);
   assert.match(run.err, /^Restore of db on w1:\n {2}db: backup 1a2b3c4d in offsite is 2 hours old/);
+  const At = '2025-12-31T23:00:00.000Z';
   assert.deepEqual(posted(run), [
-    { At: '2025-12-31T23:00:00.000Z', DryRun: true },
-    { From: 'id-w1', To: 'id-w1', BackupID: backup.ID, Target: 'offsite' },
+    { At, DryRun: true },
+    { From: 'id-w1', To: 'id-w1', BackupID: backup.ID, At, Target: 'offsite' },
   ]);
   assert.deepEqual([run.code, run.out], [0, 'Restored db on w1 (backup 1a2b3c4d)\n']);
 });

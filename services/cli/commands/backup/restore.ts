@@ -30,6 +30,7 @@ type Kind = 'restore' | 'recover';
 export interface Plan {
   readonly kind: Kind;
   readonly name: string;
+  readonly at: string | undefined;
   readonly operation: OperationJson;
 }
 
@@ -43,17 +44,18 @@ export async function planRestore(
   name: string,
   flags: RestoreFlags,
 ): Promise<Plan> {
+  const at = flags.at === undefined ? undefined : parseAt(flags.at, context.nowMs());
   const operation = await post(context, kind, name, {
     From: flags.from,
     To: flags.node,
-    At: flags.at === undefined ? undefined : parseAt(flags.at, context.nowMs()),
+    At: at,
     BackupID: flags.id,
     Target: flags.target,
     AllowEmpty: flags.allowEmpty,
     Together: flags.together,
     DryRun: true,
   });
-  return { kind, name, operation };
+  return { kind, name, at, operation };
 }
 
 function planText({ kind, operation }: Plan, nowMs: number): string {
@@ -91,7 +93,7 @@ async function requireConsent(context: Context, kind: Kind, { yes }: RestoreFlag
 /** Names the backup by its id, so that a newer one cannot take the place of the one that was shown. */
 function begin(
   context: Context,
-  { kind, name, operation }: Plan,
+  { kind, name, at, operation }: Plan,
   flags: RestoreFlags,
   isAlone: boolean,
 ): Promise<OperationJson> {
@@ -101,6 +103,7 @@ function begin(
     // Plans do not know of each other, so several may have chosen a node that has room for one.
     To: isAlone ? operation.To.NodeID : flags.node,
     BackupID: backup?.ID,
+    At: at,
     Target: backup?.Target ?? flags.target,
     AllowEmpty: flags.allowEmpty,
     Together: flags.together,
