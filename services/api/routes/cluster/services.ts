@@ -27,9 +27,10 @@ import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { type Control, callOptions } from './control.ts';
+import { type Control, callOptions, listNodes } from './control.ts';
 import { historyRoutes } from './history.ts';
 import { ingressOf } from './ingress.ts';
+import { pluginWarnings } from './plugin-warnings.ts';
 import { refuseIgnoredFeatures, refuseOlderLeader } from './policy.ts';
 import { rebalanceRoutes } from './rebalance.ts';
 import { releaseRoutes } from './releases.ts';
@@ -105,18 +106,20 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const query = CreateServiceRequest.create({ spec });
   const { service } = await control.createService(query, callOptions(request));
   const { id } = must(service, 'control returns the created service');
-  return json({ ID: id, Warnings: warningsJson(deps, spec, service) }, 201);
+  return json({ ID: id, Warnings: await warningsJson(deps, request, spec, service) }, 201);
 }
 
 /** Null if there are no warnings, as in Docker. */
-function warningsJson(
+async function warningsJson(
   { backend, pinWarnings }: RouteDeps,
+  request: ApiRequest,
   spec: ServiceSpec,
   stored?: Service,
   before?: Service,
-): readonly string[] | null {
+): Promise<readonly string[] | null> {
   const warnings = [
     ...serviceWarnings(spec),
+    ...(await pluginWarnings(spec, () => listNodes(backend.swarm.control(), request))),
     ...swapWarnings(spec, backend),
     ...pinWarnings.warningsOf(spec),
     ...scalingWarnings(spec, stored, before),
@@ -155,7 +158,8 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   });
   const { service } = await control.updateService(query, callOptions(request));
   return json({
-    Warnings: rollback === Rollback.NONE ? warningsJson(deps, sent, service, current) : null,
+    Warnings:
+      rollback === Rollback.NONE ? await warningsJson(deps, request, sent, service, current) : null,
   });
 }
 
