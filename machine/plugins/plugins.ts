@@ -21,13 +21,11 @@ import {
   requireGranted,
 } from './privileges.ts';
 import { carryOver, withAssignments } from './settings.ts';
-import { bringUp, Supervisor, type SupervisorDeps, stopGraceMs } from './supervisor.ts';
+import { bringUp, listenMsDefault, Supervisor, type SupervisorDeps, stopGraceMs } from './supervisor.ts';
 import type { PluginFiles, PluginRecord, Transfer, Tree } from './types.ts';
 
 /** Each one is a process, and each `docker volume ls` asks all of them. */
 export const pluginsMax = 100;
-/** How long `enable` waits for the socket by default. */
-export const listenMsDefault = 30_000;
 /** How much of its output the error of a failed start quotes. */
 const quotedLinesMax = 5;
 const namedVolumesMax = 5;
@@ -384,7 +382,8 @@ export class Plugins implements PluginSource {
     } catch (error) {
       this.#deps.log.debug('the log of a plugin was not read', { id, reason: explain(error) });
     }
-    return lines.length === 0 ? '' : `; its last output: ${lines.join(' | ')}`;
+    const text = lines.filter((line) => line !== '').join(' | ');
+    return text && `; its last output: ${text}`;
   }
 
   /** The record comes first, so that no volume is mounted while the process ends. */

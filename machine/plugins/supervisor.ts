@@ -12,6 +12,8 @@ import type { PluginRecord, PluginRunner } from './types.ts';
 
 /** As in Docker. */
 export const stopGraceMs = 10_000;
+/** How long `enable` waits for the socket by default. After a restart, a warning comes then. */
+export const listenMsDefault = 30_000;
 const restartPauses: BackoffOptions = { firstMs: 200, capMs: 30_000 };
 /** After a run of this length, the next restart comes at once. */
 const stableRunMs = 30_000;
@@ -94,7 +96,7 @@ export class Supervisor {
     while (!signal.aborted) {
       let problem: string;
       try {
-        if (!this.#isListening) await bringUp(this.#record, this.#deps, signal);
+        if (!this.#isListening) await this.#bringUp(signal);
         this.#report(true, '');
         const sinceMs = clock.monotonic();
         problem = exitText(await runner.wait(this.#record.id, signal));
@@ -109,6 +111,15 @@ export class Supervisor {
       this.#report(false, problem);
       await pause(clock, pauses.nextMs(), signal);
     }
+  }
+
+  async #bringUp(signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#deps;
+    const timer = clock.schedule(listenMsDefault, () => {
+      this.#problem = `it has started, but does not listen on ${this.#record.config.Interface.Socket}`;
+      log.warn('a plugin does not listen', { plugin: this.#record.name });
+    });
+    await bringUp(this.#record, this.#deps, signal).finally(() => timer.cancel());
   }
 
   /** A crash during `enable` or `disable` leaves the process of a disabled plugin. */

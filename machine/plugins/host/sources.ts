@@ -45,7 +45,9 @@ export async function resolveSources(
   disk: Disk,
 ): Promise<Pick<PluginSpecInput, 'settings' | 'devices' | 'networkFiles'>> {
   const settings = settingsOf(record.config, record.overrides);
-  const mounts = settings.Mounts.map((mount) => resolveMount(record, mount, paths, disk));
+  // Plugins give an optional mount an empty source.
+  const wanted = settings.Mounts.filter((mount) => !isBind(mount) || mount.Source !== '');
+  const mounts = wanted.map((mount) => resolveMount(record, mount, paths, disk));
   const Mounts = await Promise.all(mounts);
   const devices = settings.Devices.map(({ Path }) =>
     Path ? mapDevices({ source: Path, target: Path, permissions: 'rwm' }) : [],

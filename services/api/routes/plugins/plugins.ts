@@ -4,7 +4,7 @@
  */
 import { isShoalError, ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
-import { listenMsDefault } from '#machine/plugins/plugins';
+import { listenMsDefault } from '#machine/plugins/supervisor';
 import type { PluginRecord } from '#machine/plugins/types';
 import { type Answer, empty, json, stream } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
