@@ -19,6 +19,8 @@ type Texts = Readonly<Record<string, string>>;
 export interface Tracking {
   readonly id: string;
   readonly generation: number;
+  /** The move or restore that has brought the data here. */
+  readonly operationId?: string;
 }
 
 const asideKinds = ['moved', 'outdated', 'replaced'] as const;

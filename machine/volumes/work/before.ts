@@ -25,6 +25,7 @@ export async function runBefore(
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, runtime, volumeHost } = deps;
+  if (taskId === '') throw failure('cannot run: no task with the volumes is running');
   const all = await runtime.containers.list();
   const container = all.find(({ labels }) => labels[taskIdLabel] === taskId);
   if (container?.state !== 'running') {

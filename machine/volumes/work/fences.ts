@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { RecordFiles } from '#lib/disk/record-files';
+import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import { isObject } from '#lib/objects';
 import { isTracking, namePattern, type Tracking, type Volume } from '../records.ts';
@@ -42,7 +43,7 @@ export interface Note {
   readonly frozen: readonly string[];
 }
 
-export function emptyNote(id: string): Note {
+function emptyNote(id: string): Note {
   return { id, term: 0, fenced: [], staged: [], mayReplace: false, frozen: [] };
 }
 
@@ -60,6 +61,7 @@ export class Fences {
   /** Has the notes, and beside each a directory for the operation's copies. */
   readonly directory: string;
   readonly #notes: RecordFiles<Note>;
+  readonly #mutex = new KeyedMutex();
   readonly #watchers = new Set<() => void>();
 
   private constructor(directory: string, notes: RecordFiles<Note>) {
@@ -96,33 +98,35 @@ export class Fences {
     return () => this.#watchers.delete(listener);
   }
 
-  /** Durably changes a note, and creates it if there is none. */
-  async change(id: string, how: (note: Note) => Note): Promise<void> {
-    if (this.find(id) === undefined) await this.#notes.add(how(emptyNote(id)));
-    else await this.#notes.change(id, how);
-    this.#changed();
+  /**
+   * Durably changes a note, and creates it if there is none. It writes an unchanged note as well:
+   * after a failed write or a crash, the disk may have another one than the memory.
+   */
+  change(id: string, how: (note: Note) => Note): Promise<void> {
+    return this.#mutex.run(id, () => this.#write(id, how(this.find(id) ?? emptyNote(id))));
   }
 
   async remove(id: string): Promise<void> {
-    if (!this.operationIds.includes(id)) return;
-    await this.#notes.remove(id);
-    this.#changed();
+    await this.#mutex.run(id, async () => {
+      if (this.operationIds.includes(id)) await this.#write(id, undefined);
+    });
   }
 
   /** Lifts the fences that `isObsolete`. A note goes with the last thing that it holds. */
   async lift(isObsolete: (fence: NamedVolume, note: Note) => boolean): Promise<void> {
-    for (const note of this.all()) {
-      const kept = ({ fenced }: Note): NamedVolume[] =>
-        fenced.filter((one) => !isObsolete(one, note));
-      if (kept(note).length === note.fenced.length) continue;
-      if (kept(note).length + note.staged.length + note.frozen.length === 0)
-        await this.#notes.remove(note.id);
-      else await this.#notes.change(note.id, (now) => ({ ...now, fenced: kept(now) }));
-      this.#changed();
+    for (const { id } of this.all()) {
+      await this.#mutex.run(id, async () => {
+        const note = this.find(id) ?? emptyNote(id);
+        const fenced = note.fenced.filter((fence) => !isObsolete(fence, note));
+        if (fenced.length === note.fenced.length) return;
+        const isEmpty = fenced.length + note.staged.length + note.frozen.length === 0;
+        await this.#write(id, isEmpty ? undefined : { ...note, fenced });
+      });
     }
   }
 
-  #changed(): void {
+  async #write(id: string, note: Note | undefined): Promise<void> {
+    await (note === undefined ? this.#notes.remove(id) : this.#notes.add(note));
     for (const listener of this.#watchers) listener();
   }
 

@@ -22,6 +22,8 @@ export class Freezer {
   /** A container may have the volumes of two operations, and one must not thaw it for the other. */
   readonly #mutex = new KeyedMutex();
   readonly #stop = new AbortController();
+  /** What is frozen, by operation. The notes have the same, unless the disk has refused a write. */
+  readonly #frozen = new Map<string, readonly string[]>();
   /** The operations whose thaw is being repeated. */
   readonly #retried = new Set<string>();
 
@@ -33,35 +35,44 @@ export class Freezer {
    * Runs `copy` while no container writes to the volumes. Returns the time of the state that it saw.
    * Fails if that takes longer than `freezeMsMax`, unless no container had to be frozen.
    */
-  freeze(
+  async freeze(
+    work: Work,
+    signal: AbortSignal,
+    copy: (signal: AbortSignal) => Promise<void>,
+  ): Promise<number> {
+    await this.thaw(work.operationId);
+    // Without containers the copy has no time limit, so it must not make others wait.
+    const isIdle = !(await containersUsing(this.#deps, namesOf(work))).some(isAlive);
+    return this.#mutex.run(isIdle ? work.operationId : '', () => this.#freeze(work, signal, copy));
+  }
+
+  async #freeze(
     work: Work,
     signal: AbortSignal,
     copy: (signal: AbortSignal) => Promise<void>,
   ): Promise<number> {
     const { clock, volumes } = this.#deps;
     const names = namesOf(work);
-    return this.#mutex.run('', async () => {
-      await this.#thaw(work.operationId);
-      const late = new AbortController();
-      let reason = `${names.join(', ')} cannot be frozen: a container is being started, or files are being copied into it`;
-      const expire = (): void => late.abort(new ShoalError('deadline_exceeded', reason));
-      const timer = clock.schedule(freezeMsMax, expire);
-      try {
-        return await withEither([signal, late.signal], (either) =>
-          volumes.gate.whileClosed(names, either, async () => {
-            reason = tooLong(names);
-            const alive = (await containersUsing(this.#deps, names)).filter(isAlive);
-            if (!alive.some(({ state }) => state === 'running')) timer.cancel();
-            return this.#whileFrozen(work, alive, () => {
-              either.throwIfAborted();
-              return copy(either);
-            });
-          }),
-        );
-      } finally {
-        timer.cancel();
-      }
-    });
+    const late = new AbortController();
+    let reason = stillBusy(names);
+    const expire = (): void => late.abort(new ShoalError('deadline_exceeded', reason));
+    const timer = clock.schedule(freezeMsMax, expire);
+    const whileClosed = async (either: AbortSignal): Promise<number> => {
+      reason = tooLong(names);
+      const alive = (await containersUsing(this.#deps, names)).filter(isAlive);
+      if (alive.length === 0) timer.cancel();
+      return this.#whileFrozen(work, alive, () => {
+        either.throwIfAborted();
+        return copy(either);
+      });
+    };
+    try {
+      return await withEither([signal, late.signal], (either) =>
+        volumes.gate.whileClosed(names, either, () => whileClosed(either)),
+      );
+    } finally {
+      timer.cancel();
+    }
   }
 
   async #whileFrozen(
@@ -76,7 +87,10 @@ export class Freezer {
       frozen.length > 0 ? await volumeHost?.guardFreeze(frozen, guardMs) : undefined;
     const resumeProbes = volumes.gate.suspendProbes(frozen);
     try {
-      await fences.change(operationId, (note) => ({ ...note, term, frozen }));
+      if (frozen.length > 0) {
+        await fences.change(operationId, (note) => ({ ...note, term, frozen }));
+        this.#frozen.set(operationId, frozen);
+      }
       await settleAll(frozen.map((id) => this.#pause(id)));
       const atMs = clock.now();
       const paused = await this.#paused(alive);
@@ -114,14 +128,13 @@ export class Freezer {
 
   /** Thaws what the operation has left frozen. */
   async thaw(operationId: string): Promise<void> {
-    if ((this.#deps.fences.find(operationId)?.frozen.length ?? 0) === 0) return;
-    await this.#mutex.run('', () => this.#thaw(operationId));
+    if (this.#frozen.has(operationId)) await this.#mutex.run('', () => this.#thaw(operationId));
   }
 
   async #thaw(operationId: string): Promise<void> {
-    const { fences, runtime } = this.#deps;
-    const frozen = fences.find(operationId)?.frozen ?? [];
-    if (frozen.length === 0) return;
+    const { fences, log, runtime } = this.#deps;
+    const frozen = this.#frozen.get(operationId);
+    if (frozen === undefined) return;
     const isPaused = async (id: string): Promise<boolean> =>
       (await runtime.containers.inspect(id))?.state === 'paused';
     const resume = async (id: string): Promise<void> => {
@@ -133,13 +146,24 @@ export class Freezer {
       }
     };
     await settleAll(frozen.map(resume));
-    await fences.change(operationId, (note) => ({ ...note, frozen: [] }));
+    try {
+      await fences.change(operationId, (note) => ({ ...note, frozen: [] }));
+    } catch (error) {
+      // A full disk must not keep the release from deleting the copy that has filled it.
+      log.warn('the thaw after a backup is not saved', {
+        operation: operationId,
+        err: explain(error),
+      });
+    }
+    this.#frozen.delete(operationId);
   }
 
   /** Thaws what an earlier run has frozen. It goes on in the background until that has worked. */
   thawLeftovers(): void {
     for (const { id, frozen } of this.#deps.fences.all()) {
-      if (frozen.length > 0) void this.#mutex.run('', () => this.#thawOrRetry(id));
+      if (frozen.length === 0) continue;
+      this.#frozen.set(id, frozen);
+      void this.#mutex.run('', () => this.#thawOrRetry(id));
     }
   }
 
@@ -159,14 +183,11 @@ export class Freezer {
     if (this.#retried.has(operationId)) return;
     this.#retried.add(operationId);
     const { signal } = this.#stop;
-    for (let isDone = false; !isDone; ) {
+    while (this.#frozen.has(operationId)) {
       await pause(this.#deps.clock, thawRetryMs, signal);
-      isDone =
-        signal.aborted ||
-        (await this.thaw(operationId).then(
-          () => true,
-          () => false,
-        ));
+      if (signal.aborted) break;
+      // The first failure is in the log.
+      await this.thaw(operationId).catch(() => undefined);
     }
     this.#retried.delete(operationId);
   }
@@ -175,6 +196,13 @@ export class Freezer {
     this.#stop.abort();
     await this.#mutex.settled();
   }
+}
+
+function stillBusy(names: readonly string[]): string {
+  return (
+    `the containers of ${names.join(', ')} cannot be frozen: for ${freezeMsMax / 1000} s, one has ` +
+    'been starting, or "docker cp" or "shoal volume restore" has been running'
+  );
 }
 
 function tooLong(names: readonly string[]): string {

@@ -195,7 +195,7 @@ export class Shelf {
    * Makes the sealed copy in `folder` the volume with this `tracking`. A volume of that name is set
    * aside first, or removed if it is blank. The name must be fenced, and no container may run.
    */
-  publish(staged: StagedVolume, folder: string, tracking: Tracking): Promise<void> {
+  publish(staged: StagedVolume, folder: string, tracking: Required<Tracking>): Promise<void> {
     const { clock, disk, records, removals, exclusively, onChange } = this.#deps;
     const { name, labels } = staged;
     return exclusively(name, async () => {
@@ -203,7 +203,7 @@ export class Shelf {
       if (present?.damage !== undefined)
         throw new ShoalError('failed_precondition', present.damage);
       const path = join(folder, recordFile);
-      if (present === undefined || !isPublished(present, tracking)) {
+      if (present === undefined || !isPublished(present, tracking.operationId)) {
         // The managers take a volume with another time for a new one, which lacks the data. An
         // earlier attempt may have taken the time from a volume that it then set aside.
         const earlier = present ?? parseRecord((await disk.read(path))?.toString() ?? '');
@@ -256,7 +256,6 @@ export class Shelf {
   }
 }
 
-export function isPublished(volume: Volume, { id, generation }: Tracking): boolean {
-  const tracking = trackingOf(volume);
-  return tracking?.id === id && tracking.generation >= generation;
+export function isPublished(volume: Volume, operationId: string): boolean {
+  return trackingOf(volume)?.operationId === operationId;
 }

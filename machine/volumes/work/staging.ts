@@ -139,7 +139,7 @@ export class Staging {
     const pending: NamedVolume[] = [];
     for (const volume of work.volumes) {
       const present = await volumes.find(volume.name);
-      if (present !== undefined && isPublished(present, volume)) continue;
+      if (present !== undefined && isPublished(present, operationId)) continue;
       if (present !== undefined)
         requireRenamable(present, await volumes.shelf.hasMounts(volume.name));
       if (this.#find(operationId, volume.name).state === 'sealed') pending.push(volume);
@@ -154,7 +154,11 @@ export class Staging {
     await requireIdle(this.#deps, namesOf({ volumes: pending }));
     for (const { name, id, generation } of work.volumes) {
       const folder = this.#copies.folder(operationId, 'staged', name);
-      await volumes.shelf.publish(this.#find(operationId, name), folder, { id, generation });
+      await volumes.shelf.publish(this.#find(operationId, name), folder, {
+        id,
+        generation,
+        operationId,
+      });
     }
     // The fences of earlier operations were for the copies that are gone now.
     await fences.lift(
