@@ -100,6 +100,7 @@ export class Agent {
     this.#describer = new Describer({
       ...deps,
       volumeWork: deps.machine.volumeWork,
+      pluginVolumes: deps.machine.pluginVolumes,
       prepare: () => this.edge.lookForProgram(),
       describe: () => this.#describe(),
       onChange: (description) => this.#session.describe(description),

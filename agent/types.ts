@@ -41,6 +41,7 @@ export type AgentMachine = Pick<
   | 'networks'
   | 'edgeProxy'
   | 'volumes'
+  | 'pluginVolumes'
   | 'volumeArchives'
   | 'volumeWork'
   | 'taskFiles'

@@ -16,6 +16,7 @@ import type { ContainerStatus } from './network/attachment/container-status.ts';
 import type { NetworksDeps, NetworksOptions } from './network/attachment/networks-deps.ts';
 import { Networks } from './network/networks.ts';
 import type { Runtime } from './runtime/types.ts';
+import { PluginVolumes, type PluginVolumesDeps } from './volumes/plugins/plugin-volumes.ts';
 import { VolumeUnmounter } from './volumes/unmounter.ts';
 import { VolumeArchives } from './volumes/volume-archives.ts';
 import { LocalVolumes } from './volumes/volumes.ts';
@@ -31,6 +32,7 @@ export interface MachineCoreOptions extends NetworksOptions {
 export interface MachineCoreDeps
   extends Omit<NetworksDeps, 'presence'>,
     Pick<MountParts, 'refuseDockerUsers'>,
+    Partial<Pick<PluginVolumesDeps, 'pluginHost' | 'pluginSource'>>,
     VolumeTools {
   readonly edgeProxy: EdgeProxy;
   hostname(): string;
@@ -52,6 +54,8 @@ export interface MachineCore {
   /** Serves the routes of a swarm. It runs only while there are some. */
   readonly edgeProxy: EdgeProxy;
   readonly volumes: LocalVolumes;
+  /** Undefined on a machine without a `pluginHost`. */
+  readonly pluginVolumes: PluginVolumes | undefined;
   readonly volumeArchives: VolumeArchives;
   /** The node's part of moves, restores and backups. */
   readonly volumeWork: VolumeWork;
@@ -79,9 +83,12 @@ export async function openMachineCore(
   const volumes = new LocalVolumes({ directory, apiSocket }, { ...deps, fences });
   const volumeWork = await VolumeWork.open({ ...deps, fences, volumes });
   const places = { dataRoot, execRoot, netnsDirectory, namespacePrefix };
+  const { pluginHost } = deps;
+  const pluginVolumes =
+    pluginHost && (await PluginVolumes.open(options, { ...deps, pluginHost, volumes }));
   let loaded: Standalone | undefined;
   const networks = await Networks.open(places, { ...deps, presence: () => loaded?.presence });
-  const all = { ...deps, volumes, networks, bridges: networks.bridges };
+  const all = { ...deps, volumes, pluginVolumes, networks, bridges: networks.bridges };
   const standalone = await Standalone.open({ ...places, nodeHostname: deps.hostname }, all);
   loaded = standalone;
   const unmounter = VolumeUnmounter.start(all);
@@ -90,6 +97,7 @@ export async function openMachineCore(
   return {
     ...{ runtime: deps.runtime, edgeProxy: deps.edgeProxy, networks, volumes, standalone, tasks },
     volumeWork,
+    pluginVolumes,
     volumeArchives: new VolumeArchives({ ...all, tasks, sync: syncFileSystem }),
     containers: new NodeContainers({ ...all, holdVolumes, own: standalone }),
     taskFiles: new TaskFiles(options, all),
@@ -106,6 +114,7 @@ export async function openMachineCore(
       await deps.edgeProxy.close();
       await networks.close();
       await unmounter.stop();
+      await pluginVolumes?.stop();
     },
   };
 }

@@ -18,6 +18,7 @@ import {
 import { nodePlatform } from './images/registry-client/platform.ts';
 import { LocalRegistry } from './images/registry-server/local-registry.ts';
 import { RsyncCopier } from './volumes/copy/rsync-copier.ts';
+import { systemPluginHost as pluginHost } from './volumes/plugins/system-host.ts';
 import { systemVolumeHost } from './volumes/work/system-host.ts';
 
 export interface MachineOptions
@@ -50,7 +51,13 @@ export async function openMachine(options: MachineOptions, deps: MachineDeps): P
   const treeCopier = new RsyncCopier({ directory: `${dataRoot}/volume-copies` }, deps);
   const socketPath = options.containerd.socketPath ?? runtime.daemon?.paths.socket ?? '';
   const volumeHost = systemVolumeHost({ socketPath, namespace: 'shoal' });
-  const core = await openMachineCore(options, { ...deps, runtime, treeCopier, volumeHost });
+  const core = await openMachineCore(options, {
+    ...deps,
+    runtime,
+    treeCopier,
+    volumeHost,
+    pluginHost,
+  });
   const localRegistry = new LocalRegistry({ ...deps, content: runtime.content });
   const { images, imageTransfers } = runtime;
   const builds = new Builds(

@@ -8,6 +8,7 @@ import type { AgentService } from '#proto/gen/shoal';
 import { isTerminal } from '#proto/model/task-state';
 import type { NodeEdge } from '../edge/edge.ts';
 import { imageCalls } from '../images/image-calls.ts';
+import { taskImageCalls } from '../images/task-images.ts';
 import { logCalls } from '../logs/log-calls.ts';
 import type { NodeTables } from '../tables/tables.ts';
 import { containerIdOf } from '../task/executor/container-request.ts';
@@ -42,6 +43,7 @@ export function managerCalls(
     ...workCalls(volumeWork, deps.clock),
     ...transferCalls(volumeWork, deps.clock),
     ...imageCalls(deps.runtime.content, deps.clock),
+    ...taskImageCalls(deps),
     ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
     ...taskCalls({ ...deps, containerIdOf, nodeId }),
     ...fileCalls({ ...deps, containerIdOf, files: containers.files }),

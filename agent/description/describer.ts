@@ -7,7 +7,7 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
 import type { VolumeWork } from '#machine/volumes/work/volume-work';
 import { createVolumeSupport, type NodeDescription } from '#proto/gen/swarm';
-import { isSameDescription } from './node-description.ts';
+import { isSameDescription, withVolumePlugins } from './node-description.ts';
 import { VolumeReport, type VolumeReportDeps } from './volume-report.ts';
 
 /** How often the description is checked; a new hostname or CPU is not urgent. */
@@ -70,7 +70,8 @@ export class Describer {
   }
 
   #describe(): NodeDescription {
-    const description = this.#deps.describe();
+    const drivers = this.#deps.pluginVolumes?.driverNames() ?? [];
+    const description = withVolumePlugins(this.#deps.describe(), drivers);
     const conditions = this.#deps.conditions?.all ?? [];
     // A manager of version 0.2.0 drops `conditions`, but shows `lacks`.
     const lacks = [...conditions.map(({ message }) => message), ...description.lacks];

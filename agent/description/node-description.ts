@@ -104,6 +104,20 @@ export function describeNode(
   });
 }
 
+/** Adds volume plugins, which the scheduler needs for tasks with their volumes. */
+export function withVolumePlugins(
+  description: NodeDescription,
+  names: readonly string[],
+): NodeDescription {
+  const { engine } = description;
+  if (engine === undefined || names.length === 0) return description;
+  const added = names.map((name) => createPluginDescription({ type: 'Volume', name }));
+  return {
+    ...description,
+    engine: { ...engine, plugins: [...engine.plugins, ...added].sort(byTypeAndName) },
+  };
+}
+
 function byTypeAndName(one: PluginDescription, other: PluginDescription): number {
   return one.type.localeCompare(other.type) || one.name.localeCompare(other.name);
 }

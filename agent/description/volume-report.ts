@@ -6,6 +6,7 @@
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { PluginVolumes } from '#machine/volumes/plugins/plugin-volumes';
 import { asideOf } from '#machine/volumes/records';
 import type { LocalVolumes, Removal, Volume } from '#machine/volumes/volumes';
 import { trackingOf } from '#machine/volumes/work/rules';
@@ -103,6 +104,7 @@ function fitting(volumes: readonly NodeVolume[], bytesMax: number): readonly Nod
 export interface VolumeReportDeps {
   readonly volumes: Pick<LocalVolumes, 'list' | 'removals' | 'watch'>;
   readonly volumeWork?: Pick<VolumeWork, 'operationIds' | 'watch'>;
+  readonly pluginVolumes?: Pick<PluginVolumes, 'driverNames' | 'recorded' | 'watch'> | undefined;
   readonly clock: Clock;
   readonly log: Logger;
   /** Called when `refresh` has work to do. */
@@ -132,7 +134,7 @@ export class VolumeReport {
   }
 
   async start(): Promise<void> {
-    const { volumes, volumeWork, clock, onChange } = this.#deps;
+    const { volumes, volumeWork, pluginVolumes, clock, onChange } = this.#deps;
     const changed = (): void => {
       const dueAtMs = Math.max(
         clock.monotonic() + reportDelayMs,
@@ -145,12 +147,23 @@ export class VolumeReport {
     const operationsChanged = (): void => {
       if (!deepEqual(this.#listOperations(), this.#operationIds)) changed();
     };
-    this.#unwatch = [volumes.watch(changed), volumeWork?.watch(operationsChanged)];
+    this.#unwatch = [
+      volumes.watch(changed),
+      volumeWork?.watch(operationsChanged),
+      pluginVolumes?.watch(changed),
+    ];
     await this.#read();
   }
 
   stop(): void {
     for (const unwatch of this.#unwatch) unwatch?.();
+  }
+
+  /** A local volume of the same name hides that of a plugin. */
+  #ofPlugins(local: readonly Volume[]): readonly Volume[] {
+    const recorded = this.#deps.pluginVolumes?.recorded() ?? [];
+    const taken = new Set(recorded.length === 0 ? [] : local.map(({ name }) => name));
+    return recorded.filter(({ name }) => !taken.has(name));
   }
 
   #listOperations(): readonly string[] {
@@ -174,7 +187,7 @@ export class VolumeReport {
     this.#operationIds = this.#listOperations();
     try {
       const all = await volumes.list();
-      this.#current = reportedVolumes(all, await volumes.removals());
+      this.#current = reportedVolumes([...all, ...this.#ofPlugins(all)], await volumes.removals());
     } catch (error) {
       log.error('the managers do not get the list of volumes', { err: explain(error) });
       this.#current = { ...this.#current, hasUnlistedVolumes: true };

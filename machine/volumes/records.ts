@@ -55,7 +55,8 @@ export interface VolumeLink {
 
 export interface Volume extends VolumeRecord {
   readonly name: string;
-  readonly driver: 'local';
+  /** `local`, except in lists that include the volumes of plugins. */
+  readonly driver: string;
   /** The path of the data on the node. */
   readonly mountpoint: string;
   /** Set if the record cannot be read: a sentence with the file and the remedy. */

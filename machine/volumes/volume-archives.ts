@@ -25,6 +25,7 @@ export interface RestoreRequest {
 
 export interface VolumeArchivesDeps {
   readonly volumes: LocalVolumes;
+  readonly pluginVolumes?: { refuseArchive(name: string): void } | undefined;
   readonly runtime: { readonly containers: Pick<Runtime['containers'], 'list'> };
   /** The tasks of this node. */
   tasks(): readonly Task[];
@@ -41,6 +42,7 @@ export class VolumeArchives {
 
   async *backup(name: string, signal: AbortSignal): AsyncIterable<ArchivePart> {
     const { volumes } = this.#deps;
+    this.#deps.pluginVolumes?.refuseArchive(name);
     const { mountpoint } = await volumes.inspect(name);
     const release = await volumes.hold([name], 'read');
     try {
@@ -75,6 +77,7 @@ export class VolumeArchives {
     signal: AbortSignal,
   ): Promise<readonly string[]> {
     const { volumes, runtime, sync } = this.#deps;
+    this.#deps.pluginVolumes?.refuseArchive(name);
     let notes: readonly string[] = [];
     await volumes.replace(name, {
       check: async ({ mountpoint }) => {

@@ -177,7 +177,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const start = (): Promise<{ pid: number }> =>
       this.#operations.run(() => runtime.containers.start(id), signal);
     // A server that does not answer delays only the containers that need it.
-    const { pid } = await (hasVolumes ? taskFiles.startWithVolumes(id, start) : start());
+    const { pid } = await (hasVolumes ? taskFiles.startWithVolumes(id, start, signal) : start());
     network.started(id, pid);
     return { pid };
   }
@@ -208,15 +208,18 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const both = AbortSignal.any([signal, either.signal]);
     const ended = containers.wait(id, both).then((): WatchOutcome => ({ kind: 'ended' }));
     const isProbed = check !== undefined || starting !== undefined;
-    if (!isProbed && !this.#unadopted.has(id)) return ended;
+    const broken = this.#deps.taskFiles
+      .whenBroken(id, both)
+      ?.then((detail): WatchOutcome => ({ kind: 'unhealthy', detail }));
+    if (!isProbed && !broken && !this.#unadopted.has(id)) return ended;
     const probed = isProbed ? this.#probe(id, check, starting, both) : undefined;
     const adopted = this.#keepAdopting(task, both);
     try {
-      return await Promise.race([ended, probed ?? ended]);
+      return await Promise.race([ended, probed ?? ended, broken ?? ended]);
     } finally {
       either.abort();
       // The abort also ends the other waits, whose results do not matter.
-      await Promise.allSettled([ended, probed, adopted]);
+      await Promise.allSettled([ended, probed, broken, adopted]);
     }
   }
 
