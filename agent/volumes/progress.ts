@@ -24,6 +24,7 @@ export async function* progressOf(
   work: ReportingWork,
 ): AsyncIterable<VolumeProgress> {
   let bytes = { doneBytes: 0, totalBytes: 0 };
+  let sent = { bytes, atMs: clock.monotonic() };
   const notes: string[] = [];
   const onProgress: OnProgress = ({ doneBytes, totalBytes = 0, note }) => {
     if (doneBytes !== undefined) bytes = { doneBytes, totalBytes };
@@ -33,7 +34,6 @@ export async function* progressOf(
   const result = withEither([signal, left.signal], (either) => work(either, onProgress));
   const settled = Promise.allSettled([result]).then(() => ended.abort());
   try {
-    let sent = { bytes, atMs: clock.monotonic() };
     while (!ended.signal.aborted) {
       await pause(clock, reportPeriodMs, ended.signal);
       for (const note of notes.splice(0)) yield createVolumeProgress({ ...bytes, note });
