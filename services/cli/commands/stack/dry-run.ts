@@ -2,7 +2,9 @@
  * Clients for a dry run of a deployment, which takes the same steps as a real one. The daemon
  * answers them from a copy of the cluster. With a daemon that cannot, the writes are left out.
  */
+
 import type { IncomingMessage } from 'node:http';
+import type { NodeVolumeJson } from '#services/api-types/node';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import { type CallOptions, Client, hasStatus, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
@@ -81,7 +83,7 @@ export async function planVolumes(context: Context, { services }: StackSpecs): P
   if (names.size === 0) return;
   const { Volumes } = await context
     .client()
-    .get<{ Volumes: readonly { readonly Name: string }[] }>('/shoal/v1/volumes');
-  for (const { Name } of Volumes) names.delete(Name);
+    .get<{ Volumes: readonly NodeVolumeJson[] }>('/shoal/v1/volumes');
+  for (const { Name, NodeState } of Volumes) if (NodeState !== 'removed') names.delete(Name);
   for (const name of [...names].sort()) context.print(`Creating volume ${name}\n`);
 }
