@@ -19,7 +19,7 @@ interface Cause {
 const knownCauses: readonly Cause[] = [
   {
     problem: /needs volume driver \S+, which|missing plugin on 6 nodes: volume driver/,
-    reason: 'there are no volume plugins',
+    reason: 'the nodes of this test have no volume plugins',
     stacks: ['elk', 'harbor', 'mattermost', 'monitoring', 'swarmstack', 'vault'],
   },
   {

@@ -132,7 +132,7 @@ export function infoJson(
     Driver: 'overlayfs',
     DriverStatus: [['driver-type', 'io.containerd.snapshotter.v1']],
     Plugins: {
-      Volume: ['local'],
+      Volume: ['local', ...(machine.volumePlugins ?? [])],
       Network: ['bridge', 'host', 'macvlan', 'null', 'overlay'],
       Authorization: null,
       Log: logDrivers,

@@ -64,6 +64,10 @@ export class EventHub {
       localVolumes.watch((change) => {
         if (change !== undefined) this.emit(volumeEvent(change.action, change.name));
       }),
+      this.#deps.backend.pluginVolumes?.watch((change) => {
+        if (change === undefined) return;
+        this.emit(volumeEvent(change.action, change.name, { driver: change.driver }));
+      }),
     ];
   }
 

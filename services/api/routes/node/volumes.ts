@@ -1,7 +1,14 @@
-/** `/volumes`: the local volumes of this node. */
+/** `/volumes`: the volumes of this node, local ones and those of plugins. */
 
-import { ShoalError, unlessMissing } from '#lib/errors';
+import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { filterInTurns } from '#lib/slices';
+import { driverKey, MissingPluginError } from '#machine/volumes/plugins/drivers';
+import {
+  isPluginDriver,
+  type PluginVolume,
+  type PluginVolumeRequest,
+} from '#machine/volumes/plugins/requests';
+import { setAsideLabel } from '#machine/volumes/records';
 import { containersWith, usersOf } from '#machine/volumes/volume-users';
 import type { Volume } from '#machine/volumes/volumes';
 import { refuseUnknownLabels } from '#proto/model/settings/validate';
@@ -21,9 +28,12 @@ const pruneFilterKeys = ['all', 'label', 'label!'] as const;
 /** Since this API version, `prune` keeps volumes with a name unless the filter `all` is given. */
 const pruneAnonymousVersion = '1.42';
 
-type ListedVolume = VolumeInfo & Pick<Volume, 'damage' | 'link'>;
+type ListedVolume = VolumeInfo &
+  Pick<Volume, 'damage' | 'link'> &
+  Partial<Pick<PluginVolume, 'scope' | 'status'>>;
 
 export function volumeJson(volume: ListedVolume) {
+  const status = volume.damage === undefined ? volume.status : { Damaged: volume.damage };
   return {
     CreatedAt: volume.createdAt,
     Driver: volume.driver,
@@ -31,8 +41,8 @@ export function volumeJson(volume: ListedVolume) {
     Mountpoint: volume.mountpoint,
     Name: volume.name,
     Options: Object.keys(volume.options).length === 0 ? null : volume.options,
-    Scope: 'local',
-    ...(volume.damage === undefined ? {} : { Status: { Damaged: volume.damage } }),
+    Scope: volume.scope ?? 'local',
+    ...(status === undefined ? {} : { Status: status }),
   };
 }
 
@@ -55,16 +65,25 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const dangling = filters.flag('dangling');
   const containers = dangling === undefined ? [] : await backend.containers.list();
   const isNamed = filters.patterns('name');
+  const wantsPlugins = filters.allows('driver', isPluginDriver);
+  const [local, ofPlugins] = await Promise.all([
+    backend.volumes(),
+    wantsPlugins ? backend.pluginVolumes?.list() : undefined,
+  ]);
+  const taken = new Set(local.map(({ name }) => name));
   const volumes = await filterInTurns<ListedVolume>(
-    await backend.volumes(),
+    [...local, ...(ofPlugins?.volumes ?? []).filter(({ name }) => !taken.has(name))],
     (volume) =>
       isNamed(volume.name) &&
-      filters.allows('driver', (value) => volume.driver === value) &&
+      filters.allows('driver', (value) => driverKey(volume.driver) === driverKey(value)) &&
       (dangling === undefined ||
         dangling === (containersWith(containers, volume.name).length === 0)) &&
       filters.allowsLabels(volume.labels),
   );
-  const warnings = volumes.flatMap(({ damage }) => damage ?? []);
+  const warnings = [
+    ...volumes.flatMap(({ damage }) => damage ?? []),
+    ...(ofPlugins?.warnings ?? []),
+  ];
   return json({
     Volumes: volumes.map(volumeJson),
     Warnings: warnings.length === 0 ? null : warnings,
@@ -72,19 +91,35 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  return json(volumeJson(await backend.localVolumes.inspect(request.param('name'))));
+  const name = request.param('name');
+  const { localVolumes, pluginVolumes } = backend;
+  const volume =
+    (await unlessMissing(localVolumes.inspect(name))) ?? (await pluginVolumes?.inspect(name));
+  if (volume === undefined) throw new ShoalError('not_found', `get ${name}: no such volume`);
+  return json(volumeJson(volume));
+}
+
+/** Returns undefined if the request is for a local volume. */
+async function createInPlugin(
+  { pluginVolumes }: Backend,
+  wanted: PluginVolumeRequest,
+): Promise<PluginVolume | undefined> {
+  const { name, driver } = wanted;
+  try {
+    const volume = await pluginVolumes?.create(wanted);
+    if (volume !== undefined || !isPluginDriver(driver)) return volume;
+  } catch (error) {
+    if (!(error instanceof MissingPluginError && isPluginDriver(driver))) throw error;
+  }
+  throw new ShoalError(
+    'not_found',
+    `create ${name}: error looking up volume plugin ${driver}: plugin "${driver}" not found`,
+  );
 }
 
 async function create({ backend, random }: RouteDeps, request: ApiRequest) {
   const body = await readBody(request);
   const wanted = body.text('Name');
-  const driver = body.text('Driver') || 'local';
-  if (driver !== 'local') {
-    throw new ShoalError(
-      'not_found',
-      `create ${wanted}: error looking up volume plugin ${driver}: plugin "${driver}" not found`,
-    );
-  }
   if (body.has('ClusterVolumeSpec')) {
     const message = 'cluster volumes are not available yet: use volumes of the nodes';
     throw new ShoalError('unimplemented', message);
@@ -102,27 +137,38 @@ async function create({ backend, random }: RouteDeps, request: ApiRequest) {
     // A script may repeat the request with which an older version created the volume.
     if (!(await backend.volumes()).some((stored) => stored.name === name)) throw refusal;
   }
-  const volume = await backend.localVolumes.create({
+  const asked = {
     name,
     labels: wanted === '' ? { ...labels, [anonymousLabel]: '' } : labels,
     options,
     ownerTaskId: '',
-  });
+  };
+  const volume =
+    (await createInPlugin(backend, { ...asked, driver: body.text('Driver') })) ??
+    (await backend.localVolumes.create(asked));
   return json(volumeJson(volume), 201);
 }
 
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const name = request.param('name');
   const containers = await backend.containers.list();
-  const removal = backend.localVolumes.remove(name, usersOf(name, containers, backend.tasks()));
-  await (request.flag('force') ? unlessMissing(removal) : removal);
+  const users = usersOf(name, containers, backend.tasks());
+  const isForced = request.flag('force');
+  try {
+    await backend.localVolumes.remove(name, users);
+  } catch (error) {
+    if (!isShoalError(error, 'not_found')) throw error;
+    const isRemovedThere = await backend.pluginVolumes?.remove(name, users, isForced);
+    if (isRemovedThere !== true && !isForced) throw error;
+  }
   return empty(204);
 }
 
 /**
  * Removes unused volumes without options: the data of the others is not on this node. A damaged
  * volume stays, because the labels that would protect it are not known. So does one that is shared
- * with Docker, whose containers may use it.
+ * with Docker, whose containers may use it. Copies that were set aside stay, too, and as
+ * in Docker so do the volumes of plugins.
  */
 async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const filters = request.filters(pruneFilterKeys);
@@ -131,6 +177,7 @@ async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promi
     (volume: ListedVolume) =>
       isPlain(volume) &&
       volume.link?.isShared !== true &&
+      !Object.hasOwn(volume.labels, setAsideLabel) &&
       (withNamed || Object.hasOwn(volume.labels, anonymousLabel)) &&
       filters.allowsLabels(volume.labels),
   );
