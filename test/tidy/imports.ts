@@ -62,6 +62,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   services: ['*'],
   'services/daemon': ['*'],
   'services/output': ['lib', 'machine/logs', 'node'],
+  'services/files': ['machine/containers'],
   'services/resolver': ['lib', 'machine/network'],
   'services/api': [
     ...shared,
