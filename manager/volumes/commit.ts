@@ -43,7 +43,7 @@ function recordAfter(
     const expiresAt = isMoved ? timestampOfMs(nowMs + movedCopyKeptMs) : undefined;
     copies.push(FormerCopy.create({ ...copyOf(before), expiresAt }));
   }
-  const known = [generation, before?.generation ?? 0, ...copies.map((copy) => copy.generation)];
+  const known = [generation, before?.generation ?? 0, before?.abandonedGeneration ?? 0];
   return TrackedVolume.create({
     createdAt: timestampOfMs(nowMs),
     ...before,
@@ -99,6 +99,7 @@ export function giveBack(tx: WriteTx, operation: VolumeOperation): void {
       nodeId: fromNodeId,
       hostname: fromHostname,
       generation,
+      abandonedGeneration: record.generation,
       formerCopies: [...others, copyOf(record)],
     });
   }

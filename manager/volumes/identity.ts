@@ -108,6 +108,6 @@ export function mayOwn(
 /** After a move was given back, the copy of its target has a higher generation than the volume. */
 export function isOutdated(record: TrackedVolume, nodeId: string, generation: number): boolean {
   if (record.nodeId === nodeId) return false;
-  const isFormer = record.formerCopies.some((copy) => copy.generation === generation);
-  return generation < record.generation || isFormer;
+  const isAbandoned = generation > record.generation && generation <= record.abandonedGeneration;
+  return generation < record.generation || isAbandoned;
 }

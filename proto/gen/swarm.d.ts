@@ -581,6 +581,8 @@ export interface TrackedVolume {
   readonly createdAt: Timestamp | undefined;
   /** The owner has reported this generation. Until then, its report may be older than the record. */
   readonly isReported: boolean;
+  /** The generation of the newest move that was given back. Its target may have a copy with it. */
+  readonly abandonedGeneration: number;
 }
 export declare const TrackedVolume: MessageType<TrackedVolume>;
 export declare function createTrackedVolume(init?: Partial<TrackedVolume>): TrackedVolume;

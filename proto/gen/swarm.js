@@ -882,7 +882,7 @@ export function readRestoreBackupRequest(r, end) {
 export const RestoreBackupRequest = messageType('docker.swarmkit.v1.RestoreBackupRequest', createRestoreBackupRequest, writeRestoreBackupRequest, readRestoreBackupRequest);
 
 export function createTrackedVolume(init) {
-  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: [], lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, ...init };
+  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: [], lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, ...init };
 }
 export function writeTrackedVolume(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -898,6 +898,7 @@ export function writeTrackedVolume(m, w) {
   if (m.backupDueAt !== undefined) writeTimestamp(m.backupDueAt, w.uint32(90).fork()).ldelim();
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(98).fork()).ldelim();
   if (m.isReported !== false) w.uint32(104).bool(m.isReported);
+  if (m.abandonedGeneration !== 0) writeUint64(w.uint32(112), m.abandonedGeneration);
   return w;
 }
 export function readTrackedVolume(r, end) {
@@ -955,6 +956,10 @@ export function readTrackedVolume(r, end) {
       }
       case 13: {
         m.isReported = r.bool();
+        break;
+      }
+      case 14: {
+        m.abandonedGeneration = readUint64(r);
         break;
       }
       default:
