@@ -72,7 +72,7 @@ describe('service warnings', () => {
     ['a log option without effect', { logDriver }, /log option "cache-max-size" does nothing/],
     ['an option for its place on a network', { networks }, /driver option "mtu" of a service's/],
     ['a volume with a size', { container }, /option size of volume data does nothing/],
-    ['a volume of a plugin', ofDriver('glusterfs'), /volume data needs volume driver glusterfs/],
+    ['a volume of a plugin', ofDriver('glusterfs'), undefined],
     ['a volume of driver local', ofDriver('local'), undefined],
     ['a volume of the default driver', ofDriver(''), undefined],
   ];

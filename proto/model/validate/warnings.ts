@@ -43,7 +43,6 @@ export function serviceWarnings(spec: ServiceSpec): string[] {
     ...(task.container?.mounts ?? [])
       .filter((mount) => localVolumeOptions(mount).includes(ignoredVolumeOption))
       .map(sizeWarning),
-    ...(task.container?.mounts ?? []).flatMap(driverWarnings),
     ...routeWarnings(spec),
     ...backupWarnings(spec),
   ];
@@ -51,17 +50,6 @@ export function serviceWarnings(spec: ServiceSpec): string[] {
 
 function sizeWarning({ source }: Mount): string {
   return `option size of volume ${source || 'without a name'} does nothing: volumes have no limit`;
-}
-
-/** Such a service is accepted, as in Docker, because a Docker Engine with the plugin may join. */
-function driverWarnings({ source, volumeOptions }: Mount): string[] {
-  const driver = volumeOptions?.driverConfig?.name ?? '';
-  if (driver === '' || driver === 'local') return [];
-  return [
-    `volume ${source || 'without a name'} needs volume driver ${driver}, which Shoal nodes do not ` +
-      'have: tasks stay pending until a Docker Engine with that plugin joins; ' +
-      'for NFS and CIFS shares use driver local',
-  ];
 }
 
 const negations = ['false', 'no', 'off', '0'];
