@@ -44,21 +44,26 @@ export function digestsOf(view: ReadTx): Digests {
 
 /** The latest time for the next backup of the state, whether or not it has changed. */
 export function stateDeadlineMs({ spec, lastStateBackup, createdAt }: BackupTarget): number {
+  const times = statePolicyOf(spec)?.times;
+  if (times === undefined) return never;
   if (lastStateBackup === undefined) return msOfTimestamp(createdAt);
   const lastMs = msOfTimestamp(lastStateBackup.time);
   // The daily backup also proves that the target still works.
   if (!spec?.schedule) return lastMs + dayMs;
-  return statePolicyOf(spec)?.times.next(lastMs) ?? never;
+  return times.next(lastMs) ?? never;
 }
 
 /** When the state is backed up next, unless it changes. The time may have passed. */
 export function stateDueMs(target: BackupTarget, present: Digests, nowMs: number): number {
+  const times = statePolicyOf(target.spec)?.times;
+  if (times === undefined) return never;
   const lastMs = msOfTimestamp(target.lastStateBackup?.time);
-  if (target.lastStateBackup === undefined || lastMs > nowMs + aheadMsMax) return nowMs;
+  const isOwed = target.lastStateBackup === undefined || target.stateError !== '';
+  if (isOwed || lastMs > nowMs + aheadMsMax) return nowMs;
   const hasChanged = present.stateDigest !== target.stateDigest;
   return Math.min(
     stateDeadlineMs(target),
-    hasChanged ? (statePolicyOf(target.spec)?.times.next(lastMs) ?? never) : never,
+    hasChanged ? (times.next(lastMs) ?? never) : never,
     // A restored cluster finds the backups of a volume by its record.
     present.ownersDigest === target.ownersDigest ? never : lastMs + ownersDelayMs,
   );

@@ -146,7 +146,7 @@ export class TargetUpkeep extends ReconcileLoop {
     const { clock, digests } = this.#deps;
     const target = this.#target();
     if (target === undefined || !this.#stateRetries.mayTry) return never;
-    return target.stateError === '' ? stateDueMs(target, digests(), clock.now()) : clock.now();
+    return stateDueMs(target, digests(), clock.now());
   }
 
   async #round(signal: AbortSignal): Promise<number> {

@@ -392,7 +392,7 @@ export interface BackupTargetSpec {
   /** Names of secrets: the repository's password, and the credentials of its storage. */
   readonly passwordSecret: string;
   readonly secret: string;
-  /** For the state of the cluster; empty for the defaults. */
+  /** For the state of the cluster; empty for the defaults. The schedule may be `off`. */
   readonly schedule: string;
   readonly keep: string;
 }

@@ -18,8 +18,8 @@ import {
 } from '#proto/gen/swarm';
 import { accessTo, backupTargets, chooseTarget, targetName } from '#proto/model/backups/targets';
 import { requireId } from '../request.ts';
-import type { ControlHandlers } from '../types.ts';
-import { type BackupDeps, requireKeeper } from './keeper.ts';
+import type { ControlDeps, ControlHandlers } from '../types.ts';
+import { requireKeeper } from './keeper.ts';
 import { createTarget, removeTarget, updateTarget } from './targets.ts';
 
 type BackupMethods =
@@ -32,7 +32,7 @@ type BackupMethods =
 /** A response must stay within the size of a message. */
 const listedBackupsMax = 10_000;
 
-export function backupHandlers(deps: BackupDeps): Pick<ControlHandlers, BackupMethods> {
+export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupMethods> {
   return {
     createBackupTarget: ({ spec }, { signal }) => createTarget(deps, spec, signal),
     updateBackupTarget: ({ spec }, { signal }) => updateTarget(deps, spec, signal),
@@ -75,7 +75,7 @@ async function outcomesOf<T>(attempts: readonly Promise<T>[]): Promise<Outcomes<
 }
 
 function readTargets(
-  deps: BackupDeps,
+  deps: ControlDeps,
   name: string,
   signal: AbortSignal,
 ): Promise<Outcomes<Found[]>> {
@@ -88,7 +88,7 @@ function readTargets(
 }
 
 async function listBackups(
-  deps: BackupDeps,
+  deps: ControlDeps,
   { target, volumeName }: ListBackupsRequest,
   signal: AbortSignal,
 ): Promise<ListBackupsResponse> {
@@ -103,7 +103,7 @@ async function listBackups(
 }
 
 async function backUpState(
-  deps: BackupDeps,
+  deps: ControlDeps,
   name: string,
   signal: AbortSignal,
 ): Promise<RunBackupResponse> {
@@ -115,7 +115,7 @@ async function backUpState(
 
 /** Each operation has its own transaction, so that a node that is down keeps no other from its backup. */
 async function backUpVolumes(
-  { store, clock, random }: BackupDeps,
+  { store, clock, random }: ControlDeps,
   wanted: RunBackupRequest,
 ): Promise<RunBackupResponse> {
   const { results, errors } = await outcomesOf(
@@ -143,7 +143,7 @@ class DryRunEnd extends ShoalError {
 }
 
 async function restoreBackup(
-  deps: BackupDeps,
+  deps: ControlDeps,
   request: RestoreBackupRequest,
   signal: AbortSignal,
 ): Promise<VolumeOperationStatus> {

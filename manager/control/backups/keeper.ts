@@ -3,12 +3,7 @@ import { ShoalError } from '#lib/errors';
 import type { BackupKeeper } from '#manager/backups/keeper';
 import type { ControlDeps } from '../types.ts';
 
-export interface BackupDeps extends Pick<ControlDeps, 'store' | 'clock' | 'random'> {
-  /** Undefined while this manager does not lead. */
-  readonly backups?: () => BackupKeeper | undefined;
-}
-
-export function requireKeeper({ backups }: BackupDeps): BackupKeeper {
+export function requireKeeper({ backups }: ControlDeps): BackupKeeper {
   const keeper = backups?.();
   if (keeper !== undefined) return keeper;
   throw new ShoalError('unavailable', 'only the leader opens backup targets: try again');

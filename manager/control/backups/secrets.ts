@@ -3,7 +3,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import type { BackupTargetSpec, Secret, SecretSpec } from '#proto/gen/swarm';
 import { accessTo, secretNamesOf, targetName, targetsUsing } from '#proto/model/backups/targets';
-import type { BackupDeps } from './keeper.ts';
+import type { ControlDeps } from '../types.ts';
 
 /** Throws `invalid_argument`, as for a secret that tasks use. */
 export function refuseUsedByTargets(view: ReadTx, { id, spec }: Secret): void {
@@ -30,7 +30,7 @@ export function refuseIndirectSecrets(view: ReadTx, spec: BackupTargetSpec): voi
  * deleted, and may be the last copy of the password.
  */
 export async function refuseLockout(
-  { store, backups }: BackupDeps,
+  { store, backups }: ControlDeps,
   next: SecretSpec,
   signal: AbortSignal,
 ): Promise<void> {

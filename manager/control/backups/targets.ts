@@ -17,13 +17,14 @@ import {
   secretNamesOf,
   targetName,
 } from '#proto/model/backups/targets';
-import { timestampOfMs } from '#proto/model/time';
+import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { verbOf, volumeNamesOf } from '#proto/model/volumes/operations';
-import { type BackupDeps, requireKeeper } from './keeper.ts';
+import type { ControlDeps } from '../types.ts';
+import { requireKeeper } from './keeper.ts';
 import { refuseIndirectSecrets } from './secrets.ts';
 
 export async function createTarget(
-  deps: BackupDeps,
+  deps: ControlDeps,
   spec: BackupTargetSpec | undefined,
   signal: AbortSignal,
 ): Promise<BackupTargetResponse> {
@@ -40,10 +41,12 @@ export async function createTarget(
       const message = `cannot create backup target ${spec.name}: backup target ${targetName(twin)} is the same repository`;
       throw new ShoalError('already_exists', message);
     }
+    // The oldest target is the default, which a wrong clock must not change.
+    const earliest = backupTargets.all(tx).map(({ createdAt }) => msOfTimestamp(createdAt) + 1);
     const target = BackupTarget.create({
       spec,
       repositoryId,
-      createdAt: timestampOfMs(clock.now()),
+      createdAt: timestampOfMs(Math.max(clock.now(), ...earliest)),
     });
     refuseChangedSecrets(tx, target, access);
     putTarget(tx, target);
@@ -54,7 +57,7 @@ export async function createTarget(
 
 /** The URL may change only to another address of the same repository. */
 export async function updateTarget(
-  deps: BackupDeps,
+  deps: ControlDeps,
   spec: BackupTargetSpec | undefined,
   signal: AbortSignal,
 ): Promise<BackupTargetResponse> {
@@ -79,7 +82,7 @@ export async function updateTarget(
   });
 }
 
-export function removeTarget({ store }: BackupDeps, name: string): Promise<void> {
+export function removeTarget({ store }: ControlDeps, name: string): Promise<void> {
   return store.update((tx) => {
     requireTarget(tx, name);
     const refusal = (why: string): ShoalError =>

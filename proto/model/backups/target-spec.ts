@@ -15,7 +15,8 @@ export const defaultStateSchedule = '@hourly';
 export const backupTargetsMax = 10;
 
 export interface StatePolicy {
-  readonly times: CronExpression;
+  /** Undefined for the schedule `off`: the state is backed up only on command. */
+  readonly times: CronExpression | undefined;
   readonly keep: Retention;
 }
 
@@ -29,7 +30,10 @@ function parseField<T>(path: string, parse: () => T): T {
 
 function parseStatePolicy({ schedule, keep }: BackupTargetSpec): StatePolicy {
   return {
-    times: parseField('Schedule', () => parseBackupTimes(schedule || defaultStateSchedule, 'UTC')),
+    times:
+      schedule === 'off'
+        ? undefined
+        : parseField('Schedule', () => parseBackupTimes(schedule || defaultStateSchedule, 'UTC')),
     keep: parseField('Keep', () => retention.parse(keep || defaultStateRetention)),
   };
 }

@@ -1,0 +1,174 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
+import { context } from '#manager/control/testing/fixture';
+import { NodeVolume, RestoreBackupRequest } from '#proto/gen/swarm';
+import { timestampOfMs } from '#proto/model/time';
+import { BackupSite, minuteMs } from '../testing/site.ts';
+
+const daily = { schedule: '@daily', keep: 'all' };
+const isRecovery = true;
+
+/** The plan as `FROM>TO NAME=N …`, where N is the place of the backup among those of its name. */
+async function plan(site: BackupSite, init: Partial<RestoreBackupRequest> = {}): Promise<string> {
+  const request = RestoreBackupRequest.create({ volumeName: 'db', isDryRun: true, ...init });
+  const { version } = site.store;
+  const describe = async (one: RestoreBackupRequest) => {
+    const { operation, message } = await site.control.restoreBackup(one, context);
+    const { fromNodeId, toNodeId, volumes, target } = must(operation, 'there is a plan');
+    const chosen = volumes.map(({ name, backup }) => {
+      const at = site.snapshots(name, target).findIndex(({ id }) => id === backup?.id);
+      return `${name}=${at < 0 ? 'none' : at + 1}`;
+    });
+    const backupId = volumes.find(({ name }) => name === one.volumeName)?.backup?.id ?? '';
+    const exact = { ...one, backupId, target, fromNode: fromNodeId, toNode: toNodeId };
+    return { text: `${fromNodeId}>${toNodeId} ${chosen.join(' ')}`, message, exact };
+  };
+  const { text, message, exact } = await describe(request);
+  assert.equal((await describe(exact)).text, text, 'what the user agrees to is what happens');
+  assert.equal(site.store.version, version, 'a dry run writes nothing');
+  return `${text} ${message}`.trim();
+}
+
+function withTarget(title: string, body: (site: BackupSite) => Promise<void>): void {
+  test(title, () =>
+    BackupSite.with(async (site) => {
+      await site.addTarget();
+      await body(site);
+    }),
+  );
+}
+
+withTarget('restore: by default, time or id → that backup, in place', async (site) => {
+  await site.deploy('db', { db: daily });
+  await site.pass(500);
+  const shownMs = site.clock.now() - 500;
+  for (const _ of [1, 2, 3]) await site.backUp('db');
+  assert.equal(await plan(site), 'w1>w1 db=3');
+  assert.equal(await plan(site, { at: timestampOfMs(shownMs + minuteMs) }), 'w1>w1 db=2');
+  assert.equal(
+    await plan(site, { backupId: site.snapshots('db')[0]?.id.slice(0, 8) ?? '' }),
+    'w1>w1 db=1',
+  );
+  for (const [init, error] of [
+    [{ at: timestampOfMs(shownMs - 1) }, /no backup up to .*; its oldest is of .*T00:00:00Z/],
+    [{ backupId: site.snapshots('')[0]?.id ?? '' }, /has the cluster's state, not volume db/],
+    [{ backupId: '0000' }, /is ambiguous/],
+    [{ backupId: 'latest' }, /is not valid/],
+    [{ backupId: 'abcd' }, /backup abcd not found/],
+    [{ volumeName: 'bd' }, /cannot restore volume bd: no target has a backup/],
+    [{ toNode: 'w9' }, /node w9 not found/],
+    [{ isRecovery }, /its node w1 is not down/],
+  ] as const) {
+    await assert.rejects(plan(site, init), error);
+  }
+  await site.control.restoreBackup(RestoreBackupRequest.create({ volumeName: 'db' }), context);
+  await assert.rejects(plan(site), /has not ended/);
+});
+
+withTarget('restore: one volume of a task → the others only on request', async (site) => {
+  await site.deploy('db', { db: daily, wal: daily });
+  await site.backUp('db');
+  assert.match(await plan(site), /^w1>w1 db=1 The same backup has volume wal/);
+  assert.equal(await plan(site, { includesGroup: true }), 'w1>w1 db=1 wal=1');
+  assert.match(await plan(site, { toNode: 'w2' }), /^w1>w2 db=1 wal=none /);
+});
+
+withTarget('restore: replicas with one name → each gets only its own backups', async (site) => {
+  await site.deploy('db', { db: daily }, ['w1', 'w2', 'w3']);
+  for (const node of ['w1', 'w2']) await site.backUp('db', { node });
+  await assert.rejects(plan(site), /nodes w1, w2, w3 each have their own .* --from/);
+  assert.equal(await plan(site, { fromNode: 'w1' }), 'w1>w1 db=1');
+  assert.equal(await plan(site, { toNode: 'w2' }), 'w2>w2 db=2');
+  await assert.rejects(plan(site, { fromNode: 'w3' }), /the one on node w3 has no backup/);
+  await site.setState('w1', 'DOWN');
+  await assert.rejects(plan(site, { isRecovery, toNode: 'w2' }), /it has another volume db/);
+  await site.addNode('w4');
+  assert.equal(await plan(site, { isRecovery }), 'w1>w4 db=1');
+});
+
+withTarget('restore: the volume was removed → it returns to its last node', async (site) => {
+  await site.deploy('db', { db: {} }, ['w2']);
+  await site.backUp('db');
+  const removed = NodeVolume.create({ name: 'db', createdAt: timestampOfMs(site.clock.now()) });
+  await site.describe('w2', { volumes: [], removedVolumes: [removed] });
+  assert.equal(await plan(site), 'w2>w2 db=1');
+});
+
+withTarget('restore: one of two targets is unreachable → the user must name one', async (site) => {
+  await site.addTarget({ name: 'near' });
+  await site.deploy('db', { db: {} });
+  await site.backUp('db', { target: 'far' });
+  site.onCall = (_, { target }) => {
+    if (target === 'near') throw new ShoalError('unavailable', 'no answer');
+  };
+  await assert.rejects(plan(site), /cannot tell which backup .*no answer.*--target/);
+  assert.equal(await plan(site, { target: 'far' }), 'w1>w1 db=1');
+});
+
+withTarget(
+  'recovery: a group → its newest complete backup; a gap only if allowed',
+  async (site) => {
+    await site.deploy('db', { db: daily, wal: daily, cache: {} });
+    await site.backUp('db');
+    await site.run('db');
+    await site.finish('no answer', 1);
+    await site.setState('w1', 'DOWN');
+    await assert.rejects(plan(site), /its node w1 is down; use "shoal volume recover db"/);
+    await assert.rejects(plan(site, { isRecovery }), /also use volume cache.*--allow-empty/);
+    assert.match(
+      await plan(site, { isRecovery, allowsEmpty: true }),
+      /^w1>w2 db=1 wal=1 cache=none The newer backup .* lacks volume wal/,
+    );
+  },
+);
+
+withTarget('recovery: the replica has started empty elsewhere → the lost data', async (site) => {
+  await site.deploy('db', { db: daily }, ['w1', 'w2']);
+  await site.backUp('db', { node: 'w1' });
+  await site.store.update((tx) => tx.remove('node', 'w1'));
+  await site.place('db', 1, ['db'], 'w3');
+  await site.backUp('db', { node: 'w3' });
+  assert.equal(
+    await plan(site, { isRecovery }),
+    'w1>w3 db=1 Node w3 sets its own volume db aside.',
+  );
+  await assert.rejects(plan(site, { isRecovery, toNode: 'w2' }), /has started empty on w3/);
+});
+
+withTarget(
+  'recovery: the store is older than the backups → the repository counts',
+  async (site) => {
+    await site.deploy('db', { db: {} }, ['w1', 'w2']);
+    for (const hostname of ['w1', 'w2']) await site.upload('far', { hostname, volumeId: hostname });
+    await site.upload('far', { clusterId: 'stranger', volumeId: 'strange' });
+    for (const id of ['w1', 'w2']) await site.setState(id, 'DOWN');
+    await site.addNode('new', 'w2');
+    assert.equal(await plan(site, { isRecovery, fromNode: 'w1', toNode: 'w3' }), 'w1>w3 db=1');
+    assert.equal(await plan(site, { isRecovery, fromNode: 'w2', toNode: 'w2' }), 'w2>new db=2');
+    await site.upload('far', { volumeId: 'second' });
+    await assert.rejects(plan(site, { isRecovery, fromNode: 'w1' }), /2 different volumes .* --id/);
+  },
+);
+
+withTarget('recovery: the store knows nothing → any node, with the group', async (site) => {
+  for (const volumeName of ['db', 'wal']) {
+    await site.upload('far', {
+      volumeName,
+      volumeId: volumeName,
+      operationId: 'o',
+      clusterId: 'x',
+    });
+  }
+  assert.equal(await plan(site, { isRecovery }), '>w1 db=1 wal=1');
+  assert.match(await plan(site), /^w1>w1 db=1 /);
+});
+
+withTarget('recovery: a rehearsal has added backups → they do not count', async (site) => {
+  await site.deploy('db', { db: daily });
+  await site.backUp('db');
+  await site.upload('far', { volumeId: site.status('db').volume?.id ?? '', lineage: 'rehearsal' });
+  await site.setState('w1', 'DOWN');
+  assert.equal(await plan(site, { isRecovery }), 'w1>w2 db=1');
+});
