@@ -6,6 +6,7 @@
 import { ShoalError } from '#lib/errors';
 import type { ExecRequest } from '#machine/containers/execs';
 import type { ContainerInfo } from '#machine/runtime/types';
+import type { PluginVolume } from '#machine/volumes/plugins/requests';
 import type { Change } from '#manager/store/types';
 import type { Task, UserSpec } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
@@ -91,6 +92,26 @@ function withoutOptions<T extends Pick<VolumeInfo, 'options'>>(volume: T): T {
   return { ...volume, options: {} };
 }
 
+type PluginVolumes = NonNullable<Backend['pluginVolumes']>;
+
+/** What a plugin says about a volume may quote its options. */
+function confinedPluginVolumes(volumes: PluginVolumes, user: Scope['user']): PluginVolumes {
+  const shown = ({ status: _, ...volume }: PluginVolume): PluginVolume => withoutOptions(volume);
+  return replacing(volumes, {
+    list: async () => {
+      const all = await volumes.list();
+      return {
+        ...all,
+        volumes: all.volumes.filter(({ name }) => seesVolume(user, name)).map(shown),
+      };
+    },
+    inspect: async (name) => {
+      const volume = seesVolume(user, name) ? await volumes.inspect(name) : undefined;
+      return volume && shown(volume);
+    },
+  });
+}
+
 export function confinedBackend(backend: Backend, scope: Scope, control: Control): Backend {
   const { user } = scope;
   const refuseBridges = (): never => {
@@ -114,6 +135,7 @@ export function confinedBackend(backend: Backend, scope: Scope, control: Control
         throw new ShoalError('not_found', `get ${name}: no such volume`);
       },
     }),
+    pluginVolumes: backend.pluginVolumes && confinedPluginVolumes(backend.pluginVolumes, user),
     networks: {
       verifications: async (id, signal) => {
         const response = await backend.networks.verifications(id, signal);
