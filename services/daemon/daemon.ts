@@ -220,10 +220,12 @@ export class Daemon {
     this.#autoPrune.start();
   }
 
-  #withWarnings(facts: EngineInfo, { networks }: Machine, swarm: SwarmBackend): EngineInfo {
+  #withWarnings(facts: EngineInfo, machine: Machine, swarm: SwarmBackend): EngineInfo {
+    const { networks, pluginVolumes } = machine;
     const problems = [
       ...this.#deps.conditions.all.map(({ message }) => message),
       networks.blockConflict,
+      ...(pluginVolumes?.problems() ?? []),
     ];
     // A member's warnings include those of its networks.
     const warnings = new Set([
@@ -231,7 +233,7 @@ export class Daemon {
       ...networks.warnings,
       ...swarm.membership().warnings,
     ]);
-    return { ...facts, warnings: [...warnings] };
+    return { ...facts, volumePlugins: pluginVolumes?.driverNames() ?? [], warnings: [...warnings] };
   }
 
   async #chooseSockets(groupId: number | undefined): Promise<ApiSockets> {
@@ -276,6 +278,7 @@ export class Daemon {
     if (containersEndWithinMs !== undefined && runtime !== undefined) {
       const options = { limitMs: containersEndWithinMs, graceMs: (id: string) => graces.get(id) };
       await stopContainers(options, { runtime, log: this.#deps.log });
+      await this.#machine?.pluginVolumes?.unmountAll();
       await endResolverProcess(resolverFiles(this.#flags.execRoot), this.#deps.clock);
     }
     await this.#archive?.stop(containersEndWithinMs !== undefined);
@@ -331,6 +334,7 @@ function makeBackend(swarm: SwarmBackend, machine: Machine, info: () => EngineIn
     volumes: async (): Promise<readonly VolumeInfo[]> =>
       (await volumes.list()).map((volume) => ({ ...volume, driver: 'local' })),
     localVolumes: volumes,
+    pluginVolumes: machine.pluginVolumes,
   };
 }
 

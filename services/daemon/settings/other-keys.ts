@@ -91,7 +91,7 @@ export const otherKeys: Readonly<Record<string, Rule>> = {
   'allow-nondistributable-artifacts': removed,
   'api-cors-header': removed,
   'authorization-plugins': refused(
-    'Shoal has no plugins, so nothing would check the requests: give users roles with ' +
+    'Shoal has no such plugins, so nothing would check the requests: give users roles with ' +
       '"shoal user add", and remove the key',
   ),
   bip6: ipv6Subnet,
