@@ -16,7 +16,8 @@ export const heartbeatSecondsMax = 20;
 const interruptSeconds = 5;
 /** The end tells the reason of a failure. */
 const errorLinesMax = 40;
-const lineCharsMax = 8 * 1024;
+/** The report of a file that cannot be read has its path three times, with escapes. */
+const lineCharsMax = 128 * 1024;
 /** Workloads come first, but a busy node must still finish its backups. */
 const lowPriority = 10;
 /** The unit of the times in /proc. */

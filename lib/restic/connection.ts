@@ -96,6 +96,7 @@ export async function connect(
 ): Promise<Connection> {
   const { kind, variables, certificates, privateKey, knownHosts } = credentials;
   const args = ['--password-file', await fileOf(repository.password)];
+  if (repository.keyHint) args.push(`--key-hint=${repository.keyHint}`);
   if (certificates !== '') args.push('--cacert', await fileOf(certificates));
   if (kind === 'sftp') {
     const options = [...sshOptions, `UserKnownHostsFile=${await fileOf(knownHosts)}`];

@@ -69,8 +69,8 @@ export function messageIn(line: string): Readonly<Record<string, unknown>> {
 
 export interface UnreadFile {
   readonly path: string;
+  /** Empty if restic gives none. */
   readonly reason: string;
-  readonly hasVanished: boolean;
 }
 
 const errnoTexts: ReadonlyMap<unknown, string> = new Map([
@@ -88,7 +88,7 @@ export function unreadFileIn(line: string): UnreadFile | undefined {
   // Versions before 0.17 print the fields of Go's error, and none at all of a wrapped one.
   const { message, Err: errno } = (error ?? {}) as Record<string, unknown>;
   const reason = typeof message === 'string' ? message : (errnoTexts.get(errno) ?? '');
-  return { path: String(item), reason, hasVanished: reason.endsWith('no such file or directory') };
+  return { path: String(item), reason };
 }
 
 function textLines({ errorLines }: Exit): string[] {

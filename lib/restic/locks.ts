@@ -65,7 +65,7 @@ export async function pastLocks(
     if (!removed.has(mark) && removed.size < removalsMax) {
       removed.add(mark);
       await unlock(mark);
-    } else if (leftMs > 0 && !isDead) {
+    } else if (leftMs > 0) {
       await sleep(clock, Math.min(leftMs, retryMs), signal);
     } else {
       const advice = 'wait for that restic, or run "restic unlock --remove-all" if none runs';

@@ -1,16 +1,19 @@
 /** `Repositories` with the installed restic. Nothing runs and no file exists until it is used. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { assert } from '../assert.ts';
 import type { Clock } from '../clock.ts';
 import { type Disk, ownerOnly } from '../disk/disk.ts';
 import { hasCode, isShoalError, messageOf, ShoalError } from '../errors.ts';
 import { treeBytes } from '../files/tree-bytes.ts';
 import type { Random } from '../random.ts';
 import { runProgram } from '../run-program.ts';
+import { sha256Hex } from '../sha256.ts';
 import { connect, type Environment, NamelessFiles } from './connection.ts';
 import { checkRepository } from './credentials.ts';
 import { downloadState, downloadVolume } from './download.ts';
 import { lockGraceMs, underHostname, withoutOtherProcesses } from './locks.ts';
+import { addNodeKey, currentKeyOf, nodePasswordOf } from './node-key.ts';
 import { missingRestic, problem } from './problems.ts';
 import { isAtLeast, type Program, ProgramFinder, versionMin } from './program.ts';
 import { Session } from './session.ts';
@@ -50,6 +53,17 @@ export interface ResticDeps {
   readonly environment: Environment;
 }
 
+/** A user may remove the nodes' key. It is added again after this time. */
+const nodeKeyTrustMs = 10 * 60_000;
+
+interface NodeKey {
+  /** Of the user's password. */
+  readonly digest: string;
+  readonly password: Uint8Array;
+  readonly keyHint: string;
+  readonly trustedUntilMs: number;
+}
+
 const periods = ['hourly', 'daily', 'weekly', 'monthly', 'yearly'] as const;
 
 export class Restic implements Repositories {
@@ -57,8 +71,9 @@ export class Restic implements Repositories {
   readonly #deps: ResticDeps;
   readonly #finder: ProgramFinder;
   readonly #daemonId: string;
-  /** By URL. */
   readonly #turns = new Turns();
+  /** By the id of the repository. */
+  readonly #nodeKeys = new Map<string, NodeKey>();
   #names = 0;
   #sessions = 0;
   #trimmed: Promise<void> = Promise.resolve();
@@ -90,6 +105,41 @@ export class Restic implements Repositories {
 
   check(repository: Repository, signal: AbortSignal): Promise<void> {
     return this.#open(repository, signal, async () => undefined);
+  }
+
+  forNodes(
+    repository: Repository,
+    clusterId: string,
+    signal: AbortSignal,
+  ): Promise<Required<Repository>> {
+    const { repositoryId, lineage = '' } = repository;
+    assert(repositoryId !== '', 'a stored target has the id of its repository');
+    return this.#turns.run(`key ${repositoryId}`, true, signal, async () => {
+      const [nowMs, digest] = [this.#deps.clock.monotonic(), sha256Hex(repository.password)];
+      let key = this.#nodeKeys.get(repositoryId);
+      if (key?.digest !== digest || nowMs > key.trustedUntilMs) {
+        const found = await this.#findNodeKey(repository, clusterId, signal);
+        key = { ...found, digest, trustedUntilMs: nowMs + nodeKeyTrustMs };
+        this.#nodeKeys.set(repositoryId, key);
+      }
+      return { ...repository, lineage, password: key.password, keyHint: key.keyHint };
+    });
+  }
+
+  async #findNodeKey(repository: Repository, clusterId: string, signal: AbortSignal) {
+    const password = await nodePasswordOf(repository);
+    const find = (): Promise<string> =>
+      this.#inTurn({ ...repository, password }, false, signal, (session) =>
+        currentKeyOf(session, clusterId),
+      );
+    const keyHint = await find().catch(async (error: unknown) => {
+      if (!isShoalError(error, 'permission_denied')) throw error;
+      await this.#inTurn(repository, false, signal, (session) =>
+        addNodeKey(session, clusterId, password),
+      );
+      return find();
+    });
+    return { password, keyHint };
   }
 
   list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]> {
@@ -211,6 +261,7 @@ export class Restic implements Repositories {
         { ...this.#options, ...options, daemonId: this.#daemonId },
         {
           ...{ clock: this.#deps.clock, newName, canMarkLocks: () => this.#probeNamespaces() },
+          secretFile: (content) => files.path(memory, content),
           inputOf: (content) => files.create(own ?? memory, content),
         },
       );

@@ -5,7 +5,7 @@ import { type ChildOptions, type Exit, runChild } from './child.ts';
 import { type Connection, redact } from './connection.ts';
 import type { Credentials } from './credentials.ts';
 import { failureOf, isMissingRepository, isVainRetry } from './failure.ts';
-import { marksOf, pastLocks, underHostname, withoutOtherProcesses } from './locks.ts';
+import { type Marks, marksOf, pastLocks, underHostname, withoutOtherProcesses } from './locks.ts';
 import { noRepository, otherRepository, problem } from './problems.ts';
 import type { Program } from './program.ts';
 import { type StoredSnapshot, snapshotHost, storedSnapshotOf } from './tags.ts';
@@ -34,10 +34,14 @@ export interface SessionDeps {
   readonly canMarkLocks: () => Promise<boolean>;
   /** Returns the descriptor of a file with this content, which is open during the session. */
   readonly inputOf: (content: Uint8Array) => Promise<number>;
+  /** Returns the path of such a file in memory. */
+  readonly secretFile: (content: Uint8Array) => Promise<string>;
 }
 
 export interface RunOptions extends Partial<Omit<ChildOptions, 'command' | 'input'>> {
   readonly input?: Uint8Array;
+  /** Waits for locks that are in the way, and removes none. */
+  readonly keepsLocks?: boolean;
 }
 
 export class Session {
@@ -70,18 +74,33 @@ export class Session {
     return runChild(child, this.#deps.clock, this.signal);
   }
 
-  /** Runs a command that locks the repository. */
+  secretFile(content: Uint8Array): Promise<string> {
+    return this.#deps.secretFile(content);
+  }
+
+  #marksOf(clusterId: string): Marks {
+    return marksOf(clusterId, this.repository.lineage ?? '', this.#options.daemonId);
+  }
+
+  /** Runs a command once, so that a lock which it takes has the cluster's mark. */
+  async runMarked(clusterId: string, args: readonly string[], options?: RunOptions): Promise<Exit> {
+    const { newName, canMarkLocks } = this.#deps;
+    const mark = this.#marksOf(clusterId).daemon + newName();
+    return this.run(args, options, (await canMarkLocks()) ? underHostname(mark) : []);
+  }
+
+  /** Like `runMarked`, but gets past the locks that are in the way. */
   async runLocking(
     clusterId: string,
     args: readonly string[],
     options?: RunOptions,
   ): Promise<Exit> {
     const { clock, newName, canMarkLocks } = this.#deps;
-    const marks = marksOf(clusterId, this.repository.lineage ?? '', this.#options.daemonId);
+    const marks = this.#marksOf(clusterId);
     const canMark = await canMarkLocks();
-    const attempt = (): Promise<Exit> =>
-      this.run(args, options, canMark ? underHostname(marks.daemon + newName()) : []);
+    const attempt = (): Promise<Exit> => this.runMarked(clusterId, args, options);
     const unlock = async (mark = marks.daemon + newName()): Promise<void> => {
+      if (options?.keepsLocks === true) return;
       const wrapper = canMark ? [...withoutOtherProcesses, ...underHostname(mark)] : [];
       // Threads take process ids, and a lock with such an id would count as alive.
       const environment = { GOMAXPROCS: '1' };

@@ -19,6 +19,8 @@ export interface Repository {
    * the id of its original, which may still run; this keeps their snapshots and locks apart.
    */
   readonly lineage?: string;
+  /** The id of the key that the password opens, if known. restic then tries that one first. */
+  readonly keyHint?: string;
 }
 
 /** What the tags of a snapshot say. */
@@ -114,6 +116,16 @@ export interface Repositories {
   ): Promise<{ readonly repositoryId: string; readonly isNew: boolean }>;
   /** Rejects unless the credentials and the password open the repository. It writes nothing. */
   check(repository: Repository, signal: AbortSignal): Promise<void>;
+  /**
+   * Returns the repository as a node may get it: with the password of a second key, which is added
+   * if it is missing. That password opens the repository, but not the cluster's state in it. This
+   * counts as an upload.
+   */
+  forNodes(
+    repository: Repository,
+    clusterId: string,
+    signal: AbortSignal,
+  ): Promise<Required<Repository>>;
   /** Returns the snapshots that Shoal has made, in any cluster, oldest first. It takes no lock. */
   list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]>;
   /** Returns the existing snapshot if this operation has uploaded the volume before. */

@@ -1,11 +1,12 @@
 /** Makes the snapshots of volumes and of the cluster's state. */
 
-import { existsSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
-import { messageOf, ShoalError } from '../errors.ts';
+import { hasCode, messageOf, ShoalError } from '../errors.ts';
 import { treeBytes } from '../files/tree-bytes.ts';
-import { printable } from '../text/printable.ts';
+import { shortened } from '../text/printable.ts';
+import { visible } from '../text/visible.ts';
 import { messageIn, type UnreadFile, unreadFileIn } from './failure.ts';
 import { hasHoles } from './holes.ts';
 import { problem, shortId } from './problems.ts';
@@ -50,19 +51,37 @@ async function saved(session: Session, wanted: Wanted, id: string): Promise<Snap
   throw problem('unavailable', session.repository, 'the repository does not list the new snapshot');
 }
 
-/** A snapshot that lacks files must not pass for a backup. */
+/** restic may have finished before it was interrupted, and that snapshot is not a backup. */
 async function refuseIncomplete(
   session: Session,
-  { clusterId, volumeName }: Wanted,
+  wanted: Wanted,
   { path, reason }: UnreadFile,
-  savedId: string,
+  earlier: readonly Snapshot[],
 ): Promise<never> {
-  let text = `a file of volume ${volumeName} cannot be read: ${printable(`${path} ${reason}`.trim(), 400)}`;
-  if (savedId !== '') {
-    const exit = await session.runLocking(clusterId, ['forget', savedId]).catch(() => undefined);
-    if (exit?.code !== 0) text += `; remove the rest with "restic forget ${shortId(savedId)}"`;
+  const file = shortened(visible(reason.includes(path) ? reason : `${path} ${reason}`.trim()), 400);
+  let text = `a file of volume ${wanted.volumeName} cannot be read: ${file}`;
+  const made = (await session.snapshots(seriesTags(wanted))).find(
+    ({ snapshot: { id, operationId } }) =>
+      operationId === wanted.operationId && !earlier.some((each) => each.id === id),
+  )?.snapshot.id;
+  if (made !== undefined) {
+    // Other uploads of the cluster may be running, so their locks must stay.
+    const removal = session.runLocking(wanted.clusterId, ['forget', made], { keepsLocks: true });
+    const exit = await removal.catch(() => undefined);
+    if (exit?.code !== 0)
+      text += `; remove the partial backup with "restic forget ${shortId(made)}"`;
   }
   throw new ShoalError('unavailable', text);
+}
+
+/** If restic gives no reason, a file that is missing now, or newer than the backup, was removed. */
+function wasRemoved({ path, reason }: UnreadFile, cwd: string, timeMs: number): boolean {
+  if (reason !== '') return reason.endsWith('no such file or directory');
+  try {
+    return lstatSync(resolve(cwd, path)).birthtimeMs > timeMs;
+  } catch (error) {
+    return hasCode(error, 'ENOENT');
+  }
 }
 
 export async function uploadVolume(
@@ -93,16 +112,19 @@ export async function uploadVolume(
   ];
   const cwd = dirname(directory);
   let unread: UnreadFile | undefined;
+  let hasVanished = false;
   const isFatal = (line: string): boolean => {
     const file = unreadFileIn(line);
     if (file === undefined) return false;
-    const isGone = file.hasVanished || (file.reason === '' && !existsSync(resolve(cwd, file.path)));
-    if (upload.isLive !== true || !isGone) unread = file;
+    if (upload.isLive === true && wasRemoved(file, cwd, timeMs)) hasVanished = true;
+    else unread = file;
     return unread !== undefined;
   };
   const { exit, savedId } = await backUp(session, wanted, args, { cwd, isFatal, onProgress });
-  if (unread !== undefined) return refuseIncomplete(session, wanted, unread, savedId);
-  if (exit.code !== exitIncomplete || upload.isLive !== true) session.outputOf(exit);
+  if (exit.code === exitIncomplete && !hasVanished)
+    unread ??= { path: '', reason: exit.errorLines.at(-1) ?? '' };
+  if (unread !== undefined) return refuseIncomplete(session, wanted, unread, series);
+  if (exit.code !== exitIncomplete) session.outputOf(exit);
   onProgress?.(wanted.sizeBytes, wanted.sizeBytes);
   return saved(session, wanted, savedId);
 }

@@ -4,6 +4,7 @@
  */
 import type { Disk, FileAccess } from '../../disk/disk.ts';
 import { ShoalError } from '../../errors.ts';
+import { sha256Hex } from '../../sha256.ts';
 import { missingRestic, noRepository, otherRepository, wrongPassword } from '../problems.ts';
 import type {
   Download,
@@ -32,7 +33,7 @@ export interface ModelRepository {
   prunes: number;
 }
 
-export type ModelCall = Exclude<keyof Repositories, 'version'>;
+export type ModelCall = Exclude<keyof Repositories, 'version' | 'forNodes'>;
 
 export class ModelStorage {
   /** By URL. */
@@ -64,6 +65,10 @@ async function readTree(disk: Disk, root: string, path = ''): Promise<ModelEntry
     entries.push(...(await readTree(disk, root, `${path}/${name}`)));
   }
   return entries;
+}
+
+function nodePasswordOf(password: string): string {
+  return `node-key-${sha256Hex(password)}`;
 }
 
 const hourMs = 3_600_000;
@@ -118,6 +123,20 @@ export class ModelRepositories implements Repositories {
 
   async check(repository: Repository, signal: AbortSignal): Promise<void> {
     await this.#open('check', repository, signal);
+  }
+
+  async forNodes(
+    repository: Repository,
+    _clusterId: string,
+    signal: AbortSignal,
+  ): Promise<Required<Repository>> {
+    // The real one also asks the storage only now and then.
+    if (this.installed === '') throw missingRestic();
+    signal.throwIfAborted();
+    const password = Buffer.from(
+      nodePasswordOf(Buffer.from(repository.password).toString().trim()),
+    );
+    return { lineage: '', ...repository, password, keyHint: '' };
   }
 
   async list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]> {
@@ -215,7 +234,8 @@ export class ModelRepositories implements Repositories {
     const found = this.#storage.repositories.get(repository.url);
     if (found === undefined) throw noRepository(repository);
     const password = Buffer.from(repository.password).toString().trim();
-    if (found.password !== password) throw wrongPassword(repository);
+    if (![found.password, nodePasswordOf(found.password)].includes(password))
+      throw wrongPassword(repository);
     if (![found.id, ''].includes(repository.repositoryId)) {
       throw otherRepository(repository, found.id);
     }

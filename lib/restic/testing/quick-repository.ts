@@ -1,5 +1,5 @@
 /**
- * An empty repository whose key costs nothing to derive. With a key from `restic init`, each run of
+ * An empty repository whose keys cost nothing to derive. With a key from `restic init`, each run of
  * restic takes half a second of processor time.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -9,27 +9,30 @@ import { sha256Hex } from '../../sha256.ts';
 export const quickPassword = 'test-password';
 export const quickRepositoryId = '5a'.repeat(32);
 
-const key = JSON.stringify({
-  kdf: 'scrypt',
-  N: 2,
-  r: 1,
-  p: 1,
-  salt: 'Y35YSdoUWvqW3xMduqOiiBMuj6g7zAs1ARZNKlClUUioJ4ArJc8znA6m0T+VqJ3FVdCI6Qt7xjUS/xtY5+AIyg==',
-  data:
-    'ita2W6i5AiAeK126hyex5uWoEHl9qq89ZBy2xSzSPMuk951sXY/SQA7cpK7pUOC45E5aZ80dNpHNE+iDR319AzuU' +
-    'nHtmAJnm4gnRaVGBi1k84yQQr9vI1NRqGk8Tvo1K2cQl79QWdN8AXUPtWIfffFnMKa3LbaGPqY0uivOdOfXUdJP+' +
-    'HmwQ3i9RHdXfacSZg8r+SWKMR9rUqXPUWwihug==',
-});
+const salt =
+  'PpgQexChNBNuWcZqS5aBj3EprhMUapDxFkc1sJKQtuz7bHpx4CYSyEu1KnFbrtYO3TFbd84b0mo/75Qfa3+gag==';
+/** For the password above, and for the nodes' password that is derived from it. */
+const sealedKeys = [
+  'ThghT3iZQVl/CYD9X86u+2+WStIys0c1SH+6JT20MDg7NLdAo/C1hgPI1vlvay4w5oAWr9FWJl/EfYjCwpXgawta' +
+    'NJpAiGkwPicDo2V+SLoWa+KOEbmcWS5XoiprPrBSRUJY+BUB347T843O1C9tiryuSR42G854n0OcTnrZ4JYRQhMY' +
+    '2ubXkkJ0eNbvY3mpTYbyFixVO7zYIBkpiMkT/w==',
+  'dHl+JP5w/oaB2EE73TIc+IZ8J9dHRGhkVHimCZmBlZeMAOpIxZ0SKom5UDvDHvn3EI391iyVdH+/SUkjFeEaZLDm' +
+    'k8JIcFwqckHFfa1xOG/P4Pj/YSnpj1Be+2+obeYw5jkwg+UCABHetbzMfl9Rg88jV8caAcwTQBRmuOqWJuu3MhWT' +
+    '7QrvRfAok0DNg3yzXNX8nCVeK/ENGAA0Fim79w==',
+];
 
 const config =
-  'QJrMKRdnKhXIdCD+IFdv7Ax61V8tRuzNEigVpM2rVO1SwpHs7PWPx6i4ZFJtK1GoFE4sYVBCRnlQEyajdEeopXc+' +
-  'S0xP5CwdcAmcSzcdHdJ+blpppysD8T/ZwFu2TrJwEJz3hcNIelxzCUJfCND1EOzVrHWOWDPMTX4Q/dB7fH8nJcAP' +
-  'xQG4o0vHztQQHhfdR/mTxbFqlcmuUCE=';
+  'wHvXsTbwo43/E8jWfkQQkn4prrcGZIR7kv8JqgTZfV0j5+kf54BqQ167dFd98GxY2fobjT+KxJ5JuM16zldowXpj' +
+  '+wKxXZUuabSxZVK3CCBTM4Azx0xgMJ8BmEAdEg9QLkBX1UDiwOVD5Nz0PFO5uZoNiVjO9tE3bfWFbdnSeYnr9Bt3' +
+  'eGz4R8a/a31cqgYl34cT6e/oIMK2Pv4=';
 
 export function createQuickRepository(directory: string): void {
   for (const name of ['data', 'index', 'keys', 'locks', 'snapshots']) {
     mkdirSync(join(directory, name), { recursive: true });
   }
-  writeFileSync(join(directory, 'keys', sha256Hex(key)), key);
+  for (const data of sealedKeys) {
+    const key = JSON.stringify({ kdf: 'scrypt', N: 2, r: 1, p: 1, salt, data });
+    writeFileSync(join(directory, 'keys', sha256Hex(key)), key);
+  }
   writeFileSync(join(directory, 'config'), Buffer.from(config, 'base64'));
 }

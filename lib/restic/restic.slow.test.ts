@@ -1,0 +1,295 @@
+/** Runs the installed restic on repositories in a temporary directory. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, describe, test } from 'node:test';
+import { type Clock, sleep, systemClock } from '../clock.ts';
+import { removeTrees } from '../disk/remove-trees.ts';
+import { systemDisk } from '../disk/system-disk.ts';
+import { systemRandom } from '../random.ts';
+import { ignoreRejection } from '../signal.ts';
+import { FakeClock } from '../testing/fake-clock.ts';
+import { runChild } from './child.ts';
+import { Restic, type ResticOptions } from './restic.ts';
+import { repositoryAt } from './testing/fixtures.ts';
+import { ModelStorage } from './testing/model.ts';
+import {
+  createQuickRepository,
+  quickPassword,
+  quickRepositoryId,
+} from './testing/quick-repository.ts';
+import type { Repositories, Repository, Upload } from './types.ts';
+
+const environment = { PATH: '/usr/local/bin:/usr/bin:/bin' };
+const succeeds = (script: string): boolean =>
+  spawnSync('sh', ['-c', script], { env: environment }).status === 0;
+const skip = !succeeds('restic version') && 'restic is not installed';
+const needsRoot = skip || (!succeeds('unshare --uts --pid --fork true') && 'it needs namespaces');
+const { signal } = new AbortController();
+const dayMs = 86_400_000;
+
+async function until<T>(find: () => T | undefined | false): Promise<T> {
+  const deadline = AbortSignal.timeout(30_000);
+  for (;;) {
+    const found = find();
+    if (found) return found;
+    await sleep(systemClock, 10, deadline);
+  }
+}
+
+function commandLineOf(pid: number | string): string {
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+class Bench {
+  readonly directory: string;
+  readonly repository: Repository;
+  readonly restic: Restic;
+
+  constructor(root: string) {
+    this.directory = mkdtempSync(join(root, 'case-'));
+    this.repository = repositoryAt(join(this.directory, 'repository'));
+    createQuickRepository(this.repository.url);
+    mkdirSync(join(this.directory, 'db/_data'), { recursive: true });
+    this.restic = this.daemon();
+  }
+
+  daemon(options: Partial<ResticOptions> = {}, PATH = environment.PATH): Restic {
+    const deps = { clock: systemClock, random: systemRandom, disk: systemDisk };
+    const directory = join(this.directory, 'own');
+    return new Restic(
+      { directory, memoryDirectories: ['/dev/shm'], lockGraceMs: 0, ...options },
+      { ...deps, environment: { PATH } },
+    );
+  }
+
+  get shell() {
+    const variables = { RESTIC_REPOSITORY: this.repository.url, RESTIC_PASSWORD: quickPassword };
+    return { cwd: this.directory, env: { ...environment, ...variables } };
+  }
+
+  sh(script: string): string {
+    return execFileSync('bash', ['--norc', '-ec', script], { ...this.shell, encoding: 'utf8' });
+  }
+
+  upload(part: Partial<Upload> = {}): Upload {
+    const labels = { clusterId: 'c1', volumeId: 'v1', volumeName: 'db', hostname: 'w1' };
+    const directory = join(this.directory, 'db/_data');
+    return { ...labels, operationId: '', timeMs: 1_500, directory, ...part };
+  }
+
+  locks(): string[] {
+    return readdirSync(join(this.repository.url, 'locks')).filter((name) => name.length === 64);
+  }
+
+  /** Begins an upload that takes minutes, and returns once restic has its lock. */
+  async beginLongUpload(abort: AbortSignal) {
+    this.sh('truncate -s 500G db/_data/large');
+    const ended = ignoreRejection(this.restic.upload(this.repository, this.upload(), abort));
+    await until(() => this.locks().length > 0);
+    const pattern = new RegExp(`^[^\0]*/restic\0backup\0.*${this.directory}`);
+    const pid = await until(() =>
+      readdirSync('/proc').find((id) => pattern.test(commandLineOf(id))),
+    );
+    await until(() => /rchar: \d{8}/.test(readFileSync(`/proc/${pid}/io`, 'utf8')));
+    this.sh('rm db/_data/large');
+    return { ended, pid: Number(pid) };
+  }
+}
+
+let root: string | undefined;
+
+function newBench(): Bench {
+  root ??= mkdtempSync(join(tmpdir(), 'shoal-restic-'));
+  return new Bench(root);
+}
+
+function removeBenches(): Promise<void> {
+  const paths = root === undefined ? [] : [root];
+  root = undefined;
+  return removeTrees(paths);
+}
+
+describe('restic: data', { skip }, () => {
+  after(removeBenches);
+
+  test('a volume → comes back as it was, also with plain restic', { skip: needsRoot }, async () => {
+    const bench = newBench();
+    const { restic, repository, directory } = bench;
+    bench.sh(`mkdir -p staged/left; ln -s db/_data link; cd db/_data
+      echo a >a; ln a hard; ln -s /nowhere soft; mkfifo fifo; echo b >$'-odd\\n\\xff'
+      truncate -s 3M holes; echo c >>holes; chown 70:71 . a; chmod 2750 .`);
+    const upload = bench.upload({ operationId: 'o1', directory: join(directory, 'link') });
+    const snapshot = await restic.upload(repository, upload, signal);
+    assert.deepEqual([snapshot.timeMs, snapshot.sizeBytes], [1_500, 3 * 2 ** 20 + 14]);
+    assert.deepEqual(await restic.upload(repository, upload, signal), snapshot);
+    const staged = { snapshotId: snapshot.id, directory: join(directory, 'staged') };
+    await restic.download(repository, staged, signal);
+    bench.sh('restic --no-cache restore latest --tag volume=db --target plain');
+    const listing = (path: string): string =>
+      bench.sh(`cd ${path}; find . -printf '%p %y %U:%G %m %n %T@ %l\\n' | sort; cksum a holes`);
+    assert.equal(listing('staged'), listing('db/_data'));
+    assert.equal(listing('plain/_data'), listing('db/_data'));
+    assert.ok(Number(bench.sh('stat -c %b staged/holes')) < 100);
+    assert.equal(existsSync(`${staged.directory}.restic`), false);
+    const unknown = { ...staged, snapshotId: 'f'.repeat(64) };
+    await assert.rejects(restic.download(repository, unknown, signal), { code: 'not_found' });
+  });
+
+  test('a change that keeps size and mtime → is in the next backup', async () => {
+    const bench = newBench();
+    const write = (text: string): string => bench.sh(`cd db/_data; echo ${text} >a; touch -d @9 a`);
+    write('1');
+    const first = await bench.restic.upload(bench.repository, bench.upload(), signal);
+    write('2');
+    const { id } = await bench.restic.upload(bench.repository, bench.upload(), signal);
+    assert.equal(bench.sh(`restic --no-cache dump ${id} /_data/a`), '2\n');
+    assert.equal(JSON.parse(bench.sh(`restic --no-cache cat snapshot ${id}`)).parent, first.id);
+  });
+
+  test("the nodes' key → added once, with a password that is not the user's", async () => {
+    const bench = newBench();
+    const repository = { ...bench.repository, repositoryId: quickRepositoryId };
+    const keys = (): string[] => readdirSync(join(repository.url, 'keys'));
+    const present = await bench.restic.forNodes(repository, 'c1', signal);
+    assert.equal(keys().length, 2);
+    assert.match(Buffer.from(present.password).toString(), /^[0-9a-f]{64}$/);
+    bench.sh(`rm repository/keys/${present.keyHint || 'none'}*`);
+    const added = await bench.daemon().forNodes(repository, 'c1', signal);
+    assert.deepEqual([added.password, keys().length], [present.password, 2]);
+    assert.notEqual(added.keyHint, present.keyHint);
+    await bench.restic.check(added, signal);
+  });
+
+  test('a file cannot be read → an error, and no snapshot', async () => {
+    const bench = newBench();
+    bench.sh(`cd db/_data; for i in {1..20}; do mkdir ${'d'.repeat(250)}; cd d*; done`);
+    const upload = bench.restic.upload(bench.repository, bench.upload({ isLive: true }), signal);
+    await assert.rejects(upload, /a file of volume db cannot be read: .*name too long$/);
+    assert.deepEqual(await bench.restic.list(bench.repository, signal), []);
+  });
+
+  test('forget → thins out one series of one lineage, as the model does', async () => {
+    const bench = newBench();
+    const model = new ModelStorage().on(systemDisk);
+    await model.initialize(bench.repository, signal);
+    const remaining = async (repositories: Repositories): Promise<string[]> => {
+      const { repository } = bench;
+      const save = (day: number, lineage = ''): Promise<unknown> => {
+        const state = { clusterId: 'c1', hostname: 'm1', content: Buffer.from(`day ${day}`) };
+        return repositories.uploadState(
+          { ...repository, lineage },
+          { ...state, timeMs: day * dayMs },
+          signal,
+        );
+      };
+      await Promise.all([save(1), save(2), save(2.5), save(3), save(0.5, 'restored')]);
+      await repositories.upload(repository, bench.upload(), signal);
+      const series = { clusterId: 'c1', volumeId: '', keep: { daily: 2 } };
+      assert.equal((await repositories.forget(repository, series, signal)).length, 2);
+      await repositories.prune(repository, 'c1', signal);
+      const list = await repositories.list(repository, signal);
+      const newest = await repositories.downloadState(repository, list.at(-1)?.id ?? '', signal);
+      assert.equal(newest.toString(), 'day 3');
+      return list.map(({ volumeName, timeMs }) => volumeName || String(timeMs / dayMs));
+    };
+    assert.deepEqual(await remaining(bench.restic), ['db', '0.5', '2.5', '3']);
+    assert.deepEqual(await remaining(model), ['db', '0.5', '2.5', '3']);
+  });
+});
+
+describe('restic: failures', { skip }, () => {
+  after(removeBenches);
+
+  test('a wrong password, no repository, another one, no restic → each is named', async () => {
+    const bench = newBench();
+    const { restic, repository } = bench;
+    const password = Buffer.from(`\uFEFF${quickPassword}\r\n`, 'utf16le');
+    const known = await restic.initialize({ ...repository, password }, signal);
+    assert.deepEqual(known, { repositoryId: quickRepositoryId, isNew: false });
+    const refusal = (part: Partial<Repository>, message: RegExp): Promise<void> =>
+      assert.rejects(restic.initialize({ ...repository, ...part }, signal), message);
+    await refusal({ password: Buffer.from('another password') }, /password does not open/);
+    await refusal({ repositoryId: 'abc' }, /has the repository 5a5a5a5a, not abc/);
+    const url = join(bench.directory, 'unmounted');
+    await refusal({ url, repositoryId: quickRepositoryId }, /no repository .* same share/);
+    assert.equal(existsSync(url), false);
+    const without = bench.daemon({}, bench.directory);
+    assert.equal(await without.version(), '');
+    await assert.rejects(without.check(repository, signal), /apt-get install restic/);
+  });
+
+  test('a server that never answers → given up; it has got the login', async (context) => {
+    const logins: string[] = [];
+    const server = createServer(({ headers }) => void logins.push(headers.authorization ?? ''));
+    context.after(() => server.close().closeAllConnections());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const url = `rest:http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+    const repository = repositoryAt(url, 'RESTIC_REST_USERNAME=u\nRESTIC_REST_PASSWORD=p@/s');
+    const check = newBench().daemon({ patienceMs: 4_000 }).check(repository, signal);
+    await assert.rejects(check, { code: 'unavailable', message: /does not answer/ });
+    assert.equal(logins[0], `Basic ${btoa('u:p@/s')}`);
+  });
+
+  test('an aborted upload → its lock goes; no command line has had the password', async () => {
+    const bench = newBench();
+    const abort = new AbortController();
+    const { ended, pid } = await bench.beginLongUpload(abort.signal);
+    const commandLine = commandLineOf(pid);
+    abort.abort(new Error('enough'));
+    await assert.rejects(ended, /enough/);
+    assert.match(commandLine, /--password-file\0\/proc\//);
+    assert.equal(commandLine.includes(quickPassword), false);
+    assert.deepEqual([bench.locks(), commandLineOf(pid)], [[], '']);
+  });
+
+  test("a killed upload → another node prunes; a stranger's lock stays", {
+    skip: needsRoot,
+  }, async (context) => {
+    const bench = newBench();
+    const { ended, pid } = await bench.beginLongUpload(signal);
+    process.kill(pid, 'SIGKILL');
+    await assert.rejects(ended, /restic was killed/);
+    const leader = bench.daemon();
+    await assert.rejects(leader.prune(bench.repository, 'c2', signal), { code: 'aborted' });
+    await leader.prune(bench.repository, 'c1', signal);
+    assert.deepEqual(bench.locks(), []);
+    const stranger = spawn('restic', ['--no-cache', 'backup', '--stdin'], bench.shell);
+    context.after(() => stranger.kill('SIGKILL'));
+    await until(() => bench.locks().length > 0);
+    await assert.rejects(leader.prune(bench.repository, 'c1', signal), /locked by PID/);
+    assert.equal(bench.locks().length, 1);
+  });
+});
+
+test('child: the daemon dies → the program is interrupted', async (context) => {
+  context.after(removeBenches);
+  const { directory } = newBench();
+  const script = `trap 'touch interrupted; exit' INT; touch started; while :; do sleep 0.1; done`;
+  const options = { command: ['sh', '-c', script], environment, cwd: directory };
+  const daemon = `
+    import { runChild } from '${join(process.cwd(), 'lib/restic/child.ts')}';
+    const clock = { monotonic: () => 0, schedule: () => ({ cancel() {} }) };
+    runChild(${JSON.stringify(options)}, clock, new AbortController().signal);`;
+  const args = ['--conditions=source', '--import=tsx', '--input-type=module', '--eval', daemon];
+  const parent = spawn(process.execPath, args, { stdio: 'inherit' });
+  await until(() => existsSync(join(directory, 'started'))).finally(() => parent.kill('SIGKILL'));
+  assert.ok(await until(() => existsSync(join(directory, 'interrupted'))));
+});
+
+test('child: more output than allowed → ended', async () => {
+  const clock: Clock = new FakeClock();
+  const options = { command: ['yes'], environment, patienceMs: 1, outputBytesMax: 1_000 };
+  const { stop, output } = await runChild(options, clock, signal);
+  assert.equal(stop, 'too much output');
+  assert.ok(output.length <= 1_000);
+});

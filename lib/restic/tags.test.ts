@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { storedSnapshotOf, tagsOf } from './tags.ts';
+import { snapshotWith } from './testing/fixtures.ts';
+
+const entry = { id: 'a'.repeat(64), time: '1970-01-01T01:00:00+01:00', hostname: 'shoal' };
+
+test('tags: any names → read back unchanged, after restic has split and trimmed them', () => {
+  const text = fc.string({ unit: fc.constantFrom(...'a,%= \n\u00a0ä2C') });
+  const labels = fc.record({ volumeId: text, volumeName: text, hostname: text, lineage: text });
+  fc.assert(
+    fc.property(labels, fc.nat(), fc.boolean(), (part, sizeBytes, hasHoles) => {
+      const snapshot = snapshotWith({ ...part, sizeBytes });
+      const argument = tagsOf(snapshot, hasHoles).join(',');
+      const tags = argument.split(',').map((tag) => tag.trim());
+      assert.deepEqual(storedSnapshotOf({ ...entry, tags }), { snapshot, hasHoles });
+    }),
+    { numRuns: 50, seed: 1 },
+  );
+});
+
+test('tags: a volume and the state → the stored format', () => {
+  const volume = snapshotWith({ volumeId: 'v1', volumeName: 'db', operationId: 'o1' });
+  assert.equal(
+    tagsOf(volume, true).join(),
+    'volume=db,volume-id=v1,cluster=c1,lineage=first,node=m1,operation=o1,bytes=0,holes',
+  );
+  const state = snapshotWith({ lineage: 'n2' });
+  assert.equal(tagsOf(state, false).join(), 'state,cluster=c1,lineage=n2,node=m1,bytes=0');
+});
+
+test('tags: a snapshot that someone else has made → ignored', () => {
+  const tags = ['state', 'cluster=c1'];
+  assert.ok(storedSnapshotOf({ ...entry, tags }));
+  for (const other of [
+    null,
+    entry,
+    { ...entry, tags: ['state'] },
+    { ...entry, tags: ['cluster=c1'] },
+    { ...entry, tags, hostname: 'laptop' },
+    { ...entry, tags, id: '--help' },
+  ]) {
+    assert.equal(storedSnapshotOf(other), undefined);
+  }
+});
