@@ -30,6 +30,7 @@ import type {
   SwarmMembership,
   TakeoverRequest,
 } from '#services/api/backend';
+import type { TargetRestoreRequest } from '#services/api/target-restore';
 import { formatHostPort, parseHostPort } from './address.ts';
 import { bootstrapIdentity } from './identity/bootstrap.ts';
 import { joinCluster } from './identity/join.ts';
@@ -52,9 +53,10 @@ import { readMembership } from './membership/saved-membership.ts';
 import { type NodeState, readNodeState, writeNodeState } from './node-state.ts';
 import type { Paths } from './paths.ts';
 import { backupOf } from './recovery/backup.ts';
-import { openBackup } from './recovery/backup-file.ts';
+import { type Backup, openBackup } from './recovery/backup-file.ts';
 import { refuseNeedlessRestart } from './recovery/force-new-cluster.ts';
 import { restoredState } from './recovery/restored-state.ts';
+import { fetchState } from './recovery/target-state.ts';
 import { SwarmNode, type SwarmNodeDeps, type SwarmNodeOptions } from './swarm-node.ts';
 import { confirmEntry, prepareEntry } from './takeover/entry.ts';
 import {
@@ -324,11 +326,21 @@ export class SwarmBackend implements Swarm {
   }
 
   /** Makes this node the only manager of the backup's cluster. The node must not be in a swarm. */
-  restore(request: RestoreRequest): Promise<string> {
+  async restore(request: RestoreRequest): Promise<string> {
+    this.#refuseWhenMember();
+    return this.#restore(await openBackup(Buffer.from(request.file), request.passphrase), request);
+  }
+
+  async restoreFromTarget(request: TargetRestoreRequest, signal: AbortSignal) {
+    this.#refuseWhenMember();
+    const { snapshot, warnings, ...backup } = await fetchState(request, this.#deps, signal);
+    return { snapshot, warnings, nodeId: await this.#restore(backup, request) };
+  }
+
+  #restore({ state, head }: Backup, request: TargetRestoreRequest | RestoreRequest) {
     return this.#changes.run(async () => {
       this.#refuseWhenMember();
       const { clock, random } = this.#deps;
-      const { state, head } = await openBackup(Buffer.from(request.file), request.passphrase);
       const nodeId = newId(random);
       const { material, chunks, cluster } = restoredState(state, nodeId, clock.now(), random);
       const addresses = this.#newState({ ...request, dataPathAddr: '' });

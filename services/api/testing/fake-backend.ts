@@ -239,6 +239,7 @@ export class FakeBackend implements Backend {
     cluster: () => this.store.view.cluster.get(clusterId),
     backup: () => reject('no backup'),
     restore: () => reject('no backup'),
+    restoreFromTarget: () => reject('no backup'),
     enterTakeover: () => reject('no takeover'),
     takePort: () => reject('no takeover'),
     unlockKey: async () => {

@@ -7,6 +7,7 @@ import { hasStatus } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { saveFile } from '../save-file.ts';
+import { restoreFromTarget, type TargetFlags } from './cluster-from-target.ts';
 import { unlockKeyOption } from './takeover/flags.ts';
 import { loadTakeover } from './takeover/load.ts';
 import { isTyped, readSecret } from './unlock.ts';
@@ -19,9 +20,8 @@ interface BackupFlags extends PassphraseFlags {
   readonly force?: boolean;
 }
 
-interface RestoreFlags extends PassphraseFlags {
-  readonly advertiseAddr?: string;
-  readonly listenAddr?: string;
+interface RestoreFlags extends PassphraseFlags, TargetFlags {
+  readonly fromTarget?: string;
   readonly fromDocker?: string;
   readonly unlockKeyFile?: string;
   readonly force?: boolean;
@@ -119,18 +119,29 @@ async function restoreDocker(context: Context, folder: string, flags: RestoreFla
   context.note(advice);
 }
 
-function restore(context: Context, file: string | undefined, flags: RestoreFlags): Promise<void> {
-  const { fromDocker, unlockKeyFile, force } = flags;
-  if (file === undefined && fromDocker !== undefined) {
-    return restoreDocker(context, fromDocker, flags);
+async function restore(
+  context: Context,
+  file: string | undefined,
+  flags: RestoreFlags,
+): Promise<void> {
+  const { fromDocker, fromTarget, unlockKeyFile, force, passphraseFile } = flags;
+  const [source, ...others] = [file, fromDocker, fromTarget].filter((each) => each !== undefined);
+  if (source === undefined || others.length > 0) {
+    throw new Error(
+      'give either the file of a backup, or --from-docker with a folder, or --from-target with a URL',
+    );
   }
-  if (file === undefined || fromDocker !== undefined) {
-    throw new Error('give either the file of a backup, or --from-docker with a folder');
+  const targetFlags = [flags.passwordFile, flags.secretFile, flags.at, flags.id];
+  if (fromTarget === undefined && targetFlags.some((flag) => flag !== undefined)) {
+    throw new Error('--password-file, --secret-file, --at and --id need --from-target');
   }
+  if (fromDocker !== undefined) return restoreDocker(context, source, flags);
   if (unlockKeyFile !== undefined || force === true) {
     throw new Error('--unlock-key-file and --force need --from-docker');
   }
-  return restoreFile(context, file, flags);
+  if (fromTarget === undefined) return restoreFile(context, source, flags);
+  const former = passphraseFile === undefined ? undefined : await readFile(passphraseFile);
+  return restoreFromTarget(context, source, flags, former && decodeLoosely(former).trim());
 }
 
 export function clusterCommand(context: Context): Command {
@@ -153,6 +164,13 @@ export function clusterCommand(context: Context): Command {
     )
     .argument('[file]')
     .option('--passphrase-file <file>', passphrase)
+    .option('--from-target <url>', 'Restore the newest backup in this restic repository instead')
+    .option('--password-file <file>', "With --from-target: file with the repository's password")
+    .option('--secret-file <file>', 'With --from-target: file with the credentials of the storage')
+    .option('--at <time>', 'With --from-target: the newest backup up to this time or age')
+    .addOption(
+      new Option('--id <id>', 'With --from-target: the backup with this id').conflicts('at'),
+    )
     .addOption(
       new Option(
         '--from-docker <directory>',
@@ -165,6 +183,7 @@ export function clusterCommand(context: Context): Command {
     .option('--listen-addr <string>', 'Listen address (<ip|interface>[:port])')
     .examples(
       'shoal cluster restore --passphrase-file secret.txt swarm.backup',
+      'shoal cluster restore --from-target /mnt/backups --password-file password.txt',
       'shoal cluster restore --from-docker /backup/swarm',
     )
     .action((file: string | undefined, flags: RestoreFlags) => restore(context, file, flags));

@@ -7,7 +7,15 @@ import { chainProblem } from '#lib/tls/verify';
 import { createClusterSecurity, rootCaOf } from '#manager/ca/cluster-security';
 import { updatedRootCa } from '#manager/ca/rotation/next-root';
 import { newCluster } from '#manager/control/cluster-object';
-import { CAConfig, NodeRole, RootCA, StoreSnapshot } from '#proto/gen/swarm';
+import {
+  BackupTarget,
+  CAConfig,
+  NodeRole,
+  Resource,
+  RootCA,
+  StoreSnapshot,
+} from '#proto/gen/swarm';
+import { backupTargets } from '#proto/model/backups/targets';
 import { restoredState } from './restored-state.ts';
 
 const random = seededRandom(1);
@@ -49,6 +57,21 @@ describe('state of a restored cluster', () => {
     assert.deepEqual(
       [chainProblem(certPem, rootCaPem), chainProblem(certPem, next)],
       [undefined, undefined],
+    );
+  });
+
+  test('a backup with a target → the target gets a new lineage, and other resources stay', () => {
+    const target = BackupTarget.create({ repositoryId: 'r1', lineage: 'earlier' });
+    const payload = { type_url: '', value: BackupTarget.encode(target) };
+    const resources = [backupTargets.kind, 'other'].map((kind) =>
+      Resource.create({ kind, payload }),
+    );
+    const state = stateOf({ clusters: [cluster], resources });
+    const { chunks } = restoredState(state, 'node-1', nowMs, random);
+    const restored = StoreSnapshot.decode(Buffer.concat(chunks)).resources;
+    assert.deepEqual(
+      restored.map((resource) => backupTargets.of(resource)),
+      [{ ...target, lineage: 'node-1' }, target],
     );
   });
 

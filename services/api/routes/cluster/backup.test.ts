@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
+import { snapshotWith } from '#lib/restic/testing/fixtures';
 import { ListNodesResponse } from '#proto/gen/swarm';
 import type { ClusterCallOptions, RestoreRequest, Swarm } from '../../backend.ts';
 import { Harness } from '../../testing/harness.ts';
@@ -50,6 +51,24 @@ describe('backup routes', () => {
     assert.equal(request?.passphrase, passphrase);
     assert.equal(request?.advertiseAddr, '192.0.2.1');
     assert.equal(request?.listenAddr, '0.0.0.0:2399');
+  });
+
+  test('restore from a target: → the decoded request reaches the daemon; bad fields → 400', async () => {
+    give({
+      restoreFromTarget: async ({ url, password, atMs }) => ({
+        nodeId: 'node-1',
+        snapshot: snapshotWith({}),
+        warnings: [`${url} ${Buffer.from(password)} ${atMs}`],
+      }),
+    });
+    const path = '/shoal/v1/cluster/restore?from=target';
+    const body = { URL: '/mnt', Password: btoa('word'), At: '1970-01-01T00:00:02Z' };
+    const { text } = await harness.call('POST', path, { body });
+    assert.match(text, /"NodeID":"node-1","ClusterID":"c1".*"\/mnt word 2000"/);
+    const wrong = [{ Password: 'a word' }, { At: 'now' }, { BackupID: 'ab' }, { Secret: '' }];
+    for (const part of [...wrong, { At: undefined, BackupID: 'latest' }]) {
+      assert.equal((await harness.call('POST', path, { body: { ...body, ...part } })).status, 400);
+    }
   });
 
   test('restore: the daemon refuses → 400 with its reason', async () => {

@@ -1,12 +1,17 @@
-/** `/shoal/v1/cluster`: saves the whole cluster to one encrypted file and restores it. */
+/** `/shoal/v1/cluster`: saves the whole cluster to one encrypted file, and restores it. */
 
 import { Readable } from 'node:stream';
 import { ShoalError } from '#lib/errors';
 import { readAtMost } from '#lib/read-at-most';
+import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
+import type { TargetRestoredJson } from '#services/api-types/target-restore';
+import { invalidJson } from '../../convert/codec.ts';
+import type { Reader } from '../../convert/reader.ts';
 import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { backupBytesMax } from '../../limits.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
+import { readFields } from '../storage/calls.ts';
 
 /** Carries the passphrase in base64, because a header cannot hold every character. */
 const passphraseHeader = 'shoal-passphrase';
@@ -30,9 +35,56 @@ async function readBackup(request: ApiRequest): Promise<Uint8Array> {
   throw new ShoalError('invalid_argument', message);
 }
 
-async function restore({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+function bytesIn(body: Reader, name: string): Uint8Array {
+  const text = body.text(name);
+  const bytes = Buffer.from(text, 'base64');
+  if (bytes.toString('base64') !== text) throw invalidJson(name, 'want base64');
+  return bytes;
+}
+
+function timeIn(body: Reader): number | undefined {
+  if (!body.has('At')) return undefined;
+  if (body.has('BackupID')) throw invalidJson('At', 'send either At or BackupID');
+  const time = parseRfc3339(body.text('At'));
+  if (time === undefined) throw invalidJson('At', 'want a time such as 2026-01-31T12:00:00Z');
+  return msOfTimestamp(time);
+}
+
+async function restoreFromTarget({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const fields = ['URL', 'Password', 'Credentials', 'Passphrase', 'At', 'BackupID'];
+  const body = await readFields(request, fields);
+  if (body.has('BackupID') && !/^[0-9a-f]{1,64}$/.test(body.text('BackupID'))) {
+    throw invalidJson('BackupID', 'want the id of a snapshot or its beginning, such as 4f1c09ab');
+  }
+  const wanted = {
+    listenAddr: request.text('listenAddr'),
+    advertiseAddr: request.text('advertiseAddr'),
+    url: body.text('URL'),
+    password: bytesIn(body, 'Password'),
+    credentials: bytesIn(body, 'Credentials'),
+    passphrase: body.text('Passphrase'),
+    atMs: timeIn(body),
+    backupId: body.text('BackupID'),
+  };
+  const { nodeId, snapshot, warnings } = await backend.swarm.restoreFromTarget(
+    wanted,
+    request.signal,
+  );
+  return json({
+    NodeID: nodeId,
+    ClusterID: snapshot.clusterId,
+    BackupID: snapshot.id,
+    Time: new Date(snapshot.timeMs).toISOString(),
+    Warnings: warnings,
+  } satisfies TargetRestoredJson);
+}
+
+async function restore(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const from = request.text('from');
+  if (from === 'target') return restoreFromTarget(deps, request);
+  if (from !== '') throw new ShoalError('invalid_argument', '"from" must be "target" or empty');
   const passphrase = passphraseOf(request);
-  const NodeID = await backend.swarm.restore({
+  const NodeID = await deps.backend.swarm.restore({
     listenAddr: request.text('listenAddr'),
     advertiseAddr: request.text('advertiseAddr'),
     file: await readBackup(request),
@@ -48,6 +100,7 @@ export const backupRoutes: Routes = [
   }),
   route('POST', '/shoal/v1/cluster/restore', restore, {
     role: 'admin',
-    description: 'Creates a swarm on this node from a backup.',
+    description:
+      'Creates a swarm on this node from a backup, or with `from=target` from a restic repository.',
   }),
 ];

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { snapshotWith } from '#lib/restic/testing/fixtures';
+import type { Snapshot } from '#lib/restic/types';
+import { chooseState } from './target-state.ts';
+
+/** The id of each is its position, which is also its time. */
+function history(...parts: readonly Partial<Snapshot>[]): Snapshot[] {
+  return parts.map((part, timeMs) => snapshotWith({ id: `${timeMs}abc`, timeMs, ...part }));
+}
+
+function chosen(snapshots: readonly Snapshot[], atMs?: number, backupId = ''): number {
+  return chooseState(snapshots, { url: '/mnt', atMs, backupId }).timeMs;
+}
+
+const volume = { volumeId: 'v1' };
+const restored = { lineage: 'n2' };
+
+describe('state in a backup target', () => {
+  test('one cluster → its newest state, the newest up to a time, or the one with an id', () => {
+    const snapshots = history({}, {}, {}, volume);
+    assert.deepEqual(
+      [chosen(snapshots), chosen(snapshots, 1), chosen(snapshots, undefined, '0a')],
+      [2, 1, 0],
+    );
+  });
+
+  test('none fits → says so, and names the oldest', () => {
+    assert.throws(() => chosen(history(volume)), /\/mnt has no backup of a cluster's state$/);
+    assert.throws(() => chosen(history(volume, {}), 0), /that time or before; the oldest is 1abc/);
+    assert.throws(() => chosen(history(volume, {}), undefined, '0'), { code: 'not_found' });
+  });
+
+  test('a restored cluster has taken over → its state; a drill has ended → the original', () => {
+    assert.equal(chosen(history({}, restored, restored)), 2);
+    assert.equal(chosen(history({}, restored, { lineage: 'n3' })), 2);
+    assert.equal(chosen(history({}, restored, {})), 2);
+  });
+
+  test('two clusters, or a copy that runs beside its original → the user must choose', () => {
+    assert.throws(() => chosen(history({}, { clusterId: 'c2' })), /--id:\n {2}0abc .*\n {2}1abc/);
+    const beside = history({}, restored, {}, restored);
+    assert.throws(() => chosen(beside), /2abc of cluster c1.*\n.*3abc of a restored copy/);
+    assert.equal(chosen(beside, undefined, '2'), 2);
+  });
+});
