@@ -21,7 +21,13 @@ import {
   requireGranted,
 } from './privileges.ts';
 import { carryOver, withAssignments } from './settings.ts';
-import { bringUp, listenMsDefault, Supervisor, type SupervisorDeps, stopGraceMs } from './supervisor.ts';
+import {
+  bringUp,
+  listenMsDefault,
+  Supervisor,
+  type SupervisorDeps,
+  stopGraceMs,
+} from './supervisor.ts';
 import type { PluginFiles, PluginRecord, Transfer, Tree } from './types.ts';
 
 /** Each one is a process, and each `docker volume ls` asks all of them. */

@@ -11,7 +11,7 @@ import type { Logger } from '#lib/log';
 import { ignoreRejection } from '#lib/signal';
 import { createContainer } from '#proto/gen/containerd/containers';
 import { Options } from '#proto/gen/containerd/runc';
-import { Status } from '#proto/gen/containerd/task-types';
+import { type Process, Status } from '#proto/gen/containerd/task-types';
 import { CreateTaskRequest } from '#proto/gen/containerd/tasks';
 import { createMount } from '#proto/gen/containerd/types';
 import { createAny } from '#proto/gen/google';
@@ -20,7 +20,9 @@ import { type Clients, type Connection, callOptions } from '../../containerd/con
 import { type CgroupMounts, killCgroup } from '../../containerd/containers/cgroup.ts';
 import { runtimeName } from '../../containerd/containers/deps.ts';
 import { isDeadShimError } from '../../containerd/containers/record-store.ts';
+import { type OutputFiles, StalledOutput } from '../../containerd/shims/stalled-output.ts';
 import { jsonAny, typeUrls } from '../../containerd/values.ts';
+import { rawPaths } from '../../logs/container-log.ts';
 import { type LogLimits, logLimits } from '../../logs/limits.ts';
 import { LogCollector, watchFolder } from '../../logs/log-collector.ts';
 import type { HostCapabilities } from '../../oci/host-capabilities.ts';
@@ -67,6 +69,8 @@ export interface RunnerDeps {
 export class ContainerdRunner implements PluginRunner {
   readonly #options: RunnerOptions;
   readonly #deps: RunnerDeps;
+  /** Of the plugins that run. */
+  readonly #pids = new Map<string, number>();
   #collector: LogCollector | undefined;
 
   constructor(options: RunnerOptions, deps: RunnerDeps) {
@@ -84,8 +88,11 @@ export class ContainerdRunner implements PluginRunner {
 
   async ensureStarted(record: PluginRecord): Promise<void> {
     const { id } = record;
-    const status = await this.#status(id);
-    if (status === Status.RUNNING || status === Status.PAUSED) return this.#logs.follow(id);
+    const task = await this.#task(id);
+    if (task?.status === Status.RUNNING || task?.status === Status.PAUSED) {
+      this.#pids.set(id, task.pid);
+      return this.#logs.follow(id);
+    }
     await this.#clear(id);
     await this.#prepareDirectories(record);
     await this.#createContainer(record);
@@ -98,7 +105,8 @@ export class ContainerdRunner implements PluginRunner {
     try {
       const request = CreateTaskRequest.create({ containerId: id, rootfs, ...output });
       await tasks.create(request, startOptions);
-      await tasks.start({ containerId: id, execId: '' }, startOptions);
+      const { pid } = await tasks.start({ containerId: id, execId: '' }, startOptions);
+      this.#pids.set(id, pid);
     } catch (error) {
       if (!isShoalError(error, 'unknown')) throw error;
       // containerd appends this word to the errors of runc.
@@ -118,6 +126,12 @@ export class ContainerdRunner implements PluginRunner {
   }
 
   async wait(id: string, signal: AbortSignal): Promise<number | undefined> {
+    const code = await this.#awaitExit(id, signal);
+    this.#pids.delete(id);
+    return code;
+  }
+
+  async #awaitExit(id: string, signal: AbortSignal): Promise<number | undefined> {
     for (;;) {
       try {
         const request = { containerId: id, execId: '' };
@@ -132,7 +146,7 @@ export class ContainerdRunner implements PluginRunner {
 
   async stop(id: string, graceMs: number): Promise<void> {
     const { disk, paths, mounts } = this.#deps;
-    if ((await this.#status(id)) === Status.RUNNING) {
+    if ((await this.#task(id))?.status === Status.RUNNING) {
       await this.#signalAndWait(id, signalNumber('SIGTERM'), graceMs);
     }
     await this.#clear(id);
@@ -159,14 +173,20 @@ export class ContainerdRunner implements PluginRunner {
     const options = { root: paths.logs, limits: pluginLogLimits };
     this.#collector = new LogCollector(options, { clock, logger: log, watchFolder });
     void this.#collector.run(signal);
+    // Otherwise a plugin would block on its output after the disk was full, and its volumes too.
+    const running = async (): Promise<OutputFiles[]> =>
+      [...this.#pids].map(([id, pid]) => {
+        return { pid, hasTerminal: false, ...rawPaths(join(paths.logs, id)) };
+      });
+    new StalledOutput({ clock, logger: log, running }).start(signal);
     return this.#collector;
   }
 
   /** Undefined if there is no task. */
-  async #status(id: string): Promise<Status | undefined> {
+  async #task(id: string): Promise<Process | undefined> {
     try {
       const found = await this.#clients.tasks.get({ containerId: id, execId: '' }, callOptions);
-      return found.process?.status;
+      return found.process;
     } catch (error) {
       if (isShoalError(error, 'not_found') || isDeadShimError(error)) return undefined;
       throw error;
@@ -189,13 +209,14 @@ export class ContainerdRunner implements PluginRunner {
   async #clear(id: string): Promise<void> {
     const { cgroups, clock } = this.#deps;
     const { tasks, containers } = this.#clients;
-    const status = await this.#status(id);
+    const status = (await this.#task(id))?.status;
     const isAlive = status !== undefined && status !== Status.STOPPED;
     if (isAlive && !(await this.#signalAndWait(id, sigkill, killWaitMsMax))) {
       const why = 'one of its processes hangs in the kernel (a network file system, a broken disk)';
       const message = `it did not end within ${killWaitMsMax} ms of SIGKILL: ${why}`;
       throw new ShoalError('deadline_exceeded', message);
     }
+    this.#pids.delete(id);
     await unlessMissing(tasks.delete({ containerId: id }, callOptions));
     // After the death of a shim, nothing else ends the processes.
     await killCgroup(cgroups, posix.join(this.#options.cgroupParent, id), clock);
