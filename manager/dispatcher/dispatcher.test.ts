@@ -8,6 +8,9 @@ import { createTestStore } from '#manager/store/testing/test-store';
 import {
   AssignmentsRequest,
   ContainerSpec,
+  createAnnotations,
+  createCluster,
+  createClusterSpec,
   HeartbeatRequest,
   Node,
   NodeDescription,
@@ -38,6 +41,19 @@ describe('dispatcher', () => {
     assert.equal(node?.status?.state, NodeStatusState.READY);
     assert.equal(node?.status?.addr, '10.77.0.21');
     assert.equal(node?.description?.hostname, 'w1');
+    dispatcher.stop();
+  });
+
+  test("session: the swarm's policy changes → the node is told", async () => {
+    const { store, dispatcher, session } = setUp();
+    await store.update((tx) => tx.create('node', Node.create({ id: 'w1' })));
+    dispatcher.start();
+    const { value, rest } = await first(session(hello, context('w1')));
+    assert.deepEqual(value.policy, { allowed: [] });
+    const annotations = createAnnotations({ labels: { 'shoal.allow': 'devices' } });
+    const spec = createClusterSpec({ annotations });
+    await store.update((tx) => tx.create('cluster', createCluster({ id: 'c', spec })));
+    assert.deepEqual((await rest.next()).value?.policy, { allowed: ['devices'] });
     dispatcher.stop();
   });
 

@@ -9,7 +9,11 @@ import { sampleJson } from '../testing/configs.ts';
 import { configMediaType, type FoundPlugin, findRemote } from './registry.ts';
 
 const platform = { os: 'linux', architecture: 'arm64', variant: '' };
-const layer = { mediaType: mediaTypes.dockerLayerGzip, digest: `sha256:${'1'.repeat(64)}`, size: 9 };
+const layer = {
+  mediaType: mediaTypes.dockerLayerGzip,
+  digest: `sha256:${'1'.repeat(64)}`,
+  size: 9,
+};
 
 function answer(status: number, body: string, headers = {}): HttpResponse {
   return { status, headers, body: Readable.from([Buffer.from(body)]), cancel: () => {} };

@@ -16,7 +16,7 @@ const pull = '/plugins/pull?remote=acme/driver';
 
 async function start(
   context: TestContext,
-  role: Parameters<typeof Harness.start>[1] = 'none',
+  role: Parameters<typeof Harness.start>[1] = 'outside',
 ): Promise<{ harness: Harness; world: PluginWorld }> {
   const world = new PluginWorld();
   const harness = await Harness.start(world.clock, role);
@@ -62,6 +62,7 @@ test('plugins: in a swarm → the policy decides, and an unknown one refuses', a
   assert.equal(refused.status, 403);
   assert.match(refused.text, /shoal swarm update --allow devices/);
   const { harness } = await start(context, 'worker');
+  Object.assign(harness.backend.swarm, { cluster: () => undefined });
   const statusWith = async (allowed: string[] | undefined): Promise<number> => {
     Object.assign(harness.backend, { allowedHostAccess: () => allowed });
     return (await harness.call('POST', pull, { body })).status;
