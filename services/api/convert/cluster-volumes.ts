@@ -56,6 +56,19 @@ function lostPlaces(nodes: readonly Node[], backups: StorageFacts['backups']): r
   });
 }
 
+/** By the id of a volume. The leader sends only the records of volumes with backups. */
+function newestGenerations(
+  places: readonly Place[],
+  backups: StorageFacts['backups'],
+): ReadonlyMap<string, number> {
+  const all = [
+    ...places.map(({ volume }) => ({ id: volume.trackedId, generation: volume.generation })),
+    ...backups.flatMap(({ volume }) => volume ?? []),
+  ];
+  const oldestFirst = all.filter(({ id }) => id !== '').sort((a, b) => a.generation - b.generation);
+  return new Map(oldestFirst.map(({ id, generation }) => [id, generation]));
+}
+
 export function clusterVolumesJson(nodes: readonly Node[], facts: StorageFacts) {
   const live = facts.backups.filter(({ volume }) => volume?.isRetired === false);
   const backups = new Map(
@@ -68,12 +81,11 @@ export function clusterVolumesJson(nodes: readonly Node[], facts: StorageFacts) 
       return operation.volumes.map(({ name }) => [keyOf(operation.fromNodeId, name), status]);
     }),
   );
-  const owners = new Map(live.map(({ volume }) => [volume?.id, volume?.nodeId]));
   const places = [...nodes.flatMap(reportedPlaces), ...lostPlaces(nodes, live)];
+  const newest = newestGenerations(places, live);
   return places.map(({ volume, nodeId, hostname, node }) => {
     const key = keyOf(nodeId, volume.name);
     const [backup, operation] = [backups.get(key), open.get(key)];
-    const owner = volume.trackedId === '' ? undefined : owners.get(volume.trackedId);
     return {
       Name: volume.name,
       Driver: volume.driver || 'local',
@@ -86,8 +98,8 @@ export function clusterVolumesJson(nodes: readonly Node[], facts: StorageFacts) 
       ...ifSet('NodeBound', volume.nodeBound),
       // For a copy that is set aside: `moved`, `outdated` or `replaced`.
       ...ifSet('SetAside', volume.setAside),
-      // Another node owns the volume now, and this one is yet to set its copy aside.
-      ...ifSet('Outdated', owner !== undefined && owner !== nodeId),
+      // The volume has moved or was restored, and the node is yet to set this copy aside.
+      ...ifSet('Outdated', volume.generation < (newest.get(volume.trackedId) ?? 0)),
       ...ifSet('Backups', backup && backupsJson(backup)),
       ...ifSet('Operation', operation && openOperationJson(operation)),
     };

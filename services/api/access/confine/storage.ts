@@ -16,7 +16,7 @@ import { refusal } from '../refusal.ts';
 import { notFound, type Scope } from './scope.ts';
 import { seesVolume } from './volumes.ts';
 
-/** Only admins see where a repository is and which secrets open it. Its errors may say both. */
+/** Only admins see the URL and the secrets of a target. Its errors may name both. */
 function withoutAccess({ target, warning }: BackupTargetStatus): BackupTargetStatus {
   const { name = '', schedule = '', keep = '' } = target?.spec ?? {};
   return {

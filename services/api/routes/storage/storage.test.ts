@@ -113,9 +113,14 @@ describe('backups and moves in the API', () => {
 
   test('volumes → with backups and moves, outdated copies, and those of removed nodes', async () => {
     await site.api.backend.store.update((tx) => {
-      const volumes = [NodeVolume.create({ name: 'shop_db', trackedId: 'shop_db' })];
-      const description = NodeDescription.create({ hostname: 'h', volumes });
-      for (const node of tx.node.all()) tx.update('node', { ...node, description });
+      for (const node of tx.node.all()) {
+        const generation = node.id === workerId ? 2 : 1;
+        const volumes = [NodeVolume.create({ name: 'shop_db', trackedId: 'shop_db', generation })];
+        tx.update('node', {
+          ...node,
+          description: NodeDescription.create({ hostname: 'h', volumes }),
+        });
+      }
     });
     const { Volumes } = await site.api.get('/shoal/v1/volumes');
     const LastAt = '1970-01-01T00:00:05Z';
@@ -172,7 +177,7 @@ describe('backups and moves in the API', () => {
     assert.deepEqual([at.seconds, isDryRun, isRecovery], [5, true, true]);
   });
 
-  test('users → see only their stacks, and never where a repository is', async () => {
+  test('users → see only their stacks, and not the URL or secrets of a target', async () => {
     const viewer = await site.user('vic', 'viewer');
     for (const path of ['backups', 'backups/status', 'volume-operations', 'volumes']) {
       const own = JSON.stringify(await operator.ok(`GET /shoal/v1/${path}`));
