@@ -120,7 +120,12 @@ async function drainNode(context: Context, name: string, flags: FollowFlags): Pr
     const { drain, moved } = await awaitDrain(follower, NodeID, earlier);
     const notRunning = await follower.awaitTasks(moved);
     follower.display.leave();
-    throwAll([...judgeRest(context, drain), ...notRunning]);
+    const staying = judgeRest(context, drain);
+    if (staying.length > 0) {
+      const undo = `"shoal node update --availability active ${Hostname}"`;
+      context.note(`Node ${Hostname} is not empty. It stays drained until you run ${undo}.\n`);
+    }
+    throwAll([...staying, ...notRunning]);
     const isDown = drain.NodeState === 'down';
     follower.print(
       `Node ${Hostname} is drained${isDown ? ', but down: its tasks may still run' : ''}`,
