@@ -66,7 +66,10 @@ export function backupProblems({
     ...Volumes.map((volume) => ({
       ...volumeBackupHealth(volume),
       name: `${volume.Name} on ${volume.Hostname}`,
-      text: volume.Warning ?? volume.Error ?? `its node is ${volume.NodeState}`,
+      text:
+        volume.Warning ??
+        volume.Error ??
+        `if the node is lost: shoal volume recover ${volume.Name}`,
     })),
   ];
   return all.filter(({ tone }) => tone === 'bad' || tone === 'warn').sort(compareHealth);

@@ -66,7 +66,6 @@ export function BackupSummary(): VNode | null {
   if (value === undefined || value.Targets.length + value.Volumes.length === 0) return null;
   const problems = backupProblems(value);
   const oldestMs = oldestBackupMs(value.Volumes);
-  const more = problems.length - problemRowsMax;
   return (
     <ul class="card attention" aria-label="Backups">
       {problems.slice(0, problemRowsMax).map(({ name, text, ...health }) => (
@@ -79,9 +78,13 @@ export function BackupSummary(): VNode | null {
         </li>
       ))}
       <li>
-        {problems.length === 0 ? <Badge label="No failures" tone="good" /> : <span />}
+        {problems.length === 0 ? (
+          <Badge label="No failures" tone="good" />
+        ) : (
+          <Badge label={counted(problems.length, 'warning')} tone="warn" />
+        )}
         <a class="name" href={href('backups')}>
-          {more > 0 ? counted(more, 'more backup warning') : 'Backups'}
+          Backups
         </a>
         <span class="muted clip">
           {oldestMs === undefined ? (
