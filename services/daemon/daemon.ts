@@ -220,8 +220,16 @@ export class Daemon {
     this.#autoPrune.start();
   }
 
+<<<<<<< ours
   #withWarnings(facts: EngineInfo, machine: Machine, swarm: SwarmBackend): EngineInfo {
     const { networks, pluginVolumes } = machine;
+=======
+  #withWarnings(
+    facts: EngineInfo,
+    { networks, plugins }: Machine,
+    swarm: SwarmBackend,
+  ): EngineInfo {
+>>>>>>> theirs
     const problems = [
       ...this.#deps.conditions.all.map(({ message }) => message),
       networks.blockConflict,
@@ -231,6 +239,7 @@ export class Daemon {
     const warnings = new Set([
       ...problems.flatMap((problem) => (problem === '' ? [] : `WARNING: ${problem}`)),
       ...networks.warnings,
+      ...plugins.warnings,
       ...swarm.membership().warnings,
     ]);
     return { ...facts, volumePlugins: pluginVolumes?.driverNames() ?? [], warnings: [...warnings] };
@@ -278,7 +287,11 @@ export class Daemon {
     if (containersEndWithinMs !== undefined && runtime !== undefined) {
       const options = { limitMs: containersEndWithinMs, graceMs: (id: string) => graces.get(id) };
       await stopContainers(options, { runtime, log: this.#deps.log });
+<<<<<<< ours
       await this.#machine?.pluginVolumes?.unmountAll();
+=======
+      await this.#machine?.plugins.endProcesses();
+>>>>>>> theirs
       await endResolverProcess(resolverFiles(this.#flags.execRoot), this.#deps.clock);
     }
     await this.#archive?.stop(containersEndWithinMs !== undefined);
@@ -316,6 +329,8 @@ function makeBackend(swarm: SwarmBackend, machine: Machine, info: () => EngineIn
     imageTransfers: runtime.imageTransfers,
     localRegistry: machine.localRegistry,
     builds: machine.builds,
+    plugins: machine.plugins,
+    allowedHostAccess: () => swarm.node?.agent.session.allowed,
     attachments: {
       attach: (request) => attachmentsOf(swarm).attach(request),
       detach: (id) => attachmentsOf(swarm).detach(id),
