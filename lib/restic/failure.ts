@@ -104,10 +104,14 @@ export function isMissingRepository(exit: Exit): boolean {
   return !hasOtherReason && lines.some((line) => missingConfig.test(line));
 }
 
+export function isRetry(line: string): boolean {
+  return retryPrefix.test(line);
+}
+
 /** Whether restic is about to repeat a request that would only get the same answer. */
 export function isVainRetry(line: string): boolean {
   const isRefusal = rules.some(([rule, code]) => code === 'permission_denied' && rule.test(line));
-  return retryPrefix.test(line) && (isRefusal || missingConfig.test(line));
+  return isRetry(line) && (isRefusal || missingConfig.test(line));
 }
 
 export interface Lock {

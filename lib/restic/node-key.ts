@@ -4,6 +4,7 @@
  */
 import { scrypt } from 'node:crypto';
 import { passwordOf } from './credentials.ts';
+import { isRetry } from './failure.ts';
 import type { Session } from './session.ts';
 import type { Repository } from './types.ts';
 
@@ -36,8 +37,9 @@ export async function addNodeKey(
 /** Returns the id of the key that opens the session, or '' if restic cannot tell it now. */
 export async function currentKeyOf(session: Session, clusterId: string): Promise<string> {
   // Versions before 0.16 take a lock in any case, which a recovery must not depend on.
-  const exit = await session.runMarked(clusterId, ['key', 'list', '--json', '--no-lock']);
-  const keys = exit.code === 0 ? session.jsonOf(exit) : [];
+  const args = ['key', 'list', '--json', '--no-lock'];
+  const exit = await session.runMarked(clusterId, args, { isFatal: isRetry, isUrgent: true });
+  const keys = exit.code === 0 && exit.stop === undefined ? session.jsonOf(exit) : [];
   const id: unknown = Array.isArray(keys) && keys.find((key) => key?.current === true)?.id;
   return typeof id === 'string' ? id : '';
 }
