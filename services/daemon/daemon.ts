@@ -220,16 +220,8 @@ export class Daemon {
     this.#autoPrune.start();
   }
 
-<<<<<<< ours
   #withWarnings(facts: EngineInfo, machine: Machine, swarm: SwarmBackend): EngineInfo {
-    const { networks, pluginVolumes } = machine;
-=======
-  #withWarnings(
-    facts: EngineInfo,
-    { networks, plugins }: Machine,
-    swarm: SwarmBackend,
-  ): EngineInfo {
->>>>>>> theirs
+    const { networks, pluginVolumes, plugins } = machine;
     const problems = [
       ...this.#deps.conditions.all.map(({ message }) => message),
       networks.blockConflict,
@@ -287,11 +279,8 @@ export class Daemon {
     if (containersEndWithinMs !== undefined && runtime !== undefined) {
       const options = { limitMs: containersEndWithinMs, graceMs: (id: string) => graces.get(id) };
       await stopContainers(options, { runtime, log: this.#deps.log });
-<<<<<<< ours
       await this.#machine?.pluginVolumes?.unmountAll();
-=======
       await this.#machine?.plugins.endProcesses();
->>>>>>> theirs
       await endResolverProcess(resolverFiles(this.#flags.execRoot), this.#deps.clock);
     }
     await this.#archive?.stop(containersEndWithinMs !== undefined);
