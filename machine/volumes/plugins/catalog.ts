@@ -2,13 +2,14 @@
  * Finds, creates and removes the volumes of plugins. A plugin is authoritative for its volumes; the
  * records add what it does not keep: labels, options and mounts. Changes need the volume's lock.
  */
-import type { Clock } from '#lib/clock';
+import { type Clock, within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { VolumeRequest } from '../requests.ts';
 import { type DriverVolume, quickMs, RefusedError, type VolumeDriver } from './driver.ts';
 import { type Drivers, driverKey } from './drivers.ts';
-import { ignoreExpected, type Mounter, refusalOf } from './mounter.ts';
+import type { PluginPaths } from './host.ts';
+import { ignoreExpected, ignoreRefusal, type Mounter, refusalOf, touchMs } from './mounter.ts';
 import { type PluginVolumeRecord, type PluginVolumeRecords, recordIdOf } from './records.ts';
 import {
   isVolumeName,
@@ -38,6 +39,7 @@ export interface CatalogDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly drivers: Drivers;
+  readonly paths: PluginPaths;
   readonly records: PluginVolumeRecords;
   readonly mounter: Mounter;
   onChange(change: VolumeChange): void;
@@ -126,6 +128,36 @@ export class Catalog {
     await records.add(record);
     onChange({ action: 'create', name: record.name, driver: record.driver });
     return record;
+  }
+
+  /**
+   * Records a volume that a Docker Engine has. `isCopy`: the plugin's directory is a copy of that in
+   * Docker, which does not get later writes. It never takes an empty volume for the Engine's.
+   */
+  async share(request: VolumeRequest, driver: VolumeDriver, isCopy: boolean): Promise<void> {
+    const seen = await driver.get(request).catch(ignoreRefusal);
+    const isInside =
+      seen === undefined
+        ? Object.keys(request.options).length === 0
+        : isCopy && (await this.#hasPlainFiles(seen.mountpoint));
+    if (!isInside) return void (await this.add(request, driver));
+    throw new ShoalError(
+      'failed_precondition',
+      `only Docker's own plugin ${driver.name} has its current data: copy it to another volume`,
+    );
+  }
+
+  async #hasPlainFiles(path: string): Promise<boolean> {
+    const { clock, paths } = this.#deps;
+    if (path === '' || (await paths.mountPoints()).has(path)) return false;
+    const late = new AbortController();
+    const isEmpty = await within(
+      clock,
+      touchMs,
+      paths.isEmpty(path, late.signal).catch(() => true),
+    );
+    late.abort();
+    return isEmpty !== true;
   }
 
   /**

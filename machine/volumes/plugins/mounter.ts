@@ -149,24 +149,31 @@ export class Mounter {
    * the call must then be repeated.
    */
   async release(id: string): Promise<void> {
-    const { drivers, log } = this.#deps;
+    const { drivers } = this.#deps;
     await this.#unbind(id);
     const record = this.#record(id);
-    const { name, mountId } = record;
-    if (mountId === '' && record.staleMountIds.length === 0) return;
+    if (record.mountId === '' && record.staleMountIds.length === 0) return;
     const isOwed = await this.#isOwed(record);
     if (!isOwed) await this.#forget(id, 'stale');
     try {
       const driver = await drivers.require(record.driver);
-      if (isOwed) {
-        const refusal = await refusalOf(driver.unmount(record, mountId));
-        if (refusal)
-          log.warn('a volume may stay mounted', { volume: name, reason: refusal.message });
-        await this.#forget(id, refusal && 'stale');
-      }
+      if (isOwed) await this.#unmount(record, driver);
       await this.#releaseStale(id, driver);
     } finally {
       await this.#detachDead(id);
+    }
+  }
+
+  async #unmount(record: PluginVolumeRecord, driver: VolumeDriver): Promise<void> {
+    const { id, name, mountId } = record;
+    try {
+      await driver.unmount(record, mountId);
+      await this.#forget(id);
+    } catch (error) {
+      // Even without an answer, the plugin may have counted the call.
+      if (!(error instanceof UnsentError)) await this.#forget(id, 'stale');
+      if (!(error instanceof RefusedError)) throw error;
+      this.#deps.log.warn('a volume may stay mounted', { volume: name, reason: error.message });
     }
   }
 

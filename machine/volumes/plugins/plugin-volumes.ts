@@ -257,6 +257,21 @@ export class PluginVolumes implements PluginUsage {
     });
   }
 
+  /** In a takeover: records a volume of the Docker Engine, see `Catalog.share`. */
+  async share(request: PluginVolumeRequest, isCopy: boolean): Promise<void> {
+    const { name, driver } = request;
+    refuseMalformedName(name);
+    await this.#driverFor(request, undefined);
+    const id = recordIdOf(name);
+    await this.#mutex.run(id, async () => {
+      const known = this.#records.get(id)?.driver;
+      if (known === undefined) {
+        return this.#catalog.share(request, await this.#drivers.require(driver), isCopy);
+      }
+      if (driverKey(known) !== driverKey(driver)) throw otherDriverError(name, known);
+    });
+  }
+
   /** The plugin that the request is for; undefined for the driver `local`. */
   async #driverFor(
     { name, driver, options, ownerTaskId }: PluginVolumeRequest,

@@ -1,0 +1,261 @@
+import assert from 'node:assert/strict';
+import { beforeEach, describe, test } from 'node:test';
+import { TaskVolumes } from '#proto/gen/swarm';
+import { idleMs } from './drivers.ts';
+import { recordIdOf } from './records.ts';
+import type { ManagedDriver } from './source.ts';
+import { ModelPlugin } from './testing/model-plugin.ts';
+import { mountOf, PluginNode, remote } from './testing/plugin-node.ts';
+
+let node: PluginNode;
+let plugin: ModelPlugin;
+
+const data = mountOf('data', 'cloud', remote);
+const request = { name: 'data', driver: 'cloud', labels: {}, options: remote, ownerTaskId: '' };
+const callsOf = (pattern: RegExp): string[] => plugin.calls.filter((call) => pattern.test(call));
+const refusal = (Err: string) => ({ status: 500, body: JSON.stringify({ Err }) });
+const listed = async (): Promise<string[]> =>
+  (await node.finish(node.pluginVolumes.list())).volumes.map(({ name }) => name);
+
+function addElsewhere(name: string): void {
+  plugin.volumes.set(name, { options: {}, ids: new Set(), count: 0 });
+}
+
+beforeEach(async () => {
+  node = await PluginNode.open();
+  plugin = await node.install('cloud');
+});
+
+describe('volumes of plugins', () => {
+  test('two containers → one mount from the first start to the last exit', async () => {
+    await node.create('a', data);
+    assert.deepEqual(callsOf(/ data/), ['Get data', 'Create data']);
+    await node.finish(node.start('a'));
+    await node.run('b', mountOf('data'));
+    assert.equal(node.mounted.get('b')?.volume, 'data');
+    await node.restartDaemon();
+    await node.stop('a');
+    assert.deepEqual(node.pluginVolumes.usageOf('cloud:latest').mounted, ['data']);
+    await node.stop('b');
+    assert.deepEqual(callsOf(/ount /), ['Mount data', 'Unmount data']);
+    assert.equal(node.host.table.size, 0);
+    assert.deepEqual(await node.disk.list('/run/plugin-volumes'), []);
+  });
+
+  test('no plugins → no timer before the next day', async () => {
+    const plain = await PluginNode.open();
+    await plain.run('a', mountOf('data'));
+    await plain.stop('a');
+    assert.ok((plain.clock.nextDelayMs ?? 0) > idleMs - 1_000);
+  });
+
+  test('a name that the other driver has → refused both ways', async () => {
+    await node.create('a', data);
+    await node.create('b', mountOf('disk'));
+    await assert.rejects(node.create('c', mountOf('data', 'local')), /with the driver cloud/);
+    await assert.rejects(node.create('c', mountOf('disk', 'cloud')), /with the driver local/);
+    const other = { ...request, options: { remote: 'x' } };
+    await assert.rejects(node.pluginVolumes.create(other), /exists with other options/);
+  });
+
+  test('made on another node → found by its name, but not without approval', async () => {
+    addElsewhere('shared');
+    assert.deepEqual(await listed(), ['shared']);
+    const demands = TaskVolumes.create({ unapproved: ['shared'] });
+    await assert.rejects(node.create('a', mountOf('shared'), demands), /no admin has approved/);
+    await node.run('a', mountOf('shared'));
+    assert.equal(node.mounted.get('a')?.volume, 'shared');
+    await assert.rejects(node.create('b', mountOf('shared'), demands), /no admin has approved/);
+  });
+
+  test('a damaged record → no local volume in its place, until it is repaired', async () => {
+    await node.create('a', data);
+    node.memory.cut(`/data/plugin-volumes/${recordIdOf('data')}.json`, 5);
+    plugin.kill();
+    await node.restartDaemon();
+    await assert.rejects(node.create('b', mountOf('data')), /its record .* is damaged/);
+    plugin.restart();
+    await node.run('b', data);
+    assert.equal(node.mounted.get('b')?.volume, 'data');
+  });
+
+  test("the image's files → copied at the first start into an empty volume only", async () => {
+    node.runtime.putFile('busybox', '/data/seed', 'x');
+    await node.run('a', mountOf('bare', 'cloud', {}, { nocopy: true }));
+    plugin.files.set('full', ['own']);
+    await node.run('b', mountOf('full', 'cloud'));
+    await node.run('c', data);
+    const files = ['bare', 'full', 'data'].map((name) => plugin.files.get(name) ?? []);
+    assert.deepEqual(files, [[], ['own'], ['seed']]);
+  });
+
+  test('a subpath that is missing or leads outside → the start is refused', async () => {
+    plugin.files.set('data', ['in', 'out -> /etc']);
+    const at = (subpath: string) => mountOf('data', 'cloud', remote, { subpath });
+    await node.run('a', at('in'));
+    await assert.rejects(node.run('b', at('out')), /has no folder "out"/);
+    await assert.rejects(node.run('c', at('none')), /has no folder "none"/);
+  });
+
+  test('removal → refused in use; of a dead plugin only when forced', async () => {
+    await node.run('a', data);
+    const remove = (isForced: boolean) =>
+      node.finish(node.pluginVolumes.remove('data', [], isForced));
+    await assert.rejects(remove(true), /volume is in use - \[a\]/);
+    await node.remove('a');
+    plugin.kill();
+    await assert.rejects(remove(false), /nothing listens; --force only forgets it/);
+    assert.equal(await remove(true), true);
+    assert.deepEqual(await listed(), []);
+  });
+
+  test('an anonymous volume whose plugin hangs → removed later, also after a restart', async () => {
+    await node.run('a', mountOf('', 'cloud'));
+    plugin.hang();
+    await node.remove('a');
+    assert.ok(node.clock.monotonic() < 6_000);
+    plugin.kill();
+    await node.restartDaemon();
+    await node.clock.advanceAsync(1_000);
+    plugin.restart();
+    await node.clock.advanceAsync(30_000);
+    assert.deepEqual([plugin.volumes.size, node.pluginVolumes.recorded().length], [0, 0]);
+  });
+
+  test('shutdown → what no container needs is unmounted', async () => {
+    await node.run('a', data);
+    await node.finish(node.pluginVolumes.stop());
+    await node.stop('a');
+    await node.finish(node.pluginVolumes.unmountAll());
+    assert.equal(node.host.table.size, 0);
+  });
+});
+
+describe('plugins that fail', () => {
+  test('one hangs → its starts fail in time, and nothing else waits', async () => {
+    await node.install('other');
+    await node.run('a', data);
+    await node.create('b', data);
+    plugin.hang();
+    const starting = node.start('b').catch((error: Error) => error.message);
+    const before = node.clock.monotonic();
+    await node.run('c', mountOf('more', 'other'));
+    await node.run('d', mountOf('disk', 'local'));
+    assert.equal(node.clock.monotonic(), before);
+    assert.match(String(await node.finish(starting)), /files of volume data do not answer/);
+    assert.deepEqual(node.pluginVolumes.driverNames(), ['other']);
+    const { volumes, warnings } = await node.pluginVolumes.list();
+    assert.deepEqual(volumes.map(({ name }) => name).sort(), ['data', 'more']);
+    assert.match(warnings.join(), /plugin cloud did not answer \w+: no answer within 5 s/);
+    assert.equal(await node.brokenReason('a'), undefined);
+    plugin.resume();
+    await node.clock.advanceAsync(15_000);
+    assert.deepEqual(node.pluginVolumes.driverNames(), ['cloud', 'other']);
+    await node.finish(node.start('b'));
+  });
+
+  test('a task is stopped during Mount → it does not wait, and the late mount is undone', async () => {
+    await node.create('a', data);
+    plugin.hang();
+    const end = new AbortController();
+    const starting = node.start('a', end.signal);
+    await node.clock.advanceAsync(1);
+    end.abort(new Error('stopped'));
+    await assert.rejects(starting, /stopped/);
+    plugin.resume();
+    await node.clock.advanceAsync(1_000);
+    assert.deepEqual(callsOf(/ount /), ['Mount data', 'Unmount data']);
+  });
+
+  test('killed → only its containers are broken; restarted → the volume is made again', async () => {
+    await node.install('other');
+    await node.run('a', data);
+    await node.run('b', mountOf('more', 'other'));
+    plugin.kill();
+    plugin.restart();
+    assert.equal(plugin.volumes.size, 0);
+    await node.clock.advanceAsync(15_000);
+    await node.restartDaemon();
+    assert.match(String(await node.brokenReason('a')), /volume data has died with plugin cloud/);
+    assert.equal(await node.brokenReason('b'), undefined);
+    await node.stop('a');
+    await node.finish(node.start('a'));
+    assert.deepEqual(plugin.volumes.get('data')?.options, remote);
+    assert.equal(node.mounted.get('a')?.isDead, false);
+    assert.equal(await node.brokenReason('a'), undefined);
+  });
+
+  test('it has lost a volume without options → no empty one in its place', async () => {
+    await node.create('a', mountOf('data', 'cloud'));
+    plugin.volumes.clear();
+    await assert.rejects(node.finish(node.start('a')), /volume not found: if it is gone/);
+  });
+
+  test('it says "mounted" and mounts nothing → no start on the empty directory', async () => {
+    await node.run('a', data);
+    await node.stop('a');
+    plugin.overrides.set('Mount', { status: 200, body: '{"Mountpoint":"/mnt/cloud/data"}' });
+    await assert.rejects(node.finish(node.start('a')), /empty directory without its file system/);
+  });
+
+  test('bad answers → errors that name the plugin and hide passwords', async () => {
+    await node.create('a', mountOf('data', 'cloud', { remote: ':s3,secret_key=hunter2:b' }));
+    const cases = [
+      [refusal('bad :s3,secret_key=hunter2:b\u001b'), /cloud cannot mount .*key=\*\*\*\\u001b$/],
+      [{ status: 404, body: 'page not found\n' }, /cannot mount volume data: page not found$/],
+      [{ status: 200, body: '<html>' }, /its answer is no JSON object/],
+      [{ status: 200, body: '{"Mountpoint":"/x/.."}' }, /no absolute path below/],
+      [{ status: 200, body: '{}' }, /at "", which is no absolute path/],
+    ] as const;
+    for (const [reply, message] of cases) {
+      plugin.overrides.set('Mount', reply);
+      await assert.rejects(node.finish(node.start('a')), message);
+    }
+    await assert.rejects(node.create('b', mountOf('a/../b', 'cloud')), /no part "\." or "\.\."/);
+  });
+
+  test('another kind of plugin → not offered, and asked only once', async () => {
+    plugin.kinds = ['NetworkDriver'];
+    await node.restartDaemon();
+    plugin.calls.length = 0;
+    await node.clock.advanceAsync(60_000);
+    assert.deepEqual([plugin.calls, node.pluginVolumes.driverNames()], [[], []]);
+    await assert.rejects(node.create('a', data), /plugin cloud is no volume driver/);
+  });
+});
+
+test('managed plugin: starting → a container waits for it; disabled → refused', async () => {
+  let state: ManagedDriver['state'] = 'starting';
+  let changed = (): void => undefined;
+  const hostPath = (path: string): string => path;
+  node = await PluginNode.open({
+    drivers: () => [{ name: 'own:latest', id: '1', socket: '/own.sock', state, hostPath }],
+    watch: (listener) => {
+      changed = listener;
+      return () => undefined;
+    },
+  });
+  node.host.plugins.set('/own.sock', new ModelPlugin('own', 'ids', node.host.table));
+  node.clock.schedule(9_000, () => {
+    state = 'running';
+    changed();
+  });
+  await node.run('a', mountOf('data', 'own'));
+  assert.deepEqual(node.pluginVolumes.driverNames(), ['own:latest']);
+  state = 'disabled';
+  changed();
+  await assert.rejects(node.create('b', mountOf('more', 'own')), /docker plugin enable own:latest/);
+});
+
+test("takeover: data that only Docker's plugin has → refused; options → created", async () => {
+  const share = (name: string, options = {}) =>
+    node.finish(node.pluginVolumes.share({ ...request, name, options }, true));
+  await assert.rejects(share('inside'), /only Docker's own plugin cloud has its current data/);
+  addElsewhere('copied');
+  addElsewhere('known');
+  node.host.paths.isEmpty = async (path) => !path.endsWith('copied');
+  await assert.rejects(share('copied'), /only Docker's own plugin/);
+  await share('known');
+  await share('data', remote);
+  assert.deepEqual(node.pluginVolumes.usageOf('cloud').volumes, ['known', 'data']);
+});
