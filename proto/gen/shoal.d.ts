@@ -888,6 +888,8 @@ export interface RepositoryAccess {
   readonly credentials: Uint8Array;
   /** Empty unless the cluster was restored from a backup. It keeps the snapshots and locks of that cluster apart from those of its original. */
   readonly lineage: string;
+  /** The id of the key that the password opens; may be empty. Nodes get the password of a key of their own, which does not open the cluster's state. */
+  readonly keyHint: string;
 }
 export declare const RepositoryAccess: MessageType<RepositoryAccess>;
 export declare function createRepositoryAccess(init?: Partial<RepositoryAccess>): RepositoryAccess;

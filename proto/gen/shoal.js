@@ -2623,7 +2623,7 @@ export function readCaptureVolumesRequest(r, end) {
 export const CaptureVolumesRequest = messageType('shoal.v1.CaptureVolumesRequest', createCaptureVolumesRequest, writeCaptureVolumesRequest, readCaptureVolumesRequest);
 
 export function createRepositoryAccess(init) {
-  return { target: '', url: '', repositoryId: '', password: emptyBytes, credentials: emptyBytes, lineage: '', ...init };
+  return { target: '', url: '', repositoryId: '', password: emptyBytes, credentials: emptyBytes, lineage: '', keyHint: '', ...init };
 }
 export function writeRepositoryAccess(m, w) {
   if (m.target !== '') w.uint32(10).string(m.target);
@@ -2632,6 +2632,7 @@ export function writeRepositoryAccess(m, w) {
   if (m.password.length > 0) w.uint32(34).bytes(m.password);
   if (m.credentials.length > 0) w.uint32(42).bytes(m.credentials);
   if (m.lineage !== '') w.uint32(50).string(m.lineage);
+  if (m.keyHint !== '') w.uint32(58).string(m.keyHint);
   return w;
 }
 export function readRepositoryAccess(r, end) {
@@ -2661,6 +2662,10 @@ export function readRepositoryAccess(r, end) {
       }
       case 6: {
         m.lineage = r.string();
+        break;
+      }
+      case 7: {
+        m.keyHint = r.string();
         break;
       }
       default:
