@@ -11,7 +11,11 @@ import { systemVolumeHost } from './system-host.ts';
 
 const root = await mkdtemp(join(tmpdir(), 'shoal-volume-host-'));
 after(() => rm(root, { recursive: true }));
-const host = systemVolumeHost({ socketPath: join(root, 'socket'), namespace: 'ns' });
+const host = systemVolumeHost({
+  socketPath: join(root, 'socket'),
+  namespace: 'ns',
+  ctr: join(root, 'ctr'),
+});
 const { signal } = new AbortController();
 
 test('measure: holes and hard links → take no space', async () => {
@@ -30,7 +34,6 @@ test('guard: dismissed → thaws nothing; the daemon hangs → thaws', {
   const calls = join(root, 'calls');
   await promisify(execFile)('mkfifo', [calls]);
   await writeFile(join(root, 'ctr'), `#!/bin/sh\necho "$*" >${calls}\n`, { mode: 0o755 });
-  process.env.PATH = `${root}:${process.env.PATH}`;
   (await host.guardFreeze(['thawed'], 1_000))();
   const dismiss = await host.guardFreeze(['frozen'], 1_000);
   const [line] = await once(createReadStream(calls, 'utf8'), 'data');

@@ -10,23 +10,29 @@ import type { VolumeHost } from './types.ts';
  */
 const guardScript = `
 trap '' HUP INT TERM
-seconds=$1 address=$2 namespace=$3
-shift 3
+seconds=$1 address=$2 namespace=$3 ctr=$4
+shift 4
 [ "$(timeout -s KILL "$seconds" head -n 1)" = thawed ] && exit
-for id; do timeout -s KILL "$seconds" ctr -a "$address" -n "$namespace" tasks resume "$id" & done
+for id; do timeout -s KILL "$seconds" "$ctr" -a "$address" -n "$namespace" tasks resume "$id" & done
 wait
 `;
 
 export interface ContainerdAddress {
   readonly socketPath: string;
   readonly namespace: string;
+  /** containerd's client; by default `ctr` in the daemon's PATH. */
+  readonly ctr?: string;
 }
 
-export function systemVolumeHost({ socketPath, namespace }: ContainerdAddress): VolumeHost {
+export function systemVolumeHost({
+  socketPath,
+  namespace,
+  ctr = 'ctr',
+}: ContainerdAddress): VolumeHost {
   return {
     measure,
     async guardFreeze(containerIds, limitMs) {
-      const args = [String(Math.ceil(limitMs / 1000)), socketPath, namespace, ...containerIds];
+      const args = [String(Math.ceil(limitMs / 1000)), socketPath, namespace, ctr, ...containerIds];
       const guard = spawn('/bin/sh', ['-c', guardScript, 'shoal-thaw', ...args], {
         detached: true,
         cwd: '/',
