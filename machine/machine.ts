@@ -17,6 +17,8 @@ import {
 } from './core.ts';
 import { nodePlatform } from './images/registry-client/platform.ts';
 import { LocalRegistry } from './images/registry-server/local-registry.ts';
+import { openPlugins } from './plugins/host/open.ts';
+import type { Plugins } from './plugins/plugins.ts';
 import { RsyncCopier } from './volumes/copy/rsync-copier.ts';
 import { systemPluginHost as pluginHost } from './volumes/plugins/system-host.ts';
 import { systemVolumeHost } from './volumes/work/system-host.ts';
@@ -39,6 +41,7 @@ export interface Machine extends MachineCore {
   readonly runtime: ContainerdRuntime;
   readonly localRegistry: LocalRegistry;
   readonly builds: Builds;
+  readonly plugins: Plugins;
 }
 
 /** Opens the machine's core on containerd, and adds its registry and its builder. */
@@ -51,12 +54,19 @@ export async function openMachine(options: MachineOptions, deps: MachineDeps): P
   const treeCopier = new RsyncCopier({ directory: `${dataRoot}/volume-copies` }, deps);
   const socketPath = options.containerd.socketPath ?? runtime.daemon?.paths.socket ?? '';
   const volumeHost = systemVolumeHost({ socketPath, namespace: 'shoal' });
-  const core = await openMachineCore(options, {
+  // Plugins start first, because containers that restart at boot may need their volumes.
+  const plugins = await openPlugins(options, {
+    ...deps,
+    host: runtime.pluginHost,
+    usageOf: (driver) => core.pluginVolumes?.usageOf(driver) ?? { volumes: [], mounted: [] },
+  });
+  const core: MachineCore = await openMachineCore(options, {
     ...deps,
     runtime,
     treeCopier,
     volumeHost,
     pluginHost,
+    pluginSource: plugins,
   });
   const localRegistry = new LocalRegistry({ ...deps, content: runtime.content });
   const { images, imageTransfers } = runtime;
@@ -68,6 +78,7 @@ export async function openMachine(options: MachineOptions, deps: MachineDeps): P
   const stop = async (): Promise<void> => {
     await localRegistry.close();
     await core.stop();
+    await plugins.close();
   };
-  return { ...core, runtime, localRegistry, builds, stop };
+  return { ...core, runtime, localRegistry, builds, plugins, stop };
 }
