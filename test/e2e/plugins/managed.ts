@@ -86,6 +86,7 @@ function failureTests(trial: Trial): void {
     const pid = await trial.pid();
     await lab.lab('kill', 'w1');
     await lab.lab('start', 'w1');
+    await waitFor('the daemon', 10_000, () => trial.docker('plugin', 'ls'));
     assert.equal(await trial.read('served'), 'kept');
     assert.equal(await trial.pid(), pid);
   });
