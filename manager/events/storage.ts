@@ -7,11 +7,12 @@ import {
   type TrackedVolume,
   type VolumeOperation,
   VolumeOperationKind,
+  VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { backupTargets, targetName } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
 import { rfc3339 } from '#proto/model/time';
-import { isOpen, verbOf, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
+import { verbOf, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 
 type ResourceChange = Extract<Change, { table: 'resource' }>;
@@ -44,20 +45,26 @@ export function storageEvent(
   return copyEvent(record, before, view) ?? refusedBackup(record, before, commit);
 }
 
-/** An operation has one event at its beginning and one at its end. */
+function stateOf({ phase }: VolumeOperation): string {
+  if (phase === VolumeOperationPhase.SUCCEEDED) return 'succeeded';
+  if (phase === VolumeOperationPhase.FAILED) return 'failed';
+  // This one tells who has cancelled an operation: the leader ends it later.
+  return phase === VolumeOperationPhase.ABORTING ? 'aborting' : 'started';
+}
+
 function operationEvent(
   operation: VolumeOperation,
   before: VolumeOperation | undefined,
 ): StoreRecord | undefined {
-  if (before !== undefined && (isOpen(operation) || !isOpen(before))) return undefined;
+  const state = stateOf(operation);
+  if (before !== undefined && stateOf(before) === state) return undefined;
   const { id, kind, error, target, stack } = operation;
   const names = volumeNamesOf(operation);
   const [name = ''] = names;
-  const outcome = error === '' ? 'succeeded' : 'failed';
   const backup = operation.volumes.find((volume) => volume.backup !== undefined)?.backup;
   const attributes: Attributes = {
     name,
-    state: isOpen(operation) ? 'started' : outcome,
+    state,
     operation: id,
     'node.id': operation.toNodeId,
     'node.name': operation.toHostname,

@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ShoalError } from '#lib/errors';
+import { nullLogger } from '#lib/log';
+import type { CallContext } from '#lib/rpc/types';
+import { FakeClock } from '#lib/testing/fake-clock';
+import type { ImageInfo, Images } from '#machine/runtime/types';
+import { taskImageCalls } from './task-images.ts';
+import { noCopies } from './testing/no-copies.ts';
+
+const context = { signal: new AbortController().signal } as CallContext;
+const registryAuth = Buffer.from('{"username":"me","password":"x"}').toString('base64url');
+
+function bench(): { pulls: string[]; pull(image: string, mounted: string[]): Promise<unknown> } {
+  const pulls: string[] = [];
+  const images: Pick<Images, 'find' | 'pull'> = {
+    find: async () => undefined,
+    pull: async (name, auth) => {
+      if (name.includes('missing')) throw new ShoalError('not_found', 'manifest unknown');
+      pulls.push(auth === undefined ? name : `${name} with credentials`);
+      return { name, configDigest: 'sha256:1' } as ImageInfo;
+    },
+  };
+  const runtime = { images: images as Images, emit: (): void => {} };
+  const calls = taskImageCalls({
+    runtime,
+    clock: new FakeClock(),
+    log: nullLogger,
+    copier: noCopies,
+  });
+  return {
+    pulls,
+    pull: (image, mountedImages) =>
+      calls.pullTaskImages({ taskId: 't', image, mountedImages, registryAuth }, context),
+  };
+}
+
+test('task images: mounted images → credentials go only to the registry of the task', async () => {
+  const { pulls, pull } = bench();
+  await pull('one.test/db:1', ['one.test/conf:1', 'two.test/model:1']);
+  assert.deepEqual(pulls, [
+    'one.test/db:1 with credentials',
+    'one.test/conf:1 with credentials',
+    'two.test/model:1',
+  ]);
+});
+
+test('task images: no registry or node has one → the call fails as the task would', async () => {
+  await assert.rejects(
+    bench().pull('one.test/missing:1', []),
+    /No such image: one.test\/missing:1/,
+  );
+});

@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { must } from '#lib/assert';
+import type { ErrorCode } from '#lib/errors';
+import { hanging, started } from '#manager/volumes/testing/checks';
+import type { StorageCluster } from '#manager/volumes/testing/storage-cluster';
+import {
+  Annotations,
+  EngineDescription,
+  MoveVolumeRequest,
+  type Node,
+  NodeDescription,
+  NodeRole,
+  NodeSpecAvailability,
+  VolumeOperationPhase,
+} from '#proto/gen/swarm';
+import { openOperations } from '#proto/model/volumes/operations';
+import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { context, createFixture } from '../testing/fixture.ts';
+import { volumeHandlers } from './handlers.ts';
+
+async function bench(t: TestContext): Promise<[StorageCluster, ReturnType<typeof volumeHandlers>]> {
+  const cluster = await started(t);
+  const { store, clock } = cluster.data;
+  const volumeOperations = (): StorageCluster['operations'] => cluster.operations;
+  return [cluster, volumeHandlers({ ...createFixture().deps, store, clock, volumeOperations })];
+}
+
+function describe(
+  { data }: StorageCluster,
+  id: string,
+  change: Partial<NodeDescription>,
+  fields: Partial<Node> = {},
+): Promise<unknown> {
+  return data.store.update((tx) => {
+    const node = must(tx.node.get(id), 'the node exists');
+    const description = NodeDescription.create({ ...node.description, ...change });
+    return tx.update('node', { ...node, description, ...fields });
+  });
+}
+
+test('MoveVolume: without a node → it chooses one, and the status shows what happens', async (t) => {
+  const [cluster, control] = await bench(t);
+  cluster.interceptors.set('pass', hanging);
+  const { operation } = await control.moveVolume(MoveVolumeRequest.create({ name: 'db' }), context);
+  const id = operation?.id ?? '';
+  await cluster.run(1);
+  assert.equal((await control.getVolumeOperation({ id }, context)).message, 'copying to node b');
+  const cancelled = await control.cancelVolumeOperation({ id }, context);
+  assert.equal(cancelled.operation?.phase, VolumeOperationPhase.FAILED);
+  assert.deepEqual((await control.listVolumeOperations({}, context)).operations, [cancelled]);
+  await assert.rejects(control.getVolumeOperation({ id: 'x' }, context), /operation x not found/);
+});
+
+test('MoveVolume: it cannot be done → an error with the reason, and nothing is stored', async (t) => {
+  const [cluster, control] = await bench(t);
+  const refuses = async (
+    request: Partial<MoveVolumeRequest>,
+    code: ErrorCode,
+    message: RegExp,
+  ): Promise<void> => {
+    const full = MoveVolumeRequest.create({ name: 'db', ...request });
+    await assert.rejects(control.moveVolume(full, context), { code, message });
+    assert.deepEqual([trackedVolumes.all(cluster.view), openOperations(cluster.view)], [[], []]);
+  };
+  await refuses({ name: '' }, 'invalid_argument', /names no volume/);
+  await refuses({ name: 'd\nb' }, 'invalid_argument', /is not the name of a volume/);
+  await refuses({ name: 'other' }, 'not_found', /no node of the swarm has volume other$/);
+  await refuses({ toNode: 'z' }, 'not_found', /node z not found/);
+  await refuses({ fromNode: 'b' }, 'not_found', /node b has no volume db/);
+  await refuses({ toNode: 'a' }, 'failed_precondition', /it is on node a already/);
+  await describe(cluster, 'b', {
+    volumeSupport: { rsyncVersion: '', resticVersion: '', operationIds: [] },
+  });
+  await refuses({ toNode: 'b' }, 'failed_precondition', /run "apt-get install rsync" there/);
+  await describe(cluster, 'b', { volumeSupport: undefined });
+  await refuses({ toNode: 'b' }, 'failed_precondition', /0\.3\.0/);
+  cluster.data.host('c').volumes.set('db', 777);
+  await cluster.run(1);
+  await refuses(
+    {},
+    'invalid_argument',
+    /nodes a, c each have their own volume db: choose one with --from/,
+  );
+  await cluster.data.connect('a', false);
+  await refuses(
+    { fromNode: 'a' },
+    'failed_precondition',
+    /is down; if it is lost, run "shoal volume recover db"/,
+  );
+  const engine = EngineDescription.create({ engineVersion: '0.2.0' });
+  await describe(cluster, 'b', { engine }, { role: NodeRole.MANAGER });
+  await refuses({ fromNode: 'c' }, 'failed_precondition', /before 0\.3\.0: upgrade or demote b/);
+});
+
+test('GetNodeDrain: during a move → the task that is left, and the progress of its volume', async (t) => {
+  const [cluster, control] = await bench(t);
+  cluster.interceptors.set('pass', hanging);
+  await cluster.move('b');
+  const annotations = Annotations.create({ labels: { 'shoal.volumes.drain': 'move' } });
+  await cluster.data.changeNode('a', { availability: NodeSpecAvailability.DRAIN, annotations });
+  await cluster.run(3);
+  const { tasksLeft, volumes } = await control.getNodeDrain({ nodeId: 'a' }, context);
+  assert.deepEqual(
+    [tasksLeft, volumes.map(({ name, isNeeded, move }) => [name, isNeeded, move?.message])],
+    [1, [['db', true, 'copying to node b']]],
+  );
+});
