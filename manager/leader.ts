@@ -7,6 +7,7 @@ import type { AcmeNetwork } from '#lib/acme/network';
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import { missingRestic } from '#lib/restic/problems';
 import type { BackUpState, Repositories } from '#lib/restic/types';
 import { createClient } from '#lib/rpc/client';
 import type { Client } from '#lib/rpc/types';
@@ -97,7 +98,7 @@ function backupKeeperOf(deps: LeaderDeps): BackupKeeper | undefined {
 
 /** Calls about volumes have connections of their own, so that copies delay no heartbeat. */
 function volumeDepsOf(
-  { store, clock, log, raft, nodeCalls }: LeaderDeps,
+  { store, clock, log, raft, nodeCalls, repositories }: LeaderDeps,
   backups: BackupKeeper | undefined,
 ): OperationDeps {
   const agentOf = (id: string): Client<typeof AgentService> =>
@@ -105,6 +106,10 @@ function volumeDepsOf(
   return {
     ...{ store, clock, log, agentOf },
     term: raft.status().term,
+    forNodes: async (access, signal) => {
+      if (repositories === undefined) throw missingRestic();
+      return repositories.forNodes(access, store.view.cluster.all()[0]?.id ?? '', signal);
+    },
     targetIsFree: async (target, signal) => backups?.targetIsFree(target, signal),
     copy: (pass, signal, onProgress) =>
       copyPass(pass, { store, clock, agentOf }, signal, onProgress),

@@ -32,6 +32,7 @@ import { openOperationsMax, volumesPerOperationMax } from './limits.ts';
 import {
   hostnameOf,
   isLost,
+  isReady,
   type Program,
   requireAble,
   requireNewManagers,
@@ -119,7 +120,7 @@ export function beginRestore(
   if (isRecovery && from !== undefined && !isLost(from)) {
     throw refusal(what, `node ${hostnameOf(from)} is not down: move or restore the volume instead`);
   }
-  if (isRecovery) endStuck(tx, names, fromNodeId, moment);
+  if (isRecovery) endStuck(tx, names, fromNodeId, what, moment);
   refuseBusy(tx, names, [fromNodeId, toNodeId], what);
   const volumes = wanted.map((volume) =>
     restoredVolume(tx, volume, { holder, fromNodeId, isRecovery }, moment),
@@ -191,12 +192,23 @@ function highestGeneration(view: ReadTx, id: string): number {
   return Math.max(trackedVolumes.get(view, id)?.generation ?? 1, ...reported);
 }
 
-function endStuck(tx: WriteTx, names: readonly string[], lostId: string, moment: Moment): void {
+function endStuck(
+  tx: WriteTx,
+  names: readonly string[],
+  lostId: string,
+  what: string,
+  moment: Moment,
+): void {
   for (const operation of openOperations(tx)) {
     const { phase, toNodeId, error } = operation;
     const awaitedId = phase === COMMITTED ? toNodeId : holderOf(operation);
     const isStuck = (phase === COMMITTED || phase === ABORTING) && awaitedId === lostId;
     if (!isStuck || !volumeNamesOf(operation).some((name) => names.includes(name))) continue;
+    const source = tx.node.get(operation.fromNodeId);
+    if (operation.kind === MOVE && phase === COMMITTED && isReady(source)) {
+      const advice = `run "shoal volume cancel ${names[0]}" to go on there`;
+      throw refusal(what, `node ${hostnameOf(source)} still has all the data: ${advice}`);
+    }
     const reason = `node ${operation.toHostname} was lost, and a recovery has begun`;
     endOperation(tx, operation, error || reason, moment.nowMs);
   }

@@ -253,7 +253,7 @@ export class OperationCalls {
     onProgress(0, 0, `waiting for the cleanup of target ${target}`);
     await this.#deps.targetIsFree?.(target, signal);
     onProgress(0, 0);
-    return accessOf(this.#deps.store.view, target);
+    return this.#deps.forNodes(accessOf(this.#deps.store.view, target), signal);
   }
 
   /** Returns the last message. */

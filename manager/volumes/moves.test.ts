@@ -153,6 +153,8 @@ test('move: the target is lost after the commit → the former owner gets the vo
     await cluster.run(6);
     assert.equal(cluster.messageOf(move), 'waiting for node b, the new owner');
     assert.ok(cluster.node('a').isFenced('db'));
+    const recovery = { fromNodeId: 'b', toNodeId: 'c', isRecovery: true };
+    await assert.rejects(cluster.restore(undefined, recovery), /node a still has all the data/);
     if (how === 'waits') await cluster.skip(limits.publishWaitMsMax);
     if (how === 'cancels') await cluster.cancel(move);
     if (how === 'removes') await cluster.data.removeNode('b');

@@ -3,7 +3,7 @@ import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Client } from '#lib/rpc/types';
 import type { Store } from '#manager/store/types';
-import type { AgentService } from '#proto/gen/shoal';
+import type { AgentService, RepositoryAccess } from '#proto/gen/shoal';
 import type { PassOutcome, PassProgress, PassRequest } from './transfer.ts';
 
 export type VolumeAgent = Pick<
@@ -38,6 +38,8 @@ export interface OperationDeps extends VolumeDeps {
     signal: AbortSignal,
     onProgress: (progress: PassProgress) => void,
   ): Promise<PassOutcome>;
+  /** Replaces the user's password, which also opens the cluster's state, by that of the nodes. */
+  forNodes(access: RepositoryAccess, signal: AbortSignal): Promise<RepositoryAccess>;
   /** Resolves once the leader neither forgets nor prunes in the target's repository. */
   targetIsFree?(target: string, signal: AbortSignal): Promise<void>;
 }

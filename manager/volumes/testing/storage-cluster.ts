@@ -46,7 +46,7 @@ import { cancelOperation } from '../transitions.ts';
 import type { OperationDeps, VolumeAgent } from '../types.ts';
 import { ModelNode } from './model-node.ts';
 
-export const password = 'the password';
+const password = 'the password of the nodes';
 
 /** Runs around a call. It may wait, throw, or leave `proceed` out. */
 export type Interceptor = (proceed: () => void, signal: AbortSignal) => void | Promise<void>;
@@ -59,7 +59,7 @@ export class StorageCluster {
   /** By the name of the call, or `*` for all. */
   readonly interceptors = new Map<string, Interceptor>();
   readonly events: StoreEvent[] = [];
-  /** The nodes that have got the password. */
+  /** The nodes that have got the password that is meant for nodes. */
   readonly trusted = new Set<string>();
   readonly snapshots = new Map<string, readonly number[]>();
   /** The writes of running tasks, by the name of the volume. */
@@ -79,7 +79,7 @@ export class StorageCluster {
     const cluster = new StorageCluster(await DataCluster.start());
     await cluster.data.store.update((tx) => {
       const annotations = Annotations.create({ name: 'key' });
-      const spec = SecretSpec.create({ annotations, data: Buffer.from(password) });
+      const spec = SecretSpec.create({ annotations, data: Buffer.from('the password') });
       tx.create('secret', Secret.create({ id: 'key', spec }));
       const target = BackupTargetSpec.create({ name: 'safe', url: '/safe', passwordSecret: 'key' });
       putTarget(tx, BackupTarget.create({ spec: target }));
@@ -110,6 +110,7 @@ export class StorageCluster {
     const deps: OperationDeps = {
       ...{ store, clock, log: nullLogger, term: ++this.#term },
       agentOf: (id) => this.#agentOf(id),
+      forNodes: async (access) => ({ ...access, password: Buffer.from(password) }),
       copy: async ({ work, from, to, isLast }, signal) => {
         await this.#call(isLast ? 'last-pass' : 'pass', to, { signal }, (target) => {
           this.#requireConnected(from);
