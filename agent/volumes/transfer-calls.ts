@@ -2,10 +2,11 @@
 
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import type { CallContext } from '#lib/rpc/types';
+import type { CallContext, Handlers } from '#lib/rpc/types';
 import { abortable } from '#lib/signal';
 import type { Pass, PassProgress, TreeCopier } from '#machine/volumes/copy/types';
 import {
+  type AgentService,
   createTransferOffer,
   createTransferResult,
   createTransferStart,
@@ -16,13 +17,7 @@ import {
 } from '#proto/gen/shoal';
 import { TransferStream } from './transfer-stream.ts';
 
-type Calls = Record<
-  'sendVolume' | 'receiveVolume',
-  (
-    requests: AsyncIterable<TransferRequest>,
-    context: CallContext,
-  ) => AsyncIterable<TransferResponse>
->;
+type Calls = Required<Pick<Handlers<typeof AgentService>, 'sendVolume' | 'receiveVolume'>>;
 
 type InDirectory = (directory: string, signal: AbortSignal) => Promise<TransferResult>;
 

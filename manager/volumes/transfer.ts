@@ -5,13 +5,12 @@
 import { type Clock, within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import type { CallOptions, Sender } from '#lib/rpc/types';
+import type { Client } from '#lib/rpc/types';
 import { withEither } from '#lib/signal';
 import type { Store } from '#manager/store/types';
 import {
+  type AgentService,
   createTransferRequest,
-  type TransferRequest,
-  type TransferResponse,
   type TransferResult,
   type TransferStart,
   type VolumeRef,
@@ -24,8 +23,8 @@ const volumesAtOnceMax = 4;
 /** How long the error of one end waits for its cause, which the other end reports. */
 export const causeDeadlineMs = 3_000;
 
-type Call = Sender<TransferRequest> & { readonly responses: AsyncIterable<TransferResponse> };
-type Agent = Record<'sendVolume' | 'receiveVolume', (options: CallOptions) => Call>;
+type Agent = Pick<Client<typeof AgentService>, 'sendVolume' | 'receiveVolume'>;
+type Call = ReturnType<Agent['sendVolume']>;
 
 export interface PassRequest {
   readonly work: VolumeWork;

@@ -9,18 +9,24 @@ const linesMax = 3;
 const lineLengthMax = 300;
 /** rsync's exit codes for a run that left out files, because of errors or because they vanished. */
 const partialCodes: readonly number[] = [23, 24];
+/** Its codes for errors of the socket and of the stream, and for a timeout. */
+const lostPeerCodes: readonly number[] = [10, 12, 30];
 
 const fullDisk = /: (No space left on device|Disk quota exceeded)( \(\d+\))?$/;
 /** Summaries, and what rsync says when its peer has gone. */
 const consequence =
   /^(rsync (error|warning): |cat: |\[\w+\] io timeout|rsync: connection unexpectedly closed)|: (Broken pipe|Connection reset by peer) \(\d+\)$/;
-/** What happens to a file that is removed, replaced or cut while it is copied. */
-const race =
-  /^(file|directory) has vanished: |failed verification -- update|: (No such file or directory|Not a directory|Is a directory|No data available|Invalid argument|Too many levels of symbolic links)( \(\d+\))?$/;
+/**
+ * Files that change during a pass cause errors of many kinds, which the last pass repairs. These
+ * errors would remain, so they end the copy before any task is stopped for it.
+ */
+const lasting =
+  /: (Input\/output error|Read-only file system|File too large|File name too long|Structure needs cleaning)|(set_acl|xal_set): .*: Operation not supported|overflows max-path/;
 
 export class Complaints {
   readonly #pass: Pass;
   readonly #lines: string[] = [];
+  readonly #lasting: string[] = [];
   #rest = '';
   #isDiskFull = false;
 
@@ -41,27 +47,27 @@ export class Complaints {
   check(code: number, hasPeer: boolean): void {
     this.add('\n');
     const { name, isLast } = this.#pass;
-    const isTolerated = !isLast && partialCodes.includes(code) && this.#lines.length === 0;
-    if (code === 0 || isTolerated) return;
+    const isTolerated = !isLast && partialCodes.includes(code) && this.#lasting.length === 0;
+    if (code === 0 || (isTolerated && !this.#isDiskFull)) return;
     if (this.#isDiskFull) {
       const message = `the disk has no room for the copy of volume ${name}: free some space`;
       throw new ShoalError('resource_exhausted', message);
     }
     const exit = `the copy of volume ${name} ended with exit code ${code}`;
-    if (this.#lines.length === 0) {
-      throw hasPeer ? brokenLink(exit) : new ShoalError('unavailable', exit);
-    }
-    const reasons = this.#lines.join('; ');
+    // Before the last pass, a lost peer is a likelier cause than the files that have changed.
+    const passing = hasPeer && !isLast && lostPeerCodes.includes(code) ? [] : this.#lines;
+    const reasons = (this.#lasting.length > 0 ? this.#lasting : passing).join('; ');
+    if (reasons === '') throw hasPeer ? brokenLink(exit) : new ShoalError('unavailable', exit);
     throw new ShoalError('unavailable', `volume ${name} cannot be copied: ${reasons}`);
   }
 
   #addLine(line: string): void {
     if (line.trim() === '' || consequence.test(line)) return;
-    if (!this.#pass.isLast && race.test(line)) return;
     this.#isDiskFull ||= fullDisk.test(line);
-    if (this.#lines.length === linesMax) return;
+    const lines = lasting.test(line) ? this.#lasting : this.#lines;
+    if (lines.length === linesMax) return;
     const plain = line.replace(/^rsync: (\[\w+\] )?/, '').replaceAll(/"\/(from|to)\//g, '"');
-    this.#lines.push(shorten(plain));
+    lines.push(shorten(plain));
   }
 }
 

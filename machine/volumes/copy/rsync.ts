@@ -9,7 +9,7 @@ import { programDirectories } from './jail.ts';
 /** The first version with the capabilities in `serverCommand`. Debian 11 has it. */
 const versionMin = '3.2.3';
 const versionDeadlineMs = 10_000;
-/** Both ends send signs of life, so only a dead connection is silent for so long. */
+/** Both ends send signs of life, so only a dead connection or disk is silent for so long. */
 const silenceSecondsMax = 120;
 
 export interface Rsync {
@@ -89,17 +89,14 @@ function commonOptions({ isSparse }: Pick<Tuning, 'isSparse'>): string[] {
     '--force',
     // Otherwise one vanished file would stop all deletions.
     '--ignore-errors',
+    `--timeout=${silenceSecondsMax}`,
     ...(isSparse ? ['--sparse'] : []),
   ];
 }
 
 function remoteOptions(tuning: Tuning): string[] {
   const compression = ['--compress', '--compress-choice=zstd', '--compress-level=1'];
-  return [
-    ...commonOptions(tuning),
-    `--timeout=${silenceSecondsMax}`,
-    ...(tuning.isCompressed ? compression : []),
-  ];
+  return [...commonOptions(tuning), ...(tuning.isCompressed ? compression : [])];
 }
 
 const progressOptions = ['--info=progress2', '--no-human-readable'];
