@@ -12,6 +12,7 @@ const usage = `usage: npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT
   power-cuts  50 power cuts amid writes; fails if an acknowledged object is lost
   takeover    the interruption of a group that moves from Docker; 'check' with 1,000 services
   edge        HTTPS requests and updates under load, compared with Traefik; 1,000 routes
+  volumes     moves of 2 GB in 20,000 files under writes, compared with rsync over ssh
   scheduler   placement of many tasks on many nodes, in memory
   dashboard   the page in Chromium with 1,000 nodes and 10,000 tasks
   autoscale   the autoscaler's damping and its alternatives, in a simulation
@@ -32,6 +33,7 @@ const suites: Readonly<Record<string, (options: BenchOptions) => Promise<boolean
   'power-cuts': async (options) => (await import('./power-cuts/suite.ts')).runPowerCuts(options),
   takeover: async (options) => (await import('./takeover/suite.ts')).runTakeover(options),
   edge: async (options) => (await import('./edge/suite.ts')).runEdge(options),
+  volumes: async (options) => (await import('./volumes/suite.ts')).runVolumes(options),
   scheduler: async (options) => (await import('./scheduler/suite.ts')).runScheduler(options),
   autoscale: async (options) => (await import('./autoscale.ts')).runAutoscale(options),
   scale: async (options) => (await import('./scale/suite.ts')).runScale(options),
