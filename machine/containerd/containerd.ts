@@ -62,7 +62,7 @@ const earlyEventsMax = 10_000;
 const run = promisify(execFile);
 const versionWaitMsMax = 5_000;
 /** containerd's namespace for our images and containers. */
-const namespace = 'shoal';
+export const namespace = 'shoal';
 /** Plugins have their own, so that they count neither as containers nor as images. */
 const pluginNamespace = 'shoal-plugins';
 const mountFolderIn = (execRoot: string): string => join(execRoot, 'image-mounts');
