@@ -7,7 +7,11 @@ import type { Disks } from '#lib/disk/space';
 import { Builds, type BuildsOptions } from './builds/builds.ts';
 import type { Environment } from './builds/program.ts';
 import type { NodeConditions } from './conditions/node-conditions.ts';
-import { ContainerdRuntime, type ContainerdRuntimeOptions } from './containerd/containerd.ts';
+import {
+  ContainerdRuntime,
+  type ContainerdRuntimeOptions,
+  namespace,
+} from './containerd/containerd.ts';
 import type { NodeDefaults } from './containers/defaults.ts';
 import {
   type MachineCore,
@@ -53,7 +57,7 @@ export async function openMachine(options: MachineOptions, deps: MachineDeps): P
   );
   const treeCopier = new RsyncCopier({ directory: `${dataRoot}/volume-copies` }, deps);
   const socketPath = options.containerd.socketPath ?? runtime.daemon?.paths.socket ?? '';
-  const volumeHost = systemVolumeHost({ socketPath, namespace: 'shoal' });
+  const volumeHost = systemVolumeHost({ socketPath, namespace });
   // Plugins start first, because containers that restart at boot may need their volumes.
   const plugins = await openPlugins(options, {
     ...deps,
