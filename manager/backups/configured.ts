@@ -82,6 +82,11 @@ export function groupKey({ nodeId, taskKey, target }: ConfiguredVolume): string 
   return `${nodeId} ${taskKey} ${target}`;
 }
 
+/** Whether the schedule backs up both volumes in one operation each time. */
+export function belongTogether(a: ConfiguredVolume, b: ConfiguredVolume): boolean {
+  return groupKey(a) === groupKey(b) && a.policy?.schedule === b.policy?.schedule;
+}
+
 /** The data of a replica that is scaled to 0 is at rest, and has no task for a command. */
 function shouldRun(view: ReadTx, { record, service }: ConfiguredVolume): boolean {
   const tasks = tasksOf(view, record, service.id);

@@ -7,7 +7,7 @@ import type { BackupTarget } from '#proto/gen/swarm';
 import { statePolicyOf } from '#proto/model/backups/target-spec';
 import { targetName } from '#proto/model/backups/targets';
 import { msOfTimestamp } from '#proto/model/time';
-import { configuredVolumes } from './configured.ts';
+import { belongTogether, configuredVolumes } from './configured.ts';
 import { never } from './schedule.ts';
 import { dayMs } from './state.ts';
 
@@ -24,9 +24,13 @@ export interface KeptSeries {
  */
 export function seriesToThin(view: ReadTx, target: BackupTarget): KeptSeries[] {
   const name = targetName(target);
-  const ofVolumes = configuredVolumes(view).flatMap((volume) => {
+  const configured = configuredVolumes(view);
+  const failed = configured.filter(({ tracked }) => tracked?.backupError);
+  const ofVolumes = configured.flatMap((volume) => {
     const { tracked, policy, rival, nodeId } = volume;
-    const newest = tracked?.backupError === '' ? tracked.lastBackup : undefined;
+    // A recovery needs the last backup that has all volumes of the task.
+    if (failed.some((one) => belongTogether(one, volume))) return [];
+    const newest = tracked?.lastBackup;
     if (newest?.target !== name || volume.target !== name || rival !== undefined) return [];
     if (!isReady(view.node.get(nodeId)) || newest.volumeId !== tracked?.id) return [];
     return [{ volumeId: tracked.id, newestId: newest.id, keep: policy?.keep }];

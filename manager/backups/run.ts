@@ -5,13 +5,8 @@ import type { ReadTx } from '#manager/store/types';
 import type { BackupRequest } from '#manager/volumes/begin';
 import type { RunBackupRequest } from '#proto/gen/swarm';
 import { chooseTarget, targetName } from '#proto/model/backups/targets';
-import { type ConfiguredVolume, configuredVolumes, groupKey, methodOf } from './configured.ts';
+import { belongTogether, configuredVolumes, methodOf } from './configured.ts';
 import { isCalled, placesOf } from './places.ts';
-
-/** Whether the schedule backs up both volumes in one operation each time. */
-export function belongTogether(a: ConfiguredVolume, b: ConfiguredVolume): boolean {
-  return groupKey(a) === groupKey(b) && a.policy?.schedule === b.policy?.schedule;
-}
 
 function missing(name: string, node: string): ShoalError {
   const message = node

@@ -129,3 +129,16 @@ test("cluster's state: the schedule is off → only on command, and no warning",
     await site.run('');
     assert.equal(site.snapshots('').length, 1);
   }));
+
+test('retention: only one volume of a task was uploaded → the last complete backup stays', () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget();
+    await site.deploy('db', { db: { keep: 'last=1' }, wal: { keep: 'last=1' } });
+    await site.backUp('db');
+    await site.run('db');
+    await site.finish('no answer', 1);
+    await site.pass(minuteMs);
+    assert.equal(site.snapshots('db').length, 2);
+    await site.backUp('db');
+    assert.equal(site.snapshots('db').length, 1);
+  }));

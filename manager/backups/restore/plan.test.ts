@@ -124,6 +124,19 @@ withTarget(
   },
 );
 
+withTarget('recovery: node or service is removed → still a complete backup', async (site) => {
+  const { id: serviceId } = await site.deploy('db', { db: daily, wal: daily });
+  await site.backUp('db');
+  await site.run('db');
+  await site.finish('node w1 is down', 1);
+  await site.store.update((tx) => tx.remove('node', 'w1'));
+  await site.pass(minuteMs);
+  await site.place('db', 1, ['db', 'wal'], 'w3');
+  assert.match(await plan(site, { isRecovery }), /^w1>w3 db=1 wal=1 /);
+  await site.control.removeService({ serviceId }, context);
+  assert.match(await plan(site, { isRecovery }), /^w1>w2 db=1 wal=1 /);
+});
+
 withTarget('recovery: the replica has started empty elsewhere → the lost data', async (site) => {
   await site.deploy('db', { db: daily }, ['w1', 'w2']);
   await site.backUp('db', { node: 'w1' });

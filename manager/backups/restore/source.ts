@@ -5,9 +5,8 @@ import type { ReadTx } from '#manager/store/types';
 import { hostnameOf, isLost } from '#manager/volumes/nodes';
 import type { RestoreBackupRequest } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
-import { configuredVolumes } from '../configured.ts';
+import { belongTogether, configuredVolumes } from '../configured.ts';
 import { findNode, isCalled, type Place, placesOf } from '../places.ts';
-import { belongTogether } from '../run.ts';
 import { timeText } from '../snapshots.ts';
 import {
   ambiguous,
@@ -125,13 +124,28 @@ function chooseSeries(
 }
 
 /** The volumes that are backed up together with this one, and that the request also brings back. */
-function partnersOf({ view, request }: RestoreFacts, place: Place | undefined): string[] {
+function partnersOf(
+  facts: RestoreFacts,
+  backups: readonly Found[],
+  place: Place | undefined,
+): string[] {
+  const { view, request, found } = facts;
   if (!request.isRecovery && !request.includesGroup) return [];
-  const here = configuredVolumes(view).filter(({ nodeId }) => nodeId === place?.nodeId);
-  const own = here.find(({ name }) => name === request.volumeName);
-  return here
-    .filter((one) => own && one !== own && belongTogether(one, own))
-    .map(({ name }) => name);
+  const configured = configuredVolumes(view);
+  const named = configured.filter(({ name }) => name === request.volumeName);
+  // Once its node is removed, the replica has its settings with the volumes of another node.
+  const own = named.find(({ nodeId }) => nodeId === place?.nodeId) ?? named[0];
+  if (own !== undefined) {
+    return configured
+      .filter((one) => one !== own && belongTogether(one, own))
+      .map(({ name }) => name);
+  }
+  // Without settings, the two backups before the newest show which volumes had the same schedule.
+  const [first = [], second = first] = backups
+    .slice(-3, -1)
+    .map(({ operationId }) => found.filter((one) => operationId && one.operationId === operationId))
+    .map((parts) => parts.map(({ volumeName }) => volumeName));
+  return first.filter((name) => name !== request.volumeName && second.includes(name));
 }
 
 /** An upload may fail after the first volume of a group, whose parts would then not fit together. */
@@ -148,7 +162,7 @@ function newestOf(
     const why = `it has no backup up to ${timeText(atMs ?? 0)}; its oldest is of ${oldest}`;
     throw refusal(facts, why);
   }
-  const partners = partnersOf(facts, place);
+  const partners = partnersOf(facts, backups, place);
   const parts = new Set(facts.found.map((one) => `${one.operationId} ${one.volumeName}`));
   const lacking = ({ operationId }: Found): string[] =>
     partners.filter((partner) => !parts.has(`${operationId} ${partner}`));
