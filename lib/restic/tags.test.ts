@@ -30,7 +30,7 @@ test('tags: a volume and the state → the stored format', () => {
   assert.equal(tagsOf(state, false).join(), 'state,cluster=c1,lineage=n2,node=m1,bytes=0');
 });
 
-test('tags: a snapshot that someone else has made → ignored', () => {
+test('tags: a snapshot that Shoal has not made → ignored', () => {
   const tags = ['state', 'cluster=c1'];
   assert.ok(storedSnapshotOf({ ...entry, tags }));
   for (const other of [
