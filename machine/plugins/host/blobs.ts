@@ -105,8 +105,9 @@ export class LeasedBlobs {
     } catch (cause) {
       signal.throwIfAborted();
       if (!isShoalError(cause, 'unknown')) throw cause;
-      const message = `the files of the plugin cannot be unpacked: ${cause.message}`;
-      throw new ShoalError('invalid_argument', message.replace(/: unknown$/, ''), { cause });
+      const reason = cause.message.replace(/^mount callback failed on \S+ |: unknown$/g, '');
+      const message = `the archive of the plugin cannot be unpacked: ${reason}`;
+      throw new ShoalError('invalid_argument', message, { cause });
     }
   }
 

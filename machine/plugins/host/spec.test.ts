@@ -37,8 +37,9 @@ const namespacesOf = ({ linux }: OciSpec): string =>
 
 test('spec: a FUSE driver → its command, mounts, device and capability, and no filter', () => {
   const spec = specOf();
-  assert.deepEqual(spec.process.args, ['driver', 'serve', '--quiet']);
-  assert.deepEqual(spec.process.env.slice(1), ['LEVEL=info', 'HOME=/state']);
+  const { args, env } = spec.process;
+  assert.deepEqual(args, ['driver', 'serve', '--quiet']);
+  assert.deepEqual(env.slice(1), ['LEVEL=info', 'HOME=/state']);
   assert.deepEqual(bindsOf(spec), [
     '/data/p /mnt rbind,rshared',
     '/srv /state rbind,rslave',
