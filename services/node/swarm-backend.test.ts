@@ -79,6 +79,7 @@ async function withBackend(
         machine: {
           runtime: new FakeRuntime({}, { clock }),
           containers: {},
+          volumeWork: { versions: {} },
           volumes: { links: { areShared: async () => false } },
           networks: {
             warnings: [],
