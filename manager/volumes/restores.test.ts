@@ -110,7 +110,7 @@ test('restore: in place and elsewhere → the present data is set aside for good
     assertRestored(cluster, toNodeId, backup.id);
     assert.deepEqual([...cluster.trusted], [toNodeId]);
     assert.deepEqual([cluster.record().id, cluster.record().generation], [backup.volumeId, 2]);
-    await cluster.skip(2 * limits.movedCopyKeptMs);
+    await cluster.jump(2 * limits.movedCopyKeptMs);
     assert.deepEqual(kindsOn(cluster, 'a'), left);
   }
 });
@@ -151,7 +151,7 @@ test('recovery: the owner returns afterwards → it sets its copy aside, with or
     assertRestored(cluster, 'b', backup.id);
     await cluster.data.connect('a', true);
     await cluster.run();
-    await cluster.skip(2 * limits.movedCopyKeptMs);
+    await cluster.jump(2 * limits.movedCopyKeptMs);
     const [aside = ''] = cluster.node('a').names;
     assert.match(aside, /^db\.outdated-/);
     assert.deepEqual(cluster.node('a').find(aside)?.writes, lost);
@@ -220,7 +220,7 @@ test('recovery: after a move → the moved copy, which may be newer than the bac
   await cluster.finish(cluster.move('c'));
   await cluster.data.connect('c', false);
   await cluster.finish(cluster.restore(backup, { ...recovery, fromNodeId: 'c' }));
-  await cluster.skip(2 * limits.movedCopyKeptMs);
+  await cluster.jump(2 * limits.movedCopyKeptMs);
   assert.deepEqual(kindsOn(cluster, 'a'), ['db.moved']);
 });
 

@@ -33,10 +33,7 @@ test('chores: a cluster without operations → no calls and no commits', async (
 test('chores: a moved copy → it goes after a day, and only while the new owner has the volume', async (t) => {
   const cluster = await started(t);
   await cluster.finish(cluster.move('b'));
-  await cluster.stop();
-  cluster.data.clock.jump(limits.movedCopyKeptMs - 60_000);
-  await cluster.changeLeader();
-  await cluster.run(2);
+  await cluster.jump(limits.movedCopyKeptMs - 60_000);
   await cluster.data.connect('b', false);
   await cluster.skip(120_000);
   assert.equal(cluster.node('a').names.length, 1);

@@ -160,6 +160,13 @@ export class StorageCluster {
     await this.run(1);
   }
 
+  /** Lets much time pass at no cost: a new leader finds the clock set forward. */
+  async jump(ms: number): Promise<void> {
+    this.data.clock.jump(ms);
+    await this.changeLeader();
+    await this.run(2);
+  }
+
   async runUntil(condition: () => boolean): Promise<void> {
     for (let steps = 0; !condition(); steps++) {
       if (steps > 400) throw new Error('the condition does not come true');
