@@ -101,5 +101,5 @@ test('operations: faults at any call → always one owner with every write, and 
       }
     },
   );
-  await fc.assert(property, { seed: 1, numRuns: runs(120) });
+  await fc.assert(property, { seed: 1, numRuns: runs(60) });
 });

@@ -60,7 +60,7 @@ function expected(error: unknown): ShoalError {
 }
 
 export class OperationRun {
-  progress: Progress = noProgress;
+  progress: Progress = { ...noProgress, message: 'starting' };
   readonly #id: string;
   readonly #deps: RunDeps;
   readonly #calls: OperationCalls;

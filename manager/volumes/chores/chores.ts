@@ -1,6 +1,6 @@
 /**
  * The leader's loop for what is left after operations: it has outdated copies set aside and expired
- * ones removed, lifts forgotten fences, and corrects the records. It has no timer while it has no work.
+ * ones removed, lifts forgotten fences, and corrects the records. It does not poll.
  */
 import { isShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
