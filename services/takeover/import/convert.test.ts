@@ -131,15 +131,25 @@ test('check: a Windows node, an address of the gateways, a node that is down →
   );
 });
 
-test('check: services that Shoal refuses or cannot schedule → one finding each', () => {
-  const awslogs = Driver.create({ name: 'awslogs' });
+test('check: a service with a volume of a plugin → blocks only if no node has that', () => {
   const volumeOptions = gen.MountVolumeOptions.create({
     driverConfig: Driver.create({ name: 'rexray' }),
   });
+  const parts = running(mounting({ type: MountType.VOLUME, source: 'a', volumeOptions }));
+  const withPlugin = (name: string): gen.Node[] => {
+    const engine = gen.EngineDescription.create({ plugins: [{ type: 'Volume', name }] });
+    const description = gen.NodeDescription.create({ ...node('n1').description, engine });
+    return [node('n1', { description })];
+  };
+  assertTold({ ...parts, nodes: withPlugin('rexray:latest') });
+  assertTold({ ...parts, nodes: withPlugin('other') }, /^blocks service app.*missing plugin/);
+});
+
+test('check: services that Shoal refuses or cannot schedule → one finding each', () => {
+  const awslogs = Driver.create({ name: 'awslogs' });
   const ports = [gen.PortConfig.create({ protocol: 1, targetPort: 1, publishedPort: 51_821 })];
   const cases: readonly (readonly [ServiceInit, RegExp])[] = [
     [{ task: { logDriver: awslogs } }, /no log driver awslogs/],
-    [mounting({ type: MountType.VOLUME, source: 'a', volumeOptions }), /no volume driver rexray/],
     [mounting({ type: MountType.CLUSTER, source: 'a' }), /cluster volume a/],
     [{ container: { sysctls: { 'vm.swappiness': '1' } } }, /belongs to the node/],
     [{ container: { labels: { 'shoal.privileged': 'true' } } }, /does not allow privileged/],

@@ -13,7 +13,7 @@ export function secretFindings(secret: Secret): Finding[] {
   const subject = subjectOf('secret', secret);
   const driver = spec?.driver?.name ?? '';
   if (driver !== '') {
-    const problem = `Its value comes from the plugin ${driver}, and Shoal has no plugins`;
+    const problem = `Its value comes from the plugin ${driver}, and Shoal has only volume plugins`;
     return [blocks(subject, problem, 'Replace it with a secret that holds the value itself')];
   }
   return [

@@ -1,5 +1,5 @@
 /** Asks the scheduler's filters whether Shoal would start the tasks that run in Docker. */
-import { describeNode } from '#agent/description/node-description';
+import { describeNode, withVolumePlugins } from '#agent/description/node-description';
 import { placementCheck } from '#manager/orchestrator/placement';
 import { pluginFilter } from '#manager/scheduler/filters/plugin';
 import { NodeInfo } from '#manager/scheduler/node-info';
@@ -35,7 +35,9 @@ function onceJoined(node: Node): NodeInfo {
   );
   const state = isDown(node) ? NodeStatusState.DOWN : NodeStatusState.READY;
   const status = NodeStatus.create({ state, addr: node.status?.addr ?? '' });
-  const description = { ...described, resources, cgroupVersion: 2 };
+  const plugins = (engine?.plugins ?? []).filter(({ type }) => type === 'Volume');
+  const drivers = plugins.map(({ name }) => name).filter((name) => name !== 'local');
+  const description = { ...withVolumePlugins(described, drivers), resources, cgroupVersion: 2 };
   return new NodeInfo({ ...node, status, description });
 }
 
@@ -58,13 +60,12 @@ function taskOf({ id, spec, endpoint }: Service, view: ReadTx): Task {
   return Task.create({ id, serviceId: id, ...parts });
 }
 
-/** The findings of networks cover their drivers. */
+/** The findings of networks cover their drivers, and a node keeps its volume plugins. */
 export function pluginFindings(service: Service, view: ReadTx): Finding[] {
-  const lacking = pluginFilter({ ...taskOf(service, view), networks: [] })?.lacks(anyNode);
+  const { logDriver } = taskOf(service, view);
+  const lacking = pluginFilter(Task.create({ logDriver }))?.lacks(anyNode);
   if (lacking === undefined) return [];
-  const remedy = lacking.startsWith('log')
-    ? `Choose another with \`docker service update --log-driver\`: ${logDrivers.join(', ')}`
-    : 'Copy the data to a volume of the driver local, which also mounts NFS and CIFS shares';
+  const remedy = `Choose another with \`docker service update --log-driver\`: ${logDrivers.join(', ')}`;
   return [blocks(subjectOf('service', service), `Shoal has no ${lacking}`, remedy)];
 }
 

@@ -66,7 +66,7 @@ export function specFindings(service: Service, view: ReadTx): Finding[] {
   const spec = service.spec ?? ServiceSpec.create();
   const { task, annotations } = spec;
   if (task?.container === undefined) {
-    const problem = 'It installs a plugin on the nodes, and Shoal has no plugins';
+    const problem = 'It installs a plugin on the nodes, which no service can do in Shoal';
     return [blocks(subject, problem, 'Remove the service')];
   }
   const { container } = task;

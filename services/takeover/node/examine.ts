@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type Clock, within } from '#lib/clock';
 import { unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
+import { driverKey } from '#machine/volumes/plugins/drivers';
 import { dataDirectory } from '#machine/volumes/records';
 import type { LocalVolumes } from '#machine/volumes/volumes';
 import { deepEqual } from '#proto/model/equal';
@@ -44,6 +45,12 @@ async function inodeOf(directory: string): Promise<string | undefined> {
 async function volumeProblem(name: string, deps: ExamineDeps): Promise<string> {
   const own = await deps.volumes.find(name);
   const theirs = await deps.engine?.find<DockerVolume>(path`/volumes/${name}`);
+  if (theirs !== undefined && theirs.Driver !== 'local') {
+    const driver = (await deps.shoal.find<DockerVolume>(path`/volumes/${name}`))?.Driver;
+    if (driver === undefined) return 'Docker has it, and Shoal does not';
+    const isSame = driverKey(driver) === driverKey(theirs.Driver);
+    return isSame ? '' : `it has the driver ${driver}, not ${theirs.Driver}`;
+  }
   if (own?.damage !== undefined) return own.damage;
   if (own === undefined) return theirs === undefined ? '' : 'Docker has it, and Shoal does not';
   const options = theirs?.Options ?? {};

@@ -10,6 +10,7 @@ import { listContainers } from './containers/source.ts';
 import { settingsFindings } from './daemon-json/engine-settings.ts';
 import { type DockerVolume, isAnonymous, listVolumes } from './docker-volumes.ts';
 import { type ImageJson, referencesOf } from './images.ts';
+import { type DockerPlugin, isVolumePlugin, listPlugins } from './plugins.ts';
 import type { Inventory, NetworkSettings } from './steps.ts';
 
 const serviceNameLabel = 'com.docker.swarm.service.name';
@@ -29,11 +30,6 @@ interface NetworkJson {
   };
 }
 
-interface PluginJson {
-  readonly Name: string;
-  readonly Enabled: boolean;
-}
-
 function settingsOf({ Name, Options, IPAM }: NetworkJson): NetworkSettings {
   const pools = (IPAM?.Config ?? []).map(({ Subnet = '', IPRange = '', Gateway = '' }) => ({
     subnet: Subnet,
@@ -45,11 +41,7 @@ function settingsOf({ Name, Options, IPAM }: NetworkJson): NetworkSettings {
 
 function volumeFindings({ Name: name, Driver, Options }: DockerVolume): Finding[] {
   const about = { severity: 'blocks', kind: 'volume', name } as const;
-  if (Driver !== 'local') {
-    const problem = `It uses the plugin ${Driver}, and Shoal has no volume plugins`;
-    const remedy = 'Copy its data to a local volume or an NFS share, and remove it';
-    return [{ ...about, problem, remedy }];
-  }
+  if (Driver !== 'local') return [];
   const problem = volumeOptionsProblem(Options ?? {});
   if (problem !== undefined) {
     const remedy = 'Create it again with the options type, device and o';
@@ -77,12 +69,18 @@ function anonymousFindings(containers: readonly ContainerSummary[]): Finding[] {
 
 function nodeFindings(
   name: string,
-  plugins: readonly PluginJson[],
+  plugins: readonly DockerPlugin[],
   warnings: readonly string[],
 ): Finding[] {
   const ofPlugins = plugins
     .filter(({ Enabled }) => Enabled)
-    .map(({ Name }): Finding => {
+    .map((plugin): Finding => {
+      const { Name } = plugin;
+      if (isVolumePlugin(plugin)) {
+        const problem = `Shoal runs its own copy of the plugin ${Name}, with the settings and files that it has at the start`;
+        const remedy = 'Make later changes of the plugin in both systems';
+        return { severity: 'differs', kind: 'node', name, problem, remedy };
+      }
       const problem = `Shoal does not run the plugin ${Name}`;
       const remedy = `Replace what it does, then run "docker plugin disable ${Name}"`;
       return { severity: 'differs', kind: 'node', name, problem, remedy };
@@ -110,7 +108,7 @@ export async function readStorage(
     listContainers(engine),
     engine.get<readonly ImageJson[]>('/images/json'),
     engine.get<readonly NetworkJson[]>('/networks'),
-    engine.get<readonly PluginJson[] | null>('/plugins'),
+    listPlugins(engine),
   ]);
   return {
     nodeId: info.Swarm?.NodeID ?? '',
@@ -128,7 +126,7 @@ export async function readStorage(
     })),
     networkSettings: networks.filter(({ ConfigOnly }) => ConfigOnly).map(settingsOf),
     findings: [
-      ...nodeFindings(info.Name, plugins ?? [], warnings),
+      ...nodeFindings(info.Name, plugins, warnings),
       ...volumes.flatMap(volumeFindings),
       ...anonymousFindings(containers),
     ],

@@ -17,6 +17,7 @@ import { findEngine } from './find-engine.ts';
 import type { GuardDeps } from './guard.ts';
 import { type CopyDeps, copyImages } from './images.ts';
 import { readInventory } from './inventory.ts';
+import { type PluginDeps, sharePlugins } from './plugins.ts';
 import { retire } from './retire/retire.ts';
 import { systemHost } from './retire/system-host.ts';
 import { requireIdleEngine, runningOf } from './running.ts';
@@ -50,6 +51,23 @@ function shareDepsOf({ disk, dataRoot, machine }: Call): ShareDeps {
   };
 }
 
+/** Shares all volumes of the Engine that it can, and returns why the others stay. */
+async function shareAll(
+  call: Call,
+  engine: Client,
+  progress: Progress,
+): Promise<readonly UnsharedVolume[]> {
+  const { machine, dockerRoot, signal } = call;
+  const deps: PluginDeps = {
+    pluginVolumes: machine.pluginVolumes,
+    adopt: (id) => machine.plugins.adopt({ dockerRoot, id }, signal),
+  };
+  return [
+    ...(await shareVolumes(engine, shareDepsOf(call), progress, signal)),
+    ...(await sharePlugins(engine, deps, progress, signal)),
+  ];
+}
+
 function copyDepsOf({ clock, disks, dataRoot, machine }: Call, engine: Client): CopyDeps {
   const { imageStore: store, adoptImage } = machine.runtime;
   const availableBytes = async (): Promise<number> => {
@@ -70,7 +88,7 @@ async function prepare(
   const close = (): void => engine.close();
   signal.addEventListener('abort', close);
   try {
-    const unshared = await shareVolumes(engine, shareDepsOf(call), progress, signal);
+    const unshared = await shareAll(call, engine, progress);
     await copyImages(images, copyDepsOf(call, engine), progress, signal);
     return unshared;
   } finally {
@@ -81,11 +99,11 @@ async function prepare(
 
 /** Shares the volumes that are new since the last move, and owns all once the Engine is gone. */
 async function retireEngine(call: Call, progress: Progress): Promise<readonly string[]> {
-  const { clock, machine, signal } = call;
+  const { clock, machine } = call;
   const { links } = machine.volumes;
   const engine = (await links.areShared()) ? await findEngine(call.dockerHost, clock) : undefined;
   const handOver = async (docker: Client): ReturnType<typeof shareVolumes> => {
-    const unshared = await shareVolumes(docker, shareDepsOf(call), progress, signal);
+    const unshared = await shareAll(call, docker, progress);
     requireIdleEngine(await answerOf(docker, listContainers(docker), clock), clock.now());
     return unshared;
   };

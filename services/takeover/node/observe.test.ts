@@ -44,13 +44,7 @@ test('inventory: plugins, their volumes and the anonymous volume of a task → f
   );
   assert.deepEqual(
     findings.map(({ severity, kind, name }) => `${severity} ${kind} ${name}`),
-    [
-      'differs node w1',
-      'blocks node w1',
-      'blocks volume odd',
-      'blocks volume cloud',
-      'differs service pg',
-    ],
+    ['differs node w1', 'blocks node w1', 'blocks volume odd', 'differs service pg'],
   );
   assert.deepEqual(
     findings.filter((one) => one.deletesData).map(({ name }) => name),

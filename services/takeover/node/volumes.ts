@@ -26,7 +26,7 @@ export interface ShareDeps {
   usersOf(name: string): Promise<readonly string[]>;
 }
 
-/** The inventory has a finding for each of the others. */
+/** plugins.ts shares the volumes of plugins. The inventory has a finding for each of the others. */
 function canMove({ Name, Driver, Options }: DockerVolume): boolean {
   const isValid = namePattern.test(Name) && volumeOptionsProblem(Options ?? {}) === undefined;
   return Driver === 'local' && isValid;

@@ -128,14 +128,7 @@ function ownerNotes(container: Container, source: Source): Note[] {
 }
 
 function mountNotes({ Mounts }: Container, dockerRoot: string): Note[] {
-  return (Mounts ?? []).flatMap(({ Type, Name, Source, Driver }) => {
-    if (Type === 'volume' && Driver && Driver !== 'local') {
-      const problem = `its volume ${Name} has the driver ${Driver}, and Shoal has no volume plugins`;
-      return blocks(
-        problem,
-        'Copy the data to a local volume, and create the container with that.',
-      );
-    }
+  return (Mounts ?? []).flatMap(({ Type, Source }) => {
     if (Type !== 'bind') return [];
     if (isSocketPath(Source)) {
       const problem = `it mounts ${Source}, and gets Shoal's socket: it sees only what has moved`;

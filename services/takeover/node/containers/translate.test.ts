@@ -98,13 +98,13 @@ test('findings: what Shoal cannot do, or could not give back → blocks, with th
   });
   const stopped = { ...sample, containers: [{ ...app, State: { Running: false } }] };
   const Mounts = (app.Mounts ?? []).map((mount) => ({ ...mount, Driver: 'rexray' }));
+  assert.equal(blockersOf({ ...app, Mounts }, sample), '');
   const cases: readonly [Container, Source, RegExp][] = [
     [named('app', { Runtime: 'runsc' }), sample, /Runtime is not available/],
     [named('app', { LogConfig: { Type: 'awslogs' } }), sample, /awslogs/],
     [named('linked', { AutoRemove: true }), sample, /--rm/],
     [{ ...app, State: { Running: true, Paused: true } }, sample, /paused/],
     [{ ...app, Image: 'sha256:0' }, sample, /no longer has its image/],
-    [{ ...app, Mounts }, sample, /driver rexray/],
     [named('hostnet', { PidMode: 'container:web.1.abc' }), sample, /which is a task/],
     [named('linked'), stopped, /app, which is stopped/],
     [named('shop-db-1'), withBack({ Driver: 'macvlan' }), /driver macvlan/],

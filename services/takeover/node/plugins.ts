@@ -1,0 +1,72 @@
+/**
+ * Gives Shoal the volume plugins of the Docker Engine beside it, and their volumes. Both systems use
+ * a plugin that runs on its own. Of a plugin that Docker runs, Shoal runs a copy.
+ */
+import { isShoalError } from '#lib/errors';
+import { driverKey } from '#machine/volumes/plugins/drivers';
+import type { PluginVolumes } from '#machine/volumes/plugins/plugin-volumes';
+import type { Client } from '#services/cli/client';
+import { isAnonymous, listVolumes } from './docker-volumes.ts';
+import type { Progress, UnsharedVolume } from './steps.ts';
+
+export interface DockerPlugin {
+  readonly Id: string;
+  readonly Name: string;
+  readonly Enabled: boolean;
+  readonly Config?: { readonly Interface?: { readonly Types?: readonly unknown[] | null } };
+}
+
+export interface PluginDeps {
+  readonly pluginVolumes: Pick<PluginVolumes, 'share'> | undefined;
+  /** Installs a copy of Docker's plugin, once. `hasFiles`: it keeps files in its own directory. */
+  adopt(id: string): Promise<{ readonly hasFiles: boolean }>;
+}
+
+export async function listPlugins(engine: Pick<Client, 'get'>): Promise<readonly DockerPlugin[]> {
+  return (await engine.get<readonly DockerPlugin[] | null>('/plugins')) ?? [];
+}
+
+export function isVolumePlugin({ Config }: DockerPlugin): boolean {
+  return Config?.Interface?.Types?.includes('docker.volumedriver/1.0') === true;
+}
+
+/** Returns why some volumes could not be shared. A plugin that fails holds up only its volumes. */
+export async function sharePlugins(
+  engine: Pick<Client, 'get'>,
+  deps: PluginDeps,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<readonly UnsharedVolume[]> {
+  const failures = new Map<string, string>();
+  const withFiles = new Set<string>();
+  for (const { Id, Name } of (await listPlugins(engine)).filter(isVolumePlugin)) {
+    try {
+      if ((await deps.adopt(Id)).hasFiles) withFiles.add(driverKey(Name));
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!isShoalError(error)) throw error;
+      failures.set(driverKey(Name), error.message);
+      progress(`plugin ${Name} does not run in Shoal: ${error.message}`);
+    }
+  }
+  const problems: UnsharedVolume[] = [];
+  for (const { Name: name, Driver: driver, Labels, Options } of (await listVolumes(engine))
+    .volumes) {
+    // A container finds an anonymous volume by its name, and Docker removes those of tasks.
+    if (driver === 'local' || isAnonymous(name)) continue;
+    signal.throwIfAborted();
+    const key = driverKey(driver);
+    const request = { name, driver, labels: Labels ?? {}, options: Options ?? {}, ownerTaskId: '' };
+    let reason = failures.get(key);
+    try {
+      if (reason === undefined) await deps.pluginVolumes?.share(request, withFiles.has(key));
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      reason = error.message;
+      // Each further call would wait for its deadline.
+      if (error.code === 'unavailable') failures.set(key, reason);
+    }
+    if (reason !== undefined) problems.push({ name, problem: `volume ${name}: ${reason}` });
+  }
+  return problems;
+}
