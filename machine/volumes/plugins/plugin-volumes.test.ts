@@ -21,12 +21,14 @@ function addElsewhere(name: string): void {
   plugin.volumes.set(name, { options: {}, ids: new Set(), count: 0 });
 }
 
-beforeEach(async () => {
+async function setUp(): Promise<void> {
   node = await PluginNode.open();
   plugin = await node.install('cloud');
-});
+}
 
 describe('volumes of plugins', () => {
+  beforeEach(setUp);
+
   test('two containers → one mount from the first start to the last exit', async () => {
     await node.create('a', data);
     assert.deepEqual(callsOf(/ data/), ['Get data', 'Create data']);
@@ -132,6 +134,8 @@ describe('volumes of plugins', () => {
 });
 
 describe('plugins that fail', () => {
+  beforeEach(setUp);
+
   test('one hangs → its starts fail in time, and nothing else waits', async () => {
     await node.install('other');
     await node.run('a', data);
@@ -248,6 +252,7 @@ test('managed plugin: starting → a container waits for it; disabled → refuse
 });
 
 test("takeover: data that only Docker's plugin has → refused; options → created", async () => {
+  await setUp();
   const share = (name: string, options = {}) =>
     node.finish(node.pluginVolumes.share({ ...request, name, options }, true));
   await assert.rejects(share('inside'), /only Docker's own plugin cloud has its current data/);

@@ -90,6 +90,14 @@ describe('container create', () => {
     assert.equal(createRequestOf({ image: 'a' }, '', context).image, 'a', 'keys in any case');
   });
 
+  test('--volume-driver → for -v and for the image, but not for --mount', () => {
+    const Mounts = [{ Type: 'volume', Source: 'b', Target: '/b' }];
+    const host = { VolumeDriver: 'nfs', Binds: ['a:/a', '/etc:/etc'], Mounts };
+    const { mounts, volumeDriver } = requestOf({ Volumes: { '/c': {} } }, host);
+    const drivers = mounts.map(({ volumeOptions }) => volumeOptions?.driverConfig?.name);
+    assert.deepEqual([...drivers, volumeDriver], ['nfs', undefined, undefined, 'nfs', 'nfs']);
+  });
+
   test('networks → that of --network first, with aliases and addresses', () => {
     const endpoints = {
       extra: { Aliases: ['b'] },

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { PluginNode, remote } from '#machine/volumes/plugins/testing/plugin-node';
 import {
   createContainerSpec,
   createMount,
@@ -153,6 +154,40 @@ describe('volumes', () => {
     assert.deepEqual(await names(), ['kept', 'used', 'remote']);
     const before = { VolumesDeleted: ['kept'], SpaceReclaimed: 4 };
     assert.deepEqual(await prune({}, '/v1.41'), before, 'older clients expect all volumes');
+  });
+
+  test('a plugin → its volumes are made, listed and removed, but not pruned', async (t) => {
+    const node = await PluginNode.open();
+    const plugin = await node.install('cloud');
+    Object.assign(harness.backend, { pluginVolumes: node.pluginVolumes });
+    t.after(() => Object.assign(harness.backend, { pluginVolumes: undefined }));
+    assert.equal((await create({ Name: 'media', Driver: 'rexray' })).status, 404);
+    assert.equal(
+      (await create({ Name: 'media', Driver: 'cloud', DriverOpts: remote })).status,
+      201,
+    );
+    assert.equal((await create({ Name: 'media', Driver: 'local' })).status, 409);
+    await create({ Name: 'data' });
+    const { Driver, Options, Status } = await harness.get('/volumes/media');
+    assert.deepEqual([Driver, Options, Status], ['cloud', remote, { Size: 1 }]);
+    assert.deepEqual(await names({ driver: ['cloud:latest'] }), ['media']);
+    await harness.call('POST', `/volumes/prune?${filters({ all: ['true'] })}`);
+    plugin.kill();
+    assert.deepEqual(await names(), ['media']);
+    assert.match((await harness.get('/volumes')).Warnings.join(), /plugin cloud did not answer/);
+    assert.equal((await harness.call('DELETE', '/volumes/media')).status, 503);
+    plugin.restart();
+    assert.equal((await harness.call('DELETE', '/volumes/media')).status, 204);
+    assert.equal((await harness.call('DELETE', '/volumes/media')).status, 404);
+    assert.equal(plugin.volumes.size, 0);
+  });
+
+  test('prune: a copy that was set aside → stays', async () => {
+    const facts = { driver: 'local', mountpoint: '/v', createdAt: '', options: {} };
+    const labels = { 'shoal.set-aside': 'moved' };
+    harness.backend.volumeFacts = [{ ...facts, name: 'db.moved', labels }];
+    await harness.call('POST', `/volumes/prune?${filters({ all: ['true'] })}`);
+    assert.deepEqual(await names(), ['db.moved']);
   });
 
   test('disk usage: → size; unknown for a volume on another file system', async () => {
