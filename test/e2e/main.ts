@@ -19,6 +19,7 @@ const longest = [
   'network/suite',
   'cluster/suite',
   'network/overlay',
+  'volumes/suite',
   'takeover/suite',
   'membership/suite',
   'edge/suite',

@@ -1,0 +1,64 @@
+/** The lab is removed, and the commands of docs/guides/disaster.md bring its swarm back. */
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { mustRun } from '../support/command.ts';
+import { ledger, saved, token } from './backups.ts';
+import { outside, s3Url, VolumesLab } from './lab.ts';
+import { assertHasRows, checkQuery } from './ledger.ts';
+
+const root = join(import.meta.dirname, '..', '..', '..');
+const page = readFileSync(join(root, 'docs/guides/disaster.md'), 'utf8');
+const [restore, joinToken, recover, removeNodes, plainRestic] = [
+  ...page.replaceAll('s3:https://s3.example.com/backups', s3Url).matchAll(/```sh\n([^`]*)```/g),
+].map(([, script = '']) => script);
+
+export function disasterTests(): void {
+  const lab = new VolumesLab();
+  const bin = join(lab.directory, 'bin');
+  const shell = (host: string, script: string | undefined): Promise<string> => {
+    assert.ok(script, 'the page has the commands');
+    return lab.mustExec(
+      host,
+      'bash',
+      '-eo',
+      'pipefail',
+      '-c',
+      `cd "$0"; PATH=$1:$PATH\n${script}`,
+      outside,
+      bin,
+    );
+  };
+
+  before(async () => {
+    mkdirSync(bin);
+    const main = join(root, 'dist/services/cli/main.js');
+    writeFileSync(join(bin, 'shoal'), `#!/bin/sh\nexec node '${main}' "$@"\n`, { mode: 0o755 });
+    await lab.up('--managers', '1', '--workers', '1', '--bare');
+    await lab.startS3();
+    await lab.loadBusybox(['m1', 'w1']);
+    await lab.awaitS3();
+  });
+  after(() => lab.down());
+
+  test('restic alone restores the volume', async () => {
+    await shell('w1', `set -a; . ./s3.env; RESTIC_CACHE_DIR=cache\n${plainRestic}`);
+    const file = join(outside, 'restored/_data/ledger.db');
+    assertHasRows(await mustRun('sqlite3', [file, checkQuery]), saved.rows);
+  });
+
+  test('the page brings back the service, its secret and its volume', async () => {
+    await shell('m1', restore);
+    const command = /\w+ swarm join --token .*/.exec(await shell('m1', joinToken))?.[0];
+    await shell('w1', command);
+    await shell('m1', recover);
+    assert.match(await shell('m1', removeNodes), / db +replicated +1\/1 /);
+    assert.equal((await lab.nodes('m1')).length, 2);
+    ledger.lab = lab;
+    const host = await ledger.writesOn('m1', 'w1');
+    await ledger.assertWhole(host, saved.rows);
+    assert.equal(await ledger.exec(host, 'cat', '/run/secrets/token'), token);
+    await lab.mustShoal('m1', 'backup run db');
+  });
+}
