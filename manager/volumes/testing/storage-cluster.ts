@@ -280,6 +280,8 @@ export class StorageCluster {
       this.#requireConnected(id);
       this.calls.push(`${name}@${id}`);
       work(this.node(id));
+      // Most calls take no time here, but in real time a task writes between any two.
+      this.#write();
     };
     const interceptor = this.interceptors.get(name) ?? this.interceptors.get('*');
     await (interceptor ? interceptor(proceed, signal) : proceed());
