@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { failureOf, isMissingRepository, isVainRetry, unreadFileIn } from './failure.ts';
+import { withoutStorageDetail } from './problems.ts';
 import { exitWith, repositoryAt } from './testing/fixtures.ts';
 
 const repository = repositoryAt('rest:http://r.test/');
@@ -38,6 +39,7 @@ test('failure: the messages of restic 0.14 and 0.18 → a code and plain words',
     const error = failureOf(exitWith(text), repository, (line) => line);
     assert.match(error.message, message);
     assert.equal(error.code, code, text);
+    assert.doesNotMatch(withoutStorageDetail(`uploading (1 of 2): ${error.message}`), /r\.test/);
     // Only then may a repository be created.
     assert.equal(isMissingRepository(exitWith(text)), code === 'failed_precondition', text);
   }

@@ -114,6 +114,12 @@ export function isVainRetry(line: string): boolean {
   return isRetry(line) && (isRefusal || missingConfig.test(line));
 }
 
+/** restic reports success even if the storage has refused to delete. */
+export function hasForgotten({ code, stop, errorLines }: Exit): boolean {
+  const isRefused = errorLines.some((line) => line.startsWith('unable to remove '));
+  return code === 0 && stop === undefined && !isRefused;
+}
+
 export interface Lock {
   readonly hostname: string;
   /** Who has it and since when, in restic's words. */
@@ -146,16 +152,16 @@ export function failureOf(
   for (const candidates of [final, lines]) {
     for (const [pattern, code, text] of rules) {
       const line = candidates.findLast((each) => pattern.test(each));
-      if (line !== undefined) return problem(code, repository, `${text} (${detailOf(line)})`);
+      if (line !== undefined) return problem(code, repository, text, detailOf(line));
     }
   }
   const last = lines.findLast((line) => line.startsWith('Fatal: ')) ?? lines.at(-1);
-  const detail = last === undefined ? '' : ` (${detailOf(last)})`;
-  return problem('unavailable', repository, `${summaryOf(exit, repository)}${detail}`);
+  const detail = last === undefined ? repository.url : detailOf(last);
+  return problem('unavailable', repository, summaryOf(exit), detail);
 }
 
-function summaryOf({ stop, code }: Exit, { url }: Repository): string {
-  if (stop === 'stalled') return `the storage at ${url} does not answer, or keeps failing`;
+function summaryOf({ stop, code }: Exit): string {
+  if (stop === 'stalled') return 'the storage does not answer, or keeps failing';
   if (stop === 'too much output') return 'the answer of restic is too large';
   if (stop === undefined && code === undefined) return 'restic was killed: is the memory full?';
   return 'restic has failed';

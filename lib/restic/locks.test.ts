@@ -46,7 +46,7 @@ test('locks: of a stranger, another cluster or a restored copy → stay, and are
   const clusters = [marksOf('c2', '', 'd1'), marksOf('c1', 'n2', 'd1')];
   for (const hostname of ['laptop', ...clusters.map(({ daemon }) => `${daemon}1`)]) {
     const { text, locks } = await meet([hostname]);
-    assert.match(text, new RegExp(`locked by PID 7 on ${hostname} .*2s ago.*restic unlock`));
+    assert.match(text, new RegExp(`locked: .*restic unlock.*by PID 7 on ${hostname} .*2s ago`));
     assert.deepEqual(locks, [hostname]);
   }
 });

@@ -69,7 +69,7 @@ export async function pastLocks(
       await sleep(clock, Math.min(leftMs, retryMs), signal);
     } else {
       const advice = 'wait for that restic, or run "restic unlock --remove-all" if none runs';
-      throw problem('aborted', repository, `the repository is locked ${description}: ${advice}`);
+      throw problem('aborted', repository, `the repository is locked: ${advice}`, description);
     }
   }
 }

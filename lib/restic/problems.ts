@@ -9,8 +9,20 @@ export function shortId(id: string): string {
   return id.slice(0, 8);
 }
 
-export function problem(code: ErrorCode, { target }: Repository, text: string): ShoalError {
-  return new ShoalError(code, target === '' ? text : `backup target ${target}: ${text}`);
+/** Whatever may name the storage's address belongs in `detail`. */
+export function problem(
+  code: ErrorCode,
+  { target }: Repository,
+  text: string,
+  detail = '',
+): ShoalError {
+  const whole = detail === '' ? text : `${text} (${detail})`;
+  return new ShoalError(code, target === '' ? whole : `backup target ${target}: ${whole}`);
+}
+
+/** Cuts the detail of a problem off a message, for users who may not see the target's URL. */
+export function withoutStorageDetail(message: string): string {
+  return message.replace(/(backup target \S+: .*?) \(.*/s, '$1');
 }
 
 export function missingRestic(): ShoalError {
@@ -18,8 +30,8 @@ export function missingRestic(): ShoalError {
 }
 
 export function wrongPassword(repository: Repository): ShoalError {
-  const text = `the password does not open the repository at ${repository.url}: use the password that it was created with`;
-  return problem('permission_denied', repository, text);
+  const text = 'the password does not open the repository: use the one that it was created with';
+  return problem('permission_denied', repository, text, repository.url);
 }
 
 function adviceOf({ url }: Repository): string {
@@ -29,11 +41,16 @@ function adviceOf({ url }: Repository): string {
 }
 
 export function noRepository(repository: Repository): ShoalError {
-  const text = `there is no repository at ${repository.url}: ${adviceOf(repository)}`;
-  return problem('failed_precondition', repository, text);
+  const text = `there is no repository at the URL: ${adviceOf(repository)}`;
+  return problem('failed_precondition', repository, text, repository.url);
 }
 
 export function otherRepository(repository: Repository, foundId: string): ShoalError {
-  const what = `${repository.url} has the repository ${shortId(foundId)}, not ${shortId(repository.repositoryId)}`;
-  return problem('failed_precondition', repository, `${what}: ${adviceOf(repository)}`);
+  const what = `the URL has the repository ${shortId(foundId)}, not ${shortId(repository.repositoryId)}`;
+  return problem(
+    'failed_precondition',
+    repository,
+    `${what}: ${adviceOf(repository)}`,
+    repository.url,
+  );
 }

@@ -175,6 +175,7 @@ describe('restic: data', { skip }, () => {
     bench.sh(`cd db/_data; for i in {1..20}; do mkdir ${'d'.repeat(250)}; cd d*; done`);
     const upload = bench.restic.upload(bench.repository, bench.upload({ isLive: true }), signal);
     await assert.rejects(upload, /a file of volume db cannot be read: .*name too long$/);
+    await assert.rejects(upload, { code: 'failed_precondition' }, 'the leader does not repeat it');
     assert.deepEqual(await bench.restic.list(bench.repository, signal), []);
   });
 
@@ -266,7 +267,7 @@ describe('restic: failures', { skip }, () => {
     const stranger = spawn('restic', ['--no-cache', 'backup', '--stdin'], bench.shell);
     context.after(() => stranger.kill('SIGKILL'));
     await until(() => bench.locks().length > 0);
-    await assert.rejects(leader.prune(bench.repository, 'c1', signal), /locked by PID/);
+    await assert.rejects(leader.prune(bench.repository, 'c1', signal), /is locked: .*\(by PID/);
     assert.equal(bench.locks().length, 1);
   });
 });

@@ -12,6 +12,7 @@ import { sha256Hex } from '../sha256.ts';
 import { connect, type Environment, NamelessFiles } from './connection.ts';
 import { checkRepository } from './credentials.ts';
 import { downloadState, downloadVolume } from './download.ts';
+import { hasForgotten } from './failure.ts';
 import { lockGraceMs, underHostname, withoutOtherProcesses } from './locks.ts';
 import { addNodeKey, currentKeyOf, nodePasswordOf } from './node-key.ts';
 import { missingRestic, problem } from './problems.ts';
@@ -193,12 +194,8 @@ export class Restic implements Repositories {
       if (session.outputOf(exit).toString().trim() === '') return [];
       const groups = session.jsonOf(exit) as { remove?: unknown[] | null }[] | null;
       const removed = (groups ?? []).flatMap(({ remove }) => remove ?? []);
-      const ids = removed.flatMap((entry) => storedSnapshotOf(entry)?.snapshot.id ?? []);
-      // restic reports success even if the storage has refused to delete.
-      if (exit.errorLines.some((line) => /^unable to remove /.test(line))) {
-        throw session.failureOf(exit);
-      }
-      return ids;
+      if (!hasForgotten(exit)) throw session.failureOf(exit);
+      return removed.flatMap((entry) => storedSnapshotOf(entry)?.snapshot.id ?? []);
     });
   }
 

@@ -7,7 +7,7 @@ import { hasCode, messageOf, ShoalError } from '../errors.ts';
 import { treeBytes } from '../files/tree-bytes.ts';
 import { shortened } from '../text/printable.ts';
 import { visible } from '../text/visible.ts';
-import { messageIn, type UnreadFile, unreadFileIn } from './failure.ts';
+import { hasForgotten, messageIn, type UnreadFile, unreadFileIn } from './failure.ts';
 import { hasHoles } from './holes.ts';
 import { problem, shortId } from './problems.ts';
 import type { RunOptions, Session } from './session.ts';
@@ -60,7 +60,8 @@ async function refuseIncomplete(
 ): Promise<never> {
   const file = shortened(visible(reason.includes(path) ? reason : `${path} ${reason}`.trim()), 400);
   let text = `a file of volume ${wanted.volumeName} cannot be read: ${file}`;
-  const made = (await session.snapshots(seriesTags(wanted))).find(
+  const series = await session.snapshots(seriesTags(wanted)).catch(() => []);
+  const made = series.find(
     ({ snapshot: { id, operationId } }) =>
       operationId === wanted.operationId && !earlier.some((each) => each.id === id),
   )?.snapshot.id;
@@ -68,10 +69,12 @@ async function refuseIncomplete(
     // Other uploads of the cluster may be running, so their locks must stay.
     const removal = session.runLocking(wanted.clusterId, ['forget', made], { keepsLocks: true });
     const exit = await removal.catch(() => undefined);
-    if (exit?.code !== 0)
+    if (exit === undefined || !hasForgotten(exit)) {
       text += `; remove the partial backup with "restic forget ${shortId(made)}"`;
+    }
   }
-  throw new ShoalError('unavailable', text);
+  // With `unavailable`, the leader would call again, and get a partial snapshot as the result.
+  throw new ShoalError('failed_precondition', text);
 }
 
 /** If restic gives no reason, a file that is missing now, or newer than the backup, was removed. */

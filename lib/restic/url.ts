@@ -51,7 +51,7 @@ export function checkRepositoryUrl(url: string): StorageKind {
   if (kind === undefined) throw invalid(`must be ${forms}`);
   if (hasCredentials(kind, url.slice(kind.length + 1))) {
     const advice = `put ${credentialsAdvice[kind]} into the target's secret`;
-    throw invalid(`must not hold credentials, because all users can read it: ${advice}`);
+    throw invalid(`must not hold credentials, because it is stored and shown as it is: ${advice}`);
   }
   const match = patterns[kind].exec(url);
   if (match === null) throw invalid(`must be ${forms}`);

@@ -1,4 +1,5 @@
 /** The events about moves, backups and restores of volumes, and about backup targets. */
+import { withoutStorageDetail } from '#lib/restic/problems';
 import { printable, shortened } from '#lib/text/printable';
 import type { Change, Commit, ReadTx } from '#manager/store/types';
 import {
@@ -21,8 +22,9 @@ type Attributes = Record<string, string>;
 /** The operation, or the status of the backups, has the whole text. */
 const messageCharsMax = 500;
 
+/** Viewers read events, too. */
 function messageOf(error: string): string {
-  return printable(shortened(error, messageCharsMax));
+  return printable(shortened(withoutStorageDetail(error), messageCharsMax));
 }
 
 /** `view` is the state after the commit. */

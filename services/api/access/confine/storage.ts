@@ -1,4 +1,5 @@
 /** What a viewer or operator sees of backups and moves, and which backups an operator may start. */
+import { withoutStorageDetail } from '#lib/restic/problems';
 import type { CallOptions } from '#lib/rpc/types';
 import {
   type Backup,
@@ -10,6 +11,7 @@ import {
   type ListVolumeOperationsResponse,
   type RunBackupRequest,
   type UserSpec,
+  type VolumeBackupStatus,
   type VolumeOperationStatus,
 } from '#proto/gen/swarm';
 import { refusal } from '../refusal.ts';
@@ -29,6 +31,24 @@ function withoutAccess({ target, warning }: BackupTargetStatus): BackupTargetSta
   };
 }
 
+function shownVolume(status: VolumeBackupStatus): VolumeBackupStatus {
+  const { volume, warning } = status;
+  return {
+    ...status,
+    volume: volume && { ...volume, backupError: withoutStorageDetail(volume.backupError) },
+    warning: withoutStorageDetail(warning),
+  };
+}
+
+function shownOperation(status: VolumeOperationStatus): VolumeOperationStatus {
+  const { operation, message } = status;
+  return {
+    ...status,
+    operation: operation && { ...operation, error: withoutStorageDetail(operation.error) },
+    message: withoutStorageDetail(message),
+  };
+}
+
 /** The cluster's state has no volume, so users of some stacks do not see it. */
 function seesBackup(user: UserSpec, { volumeName }: Backup): boolean {
   return seesVolume(user, volumeName);
@@ -43,7 +63,9 @@ export function storageFilters({ user, isWholeSwarm }: Scope) {
   return {
     getBackupStatus: ({ targets, volumes }: BackupStatus): BackupStatus => ({
       targets: isWholeSwarm ? targets.map(withoutAccess) : [],
-      volumes: volumes.filter(({ volume }) => seesVolume(user, volume?.name ?? '')),
+      volumes: volumes
+        .filter(({ volume }) => seesVolume(user, volume?.name ?? ''))
+        .map(shownVolume),
     }),
     listBackups: ({ backups, warnings }: ListBackupsResponse): ListBackupsResponse => ({
       backups: backups.filter((backup) => seesBackup(user, backup)),
@@ -52,10 +74,12 @@ export function storageFilters({ user, isWholeSwarm }: Scope) {
     listVolumeOperations: (
       response: ListVolumeOperationsResponse,
     ): ListVolumeOperationsResponse => ({
-      operations: response.operations.filter((status) => seesOperation(user, status)),
+      operations: response.operations
+        .filter((status) => seesOperation(user, status))
+        .map(shownOperation),
     }),
     getVolumeOperation: (status: VolumeOperationStatus): VolumeOperationStatus => {
-      if (seesOperation(user, status)) return status;
+      if (seesOperation(user, status)) return shownOperation(status);
       throw notFound('volume operation', status.operation?.id ?? '');
     },
   };

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { noRepository } from '#lib/restic/problems';
+import { repositoryAt } from '#lib/restic/testing/fixtures';
 import {
   Backup,
   BackupTarget,
@@ -37,19 +39,25 @@ const sent: Loose[] = [];
 const spec = { name: 'nas', url: '/mnt/nas', passwordSecret: 'key', keep: 'last=9' };
 const target = BackupTarget.create({ spec: BackupTargetSpec.create(spec), stateError: '/mnt/nas' });
 
+const error = noRepository(repositoryAt(spec.url)).message;
+
 function backupOf(volumeName: string): Backup {
   return Backup.create({ id: 'b1', volumeName, time: timestampOfMs(5_000) });
 }
 
 function statusOf(name: string, nodeId: string, serviceName: string): VolumeBackupStatus {
   const fields = { id: name, name, nodeId, hostname: 'old', lastBackup: backupOf(name) };
-  return VolumeBackupStatus.create({ volume: TrackedVolume.create(fields), serviceName });
+  const volume = TrackedVolume.create({ ...fields, backupError: error });
+  return VolumeBackupStatus.create({ volume, serviceName, warning: error });
 }
 
 function moveOf(name: string): VolumeOperationStatus {
   const volumes = [OperationVolume.create({ name })];
-  const fields = { id: name, volumes, fromNodeId: workerId, toNodeId: managerId };
-  return VolumeOperationStatus.create({ operation: VolumeOperation.create(fields) });
+  const fields = { id: name, volumes, fromNodeId: workerId, toNodeId: managerId, error };
+  return VolumeOperationStatus.create({
+    operation: VolumeOperation.create(fields),
+    message: error,
+  });
 }
 
 function recording<T>(response: T): (request: unknown) => Promise<T> {
@@ -128,8 +136,8 @@ describe('backups and moves in the API', () => {
       Volumes.map((v: Loose) => [v.NodeID, v.NodeState, v.Outdated, v.Backups, v.Operation?.Kind]),
       [
         [managerId, 'ready', true, undefined, undefined],
-        [workerId, 'ready', undefined, { LastAt }, 'move'],
-        ['gone', 'removed', undefined, { LastAt }, undefined],
+        [workerId, 'ready', undefined, { LastAt, Warning: error }, 'move'],
+        ['gone', 'removed', undefined, { LastAt, Warning: error }, undefined],
       ],
     );
   });
