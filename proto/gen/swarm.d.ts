@@ -372,13 +372,15 @@ export interface BackupTarget {
   readonly prunedAt: Timestamp | undefined;
   /** Why old backups could not be removed. */
   readonly pruneError: string;
-  /** Empty until `cluster restore` sets a new one. Retention removes only backups of this lineage. */
+  /** Retention removes only backups of this lineage. It is empty until `cluster restore` sets a new one, or unless the repository had backups of the cluster when the target was created. */
   readonly lineage: string;
   /** Hashes of what `last_state_backup` holds: the objects of users, and the owners of volumes. */
   readonly stateDigest: string;
   readonly ownersDigest: string;
   /** Since when the repository has data that no backup needs; absent after a prune. */
   readonly garbageSince: Timestamp | undefined;
+  /** The lineages from whose states this cluster descends, oldest first. */
+  readonly formerLineages: readonly string[];
 }
 export declare const BackupTarget: MessageType<BackupTarget>;
 export declare function createBackupTarget(init?: Partial<BackupTarget>): BackupTarget;
@@ -655,6 +657,8 @@ export interface VolumeOperation {
   readonly capturedAt: Timestamp | undefined;
   /** The stack of the services that use the volumes, if they all have the same. */
   readonly stack: string;
+  /** A user has ended it, so no schedule tries it again. */
+  readonly isCancelled: boolean;
 }
 export declare const VolumeOperation: MessageType<VolumeOperation>;
 export declare function createVolumeOperation(init?: Partial<VolumeOperation>): VolumeOperation;

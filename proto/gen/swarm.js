@@ -313,7 +313,7 @@ export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
 });
 
 export function createBackupTarget(init) {
-  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, ...init };
+  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, formerLineages: [], ...init };
 }
 export function writeBackupTarget(m, w) {
   if (m.spec !== undefined) writeBackupTargetSpec(m.spec, w.uint32(10).fork()).ldelim();
@@ -327,6 +327,7 @@ export function writeBackupTarget(m, w) {
   if (m.stateDigest !== '') w.uint32(74).string(m.stateDigest);
   if (m.ownersDigest !== '') w.uint32(82).string(m.ownersDigest);
   if (m.garbageSince !== undefined) writeTimestamp(m.garbageSince, w.uint32(90).fork()).ldelim();
+  for (const v of m.formerLineages) w.uint32(98).string(v);
   return w;
 }
 export function readBackupTarget(r, end) {
@@ -376,6 +377,10 @@ export function readBackupTarget(r, end) {
       }
       case 11: {
         m.garbageSince = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 12: {
+        m.formerLineages.push(r.string());
         break;
       }
       default:
@@ -1069,7 +1074,7 @@ export function readBackup(r, end) {
 export const Backup = messageType('docker.swarmkit.v1.Backup', createBackup, writeBackup, readBackup);
 
 export function createVolumeOperation(init) {
-  return { id: '', kind: 0, phase: 0, volumes: [], fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: [], capturedAt: undefined, stack: '', ...init };
+  return { id: '', kind: 0, phase: 0, volumes: [], fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: [], capturedAt: undefined, stack: '', isCancelled: false, ...init };
 }
 export function writeVolumeOperation(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -1092,6 +1097,7 @@ export function writeVolumeOperation(m, w) {
   for (const v of m.notes) w.uint32(146).string(v);
   if (m.capturedAt !== undefined) writeTimestamp(m.capturedAt, w.uint32(154).fork()).ldelim();
   if (m.stack !== '') w.uint32(162).string(m.stack);
+  if (m.isCancelled !== false) w.uint32(168).bool(m.isCancelled);
   return w;
 }
 export function readVolumeOperation(r, end) {
@@ -1177,6 +1183,10 @@ export function readVolumeOperation(r, end) {
       }
       case 20: {
         m.stack = r.string();
+        break;
+      }
+      case 21: {
+        m.isCancelled = r.bool();
         break;
       }
       default:

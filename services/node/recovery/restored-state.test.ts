@@ -71,7 +71,7 @@ describe('state of a restored cluster', () => {
     const restored = StoreSnapshot.decode(Buffer.concat(chunks)).resources;
     assert.deepEqual(
       restored.map((resource) => backupTargets.of(resource)),
-      [{ ...target, lineage: 'node-1' }, target],
+      [{ ...target, lineage: 'node-1', formerLineages: ['earlier'] }, target],
     );
   });
 

@@ -49,10 +49,15 @@ function identityIn(cluster: Cluster, nodeId: string, nowMs: number, random: Ran
   return { ...identity, material: { ...identity.material, rootCaPem: trusted } };
 }
 
+/** Each restore of a restored cluster adds one. */
+const formerLineagesMax = 100;
+
 /** With a lineage of its own, the cluster never removes the backups or locks of its original. */
 function withLineage(resource: Resource, lineage: string): Resource {
   if (resource.kind !== backupTargets.kind) return resource;
-  const value = BackupTarget.encode({ ...backupTargets.of(resource), lineage });
+  const target = backupTargets.of(resource);
+  const formerLineages = [...target.formerLineages, target.lineage].slice(-formerLineagesMax);
+  const value = BackupTarget.encode({ ...target, lineage, formerLineages });
   return { ...resource, payload: { type_url: '', value } };
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { snapshotWith } from '#lib/restic/testing/fixtures';
 import type { Snapshot } from '#lib/restic/types';
-import { chooseState } from './target-state.ts';
+import { chooseState, refuseRelabelled } from './target-state.ts';
 
 /** The id of each is its position, which is also its time. */
 function history(...parts: readonly Partial<Snapshot>[]): Snapshot[] {
@@ -10,7 +10,7 @@ function history(...parts: readonly Partial<Snapshot>[]): Snapshot[] {
 }
 
 function chosen(snapshots: readonly Snapshot[], atMs?: number, backupId = ''): number {
-  return chooseState(snapshots, { url: '/mnt', atMs, backupId }).timeMs;
+  return chooseState(snapshots, { url: '/mnt', atMs, backupId }, 100).timeMs;
 }
 
 const volume = { volumeId: 'v1' };
@@ -35,6 +35,20 @@ describe('state in a backup target', () => {
     assert.equal(chosen(history({}, restored, restored)), 2);
     assert.equal(chosen(history({}, restored, { lineage: 'n3' })), 2);
     assert.equal(chosen(history({}, restored, {})), 2);
+  });
+
+  test('the newest is dated in the future → the user must choose', () => {
+    const snapshots = history({}, {}, { timeMs: 86_400_000 });
+    assert.throws(() => chosen(snapshots), /--id:\n {2}1abc .*\n {2}2abc/);
+    assert.equal(chosen(snapshots, 50), 1);
+  });
+
+  test('an old state, or that of another cluster, under new tags → refused', () => {
+    const head = { clusterId: 'c1', createdAt: new Date(3_000).toISOString(), shoal: '' };
+    refuseRelabelled(snapshotWith({ timeMs: 0 }), head);
+    for (const forged of [{ timeMs: 3_600_000 }, { clusterId: 'c2' }]) {
+      assert.throws(() => refuseRelabelled(snapshotWith(forged), head), /no leader has made it/);
+    }
   });
 
   test('two clusters, or a copy that runs beside its original → the user must choose', () => {

@@ -12,7 +12,7 @@ import { backupTargets, targetName } from '#proto/model/backups/targets';
 import { unlockKeyOf } from '#proto/model/unlock-key';
 import type { TargetRestoreRequest } from '#services/api/target-restore';
 import { backupOf } from './backup.ts';
-import { type Backup, openBackup } from './backup-file.ts';
+import { type Backup, type BackupHead, openBackup } from './backup-file.ts';
 
 export interface TargetStateDeps {
   readonly clock: Clock;
@@ -41,6 +41,8 @@ export function stateSaver(
     return repositories.uploadState(repository, { clusterId, hostname, timeMs, content }, signal);
   };
 }
+
+const otherState = 'choose another with --id ("restic snapshots --tag state" lists them)';
 
 function describe({ id, clusterId, lineage, hostname, timeMs }: Snapshot): string {
   const cluster = `${lineage === '' ? '' : 'a restored copy of '}cluster ${clusterId}`;
@@ -72,20 +74,29 @@ function candidatesIn(oldestFirst: readonly Snapshot[]): Snapshot[] {
   return current.map(({ last }) => last);
 }
 
+/** Clocks of machines differ by less, and a state is sealed sooner after its time was taken. */
+const clockSlackMs = 5 * 60_000;
+
+/** Either the clock of its cluster was ahead, or that of this machine is behind. */
+function newestIn(states: readonly Snapshot[], nowMs: number): Snapshot[] {
+  const past = states.filter(({ timeMs }) => timeMs <= nowMs + clockSlackMs);
+  return [...new Set([...candidatesIn(past), ...candidatesIn(states)])];
+}
+
 /** Throws `not_found`, or `failed_precondition` if several backups fit. */
 export function chooseState(
   oldestFirst: readonly Snapshot[],
   { url, atMs, backupId }: Pick<TargetRestoreRequest, 'url' | 'atMs' | 'backupId'>,
+  nowMs: number,
 ): Snapshot {
   const states = oldestFirst.filter(({ volumeId }) => volumeId === '');
   const [oldest] = states;
   if (oldest === undefined) {
     throw new ShoalError('not_found', `${url} has no backup of a cluster's state`);
   }
+  const wanted = states.filter(({ timeMs }) => timeMs <= (atMs ?? timeMs));
   const [chosen, ...others] =
-    backupId === ''
-      ? candidatesIn(states.filter(({ timeMs }) => timeMs <= (atMs ?? timeMs)))
-      : states.filter(({ id }) => id.startsWith(backupId));
+    backupId === '' ? newestIn(wanted, nowMs) : states.filter(({ id }) => id.startsWith(backupId));
   if (chosen === undefined) {
     const what = backupId === '' ? 'from that time or before' : `with the id ${backupId}`;
     const message = `${url} has no backup of a cluster's state ${what}; the oldest is ${describe(oldest)}`;
@@ -96,6 +107,17 @@ export function chooseState(
   throw new ShoalError('failed_precondition', `several backups fit; choose one with --id:${list}`);
 }
 
+/**
+ * A worker cannot seal a state, but it can store an old one again under other tags, and so bring
+ * back removed users and former secrets. Only the header of the file is authenticated.
+ */
+export function refuseRelabelled(snapshot: Snapshot, { clusterId, createdAt }: BackupHead): void {
+  const apartMs = Math.abs(snapshot.timeMs - Date.parse(createdAt));
+  if (clusterId === snapshot.clusterId && apartMs <= clockSlackMs) return;
+  const what = `backup ${describe(snapshot)}, holds the state of cluster ${clusterId} from ${createdAt}`;
+  throw new ShoalError('failed_precondition', `${what}: no leader has made it; ${otherState}`);
+}
+
 export interface FetchedState extends Backup {
   readonly snapshot: Snapshot;
   readonly warnings: readonly string[];
@@ -103,21 +125,24 @@ export interface FetchedState extends Backup {
 
 export async function fetchState(
   request: TargetRestoreRequest,
-  { repositories }: TargetStateDeps,
+  { clock, repositories }: TargetStateDeps,
   signal: AbortSignal,
 ): Promise<FetchedState> {
   if (repositories === undefined) throw missingRestic();
   const { url, password, credentials, passphrase } = request;
   const repository: Repository = { target: '', url, repositoryId: '', password, credentials };
-  const snapshot = chooseState(await repositories.list(repository, signal), request);
+  const snapshot = chooseState(await repositories.list(repository, signal), request, clock.now());
   const file = await repositories.downloadState(repository, snapshot.id, signal);
   try {
     const backup = await openBackup(file, passphrase || passwordOf(repository));
+    refuseRelabelled(snapshot, backup.head);
     return { ...backup, snapshot, warnings: warningsOf(backup.state, url) };
   } catch (error) {
-    if (!isShoalError(error) || !error.message.includes('the passphrase is not')) throw error;
-    const advice = 'give the password that the repository had then with --passphrase-file';
-    throw new ShoalError(error.code, `${error.message}: ${advice}`, { cause: error });
+    if (!isShoalError(error, 'invalid_argument')) throw error;
+    const former = 'give the password that the repository had then with --passphrase-file, or ';
+    const advice = `${error.message.includes('the passphrase is not') ? former : ''}${otherState}`;
+    const message = `backup ${shortId(snapshot.id)}: ${printable(error.message)}; ${advice}`;
+    throw new ShoalError(error.code, message, { cause: error });
   }
 }
 
