@@ -33,7 +33,10 @@ export class BackupKeeper {
   constructor(deps: BackupKeeperDeps) {
     this.#deps = deps;
     this.repositories = deps.repositories;
-    this.#schedules = new VolumeSchedules(deps);
+    this.#schedules = new VolumeSchedules(
+      deps,
+      (target) => this.#upkeeps.get(target)?.holdsBackups === true,
+    );
   }
 
   start(): void {
@@ -89,7 +92,11 @@ export class BackupKeeper {
       this.#ending = Promise.all([this.#ending, upkeep.stop()]);
     }
     for (const name of names.filter((each) => !this.#upkeeps.has(each))) {
-      const upkeep = new TargetUpkeep(name, { ...this.#deps, digests: () => this.#digestsNow() });
+      const upkeep = new TargetUpkeep(name, {
+        ...this.#deps,
+        digests: () => this.#digestsNow(),
+        onRelease: () => this.#schedules.wake(),
+      });
       this.#upkeeps.set(name, upkeep);
       upkeep.start();
     }

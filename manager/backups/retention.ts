@@ -1,5 +1,5 @@
 /** Decides which series of backups are thinned out, and when a repository is pruned. Pure. */
-import type { Keep } from '#lib/restic/types';
+import type { Keep, Snapshot } from '#lib/restic/types';
 import { aheadMsMax } from '#manager/cron/decide';
 import type { ReadTx } from '#manager/store/types';
 import { isReady } from '#manager/volumes/nodes';
@@ -50,4 +50,17 @@ export function pruneDueMs({ garbageSince, prunedAt }: BackupTarget, nowMs: numb
   if (garbageSince === undefined) return never;
   const lastMs = msOfTimestamp(prunedAt);
   return prunedAt === undefined || lastMs > nowMs + aheadMsMax ? nowMs : lastMs + dayMs;
+}
+
+/**
+ * restic counts backups from the latest time. Those that a wrong clock has dated after the newest
+ * must not use up the rules. Returns undefined if the repository lacks the newest.
+ */
+export function keepIn(own: readonly Snapshot[], series: KeptSeries): Keep | undefined {
+  const members = own.filter(({ volumeId }) => volumeId === series.volumeId);
+  const newest = members.find(({ id }) => id === series.newestId);
+  if (newest === undefined) return undefined;
+  const later = members.filter((one) => one !== newest && one.timeMs >= newest.timeMs).length;
+  const rules = Object.entries({ last: 1, ...series.keep });
+  return Object.fromEntries(rules.map(([rule, count]) => [rule, count + later]));
 }

@@ -45,7 +45,7 @@ export function retryMs({ policy, tracked }: ConfiguredVolume, attempts: Attempt
   const dueMs = msOfTimestamp(tracked.backupDueAt);
   const lateMs = msOfTimestamp(attempt.createdAt) - dueMs;
   const isOwed = lateMs >= 0 && msOfTimestamp(tracked.lastBackup?.time) < dueMs;
-  if (!isOwed || attempt.error.includes('user cancelled')) return never;
+  if (!isOwed || attempt.isCancelled) return never;
   // The user has agreed to a stop at the times of the schedule, and not all day long.
   if (policy.quiesce === 'stop' && lateMs >= retry.firstMs) return never;
   const delayMs = Math.min(Math.max(lateMs * retry.factor, retry.firstMs), retry.capMs);

@@ -1,5 +1,6 @@
 /** Turns the snapshots of restic into the backups that the API shows. */
 import type { Snapshot } from '#lib/restic/types';
+import type { ReadTx } from '#manager/store/types';
 import { Backup } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 
@@ -18,9 +19,9 @@ export function backupOf(snapshot: Snapshot, target: string): Backup {
   });
 }
 
-/** Like restic, messages show the first eight digits of an id. */
-export function shortId(id: string): string {
-  return id.slice(0, 8);
+/** The tag `cluster` of this swarm's snapshots. */
+export function clusterIdOf(view: ReadTx): string {
+  return view.cluster.all()[0]?.id ?? '';
 }
 
 /** In whole seconds, as `--at` takes it. */

@@ -1,5 +1,7 @@
 /** Says from the store alone how old the backups are, and which need attention. Pure. */
+import { seededRandom } from '#lib/random';
 import type { ReadTx } from '#manager/store/types';
+import { identify } from '#manager/volumes/identity';
 import { isReady } from '#manager/volumes/nodes';
 import {
   BackupStatus,
@@ -11,19 +13,17 @@ import {
 } from '#proto/gen/swarm';
 import { parseBackupPolicy } from '#proto/model/backups/policy';
 import { backupTargets } from '#proto/model/backups/targets';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
+import { timestampOfMs } from '#proto/model/time';
 import { refusalOf } from '#proto/model/validate/common';
 import { verbOf } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { type ConfiguredVolume, configuredVolumes, placeKey, serviceName } from './configured.ts';
 import { type Attempts, attemptsIn, busyPlaces, never, retryMs, scheduledMs } from './schedule.ts';
 import { timeText } from './snapshots.ts';
-import { dayMs, stateDeadlineMs } from './state.ts';
+import { stateDeadlineMs } from './state.ts';
 
 /** Covers a change of the leader, the restart of a node, and a backup that waits for its turn. */
 export const overdueAfterMs = 10 * 60_000;
-/** A prune is due daily, and waits while other work uses the target. */
-const pruneOverdueAfterMs = 7 * dayMs;
 
 interface Facts {
   readonly view: ReadTx;
@@ -53,16 +53,13 @@ export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
 }
 
 function targetWarning(target: BackupTarget, nowMs: number): string {
-  const { stateError, pruneError, garbageSince } = target;
+  const { stateError, pruneError } = target;
   if (stateError !== '') return `the last backup of the cluster's state failed: ${stateError}`;
   const dueMs = stateDeadlineMs(target);
   if (nowMs > dueMs + overdueAfterMs) {
     return `the backup of the cluster's state is overdue since ${timeText(dueMs)}`;
   }
-  if (pruneError !== '') return `old backups cannot be removed: ${pruneError}`;
-  const garbageMs = garbageSince === undefined ? never : msOfTimestamp(garbageSince);
-  if (nowMs <= garbageMs + pruneOverdueAfterMs) return '';
-  return `no prune has ended since ${timeText(garbageMs)}, because backups use the target all the time: leave a gap in their schedules`;
+  return pruneError && `old backups cannot be removed: ${pruneError}`;
 }
 
 function failureOf(record: TrackedVolume | undefined): string | undefined {
@@ -86,6 +83,7 @@ function configuredStatus(facts: Facts, volume: ConfiguredVolume): VolumeBackupS
     nextAt: nextMs === never ? undefined : timestampOfMs(nextMs),
     warning:
       settingsProblem(facts.view, volume) ??
+      identityProblem(facts, volume) ??
       failureOf(tracked) ??
       delayOf(facts, volume) ??
       disagreementOf(volume) ??
@@ -102,6 +100,16 @@ function settingsProblem(view: ReadTx, volume: ConfiguredVolume): string | undef
   if (backupTargets.get(view, target) !== undefined) return undefined;
   const lack = target ? `backup target ${target} does not exist` : 'the swarm has no backup target';
   return `${lack}: create it with "shoal backup target create"`;
+}
+
+/** A volume that gets no record is never due, so it would never be overdue either. */
+function identityProblem({ view, nowMs }: Facts, volume: ConfiguredVolume): string | undefined {
+  const node = view.node.get(volume.nodeId);
+  if (volume.tracked !== undefined || node === undefined) return undefined;
+  // The id of the record that it would get is not used.
+  const moment = { nowMs, random: seededRandom(0) };
+  const [refusal] = refusalOf(() => identify(view, node, volume.name, moment));
+  return refusal && `no backup can be made: ${refusal.message}`;
 }
 
 function delayOf({ view, nowMs, busy }: Facts, volume: ConfiguredVolume): string | undefined {

@@ -142,3 +142,78 @@ test('retention: only one volume of a task was uploaded → the last complete ba
     await site.backUp('db');
     assert.equal(site.snapshots('db').length, 1);
   }));
+
+test('retention: a clock was ahead → its backups displace none of the present', () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget();
+    await site.deploy('db', { db: { keep: 'last=2' } });
+    site.clock.jump(8_760 * hourMs);
+    for (const _ of [1, 2]) await site.backUp('db');
+    site.clock.jump(-8_760 * hourMs);
+    for (const _ of [1, 2, 3]) await site.backUp('db');
+    const past = site.snapshots('db').filter(({ timeMs }) => timeMs <= site.clock.now());
+    assert.deepEqual([past.length, past.at(-1)?.id], [2, site.status('db').volume?.lastBackup?.id]);
+  }));
+
+test('retention: backups follow each other without a gap → they wait for it once a day', () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget({ keep: 'all' });
+    await site.deploy('a', { a: { schedule: '0 */2 * * *', keep: 'last=1' } });
+    await site.deploy('b', { b: { schedule: '0 1-23/2 * * *', keep: 'last=1' } });
+    await site.pass(hourMs);
+    for (let hour = 0; hour < 26; hour++) {
+      await site.pass(hourMs);
+      await site.finish('', Infinity, site.open.slice(0, 1));
+    }
+    assert.ok(site.snapshots('a').length <= 2, `${site.snapshots('a').length} are left`);
+    assert.deepEqual([count(site, 'prune'), site.targetWarning], [1, '']);
+    await site.pass(hourMs);
+    assert.notDeepEqual(site.open, []);
+  }));
+
+test('retention: one upload takes days → others wait an hour a day, and a warning', () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget({ keep: 'all' });
+    await site.deploy('large', { large: {} });
+    await site.deploy('db', { db: { schedule: '@hourly', keep: 'last=1' } });
+    const [large] = await site.run('large');
+    const others = () => site.open.filter(({ id }) => id !== large?.id);
+    const skipped: number[] = [];
+    for (let hour = 1; hour <= 27; hour++) {
+      await site.pass(hourMs);
+      if (others().length === 0) skipped.push(hour);
+      await site.finish('', Infinity, others());
+    }
+    assert.deepEqual(skipped, [25]);
+    assert.match(site.targetWarning, /old backups cannot be removed: .*without a gap/);
+    await site.finish();
+    assert.deepEqual([site.snapshots('db').length, site.targetWarning], [1, '']);
+  }));
+
+test('prune: under way → a scheduled backup begins when it has ended', () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget({ keep: 'all' });
+    await site.deploy('db', { db: { schedule: '@hourly', keep: 'last=1' } });
+    const end = deferred<void>();
+    site.onCall = (call, _, signal) =>
+      call === 'prune' ? abortable(end.promise, signal) : undefined;
+    for (const _ of [1, 2]) await site.backUp('db');
+    await site.pass(2 * hourMs);
+    assert.deepEqual(site.open, []);
+    end.resolve();
+    await settle();
+    assert.equal(site.open.length, 1);
+  }));
+
+test('retention: the repository had backups of this cluster before its target → they stay', () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget();
+    await site.pass(minuteMs);
+    await site.control.removeBackupTarget({ name: 'far' }, context);
+    const { warnings } = await site.addTarget({ keep: 'last=1' });
+    assert.match(warnings.join(), /has earlier backups of this swarm/);
+    await site.pass(minuteMs);
+    await site.run('');
+    await site.pass(minuteMs);
+    assert.equal(site.snapshots('').length, 2);
+  }));

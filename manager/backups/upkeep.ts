@@ -6,6 +6,7 @@ import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { shortId } from '#lib/restic/problems';
 import type { BackUpState, Repositories } from '#lib/restic/types';
 import { withEither } from '#lib/signal';
 import { lookMs } from '#manager/cron/decide';
@@ -18,12 +19,13 @@ import {
   putTarget,
   requireTarget,
 } from '#proto/model/backups/targets';
+import { deepEqual } from '#proto/model/equal';
 import { timestampOfMs } from '#proto/model/time';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
-import { type KeptSeries, pruneDueMs, seriesToThin } from './retention.ts';
+import { type KeptSeries, keepIn, pruneDueMs, seriesToThin } from './retention.ts';
 import { never } from './schedule.ts';
-import { backupOf, shortId } from './snapshots.ts';
-import { type Digests, stateDueMs } from './state.ts';
+import { backupOf, clusterIdOf } from './snapshots.ts';
+import { type Digests, dayMs, stateDueMs } from './state.ts';
 
 export interface UpkeepDeps {
   readonly store: Store;
@@ -33,7 +35,16 @@ export interface UpkeepDeps {
   readonly backUpState: BackUpState;
   /** Of the committed state. */
   readonly digests: () => Digests;
+  /** Called when `holdsBackups` may have become false. */
+  readonly onRelease: () => void;
 }
+
+/** If backups leave no gap for this long, the scheduled ones wait so that one arises. */
+const gapWaitMsMax = dayMs;
+/** New backups matter more than the removal of old ones, and one upload may take days. */
+const holdMsMax = 3_600_000;
+const noGap =
+  'operations have used the target for a day without a gap: wait for the long ones, or back up less often';
 
 const retry = { firstMs: 60_000, factor: 4, capMs: 3_600_000 } as const;
 
@@ -66,6 +77,7 @@ class Retries {
 /** A `forget` or `prune`, which needs the repository for itself. */
 interface Cleaning {
   readonly abort: AbortController;
+  readonly isPrune: boolean;
   readonly ended: Promise<unknown>;
 }
 
@@ -78,6 +90,8 @@ export class TargetUpkeep extends ReconcileLoop {
   readonly #thinned = new Map<string, string>();
   readonly #stopped = new AbortController();
   #cleaning: Cleaning | undefined;
+  /** On the monotonic clock: since when some cleaning has been due. */
+  #waitingSinceMs: number | undefined;
   #stateTurn: Promise<unknown> = Promise.resolve();
 
   constructor(name: string, deps: UpkeepDeps) {
@@ -106,6 +120,11 @@ export class TargetUpkeep extends ReconcileLoop {
     this.#stateRetries.reset();
     this.#cleaningRetries.reset();
     this.wake();
+  }
+
+  /** Whether scheduled backups wait. One that began would keep its copy until a prune has ended. */
+  get holdsBackups(): boolean {
+    return this.#cleaning?.isPrune === true || this.#waitedMs() >= gapWaitMsMax;
   }
 
   /**
@@ -158,7 +177,7 @@ export class TargetUpkeep extends ReconcileLoop {
         if (!isShoalError(error)) throw error;
       });
     }
-    if (this.#cleaningRetries.mayTry && (await this.#clean(signal))) return clock.now();
+    if (await this.#clean(signal)) return clock.now();
     return Math.min(this.#stateDueMs(), clock.now() + lookMs);
   }
 
@@ -183,20 +202,37 @@ export class TargetUpkeep extends ReconcileLoop {
     }
   }
 
-  /** Does one step of retention or pruning. Returns whether there may be more to do at once. */
-  async #clean(signal: AbortSignal): Promise<boolean> {
-    const { store, clock, log } = this.#deps;
-    const target = this.#target();
-    if (target === undefined || this.#hasOperation()) return false;
-    const series = seriesToThin(store.view, target).find(
+  #unthinned(target: BackupTarget): KeptSeries[] {
+    return seriesToThin(this.#deps.store.view, target).filter(
       ({ volumeId, newestId }) => this.#thinned.get(volumeId) !== newestId,
     );
-    if (series === undefined && pruneDueMs(target, clock.now()) > clock.now()) return false;
+  }
+
+  /** Does retention, or else a prune. Returns whether there may be more to do at once. */
+  async #clean(signal: AbortSignal): Promise<boolean> {
+    const { clock, log } = this.#deps;
+    const target = this.#target();
+    if (target === undefined) return false;
+    const thins = this.#unthinned(target).length > 0;
+    if (
+      !this.#cleaningRetries.mayTry ||
+      (!thins && pruneDueMs(target, clock.now()) > clock.now())
+    ) {
+      this.#stopWaiting();
+      return false;
+    }
+    this.#waitingSinceMs ??= clock.monotonic();
+    if (this.#hasOperation()) {
+      if (this.#waitedMs() < gapWaitMsMax + holdMsMax) return false;
+      this.#stopWaiting();
+      await this.#change(target, { pruneError: noGap });
+      return false;
+    }
     const abort = new AbortController();
     const work = withEither([signal, abort.signal], (either) =>
-      series ? this.#forget(target, series, either) : this.#prune(target, either),
+      thins ? this.#thin(target, either) : this.#prune(target, either),
     );
-    this.#cleaning = { abort, ended: work.catch(() => undefined) };
+    this.#cleaning = { abort, isPrune: !thins, ended: work.catch(() => undefined) };
     try {
       await work;
       return true;
@@ -204,21 +240,55 @@ export class TargetUpkeep extends ReconcileLoop {
       if (signal.aborted || abort.signal.aborted) return false;
       const reason = explain(error);
       this.#cleaningRetries.failed();
+      this.#stopWaiting();
       log.warn('cannot remove old backups', { target: this.#name, reason });
       await this.#change(target, { pruneError: reason });
       return false;
     } finally {
       this.#cleaning = undefined;
+      if (!thins) this.#deps.onRelease();
+    }
+  }
+
+  #waitedMs(): number {
+    const nowMs = this.#deps.clock.monotonic();
+    return nowMs - (this.#waitingSinceMs ?? nowMs);
+  }
+
+  #stopWaiting(): void {
+    const wasHolding = this.holdsBackups;
+    this.#waitingSinceMs = undefined;
+    if (wasHolding) this.#deps.onRelease();
+  }
+
+  /** Thins out one series after the other, until an operation needs the repository. */
+  async #thin(target: BackupTarget, signal: AbortSignal): Promise<void> {
+    const { store, log, repositories } = this.#deps;
+    const due = this.#unthinned(target);
+    const own = (await repositories.list(accessTo(store.view, target), signal)).filter(
+      ({ clusterId, lineage }) =>
+        clusterId === clusterIdOf(store.view) && lineage === target.lineage,
+    );
+    for (const series of due) {
+      const present = this.#target();
+      if (present === undefined || this.#hasOperation()) return;
+      // Its settings or its node may have changed meanwhile.
+      if (!this.#unthinned(present).some((one) => deepEqual(one, series))) continue;
+      const { volumeId, newestId } = series;
+      const keep = keepIn(own, series);
+      if (keep !== undefined) await this.#forget(present, { ...series, keep }, signal);
+      else
+        log.warn('a target lacks the last backup', { target: this.#name, id: shortId(newestId) });
+      this.#thinned.set(volumeId, newestId);
     }
   }
 
   async #forget(target: BackupTarget, series: KeptSeries, signal: AbortSignal): Promise<void> {
     const { store, clock, log, repositories } = this.#deps;
-    const { volumeId, newestId, keep } = series;
+    const { volumeId, keep } = series;
     const access = accessTo(store.view, target);
-    const clusterId = this.#clusterId();
+    const clusterId = clusterIdOf(store.view);
     const removed = await repositories.forget(access, { clusterId, volumeId, keep }, signal);
-    this.#thinned.set(volumeId, newestId);
     if (removed.length > 0) {
       log.info('removed old backups', { target: this.#name, volumeId, count: removed.length });
     }
@@ -232,15 +302,11 @@ export class TargetUpkeep extends ReconcileLoop {
 
   async #prune(target: BackupTarget, signal: AbortSignal): Promise<void> {
     const { store, clock, log, repositories } = this.#deps;
-    await repositories.prune(accessTo(store.view, target), this.#clusterId(), signal);
+    await repositories.prune(accessTo(store.view, target), clusterIdOf(store.view), signal);
     log.info('pruned a backup target', { target: this.#name });
     this.#cleaningRetries.reset();
     const prunedAt = timestampOfMs(clock.now());
     await this.#change(target, { prunedAt, garbageSince: undefined, pruneError: '' });
-  }
-
-  #clusterId(): string {
-    return this.#deps.store.view.cluster.all()[0]?.id ?? '';
   }
 
   /** Stores a result, unless the target has been removed or has got another repository. */

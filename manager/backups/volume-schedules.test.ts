@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { Task, TaskState, VolumeSupport } from '#proto/gen/swarm';
+import { putRecord } from '#manager/scheduler/volumes/records';
+import {
+  NodeVolume,
+  ReplicaVolumes,
+  Task,
+  TaskState,
+  VolumePlace,
+  VolumeSupport,
+} from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
 import { volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
 import { BackupSite, hourMs, minuteMs } from './testing/site.ts';
@@ -82,7 +90,7 @@ async function minutesOfAttempts(site: BackupSite, error: string): Promise<numbe
 for (const [situation, quiesce, error, minutes] of [
   ['a failure → retries, ever more slowly', 'pause', 'no answer', [0, 1, 4, 16]],
   ['a failure after a stop → one retry', 'stop', 'no answer', [0, 1]],
-  ['cancelled → no retry', 'pause', 'a user cancelled it', [0]],
+  ['a failure that reads like a cancel → retries', 'pause', 'sh: user cancelled', [0, 1, 4, 16]],
 ] as const) {
   withTarget(situation, async (site) => {
     await site.deploy('db', { db: { schedule: '@daily', quiesce } });
@@ -90,6 +98,29 @@ for (const [situation, quiesce, error, minutes] of [
     assert.equal(site.status('db').warning, `the last backup failed: ${error}`);
   });
 }
+
+withTarget('cancelled → no retry', async (site) => {
+  await site.deploy('db', { db: hourly });
+  await site.pass(hourMs);
+  await site.cancel();
+  await site.pass(59 * minuteMs);
+  assert.deepEqual(site.open, []);
+});
+
+withTarget('the node has only a copy of the volume of another → a warning', async (site) => {
+  await site.deploy('old', { db: {} });
+  await site.backUp('db');
+  const trackedId = site.status('db').volume?.id ?? '';
+  const copy = NodeVolume.create({ name: 'db', nodeBound: true, trackedId, generation: 1 });
+  await site.describe('w2', { volumes: [copy] });
+  await site.deploy('new', { db: hourly }, []);
+  const places = [VolumePlace.create({ name: 'db', nodeId: 'w2', hostname: 'w2' })];
+  const record = ReplicaVolumes.create({ serviceName: 'new', replica: '1', places });
+  await site.store.update((tx) => putRecord(tx, record));
+  await site.pass(2 * hourMs);
+  assert.deepEqual(site.open, []);
+  assert.match(site.status('db').warning, /is a copy of the one that node w1 owns/);
+});
 
 withTarget('the second volume of a task fails → both are tried again', async (site) => {
   await site.deploy('db', { db: hourly, wal: hourly });

@@ -6,7 +6,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { lookMs } from '#manager/cron/decide';
-import type { Change, Store, WriteTx } from '#manager/store/types';
+import type { Change, ReadTx, Store, WriteTx } from '#manager/store/types';
 import { beginBackup, type Moment } from '#manager/volumes/begin';
 import { endOperation } from '#manager/volumes/end';
 import { track } from '#manager/volumes/identity';
@@ -24,7 +24,14 @@ import {
   hasBackupSettings,
   methodOf,
 } from './configured.ts';
-import { type Attempts, attemptsIn, type DueGroup, never, planBackups } from './schedule.ts';
+import {
+  type Attempts,
+  attemptsIn,
+  type DueGroup,
+  never,
+  planBackups,
+  type SchedulePlan,
+} from './schedule.ts';
 
 /** The rest is left for the moves and restores that people ask for. */
 const scheduledOperationsMax = openOperationsMax / 2;
@@ -42,11 +49,13 @@ const watchedKinds = [replicaVolumesKind, trackedVolumes.kind, volumeOperations.
 
 export class VolumeSchedules extends ReconcileLoop {
   readonly #deps: VolumeSchedulesDeps;
+  readonly #mustWait: (target: string) => boolean;
   #attempts: Attempts = new Map();
   /** Whether a service has backup settings. If none has, only a service can wake the loop. */
   #isNeeded = false;
 
-  constructor(deps: VolumeSchedulesDeps) {
+  /** Wake the loop when `mustWait` no longer holds for a target. */
+  constructor(deps: VolumeSchedulesDeps, mustWait: (target: string) => boolean) {
     super({
       ...deps,
       round: () => this.#round(),
@@ -56,6 +65,7 @@ export class VolumeSchedules extends ReconcileLoop {
         }),
     });
     this.#deps = deps;
+    this.#mustWait = mustWait;
   }
 
   #matters(change: Change): boolean {
@@ -75,7 +85,7 @@ export class VolumeSchedules extends ReconcileLoop {
     const configured = configuredVolumes(view);
     const ids = new Set(configured.map(({ tracked }) => tracked?.id));
     this.#attempts = new Map([...attemptsIn(view, this.#attempts)].filter(([id]) => ids.has(id)));
-    const plan = planBackups(view, configured, this.#attempts, clock.now());
+    const plan = this.#plan(view, configured, clock.now());
     if (plan.starting.length + plan.due.length > 0) {
       // Decides again on the newest proposed state. The commit wakes the loop for the rest.
       await store.update((tx) => this.#write(tx, { nowMs: clock.now(), random }));
@@ -83,9 +93,14 @@ export class VolumeSchedules extends ReconcileLoop {
     return Math.min(plan.wakeAtMs, clock.now() + lookMs);
   }
 
+  #plan(view: ReadTx, configured: readonly ConfiguredVolume[], nowMs: number): SchedulePlan {
+    const plan = planBackups(view, configured, attemptsIn(view, this.#attempts), nowMs);
+    const due = plan.due.filter(({ volumes }) => !this.#mustWait(volumes[0]?.target ?? ''));
+    return { ...plan, due };
+  }
+
   #write(tx: WriteTx, moment: Moment): void {
-    const attempts = attemptsIn(tx, this.#attempts);
-    const { starting, due } = planBackups(tx, configuredVolumes(tx), attempts, moment.nowMs);
+    const { starting, due } = this.#plan(tx, configuredVolumes(tx), moment.nowMs);
     let written = 0;
     for (const group of due) {
       if (written >= volumesPerTransactionMax) return;

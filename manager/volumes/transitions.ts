@@ -96,12 +96,13 @@ export function cancelOperation(
     new ShoalError('failed_precondition', `cannot cancel the ${subject}: ${why}`);
   if (!isOpen(operation)) throw refuse('it has ended');
   const error = 'a user cancelled it';
+  const cancelled = { ...operation, isCancelled: true };
   if (phase === COMMITTED) {
     const isStuck = kind === MOVE && isLost(tx.node.get(toNodeId));
     if (!isStuck || tx.node.get(fromNodeId) === undefined) {
       throw refuse(`node ${toHostname} is the owner already`);
     }
-    abortCommitted(tx, operation, error);
-  } else if (phase !== ABORTING) fail(tx, operation, error, nowMs);
+    abortCommitted(tx, cancelled, error);
+  } else if (phase !== ABORTING) fail(tx, cancelled, error, nowMs);
   return volumeOperations.get(tx, id) ?? operation;
 }

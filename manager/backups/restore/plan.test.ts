@@ -4,8 +4,9 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { context } from '#manager/control/testing/fixture';
 import { NodeVolume, RestoreBackupRequest } from '#proto/gen/swarm';
+import { putTarget } from '#proto/model/backups/targets';
 import { timestampOfMs } from '#proto/model/time';
-import { BackupSite, minuteMs } from '../testing/site.ts';
+import { BackupSite, hourMs, minuteMs } from '../testing/site.ts';
 
 const daily = { schedule: '@daily', keep: 'all' };
 const isRecovery = true;
@@ -16,13 +17,13 @@ async function plan(site: BackupSite, init: Partial<RestoreBackupRequest> = {}):
   const { version } = site.store;
   const describe = async (one: RestoreBackupRequest) => {
     const { operation, message } = await site.control.restoreBackup(one, context);
-    const { fromNodeId, toNodeId, volumes, target } = must(operation, 'there is a plan');
+    const { fromNodeId, toNodeId, volumes } = must(operation, 'there is a plan');
     const chosen = volumes.map(({ name, backup }) => {
-      const at = site.snapshots(name, target).findIndex(({ id }) => id === backup?.id);
+      const at = site.snapshots(name, backup?.target).findIndex(({ id }) => id === backup?.id);
       return `${name}=${at < 0 ? 'none' : at + 1}`;
     });
     const backupId = volumes.find(({ name }) => name === one.volumeName)?.backup?.id ?? '';
-    const exact = { ...one, backupId, target, fromNode: fromNodeId, toNode: toNodeId };
+    const exact = { ...one, backupId, fromNode: fromNodeId, toNode: toNodeId };
     return { text: `${fromNodeId}>${toNodeId} ${chosen.join(' ')}`, message, exact };
   };
   const { text, message, exact } = await describe(request);
@@ -174,7 +175,7 @@ withTarget('recovery: the store knows nothing → any node, with the group', asy
       clusterId: 'x',
     });
   }
-  assert.equal(await plan(site, { isRecovery }), '>w1 db=1 wal=1');
+  assert.match(await plan(site, { isRecovery }), /^>w1 db=1 wal=1 Another swarm \(x\) has made/);
   assert.match(await plan(site), /^w1>w1 db=1 /);
 });
 
@@ -183,5 +184,62 @@ withTarget('recovery: a rehearsal has added backups → they do not count', asyn
   await site.backUp('db');
   await site.upload('far', { volumeId: site.status('db').volume?.id ?? '', lineage: 'rehearsal' });
   await site.setState('w1', 'DOWN');
-  assert.equal(await plan(site, { isRecovery }), 'w1>w2 db=1');
+  const passedOver = /^w1>w2 db=1 The newer backup .* another copy of this swarm has made it/;
+  assert.match(await plan(site, { isRecovery }), passedOver);
+  const restored = { ...site.target(), lineage: 'real', formerLineages: [''] };
+  await site.store.update((tx) => putTarget(tx, restored));
+  assert.match(await plan(site, { isRecovery }), passedOver);
+});
+
+withTarget('recovery: another swarm was restored once → its newest backup', async (site) => {
+  for (const lineage of ['', 'second']) {
+    await site.upload('far', { clusterId: 'x', lineage });
+    await site.pass(minuteMs);
+  }
+  assert.match(await plan(site, { isRecovery }), /^>w1 db=2 /);
+});
+
+withTarget('restore: a clock was ahead → the backup that was made last', async (site) => {
+  await site.deploy('db', { db: { keep: 'all' } });
+  await site.backUp('db');
+  site.clock.jump(8_760 * hourMs);
+  await site.backUp('db');
+  site.clock.jump(-8_760 * hourMs);
+  assert.equal(await plan(site), 'w1>w1 db=2');
+  await site.backUp('db');
+  assert.match(await plan(site), /^w1>w1 db=2 The newer backup .* is dated in the future/);
+});
+
+withTarget(
+  'restore: a failed upload has left a snapshot → only if there is no other',
+  async (site) => {
+    await site.deploy('db', { db: { keep: 'all' } });
+    const fail = async (): Promise<void> => {
+      const [operation] = await site.run('db');
+      const volumeId = operation?.volumes[0]?.id ?? '';
+      await site.upload('far', { volumeId, operationId: operation?.id ?? '' });
+      await site.finish('a file cannot be read');
+      await site.pass(minuteMs);
+    };
+    await fail();
+    assert.match(await plan(site), /^w1>w1 db=1 Be careful .* may lack files/);
+    await site.backUp('db');
+    await fail();
+    assert.match(await plan(site), /^w1>w1 db=2 The newer backup .* may lack files/);
+  },
+);
+
+withTarget('restore: a worker has added a snapshot → a note', async (site) => {
+  await site.deploy('db', { db: daily });
+  await site.backUp('db');
+  await site.upload('far', { volumeId: site.status('db').volume?.id ?? '' });
+  assert.match(await plan(site), /^w1>w1 db=2 The managers have no record of the backup/);
+});
+
+withTarget('recovery: the volumes of a task have two targets → both', async (site) => {
+  await site.addTarget({ name: 'near' });
+  await site.deploy('db', { db: { target: 'far' }, wal: { target: 'near' } });
+  for (const name of ['db', 'wal']) await site.backUp(name);
+  await site.setState('w1', 'DOWN');
+  assert.equal(await plan(site, { isRecovery, allowsEmpty: true }), 'w1>w2 db=1 wal=1');
 });

@@ -1,7 +1,6 @@
 /** Turns a request for a restore or a recovery into volumes, their backups and nodes. Pure. */
 import { chooseDestination } from '#manager/scheduler/volumes/destination';
 import { serviceVolumes, volumeGroup } from '#manager/scheduler/volumes/inventory';
-import type { ReadTx } from '#manager/store/types';
 import type { RestoredVolume, RestoreRequest } from '#manager/volumes/begin';
 import { hostnameOf, isLost, volumesText } from '#manager/volumes/nodes';
 import type { Node, RestoreBackupRequest } from '#proto/gen/swarm';
@@ -10,7 +9,8 @@ import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { findNode, type Place, placesOf, requireNode } from '../places.ts';
 import { backupOf } from '../snapshots.ts';
-import { ambiguous, backupsUpTo, candidatesFor, type Found, seriesNamed } from './series.ts';
+import { cautionAbout, type Found, isUnfinished } from './doubts.ts';
+import { ambiguous, backupsUpTo, candidatesFor, type Listing, seriesNamed } from './series.ts';
 import { atMsOf, chooseSource, type RestoreFacts, refusal, type Source } from './source.ts';
 
 export interface RestorePlan {
@@ -20,15 +20,16 @@ export interface RestorePlan {
 }
 
 /** Throws an error that says what the user has to decide or do first. */
-export function planRestore(
-  view: ReadTx,
-  request: RestoreBackupRequest,
-  found: readonly Found[],
-): RestorePlan {
-  const facts: RestoreFacts = { view, request, found, inventory: serviceVolumes(view) };
+export function planRestore(listing: Listing, request: RestoreBackupRequest): RestorePlan {
+  const { view, found } = listing;
+  const facts: RestoreFacts = { ...listing, request, inventory: serviceVolumes(view) };
   const source = chooseSource(facts);
   const plan = request.isRecovery ? planRecovery(facts, source) : planReturn(facts, source);
-  return { ...plan, notes: [...source.notes, ...plan.notes] };
+  const cautions = plan.request.volumes.flatMap(({ backup }) => {
+    const chosen = found.find(({ id, target }) => id === backup?.id && target === backup.target);
+    return (chosen && cautionAbout(view, chosen)) ?? [];
+  });
+  return { ...plan, notes: [...source.notes, ...cautions, ...plan.notes] };
 }
 
 function restored(name: string, backup: Found | undefined): RestoredVolume {
@@ -36,10 +37,12 @@ function restored(name: string, backup: Found | undefined): RestoredVolume {
 }
 
 /** The backups that one operation has made together with this one. */
-function madeWith({ found }: RestoreFacts, backup: Found): readonly Found[] {
+function madeWith({ view, found }: RestoreFacts, backup: Found): readonly Found[] {
   const { operationId, target, volumeName } = backup;
   if (operationId === '') return [];
-  const together = found.filter((one) => one.operationId === operationId && one.target === target);
+  const together = found.filter(
+    (one) => one.operationId === operationId && one.target === target && !isUnfinished(view, one),
+  );
   const byName = new Map(together.map((one) => [one.volumeName, one]));
   return [...byName.values()].filter((one) => one.volumeName !== volumeName);
 }
@@ -170,12 +173,12 @@ function recoveredVolumes(
 
 /** The backup of another volume of the same tasks that fits the chosen one best. */
 function backupOfMate(facts: RestoreFacts, source: Source, name: string): Found | undefined {
-  const { view, request, found, inventory } = facts;
+  const { view, request, inventory } = facts;
   const together = madeWith(facts, source.backup).find(({ volumeName }) => volumeName === name);
   if (together !== undefined) return together;
   const places = placesOf(view, name, inventory);
   const place = places.find(({ nodeId }: Place) => nodeId === source.place?.nodeId);
-  const candidates = candidatesFor(view, seriesNamed(view, found, name), place, places);
+  const candidates = candidatesFor(view, seriesNamed(facts, name), place, places);
   const [series, second] = candidates;
   if (second !== undefined) throw ambiguous(name, candidates);
   return series && backupsUpTo(series, atMsOf(request)).at(-1);

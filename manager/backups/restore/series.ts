@@ -4,16 +4,12 @@
  */
 import { groupBy } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
-import type { Snapshot } from '#lib/restic/types';
+import { shortId } from '#lib/restic/problems';
 import type { ReadTx } from '#manager/store/types';
-import { backupTargets } from '#proto/model/backups/targets';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import type { Place } from '../places.ts';
-import { shortId, timeText } from '../snapshots.ts';
-
-export interface Found extends Snapshot {
-  readonly target: string;
-}
+import { clusterIdOf, timeText } from '../snapshots.ts';
+import { type Doubted, doubtsAbout, type Found } from './doubts.ts';
 
 /** The backups of one volume, whichever nodes it has been on. */
 export interface Series {
@@ -21,6 +17,7 @@ export interface Series {
   /** Oldest first. */
   readonly backups: readonly Found[];
   readonly newest: Found;
+  readonly passedOver: readonly Doubted[];
 }
 
 /** How many series an error names. */
@@ -28,24 +25,24 @@ const listedMax = 5;
 /** As in restic. */
 const idPrefixLengthMin = 4;
 
-/**
- * A cluster that was restored as a rehearsal has the volume ids of its original, and both may go on
- * making backups. Each counts the other's only up to its own first one.
- */
-function ownHistory(view: ReadTx, backups: readonly Found[]): readonly Found[] {
-  const isOwn = ({ target, lineage }: Found): boolean =>
-    lineage === backupTargets.get(view, target)?.lineage;
-  const first = backups.findIndex(isOwn);
-  return first < 0 ? backups : backups.filter((backup, at) => at < first || isOwn(backup));
+export interface Listing {
+  readonly view: ReadTx;
+  /** All snapshots of the targets in question. */
+  readonly found: readonly Found[];
+  readonly nowMs: number;
 }
 
-export function seriesNamed(view: ReadTx, found: readonly Found[], name: string): Series[] {
+export function seriesNamed({ view, found, nowMs }: Listing, name: string): Series[] {
   const named = found.filter(({ volumeName }) => volumeName === name);
   named.sort((a, b) => a.timeMs - b.timeMs);
   return [...groupBy(named, ({ volumeId }) => volumeId)].flatMap(([volumeId, all]) => {
-    const backups = ownHistory(view, all);
+    const doubts = doubtsAbout(view, all, nowMs);
+    // A doubtful backup is better than none.
+    const passedOver = doubts.length < all.length ? doubts : [];
+    const doubted = new Set(passedOver.map(({ backup }) => backup));
+    const backups = all.filter((backup) => !doubted.has(backup));
     const newest = backups.at(-1);
-    return newest === undefined ? [] : [{ volumeId, backups, newest }];
+    return newest === undefined ? [] : [{ volumeId, backups, newest, passedOver }];
   });
 }
 
@@ -85,7 +82,7 @@ export function candidatesFor(
     );
     return [own, ...later];
   }
-  const clusterId = view.cluster.all()[0]?.id;
+  const clusterId = clusterIdOf(view);
   const ofCluster = preferring(unowned, ({ newest }) => newest.clusterId === clusterId);
   return preferring(ofCluster, ({ backups }) =>
     backups.some(({ hostname }) => hostname === place?.hostname),
@@ -126,6 +123,10 @@ export function backupWithId(found: readonly Found[], name: string, prefix: stri
 }
 
 /** Times are shown in whole seconds, so a time that was copied from a list finds its backup. */
+export function isUpTo({ timeMs }: Found, atMs: number | undefined): boolean {
+  return atMs === undefined || timeMs - (timeMs % 1000) <= atMs;
+}
+
 export function backupsUpTo({ backups }: Series, atMs: number | undefined): readonly Found[] {
-  return backups.filter(({ timeMs }) => atMs === undefined || timeMs - (timeMs % 1000) <= atMs);
+  return backups.filter((backup) => isUpTo(backup, atMs));
 }

@@ -1,28 +1,27 @@
 /** Chooses the volume that a restore or recovery is about, and its backup. Pure. */
 import { ShoalError } from '#lib/errors';
+import { shortId } from '#lib/restic/problems';
 import type { ServiceVolume } from '#manager/scheduler/volumes/inventory';
-import type { ReadTx } from '#manager/store/types';
 import { hostnameOf, isLost } from '#manager/volumes/nodes';
 import type { RestoreBackupRequest } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
 import { belongTogether, configuredVolumes } from '../configured.ts';
 import { findNode, isCalled, type Place, placesOf } from '../places.ts';
 import { timeText } from '../snapshots.ts';
+import { type Found, isUnfinished } from './doubts.ts';
 import {
   ambiguous,
   backupsUpTo,
   backupWithId,
   candidatesFor,
-  type Found,
+  isUpTo,
+  type Listing,
   type Series,
   seriesNamed,
 } from './series.ts';
 
-export interface RestoreFacts {
-  readonly view: ReadTx;
+export interface RestoreFacts extends Listing {
   readonly request: RestoreBackupRequest;
-  /** All snapshots of the targets in question. */
-  readonly found: readonly Found[];
   readonly inventory: readonly ServiceVolume[];
 }
 
@@ -47,7 +46,7 @@ export function atMsOf({ at }: RestoreBackupRequest): number | undefined {
 export function chooseSource(facts: RestoreFacts): Source {
   const { view, request, found, inventory } = facts;
   const { volumeName: name, backupId } = request;
-  const all = seriesNamed(view, found, name);
+  const all = seriesNamed(facts, name);
   const named = backupId === '' ? undefined : backupWithId(found, name, backupId);
   if (all.length === 0) {
     const where = request.target ? `backup target ${request.target} has no` : 'no target has a';
@@ -163,11 +162,18 @@ function newestOf(
     throw refusal(facts, why);
   }
   const partners = partnersOf(facts, backups, place);
-  const parts = new Set(facts.found.map((one) => `${one.operationId} ${one.volumeName}`));
+  const whole = facts.found.filter((one) => !isUnfinished(facts.view, one));
+  const parts = new Set(whole.map((one) => `${one.operationId} ${one.volumeName}`));
   const lacking = ({ operationId }: Found): string[] =>
     partners.filter((partner) => !parts.has(`${operationId} ${partner}`));
   const backup = backups.findLast((one) => lacking(one).length === 0) ?? newest;
-  if (backup === newest) return { backup, notes: [] };
-  const note = `The newer backup of ${timeText(newest.timeMs)} is not used, because it lacks volume ${lacking(newest).join(', ')} of the same task.`;
-  return { backup, notes: [note] };
+  const partial = `it lacks volume ${lacking(newest).join(', ')} of the same task`;
+  const doubted = series.passedOver.filter((one) => isUpTo(one.backup, atMs)).slice(-1);
+  const notes = [...doubted, { backup: newest, reason: partial }]
+    .filter((one) => one.backup !== backup && one.backup.timeMs >= backup.timeMs)
+    .map(
+      ({ backup: { id, timeMs }, reason }) =>
+        `The newer backup ${shortId(id)} of ${timeText(timeMs)} is not used, because ${reason}.`,
+    );
+  return { backup, notes };
 }

@@ -44,7 +44,7 @@ import {
   VolumeSupport,
 } from '#proto/gen/swarm';
 import { accessOf, requireTarget } from '#proto/model/backups/targets';
-import { timestampOfMs } from '#proto/model/time';
+import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { openOperations } from '#proto/model/volumes/operations';
 import { BackupKeeper } from '../keeper.ts';
 import { backupOf } from '../snapshots.ts';
@@ -186,12 +186,17 @@ export class BackupSite {
   }
 
   get open(): readonly VolumeOperation[] {
-    return openOperations(this.store.view);
+    const age = ({ createdAt }: VolumeOperation): number => msOfTimestamp(createdAt);
+    return [...openOperations(this.store.view)].sort((a, b) => age(a) - age(b));
   }
 
   /** Ends the open backups. With an error, only the first `uploaded` volumes of each get there. */
-  async finish(error = '', uploaded: number = error === '' ? Infinity : 0): Promise<void> {
-    for (const operation of this.open) {
+  async finish(
+    error = '',
+    uploaded: number = error === '' ? Infinity : 0,
+    operations: readonly VolumeOperation[] = this.open,
+  ): Promise<void> {
+    for (const operation of operations) {
       const volumes = [...operation.volumes];
       for (const [at, volume] of volumes.slice(0, uploaded).entries()) {
         const snapshot = await this.upload(operation.target, {
@@ -206,9 +211,14 @@ export class BackupSite {
     await settle();
   }
 
+  async cancel(): Promise<void> {
+    for (const { id } of this.open) await this.control.cancelVolumeOperation({ id }, context);
+    await settle();
+  }
+
   /** Puts a snapshot into the repository without telling the store. */
   upload(target: string, labels: Partial<Snapshot>): Promise<Snapshot> {
-    const { lineage = '', ...given } = labels;
+    const { lineage = this.target(target).lineage, ...given } = labels;
     const defaults = { clusterId: 'cluster-1', volumeId: 'v', volumeName: 'db', hostname: 'w1' };
     return this.repositories.upload(
       { ...accessOf(this.store.view, target), lineage },

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { deferred } from '#lib/signal';
+import { settle } from '#lib/testing/fake-clock';
 import { BackupSite, specWith } from '#manager/backups/testing/site';
 import {
   BackupTargetSpec,
@@ -148,4 +150,19 @@ test('backup ls: one of two targets fails → the backups of the other, and a wa
     );
     assert.equal((await list('far', 'db')).backups.length, 1);
     await assert.rejects(list('near', ''), /no answer/);
+  }));
+
+test('backup ls: many at once → one restic at a time', () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget();
+    site.calls.length = 0;
+    const answer = deferred<void>();
+    site.onCall = () => answer.promise;
+    const request = { target: '', volumeName: '' };
+    const lists = [1, 2, 3].map(() => site.control.listBackups(request, context));
+    await settle();
+    const begun = [...site.calls];
+    answer.resolve();
+    await Promise.all(lists);
+    assert.deepEqual([begun, site.calls.length], [['list'], 3]);
   }));

@@ -1,7 +1,8 @@
 /** Backup targets, and the requests to list, make and restore backups. */
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { Turns } from '#lib/restic/turns';
+import type { Found } from '#manager/backups/restore/doubts';
 import { planRestore } from '#manager/backups/restore/plan';
-import type { Found } from '#manager/backups/restore/series';
 import { planRun } from '#manager/backups/run';
 import { backupOf } from '#manager/backups/snapshots';
 import { backupStatus } from '#manager/backups/status';
@@ -33,6 +34,7 @@ type BackupMethods =
 const listedBackupsMax = 10_000;
 
 export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupMethods> {
+  const listings = new Turns();
   return {
     createBackupTarget: ({ spec }, { signal }) => createTarget(deps, spec, signal),
     updateBackupTarget: ({ spec }, { signal }) => updateTarget(deps, spec, signal),
@@ -41,7 +43,7 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
       return {};
     },
     getBackupStatus: async () => backupStatus(deps.store.view, deps.clock.now()),
-    listBackups: (request, { signal }) => listBackups(deps, request, signal),
+    listBackups: (request, { signal }) => listBackups(deps, listings, request, signal),
     runBackup: (request, { signal }) =>
       request.volumeName === ''
         ? backUpState(deps, request.target, signal)
@@ -89,10 +91,14 @@ function readTargets(
 
 async function listBackups(
   deps: ControlDeps,
+  listings: Turns,
   { target, volumeName }: ListBackupsRequest,
   signal: AbortSignal,
 ): Promise<ListBackupsResponse> {
-  const { results, errors } = await readTargets(deps, target, signal);
+  // Viewers may list, and each restic needs much of the leader's memory.
+  const { results, errors } = await listings.run(target, true, signal, () =>
+    readTargets(deps, target, signal),
+  );
   const found = results.flat().filter((one) => volumeName === '' || one.volumeName === volumeName);
   const newest = found.sort((a, b) => a.timeMs - b.timeMs).slice(-listedBackupsMax);
   const cut = `only the newest ${listedBackupsMax} of ${found.length} backups are listed: name a volume or a target`;
@@ -157,9 +163,10 @@ async function restoreBackup(
   }
   try {
     return await store.update((tx) => {
-      const plan = planRestore(tx, request, results.flat());
+      const nowMs = clock.now();
+      const plan = planRestore({ view: tx, found: results.flat(), nowMs }, request);
       chooseTarget(tx, plan.request.target, '--target');
-      const operation = beginRestore(tx, plan.request, { nowMs: clock.now(), random });
+      const operation = beginRestore(tx, plan.request, { nowMs, random });
       const status = VolumeOperationStatus.create({ operation, message: plan.notes.join('\n') });
       if (request.isDryRun) throw new DryRunEnd(status);
       return status;

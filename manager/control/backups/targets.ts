@@ -1,6 +1,8 @@
 /** Creates, changes and removes backup targets. The leader opens a repository before it stores it. */
 import { ShoalError } from '#lib/errors';
+import { newId } from '#lib/ids';
 import { serviceName } from '#manager/backups/configured';
+import { clusterIdOf } from '#manager/backups/snapshots';
 import type { ReadTx } from '#manager/store/types';
 import { requireNewManagers } from '#manager/volumes/nodes';
 import { BackupTarget, BackupTargetResponse, type BackupTargetSpec } from '#proto/gen/swarm';
@@ -23,17 +25,24 @@ import type { ControlDeps } from '../types.ts';
 import { requireKeeper } from './keeper.ts';
 import { refuseIndirectSecrets } from './secrets.ts';
 
+const sharedWarning =
+  'the repository has earlier backups of this swarm or of a restored copy: they can be restored, but only "restic forget" removes them';
+
 export async function createTarget(
   deps: ControlDeps,
   spec: BackupTargetSpec | undefined,
   signal: AbortSignal,
 ): Promise<BackupTargetResponse> {
-  const { store, clock } = deps;
+  const { store, clock, random } = deps;
   validateTargetSpec(spec);
   // Checked twice, so that a request that is refused creates no repository.
   refuseFurther(store.view, spec);
   const access = accessTo(store.view, BackupTarget.create({ spec }));
-  const { repositoryId, isNew } = await requireKeeper(deps).repositories.initialize(access, signal);
+  const { repositories } = requireKeeper(deps);
+  const { repositoryId, isNew } = await repositories.initialize(access, signal);
+  // A restored copy of this swarm has the same id, and so has its original.
+  const earlier = isNew ? [] : await repositories.list(access, signal);
+  const isShared = earlier.some(({ clusterId }) => clusterId === clusterIdOf(store.view));
   return store.update((tx) => {
     refuseFurther(tx, spec);
     const twin = backupTargets.all(tx).find((other) => other.repositoryId === repositoryId);
@@ -46,11 +55,13 @@ export async function createTarget(
     const target = BackupTarget.create({
       spec,
       repositoryId,
+      lineage: isShared ? newId(random) : '',
       createdAt: timestampOfMs(Math.max(clock.now(), ...earliest)),
     });
     refuseChangedSecrets(tx, target, access);
     putTarget(tx, target);
     const warnings = [passwordWarning(spec), ...warningsAbout(tx, spec)];
+    if (isShared) warnings.push(sharedWarning);
     return BackupTargetResponse.create({ target, isNew, warnings });
   });
 }

@@ -69,7 +69,7 @@ test('backup restore: yes → says the age first, then restores exactly that bac
   const At = '2025-12-31T23:00:00.000Z';
   assert.deepEqual(posted(run), [
     { At, DryRun: true },
-    { From: 'id-w1', To: 'id-w1', BackupID: backup.ID, At, Target: 'offsite' },
+    { From: 'id-w1', To: 'id-w1', BackupID: backup.ID, At },
   ]);
   assert.deepEqual([run.code, run.out], [0, 'Restored db on w1 (backup 1a2b3c4d)\n']);
 });

@@ -104,7 +104,8 @@ function begin(
     To: isAlone ? operation.To.NodeID : flags.node,
     BackupID: backup?.ID,
     At: at,
-    Target: backup?.Target ?? flags.target,
+    // The task's other volumes may have their backups in other targets.
+    Target: flags.target,
     AllowEmpty: flags.allowEmpty,
     Together: flags.together,
   });
