@@ -133,3 +133,11 @@ describe('credentials of a repository', () => {
     assert.equal(clean, '***, ***, *** at https://s3.test/x');
   });
 });
+
+test('credentials: a comment after a value → left out, as in a shell', () => {
+  const text = `RESTIC_REST_USERNAME=b#b  # of the NAS\nRESTIC_REST_PASSWORD='a #b' # new\n`;
+  assert.deepEqual(checkRepository(repositoryAt(rest, text)).variables, {
+    RESTIC_REST_USERNAME: 'b#b',
+    RESTIC_REST_PASSWORD: 'a #b',
+  });
+});

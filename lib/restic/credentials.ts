@@ -57,7 +57,7 @@ const knownHost = /^(@[\w-]+\s+)?\S+\s+(ssh|ecdsa|sk)-\S+\s+AAAA[A-Za-z0-9+/]+=*
 const section = /^\[[^\]]*\]$/;
 
 function unquoted(value: string): string {
-  return /^(["'])(.*?)\1(\s+#.*)?$/.exec(value)?.[2] ?? value;
+  return /^(["'])(.*?)\1(\s+#.*)?$/.exec(value)?.[2] ?? value.replace(/\s#.*/s, '').trimEnd();
 }
 
 /** Returns what is wrong with the line, or undefined after it has added it. */
