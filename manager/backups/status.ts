@@ -67,7 +67,10 @@ function failureOf(record: TrackedVolume | undefined): string | undefined {
 }
 
 function unconfiguredStatus(view: ReadTx, volume: TrackedVolume): VolumeBackupStatus {
-  // No later backup could clear the warning of a volume that is gone.
+  // No later backup could clear the warning without a target, or of a volume that is gone.
+  if (backupTargets.all(view).length === 0) {
+    return VolumeBackupStatus.create({ volume: { ...volume, backupError: '' } });
+  }
   const isGone = volume.isRetired || view.node.get(volume.nodeId) === undefined;
   return VolumeBackupStatus.create({ volume, warning: (isGone ? '' : failureOf(volume)) ?? '' });
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { context } from '#manager/control/testing/fixture';
 import { putRecord } from '#manager/scheduler/volumes/records';
 import {
   NodeVolume,
@@ -188,4 +189,14 @@ test('scheduled backups: any history → at most one for each time, and none is 
     }),
   );
   return fc.assert(property, { numRuns: 15, seed: 29 });
+});
+
+withTarget('a failure, then neither settings nor a target → no warning stays', async (site) => {
+  await site.deploy('db', { db: {} });
+  await site.backUp('db');
+  await site.run('db');
+  await site.finish('no answer');
+  assert.match(site.status('db').warning, /no answer/);
+  await site.control.removeBackupTarget({ name: 'far' }, context);
+  assert.deepEqual([site.status('db').warning, site.status('db').volume?.backupError], ['', '']);
 });

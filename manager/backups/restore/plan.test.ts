@@ -243,3 +243,13 @@ withTarget('recovery: the volumes of a task have two targets → both', async (s
   await site.setState('w1', 'DOWN');
   assert.equal(await plan(site, { isRecovery, allowsEmpty: true }), 'w1>w2 db=1 wal=1');
 });
+
+withTarget('restore: a new volume has the name of a removed one → both are found', async (site) => {
+  await site.upload('far', { volumeId: 'removed' });
+  const at = timestampOfMs(site.clock.now());
+  await site.pass(minuteMs);
+  await site.deploy('db', { db: daily });
+  await site.backUp('db');
+  assert.match(await plan(site), /^w1>w1 db=2 An earlier volume named db has backups up to /);
+  assert.match(await plan(site, { at }), /^w1>w1 db=1 The backup is of another volume/);
+});

@@ -60,10 +60,33 @@ export function chooseSource(facts: RestoreFacts): Source {
   const place = choosePlace(facts, places, hasBackups);
   const { backup, notes } = named
     ? { backup: named, notes: [] }
-    : newestOf(facts, chooseSeries(facts, all, place, places), place);
+    : newestAt(facts, all, place, places);
   const isOther = place !== undefined && ![backup.volumeId, ''].includes(place.volumeId);
   const origin = `The backup is of another volume named ${name}, which was on node ${backup.hostname}.`;
   return { place, backup, notes: isOther ? [...notes, origin] : notes };
+}
+
+/** A service makes a removed volume again, empty, and its backups begin a new series. */
+function newestAt(
+  facts: RestoreFacts,
+  all: readonly Series[],
+  place: Place | undefined,
+  places: readonly Place[],
+): Pick<Source, 'backup' | 'notes'> {
+  const series = chooseSeries(facts, all, place, places);
+  const others = all.filter((one) => one !== series);
+  const [first = series.newest] = series.backups;
+  const earlier = candidatesFor(facts.view, others, place, places)
+    .filter(({ newest }) => newest.clusterId === first.clusterId && newest.timeMs < first.timeMs)
+    .filter(({ newest }) => [first.hostname, place?.hostname].includes(newest.hostname))
+    .sort((a, b) => a.newest.timeMs - b.newest.timeMs);
+  const atMs = atMsOf(facts.request);
+  const wanted = [...earlier, series].findLast((one) => backupsUpTo(one, atMs).length > 0);
+  const { backup, notes } = newestOf(facts, wanted ?? series, place);
+  const last = earlier.at(-1)?.newest;
+  if (last === undefined || wanted !== series) return { backup, notes };
+  const note = `An earlier volume named ${last.volumeName} has backups up to ${timeText(last.timeMs)}; --id ${shortId(last.id)} restores its last.`;
+  return { backup, notes: [...notes, note] };
 }
 
 function choosePlace(
