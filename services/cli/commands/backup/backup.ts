@@ -8,9 +8,15 @@ import { addRun } from './run.ts';
 import { targetCommand } from './target.ts';
 
 export function backupCommand(context: Context): Command {
-  const backup = new ShoalCommand('backup').description(
-    "Manage the backups of volumes and of the cluster's state",
-  );
+  const backup = new ShoalCommand('backup')
+    .summary("Manage the backups of volumes and of the cluster's state")
+    .description(
+      "Manage the backups of volumes and of the cluster's state. Create a target, and then give " +
+        'a volume the label shoal.backup.schedule ("0 3 * * *"): under volumes.NAME.labels in a ' +
+        'stack file, or with volume-label= in --mount. Further labels are shoal.backup.keep ' +
+        '(daily=7,weekly=4), .quiesce (pause, stop or none), .before (a command), .target and ' +
+        '.timezone.',
+    );
   backup.addCommand(targetCommand(context));
   addRun(backup, context);
   addLists(backup, context);

@@ -85,7 +85,7 @@ function addSpecOptions(command: ShoalCommand, isNew: boolean): ShoalCommand {
   command[add]('--password-secret <string>', 'Secret with the password of the repository');
   return command
     .option('--secret <string>', 'Secret with the credentials of the storage')
-    .option('--schedule <cron>', "When to back up the cluster's state (default: hourly)")
+    .option('--schedule <cron>', "When to back up the cluster's state (default: hourly), or off")
     .option('--keep <rules>', "Backups of the cluster's state to keep (daily=7,weekly=4)");
 }
 
@@ -95,7 +95,9 @@ export function targetCommand(context: Context): Command {
     .summary('Create a backup target')
     .description(
       'Create a backup target, and its restic repository if there is none. Keep the password ' +
-        'outside the swarm, too: nothing can be restored without it.',
+        'outside the swarm, too: nothing can be restored without it. --secret has the lines ' +
+        'AWS_ACCESS_KEY_ID=… and AWS_SECRET_ACCESS_KEY=… for S3, RESTIC_REST_USERNAME=… and ' +
+        'RESTIC_REST_PASSWORD=… for REST, or a private key and the output of ssh-keyscan for SFTP.',
     )
     .argument('<name>')
     .examples(
