@@ -34,16 +34,18 @@ export function managerCalls(
   nodeId: string,
   deps: ManagerCallsDeps,
 ): Handlers<typeof AgentService> {
-  const { volumeArchives, volumeWork, containers } = deps.machine;
+  const { volumes, volumeArchives, volumeWork, containers } = deps.machine;
   const isActive = (taskId: string): boolean =>
     deps.tasks().some(({ task, status }) => task.id === taskId && !isTerminal(status.state));
+  const hasBindSource = async (path: string): Promise<boolean> =>
+    (await deps.disk.stat(await volumes.bindSource(path))) !== undefined;
   return {
     ...deps.daemonCalls,
     ...archiveCalls(volumeArchives),
     ...workCalls(volumeWork, deps.clock),
     ...transferCalls(volumeWork, deps.clock),
     ...imageCalls(deps.runtime.content, deps.clock),
-    ...taskImageCalls(deps),
+    ...taskImageCalls({ ...deps, hasBindSource }),
     ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
     ...taskCalls({ ...deps, containerIdOf, nodeId }),
     ...fileCalls({ ...deps, containerIdOf, files: containers.files }),

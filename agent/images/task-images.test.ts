@@ -11,7 +11,10 @@ import { noCopies } from './testing/no-copies.ts';
 const context = { signal: new AbortController().signal } as CallContext;
 const registryAuth = Buffer.from('{"username":"me","password":"x"}').toString('base64url');
 
-function bench(): { pulls: string[]; pull(image: string, mounted: string[]): Promise<unknown> } {
+function bench(): {
+  pulls: string[];
+  pull(image: string, mounted: string[], binds?: string[]): Promise<unknown>;
+} {
   const pulls: string[] = [];
   const images: Pick<Images, 'find' | 'pull'> = {
     find: async () => undefined,
@@ -27,11 +30,15 @@ function bench(): { pulls: string[]; pull(image: string, mounted: string[]): Pro
     clock: new FakeClock(),
     log: nullLogger,
     copier: noCopies,
+    hasBindSource: async (path) => path === '/etc/hosts',
   });
   return {
     pulls,
-    pull: (image, mountedImages) =>
-      calls.pullTaskImages({ taskId: 't', image, mountedImages, registryAuth }, context),
+    pull: (image, mountedImages, bindSources = []) =>
+      calls.pullTaskImages(
+        { taskId: 't', image, mountedImages, registryAuth, bindSources },
+        context,
+      ),
   };
 }
 
@@ -50,4 +57,10 @@ test('task images: no registry or node has one → the call fails as the task wo
     bench().pull('one.test/missing:1', []),
     /No such image: one.test\/missing:1/,
   );
+});
+
+test('task images: the node lacks a path that the task mounts → the call fails before any pull', async () => {
+  const { pulls, pull } = bench();
+  await assert.rejects(pull('db', [], ['/etc/hosts', '/etc/db.conf']), /lacks \/etc\/db.conf,/);
+  assert.deepEqual(pulls, []);
 });

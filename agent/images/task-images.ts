@@ -1,5 +1,10 @@
-/** Gets the images of a task before the node gets the task, which then starts without a pull. */
+/**
+ * Gets the images of a task before the node gets the task, which then starts without a pull, and
+ * checks that the node has its bind-mounted files.
+ */
+import { ShoalError } from '#lib/errors';
 import type { Handlers } from '#lib/rpc/types';
+import { printable } from '#lib/text/printable';
 import type { ImageInfo, Runtime } from '#machine/runtime/types';
 import type { AgentService } from '#proto/gen/shoal';
 import { ImagePuller, type ImagePullerDeps } from '../task/executor/image-puller.ts';
@@ -7,6 +12,7 @@ import { isSameRegistry, parseRegistryAuth } from '../task/executor/registry-aut
 
 export interface TaskImagesDeps extends Pick<ImagePullerDeps, 'clock' | 'log' | 'copier'> {
   readonly runtime: Pick<Runtime, 'images' | 'emit'>;
+  hasBindSource(path: string): Promise<boolean>;
 }
 
 export function taskImageCalls(
@@ -17,7 +23,14 @@ export function taskImageCalls(
     runtime.emit({ kind: 'pull', id: image.configDigest, image });
   const puller = new ImagePuller({ ...deps, images: runtime.images, onPulled });
   return {
-    pullTaskImages: async ({ taskId, image, mountedImages, registryAuth }, { signal }) => {
+    pullTaskImages: async (request, { signal }) => {
+      const { taskId, image, mountedImages, registryAuth, bindSources } = request;
+      for (const path of bindSources) {
+        if (await deps.hasBindSource(path)) continue;
+        const advice = 'only volumes move, so put it there first';
+        const message = `the node lacks ${printable(path)}, which the task mounts: ${advice}`;
+        throw new ShoalError('failed_precondition', message);
+      }
       const auth = parseRegistryAuth(registryAuth);
       const waiter = { taskId, signal, onStatus: (): void => {} };
       await puller.ensure(image, auth, waiter);

@@ -14,6 +14,7 @@ import {
 } from '#proto/gen/shoal';
 import {
   Backup,
+  type Mount,
   MountType,
   type OperationVolume,
   type VolumeOperation,
@@ -50,6 +51,16 @@ function presentRefs(operation: VolumeOperation): VolumeRef[] {
     id: presentId,
     generation: presentGeneration,
   }));
+}
+
+/** What must exist on the target beforehand. A path into one of the volumes arrives with it. */
+function bindSourcesOf(mounts: readonly Mount[], names: readonly string[]): string[] {
+  return mounts
+    .filter(({ type, bindOptions }) => type === MountType.BIND && !bindOptions?.createmountpoint)
+    .map(({ source }) => source)
+    .filter(
+      (path) => !path.includes('{{') && !names.some((name) => path.includes(`/${name}/_data`)),
+    );
 }
 
 export class OperationCalls {
@@ -154,18 +165,26 @@ export class OperationCalls {
   }
 
   async #pullImages({ operation, signal }: Attempt): Promise<void> {
-    const tasks = imageTasks(this.#deps.store.view, operation.fromNodeId, volumeNamesOf(operation));
+    const names = volumeNamesOf(operation);
+    const tasks = imageTasks(this.#deps.store.view, operation.fromNodeId, names);
     const pulled = new Set<string>();
     for (const { id, spec } of tasks) {
       const { image = '', mounts = [], pullOptions } = spec?.container ?? {};
       const mountedImages = mounts
         .filter(({ type, source }) => type === MountType.IMAGE && !source.includes('{{'))
         .map(({ source }) => source);
-      const key = [image, ...mountedImages].join(' ');
+      const bindSources = bindSourcesOf(mounts, names);
+      const key = JSON.stringify([image, mountedImages, bindSources]);
       if (image === '' || pulled.has(key)) continue;
       pulled.add(key);
       await this.#target(operation).pullTaskImages(
-        { taskId: id, image, mountedImages, registryAuth: pullOptions?.registryAuth ?? '' },
+        {
+          taskId: id,
+          image,
+          mountedImages,
+          bindSources,
+          registryAuth: pullOptions?.registryAuth ?? '',
+        },
         { signal, deadlineMs: longCallMsMax },
       );
     }

@@ -650,6 +650,8 @@ export interface PullTaskImagesRequest {
   readonly mountedImages: readonly string[];
   /** As in the task's spec. */
   readonly registryAuth: string;
+  /** Paths that the task mounts and does not create. The call fails if the node lacks one. */
+  readonly bindSources: readonly string[];
 }
 export declare const PullTaskImagesRequest: MessageType<PullTaskImagesRequest>;
 export declare function createPullTaskImagesRequest(init?: Partial<PullTaskImagesRequest>): PullTaskImagesRequest;

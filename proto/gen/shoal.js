@@ -1922,13 +1922,14 @@ export function readImageChunk(r, end) {
 export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
 
 export function createPullTaskImagesRequest(init) {
-  return { taskId: '', image: '', mountedImages: [], registryAuth: '', ...init };
+  return { taskId: '', image: '', mountedImages: [], registryAuth: '', bindSources: [], ...init };
 }
 export function writePullTaskImagesRequest(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
   if (m.image !== '') w.uint32(18).string(m.image);
   for (const v of m.mountedImages) w.uint32(26).string(v);
   if (m.registryAuth !== '') w.uint32(34).string(m.registryAuth);
+  for (const v of m.bindSources) w.uint32(42).string(v);
   return w;
 }
 export function readPullTaskImagesRequest(r, end) {
@@ -1950,6 +1951,10 @@ export function readPullTaskImagesRequest(r, end) {
       }
       case 4: {
         m.registryAuth = r.string();
+        break;
+      }
+      case 5: {
+        m.bindSources.push(r.string());
         break;
       }
       default:

@@ -58,6 +58,8 @@ export class StorageCluster {
   readonly calls: string[] = [];
   /** By the name of the call, or `*` for all. */
   readonly interceptors = new Map<string, Interceptor>();
+  /** The paths that nodes were asked for. */
+  readonly bindSources: string[] = [];
   readonly events: StoreEvent[] = [];
   /** The nodes that have got the password that is meant for nodes. */
   readonly trusted = new Set<string>();
@@ -305,7 +307,8 @@ export class StorageCluster {
       },
       stageVolumes: ({ work, mayReplace }, options) =>
         this.#call('stage', id, options, (node) => node.stage(of(work), mayReplace)),
-      pullTaskImages: (_, options) => this.#call('images', id, options),
+      pullTaskImages: ({ bindSources }, options) =>
+        this.#call('images', id, options, () => this.bindSources.push(...bindSources)),
       sealVolumes: (work, options) => this.#call('seal', id, options, (node) => node.seal(work)),
       fenceVolumes: (work, options) => this.#call('fence', id, options, (node) => node.fence(work)),
       publishVolumes: ({ work }, options) =>
