@@ -25,9 +25,17 @@ import {
   verbOf,
   volumeNamesOf,
 } from '#proto/model/volumes/operations';
+import { reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import { endOperation } from './end.ts';
-import { hasVolume, type Identity, identify, type Moment } from './identity.ts';
+import {
+  hasVolume,
+  heirOf,
+  type Identity,
+  identify,
+  isPlausible,
+  type Moment,
+} from './identity.ts';
 import { openOperationsMax, volumesPerOperationMax } from './limits.ts';
 import {
   hostnameOf,
@@ -120,6 +128,7 @@ export function beginRestore(
   if (isRecovery && from !== undefined && !isLost(from)) {
     throw refusal(what, `node ${hostnameOf(from)} is not down: move or restore the volume instead`);
   }
+  if (isRecovery) refuseHeir(tx, names, fromNodeId, what);
   if (isRecovery) endStuck(tx, names, fromNodeId, what, moment);
   refuseBusy(tx, names, [fromNodeId, toNodeId], what);
   const volumes = wanted.map((volume) =>
@@ -174,7 +183,7 @@ function restoredVolume(
   const volume = OperationVolume.create({
     id,
     name,
-    generation: id === present?.id ? present.generation : highestGeneration(tx, id),
+    generation: id === present?.id ? present.generation : highestGeneration(tx, id, name),
     backup,
     presentId: present?.id ?? '',
     presentGeneration: present?.generation ?? 0,
@@ -183,13 +192,27 @@ function restoredVolume(
 }
 
 /** The store may be older than the nodes' copies, or lack the record. */
-function highestGeneration(view: ReadTx, id: string): number {
+function highestGeneration(view: ReadTx, id: string, name: string): number {
+  const record = trackedVolumes.get(view, id);
   const reported = view.node
     .all()
-    .flatMap(({ description }) => description?.volumes ?? [])
-    .filter(({ trackedId }) => trackedId === id)
+    .flatMap((node) => reportedVolume(node, name) ?? [])
+    .filter(({ trackedId, generation }) => trackedId === id && isPlausible(record, generation))
     .map(({ generation }) => generation);
-  return Math.max(trackedVolumes.get(view, id)?.generation ?? 1, ...reported);
+  return Math.max(record?.generation ?? 1, ...reported);
+}
+
+/** A backup must not take the place of newer data that is still in the swarm. */
+function refuseHeir(view: ReadTx, names: readonly string[], lostId: string, what: string): void {
+  for (const name of names) {
+    const heir = heirOf(view, trackedOn(view, lostId, name));
+    if (heir === undefined) continue;
+    throw refusal(
+      what,
+      `node ${hostnameOf(heir)} has the data of ${name}. If that is the lost machine with a new id, ` +
+        `run "shoal node rm ${lostId}" to go on there; otherwise remove the volume from that node`,
+    );
+  }
 }
 
 function endStuck(
@@ -263,6 +286,11 @@ export function refuseBusy(
   if (other !== undefined) throw busy(what, other);
 }
 
+export function requireFewVolumes(count: number, what: string): void {
+  if (count <= volumesPerOperationMax) return;
+  throw refusal(what, `one operation takes at most ${volumesPerOperationMax} volumes`);
+}
+
 function begin(
   tx: WriteTx,
   fields: Partial<VolumeOperation>,
@@ -284,9 +312,7 @@ function begin(
   });
   const ids = new Set(operation.volumes.map(({ id }) => id));
   if (ids.size === 0) throw new ShoalError('invalid_argument', 'the operation names no volume');
-  if (ids.size > volumesPerOperationMax) {
-    throw refusal(what, `one operation takes at most ${volumesPerOperationMax} volumes`);
-  }
+  requireFewVolumes(ids.size, what);
   const open = openOperations(tx);
   const other = open.find(({ volumes }) => volumes.some(({ id }) => ids.has(id)));
   if (other !== undefined) throw busy(what, other);

@@ -30,13 +30,14 @@ export function changeOwner(tx: WriteTx, operation: VolumeOperation, nowMs: numb
 function recordAfter(
   tx: WriteTx,
   { toNodeId, toHostname, isRecovery }: VolumeOperation,
-  { id, name, generation, backup }: OperationVolume,
+  { id, name, generation, backup, presentId }: OperationVolume,
   nowMs: number,
 ): TrackedVolume {
   const before = trackedVolumes.get(tx, id);
-  // After a recovery, the copy that an earlier move has left may be newer than the backup.
+  // If the present data is lost, the copy that an earlier move has left may be the newest.
+  const isDataLost = isRecovery || presentId !== id;
   const copies = (before?.formerCopies ?? []).map((copy) =>
-    isRecovery ? { ...copy, expiresAt: undefined } : copy,
+    isDataLost ? { ...copy, expiresAt: undefined } : copy,
   );
   if (before !== undefined && !before.isRetired && before.nodeId !== toNodeId) {
     const isMoved = backup === undefined && !isRecovery;

@@ -3,12 +3,15 @@ import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import type { ReadTx, WriteTx } from '#manager/store/types';
-import { type Node, TrackedVolume } from '#proto/gen/swarm';
+import { type Node, type NodeVolume, TrackedVolume } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
-import { VolumeHolds } from '#proto/model/volumes/holds';
+import { isOutdated, recordOfReported, VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
-import { hostnameOf } from './nodes.ts';
+import { hostnameOf, isReady } from './nodes.ts';
+
+/** How far a node may be ahead of a store that was restored: one for each move since. */
+const generationLeadMax = 1_000_000;
 
 export interface Moment {
   readonly nowMs: number;
@@ -16,12 +19,21 @@ export interface Moment {
 }
 
 /** Whether the node's report says that a user removed the volume, or that another has its name. */
-export function isReportedGone(node: Node, { id, name, isAdopted }: TrackedVolume): boolean {
+export function isReportedGone(view: ReadTx, node: Node, record: TrackedVolume): boolean {
+  const { id, name, isAdopted } = record;
   const reported = reportedVolume(node, name);
   if (reported === undefined) return reportedRemoval(node, name) !== undefined;
   // A node that was downgraded reports no ids.
   if (node.description?.volumeSupport === undefined || reported.isDamaged) return false;
-  return reported.trackedId !== id && (isAdopted || reported.trackedId !== '');
+  return reported.trackedId !== id && (isAdopted || hasOwnId(view, reported));
+}
+
+/** Otherwise the volume gets a new id when it is adopted. */
+function hasOwnId(view: ReadTx, reported: NodeVolume): boolean {
+  const { trackedId, generation } = reported;
+  if (trackedId === '') return false;
+  if (trackedVolumes.get(view, trackedId) === undefined) return isPlausible(undefined, generation);
+  return recordOfReported(view, reported) !== undefined;
 }
 
 /** Whether the node has a volume of this name, as far as the managers can tell. */
@@ -30,7 +42,7 @@ export function hasVolume(view: ReadTx, node: Node, name: string): boolean {
   const record = trackedOn(view, node.id, name);
   if (record === undefined || !record.isAdopted) return false;
   const mayBeUnlisted = node.description?.hasUnlistedVolumes === true;
-  return !record.isReported || (mayBeUnlisted && !isReportedGone(node, record));
+  return !record.isReported || (mayBeUnlisted && !isReportedGone(view, node, record));
 }
 
 export interface Identity {
@@ -44,7 +56,7 @@ export interface Identity {
 export function identify(view: ReadTx, node: Node, name: string, moment: Moment): Identity {
   const known = trackedOn(view, node.id, name);
   const isReportLate = known?.isAdopted === true && !known.isReported;
-  if (known !== undefined && (isReportLate || !isReportedGone(node, known))) {
+  if (known !== undefined && (isReportLate || !isReportedGone(view, node, known))) {
     return { record: known, writes: [] };
   }
   const record = recordOfReport(view, node, name, moment);
@@ -58,20 +70,28 @@ export function track(tx: WriteTx, node: Node, name: string, moment: Moment): Tr
   return record;
 }
 
-/** A volume keeps the id that it has, for example from before the cluster was restored. */
-function recordOfReport(view: ReadTx, node: Node, name: string, moment: Moment): TrackedVolume {
-  const { trackedId = '', generation = 0 } = reportedVolume(node, name) ?? {};
-  const hasId = trackedId !== '';
-  const stored = hasId ? trackedVolumes.get(view, trackedId) : undefined;
+/** Throws `failed_precondition` if what the node reports is a copy of another node's volume. */
+export function requireOwnCopy(view: ReadTx, node: Node, name: string): void {
   const refuse = (why: string): ShoalError =>
     new ShoalError('failed_precondition', `volume ${name} on node ${hostnameOf(node)} ${why}`);
   if (new VolumeHolds(view).isOutdated(node, name)) {
     throw refuse('is an outdated copy, which is about to be set aside');
   }
-  if (stored !== undefined && !mayOwn(view, stored, node, generation)) {
+  const reported = reportedVolume(node, name);
+  const stored = reported && recordOfReported(view, reported);
+  if (stored !== undefined && !mayOwn(view, stored, node, reported?.generation ?? 0)) {
     const advice = 'if that node is gone for good, remove it with "shoal node rm"';
     throw refuse(`is a copy of the one that node ${stored.hostname} owns: ${advice}`);
   }
+}
+
+/** A volume keeps the id that it has, for example from before the cluster was restored. */
+function recordOfReport(view: ReadTx, node: Node, name: string, moment: Moment): TrackedVolume {
+  const reported = reportedVolume(node, name);
+  const hasId = reported !== undefined && hasOwnId(view, reported);
+  const { trackedId = '', generation = 0 } = hasId ? reported : {};
+  const stored = hasId ? trackedVolumes.get(view, trackedId) : undefined;
+  requireOwnCopy(view, node, name);
   return TrackedVolume.create({
     createdAt: timestampOfMs(moment.nowMs),
     ...stored,
@@ -98,16 +118,26 @@ export function mayOwn(
   generation: number,
 ): boolean {
   if (generation < record.generation || isOutdated(record, node.id, generation)) return false;
+  if (!isPlausible(record, generation)) return false;
   const owner = view.node.get(record.nodeId);
   if (owner === undefined || owner.id === node.id) return true;
   const { volumes = [], hasUnlistedVolumes = true } = owner.description ?? {};
   const ownerLacksIt = !hasUnlistedVolumes && volumes.every((one) => one.trackedId !== record.id);
-  return generation > record.generation && ownerLacksIt;
+  // The report of a new owner lacks the volume for a moment.
+  return generation > record.generation && record.isReported && ownerLacksIt;
 }
 
-/** After a move was given back, the copy of its target has a higher generation than the volume. */
-export function isOutdated(record: TrackedVolume, nodeId: string, generation: number): boolean {
-  if (record.nodeId === nodeId) return false;
-  const isAbandoned = generation > record.generation && generation <= record.abandonedGeneration;
-  return generation < record.generation || isAbandoned;
+/** Whether a report may have this generation. A forged one must leave room for recoveries. */
+export function isPlausible(record: TrackedVolume | undefined, generation: number): boolean {
+  return generation <= (record?.generation ?? 0) + generationLeadMax;
+}
+
+/** The ready node that has the present data of a lost owner: that machine under a new id. */
+export function heirOf(view: ReadTx, record: TrackedVolume | undefined): Node | undefined {
+  if (record === undefined || record.isRetired) return undefined;
+  return view.node.all().find((node) => {
+    const { trackedId, generation = 0 } = reportedVolume(node, record.name) ?? {};
+    if (trackedId !== record.id || node.id === record.nodeId || !isReady(node)) return false;
+    return isPlausible(record, generation) && !isOutdated(record, node.id, generation);
+  });
 }

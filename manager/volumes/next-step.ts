@@ -10,7 +10,6 @@ import {
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { taskForCommand } from '#proto/model/backups/command';
-import { stopGraceMs } from '#proto/model/spec-defaults';
 import { holderOf } from '#proto/model/volumes/operations';
 import * as limits from './limits.ts';
 import { isLost, isReady } from './nodes.ts';
@@ -19,6 +18,7 @@ import {
   nameOfTask,
   obstacleOf,
   participantsOf,
+  stopMsOf,
   stopsTasks,
   usersOf,
 } from './obstacles.ts';
@@ -189,7 +189,7 @@ function whileStopping(view: ReadTx, operation: VolumeOperation, memory: Memory)
   }
   const users = usersOf(view, operation);
   if (users.length > 0) {
-    const graceMs = Math.max(...users.map(({ spec }) => stopGraceMs(spec)));
+    const graceMs = Math.max(...users.map((task) => stopMsOf(view, task)));
     const [first] = users.map(nameOfTask);
     return wait('stop', `task ${first} to stop`, graceMs + limits.stopWaitMsMax);
   }

@@ -1,5 +1,6 @@
 /** Finds what keeps an operation from going on, in the state of the cluster. Pure. */
 import { ShoalError } from '#lib/errors';
+import { drainMsOf } from '#manager/orchestrator/task';
 import { chooseDestination } from '#manager/scheduler/volumes/destination';
 import { volumeGroup } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx } from '#manager/store/types';
@@ -12,10 +13,12 @@ import {
 } from '#proto/gen/swarm';
 import { openRelease } from '#proto/model/release/release';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
+import { stopGraceMs } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { holderOf, volumeNamesOf } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { volumeUsers } from '#proto/model/volumes/users';
+import { heirOf } from './identity.ts';
 import { hostnameOf, isLost, isReady } from './nodes.ts';
 
 const { MOVE, RESTORE, BACKUP } = VolumeOperationKind;
@@ -35,6 +38,12 @@ export function usersOf(view: ReadTx, operation: VolumeOperation): Task[] {
   return volumeUsers(view, holderOf(operation), volumeNamesOf(operation));
 }
 
+/** A task first finishes the requests of its routes, and then has its grace period. */
+export function stopMsOf(view: ReadTx, task: Task): number {
+  const service = view.service.get(task.serviceId);
+  return (service ? drainMsOf(task, service) : 0) + stopGraceMs(task.spec);
+}
+
 export function nameOfTask({ serviceAnnotations, slot, nodeId }: Task): string {
   return `${serviceAnnotations?.name}.${slot || nodeId}`;
 }
@@ -49,7 +58,7 @@ export function interruptionOf(view: ReadTx, operation: VolumeOperation): string
   const ownerIds = operation.volumes.flatMap(({ id }) => {
     const record = trackedVolumes.get(view, id);
     const isElsewhere = record?.isRetired === false && record.nodeId !== holderOf(operation);
-    return isElsewhere ? [record.nodeId] : [];
+    return isElsewhere ? [heirOf(view, record)?.id ?? record.nodeId] : [];
   });
   const back = [...lostIds, ...ownerIds].map((id) => view.node.get(id)).find(isReady);
   return back && `node ${hostnameOf(back)} is back with newer data than the backup has`;

@@ -195,7 +195,7 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
   'manager/network-tables': ['manager/history'],
   'manager/orchestrator': ['manager/history'],
   'manager/releases': ['manager/autoscale'],
-  'manager/volumes': ['manager/scheduler'],
+  'manager/volumes': ['manager/orchestrator', 'manager/scheduler'],
 };
 
 function allowedFor(area: string): readonly string[] {

@@ -8,6 +8,7 @@ import {
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
+import { isOutdated, recordOfReported } from '#proto/model/volumes/holds';
 import {
   isOpen,
   openOperations,
@@ -16,7 +17,6 @@ import {
 } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
-import { isOutdated } from '../identity.ts';
 import { isReady } from '../nodes.ts';
 
 export interface SetAside {
@@ -54,8 +54,9 @@ function refOf({ name, id }: TrackedVolume, generation: number): VolumeRef {
 /** The copies that the node has to set aside: those that the records or its own report name. */
 function outdatedCopies(view: ReadTx, node: Node, pending: readonly SetAside[]): SetAside[] {
   const known = pending.filter(({ nodeId }) => nodeId === node.id);
-  const reported = (node.description?.volumes ?? []).flatMap(({ trackedId, generation }) => {
-    const record = trackedId === '' ? undefined : trackedVolumes.get(view, trackedId);
+  const reported = (node.description?.volumes ?? []).flatMap((copy) => {
+    const { trackedId, generation } = copy;
+    const record = recordOfReported(view, copy);
     if (record === undefined || !isOutdated(record, node.id, generation)) return [];
     if (known.some(({ volume }) => volume.id === trackedId)) return [];
     const volume = refOf(record, generation);

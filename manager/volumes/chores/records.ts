@@ -10,10 +10,11 @@ import {
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
+import { recordOfReported } from '#proto/model/volumes/holds';
 import { isOpen, openOperations, volumeOperations } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
-import { isReportedGone, mayOwn } from '../identity.ts';
+import { isPlausible, isReportedGone, mayOwn } from '../identity.ts';
 import * as limits from '../limits.ts';
 import { hostnameOf, isReady } from '../nodes.ts';
 import type { RemoveCopy, SetAside } from './plan.ts';
@@ -43,9 +44,10 @@ export function planCorrections(view: ReadTx): Correction[] {
   const isClaimable = (id: string): boolean =>
     open.every((one) => !one.volumes.some((volume) => volume.id === id) || isEarlyRecovery(one));
   for (const node of view.node.all().filter(isReady)) {
-    for (const { name, trackedId, generation } of node.description?.volumes ?? []) {
-      const before = trackedId === '' ? undefined : trackedVolumes.get(view, trackedId);
-      if (before === undefined || before.nodeId === node.id || before.name !== name) continue;
+    for (const reported of node.description?.volumes ?? []) {
+      const { name, trackedId, generation } = reported;
+      const before = recordOfReported(view, reported);
+      if (before === undefined || before.nodeId === node.id) continue;
       if (!isClaimable(trackedId) || !mayOwn(view, before, node, generation)) continue;
       if (before.isRetired && generation === before.generation) continue;
       if (trackedOn(view, node.id, name) !== undefined) continue;
@@ -67,10 +69,8 @@ function ownedBy(record: TrackedVolume, node: Node, generation: number): Tracked
 
 function ownCorrection(view: ReadTx, before: TrackedVolume, owner: Node): Correction | undefined {
   const reported = reportedVolume(owner, before.name);
-  if (reported?.trackedId !== before.id) {
-    if (before.isRetired || !isReportedGone(owner, before)) return undefined;
-    return { before, after: { ...before, isRetired: true }, isDoubtful: !before.isReported };
-  }
+  if (reported?.trackedId !== before.id) return absenceCorrection(view, before, owner);
+  if (!isPlausible(before, reported.generation)) return undefined;
   // A retired volume comes back with a disk that was not mounted, for example.
   if (before.isRetired && trackedOn(view, owner.id, before.name) !== undefined) return undefined;
   const after = ownedBy(before, owner, reported.generation);
@@ -80,6 +80,21 @@ function ownCorrection(view: ReadTx, before: TrackedVolume, owner: Node): Correc
     after.generation === before.generation &&
     after.hostname === before.hostname;
   return isSame ? undefined : { before, after, isDoubtful: after.generation < before.generation };
+}
+
+function absenceCorrection(
+  view: ReadTx,
+  before: TrackedVolume,
+  owner: Node,
+): Correction | undefined {
+  const { isRetired, isAdopted, isReported } = before;
+  if (isRetired) return undefined;
+  if (isReportedGone(view, owner, before)) {
+    return { before, after: { ...before, isRetired: true }, isDoubtful: !isReported };
+  }
+  // The owner may never have put the data in place. Then its report is right, and not late.
+  if (!isAdopted || isReported) return undefined;
+  return { before, after: { ...before, isReported: true }, isDoubtful: true };
 }
 
 export function applyCorrection(tx: WriteTx, { before, after }: Correction): void {

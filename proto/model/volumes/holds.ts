@@ -1,10 +1,14 @@
 /** Finds the volumes with which no task may start: those that must rest, and outdated copies. */
+import { groupBy } from '#lib/collections';
 import {
   type FormerCopy,
   type Node,
+  type NodeVolume,
+  type TrackedVolume,
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
+import { msOfTimestamp } from '../time.ts';
 import { holdsTasks, openOperations, volumeNamesOf } from './operations.ts';
 import { reportedRemoval, reportedVolume } from './report.ts';
 import type { ResourceView } from './resources.ts';
@@ -21,12 +25,34 @@ export function activityOf({ kind }: VolumeOperation): string {
   return activities[kind];
 }
 
+/** A directory that a user has copied or renamed has the id of a volume, but is another one. */
+export function recordOfReported(
+  view: ResourceView,
+  { name, trackedId }: NodeVolume,
+): TrackedVolume | undefined {
+  const record = trackedId === '' ? undefined : trackedVolumes.get(view, trackedId);
+  return record?.name === name ? record : undefined;
+}
+
+/** After a move was given back, the copy of its target has a higher generation than the volume. */
+export function isOutdated(record: TrackedVolume, nodeId: string, generation: number): boolean {
+  if (record.nodeId === nodeId) return false;
+  const isAbandoned = generation > record.generation && generation <= record.abandonedGeneration;
+  return generation < record.generation || isAbandoned;
+}
+
+interface Former {
+  readonly record: TrackedVolume;
+  readonly copy: FormerCopy;
+}
+
 /** Reads the store when it is first asked, and is valid until the store changes. */
 export class VolumeHolds {
   readonly #view: ResourceView;
   #operations: readonly VolumeOperation[] | undefined;
+  #unreported: readonly TrackedVolume[] | undefined;
   /** The copies of former owners, by `NODE/NAME`. */
-  #former: ReadonlyMap<string, readonly FormerCopy[]> | undefined;
+  #former: ReadonlyMap<string, readonly Former[]> | undefined;
 
   constructor(view: ResourceView) {
     this.#view = view;
@@ -42,14 +68,35 @@ export class VolumeHolds {
     return this.#operationsOn(nodeId, name).find(({ fromNodeId }) => fromNodeId !== nodeId);
   }
 
+  /**
+   * The nodes that have a volume of this name before their reports show it: new owners, and the
+   * targets of restores that no other member of the swarm has the volume for.
+   */
+  unreportedOwners(name: string, isMember: (nodeId: string) => boolean): string[] {
+    this.#operations ??= openOperations(this.#view);
+    this.#unreported ??= trackedVolumes
+      .all(this.#view)
+      .filter(({ isAdopted, isReported, isRetired }) => isAdopted && !isReported && !isRetired);
+    const restores = this.#operations
+      .filter(
+        (one) => one.kind === VolumeOperationKind.RESTORE && volumeNamesOf(one).includes(name),
+      )
+      .filter(({ fromNodeId, toNodeId }) => fromNodeId === toNodeId || !isMember(fromNodeId));
+    return [
+      ...this.#unreported.filter((one) => one.name === name).map(({ nodeId }) => nodeId),
+      ...restores.map(({ toNodeId }) => toNodeId),
+    ];
+  }
+
   /** Whether the node's volume of this name is a copy of one that another node owns now. */
   isOutdated(node: Node, name: string): boolean {
     this.#former ??= formerCopies(this.#view);
     const copies = this.#former.get(`${node.id}/${name}`) ?? [];
-    if (copies.some((copy) => copy.asideName === '' || isUnreported(node, name, copy))) return true;
-    const { trackedId = '', generation = 0 } = reportedVolume(node, name) ?? {};
-    const record = trackedId === '' ? undefined : trackedVolumes.get(this.#view, trackedId);
-    return record !== undefined && record.nodeId !== node.id && generation < record.generation;
+    if (copies.some((one) => one.copy.asideName === '' || isUnreported(node, one))) return true;
+    const reported = reportedVolume(node, name);
+    if (reported === undefined) return false;
+    const record = recordOfReported(this.#view, reported);
+    return record !== undefined && isOutdated(record, node.id, reported.generation);
   }
 
   #operationsOn(nodeId: string, name: string): VolumeOperation[] {
@@ -61,23 +108,23 @@ export class VolumeHolds {
   }
 }
 
-function formerCopies(view: ResourceView): ReadonlyMap<string, readonly FormerCopy[]> {
-  const byPlace = new Map<string, FormerCopy[]>();
-  for (const { name, nodeId: owner, formerCopies: copies } of trackedVolumes.all(view)) {
-    for (const copy of copies.filter(({ nodeId }) => nodeId !== owner)) {
-      const key = `${copy.nodeId}/${name}`;
-      byPlace.set(key, [...(byPlace.get(key) ?? []), copy]);
-    }
-  }
-  return byPlace;
+function formerCopies(view: ResourceView): ReadonlyMap<string, readonly Former[]> {
+  const all = trackedVolumes
+    .all(view)
+    .flatMap((record) => record.formerCopies.map((copy) => ({ record, copy })))
+    .filter(({ record, copy }) => copy.nodeId !== record.nodeId);
+  return groupBy(all, ({ record, copy }) => `${copy.nodeId}/${record.name}`);
 }
 
 /**
  * Whether the node's report is still the one from before a move. A small volume can move between
  * two reports, so that none has its id.
  */
-function isUnreported(node: Node, name: string, { asideName, expiresAt }: FormerCopy): boolean {
+function isUnreported(node: Node, { record, copy: { asideName, expiresAt } }: Former): boolean {
   if (expiresAt === undefined || node.description?.hasUnlistedVolumes === true) return false;
-  if (reportedVolume(node, name)?.trackedId !== '') return false;
+  const reported = reportedVolume(node, record.name);
+  if (reported?.trackedId !== '') return false;
+  // A volume that is younger than the record is another one, even if the node has forgotten the copy.
+  if (msOfTimestamp(reported.createdAt) > msOfTimestamp(record.createdAt)) return false;
   return (reportedVolume(node, asideName) ?? reportedRemoval(node, asideName)) === undefined;
 }

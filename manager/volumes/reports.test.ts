@@ -1,0 +1,115 @@
+/** Operations and chores with reports of nodes that are late, surprising or forged. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { must } from '#lib/assert';
+import { Node, NodeDescription, NodeVolume, VolumeOperationPhase } from '#proto/gen/swarm';
+import { timestampOfMs } from '#proto/model/time';
+import { VolumeHolds } from '#proto/model/volumes/holds';
+import { putTracked } from '#proto/model/volumes/tracked';
+import { unrecoveredVolumes } from './drain/unrecovered.ts';
+import * as limits from './limits.ts';
+import { assertWhole, backUp, failing, started } from './testing/checks.ts';
+import type { StorageCluster } from './testing/storage-cluster.ts';
+
+const { SUCCEEDED } = VolumeOperationPhase;
+const recovery = { toNodeId: 'b', isRecovery: true };
+
+/** Gives the node a volume that has the id of the database. */
+function plant(cluster: StorageCluster, nodeId: string, name: string, generation: number): void {
+  cluster.data.host(nodeId).volumes.set(name, 777);
+  const content = must(cluster.node(nodeId).find(name), 'the node has the volume');
+  content.tracking = { id: cluster.record().id, generation };
+}
+
+function isOutdated({ view }: StorageCluster, volume: Partial<NodeVolume>, id: string): boolean {
+  const description = NodeDescription.create({ volumes: [NodeVolume.create(volume)] });
+  return new VolumeHolds(view).isOutdated(Node.create({ id, description }), 'db');
+}
+
+test('report: a node claims the volume before its new owner has reported it → nothing changes', async (t) => {
+  const cluster = await started(t);
+  cluster.late.add('b');
+  await cluster.finish(cluster.move('b'));
+  plant(cluster, 'a', 'db', 9);
+  await cluster.run(3);
+  assert.equal(cluster.record().nodeId, 'b');
+});
+
+test('report: a generation that cannot rise any more → the recovery ignores it', async (t) => {
+  for (const liar of ['a', 'c']) {
+    const cluster = await started(t);
+    const backup = await backUp(cluster);
+    plant(cluster, liar, 'db', Number.MAX_SAFE_INTEGER);
+    await cluster.run(2);
+    await cluster.data.connect('a', false);
+    await cluster.finish(cluster.restore(backup, recovery));
+    assert.equal(cluster.record().generation, 2);
+  }
+});
+
+test('report: a user has copied the directory of a volume → the copy is a volume of its own', async (t) => {
+  const cluster = await started(t);
+  const { volumeId } = await backUp(cluster);
+  plant(cluster, 'a', 'twin', 1);
+  await cluster.run(1);
+  assert.equal((await cluster.finish(cluster.move('b', { name: 'twin' }))).phase, SUCCEEDED);
+  assert.deepEqual([cluster.record().id, cluster.record().nodeId], [volumeId, 'a']);
+  assertWhole(cluster, 'a');
+});
+
+test('report: the owner never put a recovered volume in place → a restore works there', async (t) => {
+  const cluster = await started(t);
+  const backup = await backUp(cluster);
+  await cluster.data.connect('a', false);
+  cluster.interceptors.set('publish', failing('resource_exhausted', 'the disk is full'));
+  await cluster.data.deploy({ replicas: 0 });
+  const failed = await cluster.restore(backup, recovery);
+  await cluster.skip(limits.publishAttemptsMax * limits.retryDelayMs);
+  assert.match((await cluster.finish(failed)).error, /run .* "shoal backup restore"/);
+  cluster.interceptors.clear();
+  await cluster.skip(limits.reportDelayMsMax);
+  const again = await cluster.finish(cluster.restore(backup, { fromNodeId: 'b', toNodeId: 'b' }));
+  assert.equal(again.error, '');
+});
+
+test('report: the lost owner has joined again under a new id → no backup replaces its data', async (t) => {
+  const cluster = await started(t);
+  const backup = await backUp(cluster);
+  await cluster.data.connect('a', false);
+  assert.deepEqual(unrecoveredVolumes(cluster.view, 'a'), ['db']);
+  plant(cluster, 'c', 'db', 1);
+  await cluster.run(1);
+  await assert.rejects(cluster.restore(backup, recovery), /node c has the data.*shoal node rm a/);
+  assert.deepEqual(unrecoveredVolumes(cluster.view, 'a'), []);
+});
+
+test('report: the new owner has lost the volume, and a backup is restored → the moved copy stays', async (t) => {
+  const cluster = await started(t);
+  const backup = await backUp(cluster);
+  await cluster.finish(cluster.move('b'));
+  await cluster.data.deploy({ replicas: 0 });
+  await cluster.run(4);
+  cluster.data.removeVolume('b', 'db');
+  await cluster.run(1);
+  await cluster.finish(cluster.restore(backup, { fromNodeId: 'b', toNodeId: 'b' }));
+  assert.deepEqual(
+    cluster.record().formerCopies.map(({ expiresAt }) => expiresAt),
+    [undefined],
+  );
+});
+
+test('holds: a former owner has lost its moved copy and has a new volume → tasks may use that', async (t) => {
+  const cluster = await started(t);
+  await cluster.finish(cluster.move('b'));
+  const createdAt = timestampOfMs(cluster.data.clock.now());
+  assert.equal(isOutdated(cluster, { name: 'db', createdAt }, 'a'), false);
+  assert.equal(isOutdated(cluster, { name: 'db', createdAt: timestampOfMs(1_000) }, 'a'), true);
+});
+
+test('holds: the copy of a move that was given back appears late → no task may use it', async (t) => {
+  const cluster = await started(t);
+  const { volumeId: trackedId } = await backUp(cluster);
+  const record = { ...cluster.record(), abandonedGeneration: 2 };
+  await cluster.data.store.update((tx) => putTracked(tx, record));
+  assert.equal(isOutdated(cluster, { name: 'db', trackedId, generation: 2 }, 'b'), true);
+});
