@@ -1,12 +1,19 @@
 /** Chooses the node that gets volumes, or checks the user's choice: it must run all their tasks. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
-import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
+import {
+  type Node,
+  NodeStatusState,
+  type Task,
+  TaskState,
+  VolumeOperationPhase,
+} from '#proto/gen/swarm';
 import { refusalOf } from '#proto/model/node/conditions';
 import { isTerminal, observedState } from '#proto/model/task-state';
+import { msOfTimestamp } from '#proto/model/time';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { lastingSources, namesOn } from '#proto/model/volumes/names';
-import { openOperations, volumeNamesOf } from '#proto/model/volumes/operations';
+import { openOperations, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { volumeUsers } from '#proto/model/volumes/users';
 import { unmetConstraint } from '../filters/constraint.ts';
@@ -14,7 +21,7 @@ import { readyFilter } from '../filters/ready.ts';
 import { NodeInfo, occupies } from '../node-info.ts';
 import { Pipeline } from '../pipeline.ts';
 import { nextTaskOf, type ServiceVolume, serviceVolumes } from './inventory.ts';
-import { hostnameOf } from './places.ts';
+import { hostnameOf, isBoundTo } from './places.ts';
 import { isSlot, tasksOf } from './records.ts';
 
 export interface DestinationRequest {
@@ -148,9 +155,14 @@ export class Destinations {
       for (const task of wantedTasks(view, this.#inventory, fromNodeId, names)) place(info, task);
     }
     const siblings = (info: NodeInfo): number => info.activeOf(tasks[0]?.serviceId ?? '');
+    const failed = failedTargets(view, request);
+    const avoidance = ({ id }: NodeInfo): number => failed.lastIndexOf(id);
     return [...infos.values()].sort(
       (a, b) =>
-        siblings(a) - siblings(b) || a.activeCount - b.activeCount || (a.id < b.id ? -1 : 1),
+        avoidance(a) - avoidance(b) ||
+        siblings(a) - siblings(b) ||
+        a.activeCount - b.activeCount ||
+        (a.id < b.id ? -1 : 1),
     );
   }
 
@@ -172,7 +184,12 @@ export class Destinations {
       if (unmet === undefined) continue;
       return `it does not meet the constraint ${unmet}; if that only ties the service to its data, run "shoal service update --constraint-rm '${unmet}' ${annotations?.name}" first`;
     }
+    const from = this.#view.node.get(request.fromNodeId);
     for (const task of tasks) {
+      const share = missingShare(task, from, node);
+      if (share !== undefined) {
+        return `it lacks volume ${share}, whose driver or options the service does not name: create it there first`;
+      }
       const lack = new Pipeline(task).awaited(info, task);
       if (lack !== undefined) return lack.replace(/^which /, 'it ');
       place(info, task);
@@ -190,11 +207,33 @@ export class Destinations {
       }
       const isTaken =
         reportedVolume(node, name) !== undefined ||
-        volumesAt(this.#inventory, node.id, [name]).length > 0;
+        volumesAt(this.#inventory, node.id, [name]).length > 0 ||
+        // A task that is still pulling its image has not created its volume yet.
+        volumeUsers(this.#view, node.id, [name]).length > 0;
       if (isTaken && mayReplace !== true) return `it has another volume ${name}`;
     }
     return undefined;
   }
+}
+
+/** Oldest first. The store does not know what such a node lacks, for example room on its disk. */
+function failedTargets(view: ReadTx, { names, fromNodeId }: DestinationRequest): string[] {
+  return volumeOperations
+    .all(view)
+    .filter((one) => one.phase === VolumeOperationPhase.FAILED && one.fromNodeId === fromNodeId)
+    .filter((one) => volumeNamesOf(one).some((name) => names.includes(name)))
+    .sort((a, b) => msOfTimestamp(a.endedAt) - msOfTimestamp(b.endedAt))
+    .map(({ toNodeId }) => toNodeId);
+}
+
+/**
+ * A share that a user has created on the old node, and that the task mounts only by its name. A node
+ * without it would give the task an empty local volume.
+ */
+function missingShare(task: Task, from: Node | undefined, to: Node): string | undefined {
+  return namesOn(task, lastingSources(task), from).find(
+    (name) => !isBoundTo(from, name) && isBoundTo(to, name),
+  );
 }
 
 /** Stands for a node that was removed. */

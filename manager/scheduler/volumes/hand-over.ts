@@ -1,10 +1,12 @@
 /** Ties replicas to the new owner of their volumes. */
 import { ShoalError } from '#lib/errors';
 import type { WriteTx } from '#manager/store/types';
-import type { VolumePlace } from '#proto/gen/swarm';
+import { type VolumePlace, VolumePlaceState } from '#proto/gen/swarm';
 import { formerTasksMax } from './learn.ts';
 import { placeOn } from './places.ts';
 import { allRecords, currentRecord, putRecord, tasksOf } from './records.ts';
+
+const { USED } = VolumePlaceState;
 
 export interface HandOver {
   readonly names: readonly string[];
@@ -19,15 +21,25 @@ export function handOver(tx: WriteTx, { names, fromNodeId, toNodeId }: HandOver)
   if (to === undefined) throw new ShoalError('failed_precondition', `node ${toNodeId} was removed`);
   const isMoved = ({ nodeId, name }: VolumePlace): boolean =>
     nodeId === fromNodeId && names.includes(name);
+  const isInUse = ({ state, nodeId }: VolumePlace): boolean =>
+    state === USED && tx.node.get(nodeId) !== undefined;
   for (const stored of allRecords(tx)) {
-    const moved = new Set(stored.places.filter(isMoved).map(({ name }) => name));
-    if (moved.size === 0) continue;
+    if (!stored.places.some(isMoved)) continue;
     const tasks = tx.service
       .where('name', stored.serviceName)
       .flatMap(({ id }) => tasksOf(tx, stored, id));
     const record = currentRecord(tx, stored, tasks);
-    // A replica that has gone on with a volume of another node stays there.
-    if (!record.places.some(isMoved)) continue;
+    // A replica that has gone on with a volume of another node stays there, and so does one that
+    // was only sent to this node, and has its data on another.
+    const isHome = ({ name, state }: VolumePlace): boolean =>
+      state === USED || !record.places.some((other) => other.name === name && isInUse(other));
+    const moved = new Set(
+      record.places
+        .filter(isMoved)
+        .filter(isHome)
+        .map(({ name }) => name),
+    );
+    if (moved.size === 0) continue;
     const elsewhere = tasks.filter(({ nodeId }) => nodeId !== '' && nodeId !== toNodeId);
     putRecord(tx, {
       ...record,

@@ -8,13 +8,17 @@ import { commit, enter } from '#manager/scheduler/volumes/testing/moves';
 import {
   Annotations,
   Backup,
+  NodeDescription,
   NodeSpecAvailability,
+  NodeVolume,
   TaskState,
+  TrackedVolume,
   type VolumeOperation,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
-import { openOperations, volumeNamesOf } from '#proto/model/volumes/operations';
+import { timestampOfMs } from '#proto/model/time';
+import { openOperations, putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
 import { putTracked, trackedOn } from '#proto/model/volumes/tracked';
 import { Drainer } from './drainer.ts';
 import { attemptsMax, leavingVolumes, movesPerNodeMax, retryMs } from './plan.ts';
@@ -109,4 +113,41 @@ test('only a volume with a backup is in the way of removing its node', async (t)
   const volume = must(trackedOn(store.view, 'a', 'db'), 'the move has tracked the volume');
   await store.update((tx) => putTracked(tx, { ...volume, lastBackup: Backup.create() }));
   assert.deepEqual(unrecoveredVolumes(store.view, 'a'), ['db']);
+});
+
+test('a move that has failed is repeated with another target, or else with the same', async (t) => {
+  const cluster = await drained(t, {}, moves);
+  const targets: string[] = [];
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    const move = must(open(cluster)[0], 'a move has begun');
+    targets.push(move.toNodeId);
+    await enter(cluster, move, FAILED);
+    await cluster.clock.advanceAsync(retryMs + 60_000);
+  }
+  assert.deepEqual(targets, ['b', 'c', 'b']);
+});
+
+test('a failure at a time that was wrong does not hold up the drain', async (t) => {
+  const cluster = await drained(t, {}, moves);
+  const move = must(open(cluster)[0], 'a move has begun');
+  const endedAt = timestampOfMs(cluster.clock.now() + 365 * 24 * 3_600_000);
+  await cluster.store.update((tx) => putOperation(tx, { ...move, phase: FAILED, endedAt }));
+  await cluster.run(1);
+  assert.equal(open(cluster).length, 1);
+});
+
+test('a move that cannot begin is refused, and does not wait for its turn for ever', async (t) => {
+  const cluster = await drained(t, {}, {}, ['twin']);
+  cluster.host('a').report = 'late';
+  await cluster.store.update((tx) => {
+    const node = must(tx.node.get('a'), 'the node exists');
+    const volumes = [NodeVolume.create({ name: 'twin', nodeBound: true, trackedId: 'id' })];
+    const description = NodeDescription.create({ ...node.description, volumes });
+    tx.update('node', { ...node, description });
+    putTracked(tx, TrackedVolume.create({ id: 'id', name: 'twin', nodeId: 'b', hostname: 'b' }));
+  });
+  const annotations = Annotations.create({ labels: moves });
+  await cluster.changeNode('a', { annotations });
+  const twin = leaving(cluster).find(({ name }) => name === 'twin');
+  assert.match(twin?.refusal ?? '', /is a copy of the one that node b owns/);
 });

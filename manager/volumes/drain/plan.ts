@@ -17,7 +17,9 @@ import { msOfTimestamp } from '#proto/model/time';
 import { asksForMoves, drainMoves, isDrained } from '#proto/model/volumes/drain';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { isOpen, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
-import type { MoveRequest } from '../begin.ts';
+import { trackedOn } from '#proto/model/volumes/tracked';
+import { type MoveRequest, requireFewVolumes } from '../begin.ts';
+import { requireOwnCopy } from '../identity.ts';
 import { requireAble, requireNewManagers } from '../nodes.ts';
 
 /** More moves at once would not be faster, and would prolong each stop. */
@@ -82,9 +84,10 @@ function namesToMove(view: ReadTx, node: Node, inventory: readonly ServiceVolume
 function recentFailures(own: readonly VolumeOperation[], nowMs: number): VolumeOperation[] {
   const moves = own.filter(isMove);
   const lastGood = moves.findLastIndex(({ phase }) => phase === VolumeOperationPhase.SUCCEEDED);
-  return moves
-    .slice(lastGood + 1)
-    .filter((one) => !isOpen(one) && msOfTimestamp(one.endedAt) > nowMs - attemptsPeriodMs);
+  // A time far in the future comes from a clock that was wrong.
+  const isRecent = ({ endedAt }: VolumeOperation): boolean =>
+    Math.abs(nowMs - msOfTimestamp(endedAt)) < attemptsPeriodMs;
+  return moves.slice(lastGood + 1).filter((one) => !isOpen(one) && isRecent(one));
 }
 
 function retryTimeOf(failures: readonly VolumeOperation[]): number {
@@ -95,13 +98,17 @@ function retryTimeOf(failures: readonly VolumeOperation[]): number {
 
 function nextMove(
   view: ReadTx,
-  { id: fromNodeId }: Node,
+  node: Node,
   names: readonly string[],
   destinations: Destinations,
 ): Pick<LeavingVolume, 'next' | 'refusal'> {
+  const fromNodeId = node.id;
   try {
     requireNewManagers(view, 'volumes cannot move');
     requireAble(view, fromNodeId, ['rsync'], 'volumes cannot move');
+    requireFewVolumes(names.length, 'volumes cannot move');
+    for (const name of names)
+      if (!trackedOn(view, fromNodeId, name)) requireOwnCopy(view, node, name);
     const to = destinations.choose({ names, fromNodeId, objection: lacksRsync });
     return { next: { names, fromNodeId, toNodeId: to.id, isDrain: true } };
   } catch (error) {
