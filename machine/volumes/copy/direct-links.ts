@@ -33,7 +33,6 @@ const tlsOptions = {
   minVersion: 'TLSv1.3',
   ciphers: 'TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256',
   allowHalfOpen: true,
-  highWaterMark: 256 * 1024,
 } as const;
 
 export interface TlsLinksDeps {

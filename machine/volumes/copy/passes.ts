@@ -1,6 +1,8 @@
 /** The three kinds of a pass with rsync: within this node, to another node, and from one. */
 import type { Readable, Writable } from 'node:stream';
-import { type Clock, within } from '#lib/clock';
+import { type Clock, pause, within } from '#lib/clock';
+import { messageOf, ShoalError } from '#lib/errors';
+import { syncFileSystem } from '#lib/files/sync';
 import { countSpentBuffer } from '#lib/memory/collector';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { type Changes, listChanges, markStale } from './changes.ts';
@@ -15,13 +17,15 @@ import {
 } from './preamble.ts';
 import { clientCommand, doneBytesIn, localCommand, type Rsync, serverCommand } from './rsync.ts';
 import { type PassContext, run } from './run.ts';
-import { ByteReader, chunksOf, writeTo } from './streams.ts';
+import { ByteReader, chunksOf, gatherWrites, writeTo } from './streams.ts';
 import type { ByteLink, PassProgress, PassResult } from './types.ts';
 
 /** Compression pays when holes are a quarter of what is sent, and at least this much. */
 const compressedHoleBytesMin = 64 * 1024 * 1024;
 /** How long an end that is done waits for the other one, which may still need its last bytes. */
 const lingerMs = 5_000;
+/** Each flush commits the journal of the file system, which its other users notice. */
+const flushPeriodMs = 2_000;
 
 export interface RsyncContext extends PassContext {
   readonly rsync: Rsync;
@@ -92,13 +96,43 @@ export async function receive(context: RsyncContext, to: string, link: ByteLink)
     sizeBytes === undefined ? undefined : { sizeBytes, read: () => peer.reader.take(sizeBytes) };
   await markStale(context, to, paths);
   await peer.write(Uint8Array.of(0));
-  await run(context, {
-    command: serverCommand(rsync, announcement),
-    mounts: { to },
-    hasPeer: true,
-    attend: ({ stdin, stdout }) => peer.connect(stdin, stdout),
-  });
+  await whileFlushing(context, to, () =>
+    run(context, {
+      command: serverCommand(rsync, announcement),
+      mounts: { to },
+      hasPeer: true,
+      attend: ({ stdin, stdout }) => peer.connect(stdin, stdout),
+    }),
+  );
   return announcement.token;
+}
+
+/**
+ * Has the disk write while the data arrives. The kernel would first collect gigabytes, and the move
+ * and the node's other writers would wait for them later.
+ */
+async function whileFlushing(
+  { pass, clock }: RsyncContext,
+  directory: string,
+  work: () => Promise<void>,
+): Promise<void> {
+  const ended = new AbortController();
+  const flush = async (): Promise<void> => {
+    for (;;) {
+      await pause(clock, flushPeriodMs, ended.signal);
+      if (ended.signal.aborted) return;
+      await syncFileSystem(directory, `the copy of volume ${pass.name}`).catch((cause: unknown) => {
+        // It is final: the next pass would read the lost pages from memory, and find them right.
+        throw new ShoalError('data_loss', messageOf(cause), { cause });
+      });
+    }
+  };
+  const working = work().finally(() => ended.abort());
+  if (pass.isLast) return working;
+  const flushing = flush();
+  await Promise.allSettled([flushing, working]);
+  await flushing;
+  await working;
 }
 
 function followProgress(context: RsyncContext, { stdout }: Jailed, changes: Changes): void {
@@ -151,6 +185,7 @@ class Peer {
     const next = (): Promise<Uint8Array | undefined> => this.reader.next().catch(() => undefined);
     for (let chunk = await next(); chunk !== undefined; chunk = await next()) {
       countSpentBuffer(chunk);
+      gatherWrites(input);
       await writeTo(input, chunk);
     }
     input.end();
