@@ -29,6 +29,9 @@ export class RefusedError extends ShoalError {}
 /** The plugin has not seen the call. */
 export class UnsentError extends ShoalError {}
 
+/** The plugin has got the call but has not answered. It may still carry it out. */
+export class UnansweredError extends ShoalError {}
+
 /** A volume as its plugin describes it. */
 export interface DriverVolume {
   readonly name: string;
@@ -166,7 +169,7 @@ export class VolumeDriver {
     const reply = await this.#send(method, JSON.stringify(request), limitMs);
     if ('failure' in reply) {
       this.#deps.onSilence();
-      const Failure = reply.isUnsent ? UnsentError : ShoalError;
+      const Failure = reply.isUnsent ? UnsentError : UnansweredError;
       const message = `volume plugin ${this.name} did not ${what}: ${reply.failure}`;
       throw new Failure('unavailable', message);
     }

@@ -11,7 +11,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
-import { RefusedError, UnsentError, type VolumeDriver } from './driver.ts';
+import { RefusedError, UnansweredError, UnsentError, type VolumeDriver } from './driver.ts';
 import type { Drivers } from './drivers.ts';
 import type { PathState, PluginPaths } from './host.ts';
 import type { PluginVolumeRecord, PluginVolumeRecords } from './records.ts';
@@ -20,6 +20,8 @@ import type { PluginVolumeRecord, PluginVolumeRecords } from './records.ts';
 export const touchMs = 20_000;
 /** GlusterFS answers like a dead file system for a moment while it reconnects. */
 const confirmMs = 3_000;
+/** After a missed deadline, the callers that have queued up meanwhile do not wait for it again. */
+const failFastMs = 1_000;
 const staleIdsMax = 8;
 
 export interface MounterDeps {
@@ -43,6 +45,8 @@ export class Mounter {
   readonly #deps: MounterDeps;
   /** The volumes with a child process that has passed its deadline and still waits, by id. */
   readonly #blocked = new Set<string>();
+  /** The last missed deadline of each volume, by id, with its monotonic time. */
+  readonly #delays = new Map<string, { readonly atMs: number; readonly error: unknown }>();
 
   constructor(directory: string, deps: MounterDeps) {
     this.#directory = directory;
@@ -60,18 +64,27 @@ export class Mounter {
     work: (signal: AbortSignal) => Promise<T>,
     limitMs = touchMs,
   ): Promise<T> {
+    const { clock } = this.#deps;
     const { name, driver } = this.#record(id);
-    if (!this.#blocked.has(id)) {
-      const late = new AbortController();
-      const working = work(late.signal).then((value) => ({ value }));
-      const result = await within(this.#deps.clock, limitMs, working);
-      if (result !== undefined) return result.value;
-      this.#blocked.add(id);
-      ignoreRejection(working.finally(() => this.#blocked.delete(id)));
-      late.abort();
-    }
     const message = `the files of volume ${name} do not answer: check volume plugin ${driver}`;
-    throw new ShoalError('unavailable', message);
+    if (this.#blocked.has(id)) throw new ShoalError('unavailable', message);
+    this.#repeatDelay(id);
+    const late = new AbortController();
+    const working = work(late.signal).then((value) => ({ value }));
+    const result = await within(clock, limitMs, working);
+    if (result !== undefined) return result.value;
+    this.#blocked.add(id);
+    ignoreRejection(working.finally(() => this.#blocked.delete(id)));
+    late.abort();
+    const error = new ShoalError('unavailable', message);
+    this.#delays.set(id, { atMs: clock.monotonic(), error });
+    throw error;
+  }
+
+  #repeatDelay(id: string): void {
+    const delay = this.#delays.get(id);
+    if (delay && this.#deps.clock.monotonic() - delay.atMs < failFastMs) throw delay.error;
+    this.#delays.delete(id);
   }
 
   /** Whether the volume is mounted and works. Releases a mount that has died. Throws if it hangs. */
@@ -98,7 +111,8 @@ export class Mounter {
 
   /** Call if `check` is false. `prepare` makes sure that the plugin knows the volume. */
   async mount(id: string, prepare: (driver: VolumeDriver) => Promise<void>): Promise<void> {
-    const { disk, drivers, random } = this.#deps;
+    const { clock, disk, drivers, random } = this.#deps;
+    this.#repeatDelay(id);
     const driver = await drivers.require(this.#record(id).driver);
     await this.release(id);
     await prepare(driver);
@@ -110,6 +124,8 @@ export class Mounter {
     } catch (error) {
       // After any other failure the plugin may have mounted the volume, and is owed an Unmount.
       if (error instanceof RefusedError || error instanceof UnsentError) await this.#forget(id);
+      if (error instanceof UnansweredError)
+        this.#delays.set(id, { atMs: clock.monotonic(), error });
       throw error;
     }
   }

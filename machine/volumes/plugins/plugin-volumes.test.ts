@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { beforeEach, describe, test } from 'node:test';
 import { TaskVolumes } from '#proto/gen/swarm';
 import { idleMs } from './drivers.ts';
+import { touchMs } from './mounter.ts';
 import { recordIdOf } from './records.ts';
 import type { ManagedDriver } from './source.ts';
 import { ModelPlugin } from './testing/model-plugin.ts';
@@ -141,13 +142,16 @@ describe('plugins that fail', () => {
     await node.run('a', data);
     await node.create('b', data);
     plugin.hang();
-    const starting = node.start('b').catch((error: Error) => error.message);
+    const start = (): Promise<unknown> => node.start('b').catch((error: Error) => error.message);
+    const starting = Promise.all([start(), start(), start()]);
     const before = node.clock.monotonic();
     await node.run('c', mountOf('more', 'other'));
     await node.run('d', mountOf('disk', 'local'));
     assert.equal(node.clock.monotonic(), before);
     assert.match(String(await node.finish(starting)), /files of volume data do not answer/);
+    assert.ok(node.clock.monotonic() - before < 2 * touchMs, 'they share one deadline');
     assert.deepEqual(node.pluginVolumes.driverNames(), ['other']);
+    assert.equal(node.conditions.all[0]?.summary, 'no answer from volume plugin cloud');
     const { volumes, warnings } = await node.pluginVolumes.list();
     assert.deepEqual(volumes.map(({ name }) => name).sort(), ['data', 'more']);
     assert.match(warnings.join(), /plugin cloud did not answer \w+: no answer within 5 s/);
@@ -155,6 +159,7 @@ describe('plugins that fail', () => {
     plugin.resume();
     await node.clock.advanceAsync(15_000);
     assert.deepEqual(node.pluginVolumes.driverNames(), ['cloud', 'other']);
+    assert.deepEqual(node.conditions.all, []);
     await node.finish(node.start('b'));
   });
 

@@ -11,6 +11,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { abortable, deferred } from '#lib/signal';
 import { deepEqual } from '#proto/model/equal';
+import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { Runtime } from '../../runtime/types.ts';
 import type { VolumeDemands } from '../requests.ts';
 import { Catalog, type PluginVolumeList, type VolumeChange } from './catalog.ts';
@@ -30,6 +31,7 @@ import {
   type PluginVolume,
   type PluginVolumeRequest,
   refuseMalformedName,
+  silenceCondition,
   unapprovedError,
   volumeOf,
 } from './requests.ts';
@@ -58,6 +60,7 @@ export interface PluginVolumesDeps {
   readonly runtime: Runtime;
   /** The local volumes, which share their names with those of plugins. */
   readonly volumes: { find(name: string): Promise<object | undefined> };
+  readonly conditions?: Pick<NodeConditions, 'set'>;
   readonly pluginHost: PluginHost;
   readonly pluginSource?: PluginSource | undefined;
 }
@@ -157,6 +160,9 @@ export class PluginVolumes implements PluginUsage {
   }
 
   #changed(change?: VolumeChange): void {
+    const silent = [...this.#drivers.problems().keys()];
+    const needed = silent.filter((name) => this.usageOf(name).volumes.length > 0);
+    this.#deps.conditions?.set(folderName, silenceCondition(needed));
     for (const listener of this.#watchers) listener(change);
   }
 

@@ -2,6 +2,7 @@
 import { ShoalError } from '#lib/errors';
 import type { Fields } from '#lib/objects';
 import { printable } from '#lib/text/printable';
+import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
 import { anonymousLabel } from '#proto/model/volumes/report';
 import type { VolumeRecord } from '../records.ts';
 import type { VolumeRequest } from '../requests.ts';
@@ -57,6 +58,17 @@ export function unapprovedError(name: string, driver: string): ShoalError {
     `volume ${name} belongs to plugin ${driver} on this node, and no admin has approved its mount: ` +
       `ask an admin to add the mount, or to share the volume (--share-add volume:${name}) before you deploy again`,
   );
+}
+
+/** For the plugins that have volumes on this node and do not answer; undefined if there are none. */
+export function silenceCondition(names: readonly string[]): NodeCondition | undefined {
+  if (names.length === 0) return undefined;
+  const listed = printable([...names].sort().join(', '), nameLengthMax);
+  return createNodeCondition({
+    type: 'volume-plugin',
+    summary: `no answer from volume plugin ${listed}`,
+    message: `Volume plugin ${listed} does not answer, so this node takes no tasks that need it: restart the plugin`,
+  });
 }
 
 /** The protocol has no code for this, so the wording must tell. */

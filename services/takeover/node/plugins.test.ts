@@ -39,7 +39,7 @@ test('plugins of Docker: one does not start, one hangs → only their volumes st
   };
   const unshared = await sharePlugins(engine, deps, () => undefined, new AbortController().signal);
   assert.deepEqual(
-    unshared.map(({ problem }) => problem),
+    unshared.map(({ problem }) => problem.split('. Repair')[0]),
     ['volume disk: it has ended', 'volume one: no answer', 'volume two: no answer'],
   );
   const adopted = ['adopt rclone', 'adopt broken'];

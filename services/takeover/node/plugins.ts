@@ -45,7 +45,8 @@ export async function sharePlugins(
     } catch (error) {
       signal.throwIfAborted();
       if (!isShoalError(error)) throw error;
-      failures.set(driverKey(Name), error.message);
+      const remedy = `Repair Shoal's copy on this node with "shoal plugin set ${Name}", and try again`;
+      failures.set(driverKey(Name), `${error.message}. ${remedy}`);
       progress(`plugin ${Name} does not run in Shoal: ${error.message}`);
     }
   }

@@ -7,6 +7,7 @@ import { seededRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { Driver, Mount, MountType, MountVolumeOptions, type TaskVolumes } from '#proto/gen/swarm';
+import { NodeConditions } from '../../../conditions/node-conditions.ts';
 import {
   type MountParts,
   mountDepsOf,
@@ -38,6 +39,7 @@ export class PluginNode {
   readonly clock = new FakeClock();
   readonly random = seededRandom(1);
   readonly memory = new MemoryDisk({ tmpfs: '/run' });
+  readonly conditions = new NodeConditions({ log: nullLogger });
   readonly host = new ModelPluginHost();
   /** What each container got at its last start; undefined for a plain directory. */
   readonly mounted = new Map<string, ModelMount | undefined>();
@@ -56,14 +58,19 @@ export class PluginNode {
   }
 
   async #start(): Promise<void> {
-    const { clock, random, disk, runtime, host, pluginSource } = this;
+    const { clock, random, disk, runtime, host, pluginSource, conditions } = this;
     host.disk = disk;
     const readMounts = async (): Promise<string> => '';
     const volumes = new LocalVolumes({ directory: '/data/volumes' }, { clock, disk, readMounts });
     this.volumes = volumes;
     this.pluginVolumes = await PluginVolumes.open(
       { dataRoot: '/data', execRoot: '/run' },
-      { clock, random, disk, runtime, volumes, log: nullLogger, pluginHost: host, pluginSource },
+      {
+        ...{ clock, random, disk, runtime, volumes, conditions },
+        log: nullLogger,
+        pluginHost: host,
+        pluginSource,
+      },
     );
     await settle();
   }

@@ -39,6 +39,7 @@ async function refuseForeign({ backend }: Pick<RouteDeps, 'backend'>, request: A
   if (!backend.swarm.membership().controlAvailable) return;
   const name = request.param('name');
   if ((await backend.volumes()).some((volume) => volume.name === name)) return;
+  if ((await backend.pluginVolumes?.inspect(name)) !== undefined) return;
   const nodes = await listNodes(backend.swarm.control(), request);
   const owners = nodes
     .filter(({ description }) => description?.volumes.some((volume) => volume.name === name))
