@@ -194,6 +194,17 @@ describe('plugins that fail', () => {
     assert.equal(await node.brokenReason('a'), undefined);
   });
 
+  test('it has restarted without its mount and its count → it gets no Unmount', async () => {
+    plugin = await node.install('counter', 'count');
+    await node.run('a', mountOf('data', 'counter'));
+    plugin.kill();
+    node.host.table.delete(plugin.pathOf('data'));
+    plugin.restart();
+    await node.stop('a');
+    await node.finish(node.start('a'));
+    assert.deepEqual(callsOf(/ount /), ['Mount data', 'Mount data']);
+  });
+
   test('it has lost a volume without options → no empty one in its place', async () => {
     await node.create('a', mountOf('data', 'cloud'));
     plugin.volumes.clear();
