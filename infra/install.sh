@@ -61,6 +61,7 @@ remove() {
     ! grep -q '^# Written by infra/install.sh' "$BIN_DIR/$command" 2>/dev/null ||
       rm "$BIN_DIR/$command"
   done
+  rm -rf /var/cache/shoal
   say 'removed; containers keep running, and /var/lib/shoal is kept'
 }
 

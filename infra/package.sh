@@ -68,11 +68,9 @@ add_native_binaries() {
 
 # fill_lib DIR: the programs, with the same layout as the npm package.
 fill_lib() {
-  local program
-  for program in cli daemon output resolver takeover; do
-    mkdir -p "$1/dist/services/$program"
-    # Without "#!/usr/bin/env node", because only infra/commands/ starts these files.
-    sed '1s/^#!.*//' "$ROOT/dist/services/$program/main.js" >"$1/dist/services/$program/main.js"
+  local file
+  for file in "$ROOT"/dist/services/*/*.js; do
+    install -D -m 644 "$file" "$1${file#"$ROOT"}"
   done
   install -D -m 644 -t "$1/dist/native" "$ROOT"/dist/native/koffi-*.node
   install -D -m 644 -t "$1/dist/dashboard" "$ROOT"/dist/dashboard/*

@@ -13,5 +13,11 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   throw error;
 });
 
-const { command, context } = makeProgram(await readVersion(), process.env);
-process.exitCode = await run(command, context, process.argv.slice(2));
+async function main(): Promise<void> {
+  // This code stays if the process runs out of work before the command has ended.
+  process.exitCode = 1;
+  const { command, context } = makeProgram(await readVersion(), process.env);
+  process.exitCode = await run(command, context, process.argv.slice(2));
+}
+
+void main();

@@ -106,13 +106,18 @@ async function run(commandLine: Values, { flags, path, values, notes }: Settings
   log.info('shoald is up', { hosts: flags.hosts, dataRoot: flags.dataRoot, pid: process.pid });
 }
 
-try {
+async function main(): Promise<void> {
+  // This code stays if the process runs out of work before the daemon is up.
+  process.exitCode = exitFailed;
   const given = parseCommandLine(process.argv.slice(2));
   if (given.help) process.stdout.write(usage);
   else if (given.version) process.stdout.write(`shoald version ${await readVersion()}\n`);
   else if (given.validate) printValid(await loadSettings(given, process.env));
   else await run(given, await loadSettings(given, process.env));
-} catch (error) {
+  process.exitCode = 0;
+}
+
+main().catch((error: unknown) => {
   process.stderr.write(`shoald: ${explain(error)}\n`);
   process.exit(isShoalError(error, 'invalid_argument') ? exitUsage : exitFailed);
-}
+});

@@ -1,0 +1,82 @@
+/**
+ * Bundles the programs. A small one is an ES module, main.js. A large one is program.js, which holds
+ * one function: Node.js 20 can cache the compiled code of a script, but not that of a module. Its
+ * main.js is bundle-loader.ts.
+ */
+import { join } from 'node:path';
+import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { bundleOptions } from './bundle-options.ts';
+
+const small = ['resolver', 'output', 'files'];
+const large = ['daemon', 'cli'];
+/** The command line loads it on first use. */
+const library = 'takeover';
+
+export interface ProgramBundles {
+  /** Contents by the path below dist/services. A loader comes after its program. */
+  readonly files: ReadonlyMap<string, string>;
+  /** Source files, relative to the root. */
+  readonly inputs: readonly string[];
+}
+
+const separateTakeover: Plugin = {
+  name: 'separate-takeover',
+  setup: (bundler) => {
+    const beside = { path: `../${library}/program.js`, external: true };
+    bundler.onResolve({ filter: /^#services\/takeover\/main$/ }, () => beside);
+  },
+};
+
+const commonJs = {
+  format: 'cjs',
+  define: { 'import.meta': 'shoalMeta' },
+  supported: { 'dynamic-import': false },
+} satisfies BuildOptions;
+
+/** An `import` of a module of Node.js would also load all that the module loads on first use. */
+const loaderBanner = 'const require = process.getBuiltinModule, shoalMeta = import.meta;';
+
+/**
+ * esbuild leaves other characters than ASCII in regular expressions and comments. With one of them,
+ * V8 would keep the whole source in two bytes for each character.
+ */
+function toAscii(code: string): string {
+  if (/\\[^\0-\x7f]/.test(code)) throw new Error('a backslash precedes a character beyond ASCII');
+  const escaped = (unit: string): string =>
+    `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return code.replaceAll(/[^\0-\x7f]/g, escaped);
+}
+
+function toFunction(code: string): string {
+  const body = toAscii(code.replace(/^#!.*/, ''));
+  return `(function (require, module, shoalMeta) {"use strict";${body}\n})\n`;
+}
+
+export async function bundlePrograms(root: string): Promise<ProgramBundles> {
+  const inputs: string[] = [];
+  const bundle = async (entry: string, options: BuildOptions): Promise<string> => {
+    const { outputFiles, metafile } = await build({
+      ...bundleOptions,
+      ...options,
+      absWorkingDir: root,
+      entryPoints: [entry],
+      metafile: true,
+      write: false,
+    });
+    inputs.push(...Object.keys(metafile.inputs));
+    return outputFiles.map(({ text }) => text).join('');
+  };
+  const files = new Map<string, string>();
+  for (const name of small) {
+    files.set(join(name, 'main.js'), await bundle(`services/${name}/main.ts`, {}));
+  }
+  for (const name of [library, ...large]) {
+    const options = { ...commonJs, banner: {}, plugins: [separateTakeover] };
+    const code = await bundle(`services/${name}/main.ts`, options);
+    files.set(join(name, 'program.js'), toFunction(code));
+  }
+  const options = { ...commonJs, banner: { js: loaderBanner }, minifyWhitespace: false };
+  const loader = await bundle('infra/bundle-loader.ts', options);
+  for (const name of large) files.set(join(name, 'main.js'), loader);
+  return { files, inputs };
+}
