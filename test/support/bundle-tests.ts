@@ -24,12 +24,14 @@ function sources(root: string, edits: readonly Edit[]): Plugin {
       onLoad({ filter: /\.ts$/ }, ({ path }) => {
         const own = edits.filter((edit) => path === join(root, edit.path));
         const source = own.reduce((text, edit) => edit.apply(text), readFileSync(path, 'utf8'));
-        if (own.length === 0 && !source.includes('import.meta.')) return undefined;
+        if (own.length === 0 && !/import\.meta/.test(source)) return undefined;
         isEdited ||= own.length > 0;
         // Patterns rather than texts, because this file is bundled, too.
+        const url = JSON.stringify(pathToFileURL(path).href);
         const contents = source
           .replaceAll(/import\.meta\.dirname/g, JSON.stringify(dirname(path)))
-          .replaceAll(/import\.meta\.url/g, JSON.stringify(pathToFileURL(path).href));
+          .replaceAll(/import\.meta\.url/g, url)
+          .replaceAll(/\{ url \} = import\.meta;/g, `url = ${url};`);
         return { contents, loader: 'ts' };
       });
       onEnd(({ errors }) => {

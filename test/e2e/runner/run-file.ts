@@ -2,8 +2,10 @@
  * Runs one test file in its own process. If it fails, its output is kept beside the daemon logs.
  */
 import { spawn } from 'node:child_process';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { messageOf } from '#lib/errors';
+import { bundleProgram } from '../../support/bundle-tests.ts';
 import type { Output } from '../../support/output-queue.ts';
 import { environmentOf, logFolder } from '../support/daemon-logs.ts';
 
@@ -32,7 +34,7 @@ export async function runFile(name: string, attempt: number, output: Output): Pr
   const again = attempt === 1 ? '' : `, try ${attempt}`;
   output.write(`==> ${name}${again}\n`);
   const began = performance.now();
-  const { status, text } = await runProcess(name, logs, output);
+  const { status, text } = await runBundled(name, logs, output);
   const passed = status === 0;
   const seconds = Math.round((performance.now() - began) / 1000);
   output.write(`${name}: ${passed ? 'passed' : `FAILED (${status})`} after ${seconds} s\n`);
@@ -57,12 +59,29 @@ function environmentFor(name: string, logs: string): NodeJS.ProcessEnv {
   return { ...environment, NODE_EXTRA_CA_CERTS: undefined };
 }
 
-function runProcess(name: string, logs: string, output: Output): Promise<Exit> {
-  const file = join('test', 'e2e', `${name}.test.ts`);
-  const flags = ['--conditions=source', '--import', 'tsx', '--test-reporter=spec'];
+/** Bundling a file with all its imports takes a fraction of the time of loading them one by one. */
+async function runBundled(name: string, logs: string, output: Output): Promise<Exit> {
+  const cache = join(root, 'node_modules/.cache');
+  mkdirSync(cache, { recursive: true });
+  const folder = mkdtempSync(join(cache, 'e2e-'));
+  const bundle = join(folder, 'test.js');
+  try {
+    await bundleProgram(root, join(root, 'test', 'e2e', `${name}.test.ts`), bundle);
+    return await runProcess(bundle, environmentFor(name, logs), output);
+  } catch (error) {
+    const text = `${messageOf(error)}\n`;
+    output.write(text);
+    return { status: 'not started', text };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function runProcess(file: string, env: NodeJS.ProcessEnv, output: Output): Promise<Exit> {
+  const flags = ['--enable-source-maps', '--test-reporter=spec'];
   const child = spawn(process.execPath, [...flags, file], {
     cwd: root,
-    env: environmentFor(name, logs),
+    env,
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout: fileLimitMs,
     killSignal: 'SIGKILL',
