@@ -2,6 +2,7 @@
 import { diskProblemOf } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
+import { ModelStorage } from '#lib/restic/testing/model';
 import type { Client } from '#lib/rpc/types';
 import { deferred } from '#lib/signal';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
@@ -34,6 +35,8 @@ export class SimCluster {
   readonly world: World;
   readonly stacks: Stacks;
   readonly hosts: readonly SimHost[];
+  /** The repositories of backups, which all hosts reach. */
+  readonly storage = new ModelStorage();
   /** Every fault so far. Invariants that allow for faults look here. */
   readonly faults: Fault[] = [];
   readonly #events = new Events();
@@ -54,7 +57,8 @@ export class SimCluster {
       return this.#programs.get(name)?.(request, host) ?? {};
     };
     const hosts = (): readonly SimHost[] => this.hosts;
-    const deps = { world, stacks: this.stacks, events: this.#events, program, hosts };
+    const { stacks, storage } = this;
+    const deps = { world, stacks, storage, events: this.#events, program, hosts };
     this.hosts = Array.from({ length: nodes }, (_, at) => new SimHost(at + 1, deps));
     world.scheduler.onStep = () => this.#watchManagers();
   }

@@ -1,11 +1,14 @@
 /** What a simulated host gives to its daemon in place of Linux. */
 import type { NetworkInterfaceInfo } from 'node:os';
+import type { Disk } from '#lib/disk/disk';
+import type { Repositories } from '#lib/restic/types';
 import type { EdgeProxy } from '#machine/edge/types';
 import type { Kernel } from '#machine/network/kernel/kernel';
 import type { Watch } from '#machine/network/kernel/watch';
 import type { OpenProbe } from '#machine/network/mesh/prober';
 import { memoryResolver } from '#machine/network/resolver/testing/memory-resolver';
 import { emptyState, type SandboxState } from '#machine/network/sandbox/state';
+import { ModelCopier } from '#machine/volumes/copy/testing/model-copier';
 import type { SimProcess } from '../world/process.ts';
 import type { SimHost } from './host.ts';
 import { gatewayNamespace, tunnelEndOf, uplink } from './host-kernel.ts';
@@ -14,6 +17,7 @@ import { type Boundary, inProcess } from './in-process.ts';
 
 const kernelLatencyMs = 4;
 const proxyLatencyMs = 40;
+const resticLatencyMs = 300;
 
 /** A watch reports only while its process is awake, and ends with it. */
 function watchOf({ kernel }: SimHost, process: SimProcess): Watch {
@@ -57,6 +61,18 @@ function proxyOf({ edgeProxy, random }: SimHost, process: SimProcess): EdgeProxy
     process,
     before: () => undefined,
     latencyMs: (method) => (isSlow(method) ? random.fraction() * proxyLatencyMs : undefined),
+  });
+}
+
+function repositoriesOf(
+  { deps, random }: SimHost,
+  disk: Disk,
+  { process, before }: Omit<Boundary, 'latencyMs'>,
+): Repositories {
+  return inProcess<Repositories>(deps.storage.on(disk), {
+    process,
+    before: (call, args) => before(`restic.${call}`, args),
+    latencyMs: (method) => (method === 'version' ? undefined : random.fraction() * resticLatencyMs),
   });
 }
 
@@ -113,11 +129,14 @@ function procNetOf({ address, deps }: SimHost, name: string): string {
 export function hostDeps(host: SimHost, process: SimProcess) {
   const { world, stacks, events } = host.deps;
   const before: Boundary['before'] = (what, args) => events.emit('effect', host, what, args);
+  const disk = host.disk.memory.mount();
   return {
     clock: process.clock,
     random: world.fork(),
-    disk: host.disk.memory.mount(),
+    disk,
     disks: host.disk.space,
+    treeCopier: new ModelCopier(disk),
+    repositories: repositoriesOf(host, disk, { process, before }),
     runtime: runtimeOf(host.runtime, host.random, { process, before }),
     kernel: kernelOf(host, { process, before }),
     edgeProxy: proxyOf(host, process),

@@ -4,6 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
+import type { ModelStorage } from '#lib/restic/testing/model';
 import { ModelProxy } from '#machine/edge/testing/model-proxy';
 import type { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
 import { Directory } from '#machine/network/resolver/directory/directory';
@@ -24,6 +25,7 @@ export interface HostDeps {
   readonly world: World;
   readonly stacks: Stacks;
   readonly events: Events;
+  readonly storage: ModelStorage;
   program(request: ContainerRequest, host: SimHost): FakeProgram;
   hosts(): readonly SimHost[];
 }

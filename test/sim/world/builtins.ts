@@ -37,6 +37,17 @@ function parsedOnce(): Record<'X509Certificate' | 'createPrivateKey', unknown> {
   };
 }
 
+/** Derives the key at the lowest cost, and without a thread whose time no seed decides. */
+function quickScrypt(
+  password: string,
+  salt: Buffer,
+  keyBytes: number,
+  _cost: unknown,
+  done: (error: null, key: Buffer) => void,
+): void {
+  done(null, crypto.scryptSync(password, salt, keyBytes, { N: 2 }));
+}
+
 /**
  * Node.js keeps a signal from `AbortSignal.any` for as long as it has a listener, and with it the
  * whole world. Returns a function that removes the listeners.
@@ -66,7 +77,7 @@ export async function withBuiltins<T>(world: World, run: () => Promise<T>): Prom
   const restores = [
     replace(globalThis, { setImmediate: world.scheduler.nextTurn }),
     replace(performance, { now: () => world.nowMs }),
-    replace(crypto, { ...seededKeys(world.fork()), ...parsedOnce() }),
+    replace(crypto, { ...seededKeys(world.fork()), ...parsedOnce(), scrypt: quickScrypt }),
     trackSignals(),
   ];
   syncBuiltinESMExports();

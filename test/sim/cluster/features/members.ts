@@ -9,7 +9,7 @@ import { paths } from '../daemon.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
 import { Agreement } from '../support/membership/agreement.ts';
-import { Operator } from '../support/membership/operator.ts';
+import { type Operator, operatorOf } from '../support/membership/operator.ts';
 import { linger } from '../support/membership/patience.ts';
 import { checkLeft } from '../support/membership/rejoin.ts';
 import { RoleWatch } from '../support/membership/role-watch.ts';
@@ -73,7 +73,7 @@ async function cutAfterLeave(cluster: SimCluster, operator: Operator): Promise<v
 }
 
 function start(cluster: SimCluster): Behaviour {
-  const operator = new Operator(cluster);
+  const operator = operatorOf(cluster);
   const agreement = new Agreement(cluster);
   const watch = new RoleWatch(cluster);
   const tidying = cluster.world.fork();

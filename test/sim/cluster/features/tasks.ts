@@ -15,6 +15,7 @@ import type { SimCluster } from '../cluster.ts';
 import { paths } from '../daemon.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
+import { staysWithVolumes } from '../support/ledger/operations.ts';
 import { objectionTo } from '../support/placement.ts';
 import { runningContainers, taskIdOf } from '../support/services.ts';
 import { whyUnsettled } from '../support/settled.ts';
@@ -64,7 +65,8 @@ function checkPlacement(cluster: SimCluster, task: Task, together: Task[], view:
   const node = view.node.get(task.nodeId);
   const isOpen =
     node?.status?.state === NodeStatusState.READY &&
-    node.spec?.availability === NodeSpecAvailability.ACTIVE;
+    (node.spec?.availability === NodeSpecAvailability.ACTIVE ||
+      staysWithVolumes(cluster, task, view));
   const objection = isOpen ? objectionTo(view, task, node, together) : 'it takes no tasks';
   if (objection === undefined) return;
   const facts = `${labelOf(task)} was assigned to ${node?.description?.hostname}, but ${objection}`;

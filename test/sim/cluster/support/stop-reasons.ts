@@ -7,9 +7,14 @@ import {
   type Service,
   type Task,
   TaskState,
+  type VolumeOperation,
+  VolumeOperationKind,
+  VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { waitsForNode } from '#proto/model/node/conditions';
+import { volumeOperations } from '#proto/model/volumes/operations';
 import type { SimCluster } from '../cluster.ts';
+import { hasVolumeOf, leavesWithVolumes } from './ledger/operations.ts';
 import { perObject } from './per-object.ts';
 import { taskIdOf } from './services.ts';
 
@@ -121,7 +126,7 @@ export class StopReasons {
       known.place ??= placeOf(view, object.nodeId);
       // The labels of the node may change back before an evicted task is retired.
       if (object.eviction !== '') known.reason ??= nodeReason(known, view);
-      if (wasWanted) known.reason ??= handBackReason(object, view);
+      if (wasWanted) known.reason ??= handBackReason(object, view) ?? restReason(object, view);
       if (wasWanted && !isWanted(known) && known.reason === undefined) this.#open.add(known);
       if (wasWanted || !isWanted(known)) continue;
       this.#cluster.count('tasks kept by a node that returned');
@@ -137,7 +142,8 @@ export class StopReasons {
   }
 
   #reasonOf(known: KnownTask, view: ReadTx): string | undefined {
-    const asked = nodeReason(known, view) ?? serviceReason(known, view);
+    const asked =
+      nodeReason(known, view) ?? serviceReason(known, view) ?? recoveryReason(known.task, view);
     return asked ?? this.#slotReason(known, view) ?? returnReason(known);
   }
 
@@ -195,10 +201,32 @@ function handBackReason(task: Task, view: ReadTx): string | undefined {
   return isReady ? 'its node had said that it could not start it' : undefined;
 }
 
+/** Only an operation that is stopping the users of the task's volumes may mark it. */
+function restReason(task: Task, view: ReadTx): string | undefined {
+  const operation =
+    task.stoppedFor === '' ? undefined : volumeOperations.get(view, task.stoppedFor);
+  if (operation?.phase !== VolumeOperationPhase.STOPPING) return undefined;
+  const { kind, quiesce, fromNodeId, toNodeId } = operation;
+  const stopsTasks = kind !== VolumeOperationKind.BACKUP || quiesce === 'stop';
+  const isUser = [fromNodeId, toNodeId].includes(task.nodeId) && hasVolumeOf(operation, task);
+  return stopsTasks && isUser ? 'its volumes must rest' : undefined;
+}
+
+function recoveryReason(task: Task, view: ReadTx): string | undefined {
+  const { COMMITTED, SUCCEEDED } = VolumeOperationPhase;
+  const isRecovery = (operation: VolumeOperation): boolean =>
+    operation.isRecovery &&
+    (operation.phase === COMMITTED || operation.phase === SUCCEEDED) &&
+    operation.fromNodeId === task.nodeId &&
+    hasVolumeOf(operation, task);
+  return volumeOperations.all(view).some(isRecovery) ? 'its volumes were recovered' : undefined;
+}
+
 function nodeReason({ task, place }: KnownTask, view: ReadTx): string | undefined {
   const node = view.node.get(task.nodeId);
   if (node === undefined) return 'its node was removed';
-  if (node.spec?.availability === NodeSpecAvailability.DRAIN) return 'its node was drained';
+  const isDrained = node.spec?.availability === NodeSpecAvailability.DRAIN;
+  if (isDrained && !leavesWithVolumes(view, task, node)) return 'its node was drained';
   const placement = view.service.get(task.serviceId)?.spec?.task?.placement;
   const hasConstraints = (placement?.constraints.length ?? 0) > 0;
   const hasChanged = hasConstraints && !isDeepStrictEqual(place, placeOf(view, task.nodeId));

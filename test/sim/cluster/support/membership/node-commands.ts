@@ -1,6 +1,7 @@
 /** `docker node update` and `docker node rm`, repeated until they have had their effect. */
 import type { Random } from '#lib/random';
 import {
+  Annotations,
   NodeRole,
   type NodeSpec,
   NodeSpecAvailability,
@@ -9,6 +10,8 @@ import {
 } from '#proto/gen/swarm';
 import type { Outcome, SimCluster } from '../../cluster.ts';
 import type { SimHost } from '../../host.ts';
+import { drainLabel, isKeptByVolumes } from '../ledger/operations.ts';
+import { taskIdOf } from '../services.ts';
 import { taskContainersOf } from './host-facts.ts';
 import { insist } from './patience.ts';
 
@@ -20,6 +23,8 @@ export interface Target {
 
 const changes = {
   drain: { availability: NodeSpecAvailability.DRAIN },
+  /** `shoal node drain`, which also sets the label that moves the node's volumes. */
+  empty: { availability: NodeSpecAvailability.DRAIN },
   pause: { availability: NodeSpecAvailability.PAUSE },
   activate: { availability: NodeSpecAvailability.ACTIVE },
   promote: { desiredRole: NodeRole.MANAGER },
@@ -36,7 +41,10 @@ export function updateNode(
 ): Promise<Outcome<unknown>> {
   return cluster.control(random, `${verb} ${name}`, async (control) => {
     const { node } = await control.getNode({ nodeId });
-    const spec = node?.spec && { ...node.spec, ...changes[verb] };
+    const { annotations: stored = Annotations.create() } = node?.spec ?? {};
+    const labels = { ...stored.labels, ...(verb === 'empty' && { [drainLabel]: 'move' }) };
+    const annotations = { ...stored, labels };
+    const spec = node?.spec && { ...node.spec, annotations, ...changes[verb] };
     const nodeVersion = node?.meta?.version;
     await control.updateNode(UpdateNodeRequest.create({ nodeId, nodeVersion, spec }));
   });
@@ -65,17 +73,21 @@ export async function changeNode(
   return !isRefused;
 }
 
-/** A task that should run on the node, or still does; undefined if there is none. */
+/** A task that should run on the node, or still does, although nothing keeps it there. */
 export function taskLeftOn(cluster: SimCluster, host: SimHost, nodeId: string): string | undefined {
   const tasks = cluster.view.task.where('node', nodeId);
+  const kept = tasks.filter((each) => isKeptByVolumes(cluster, each)).map(({ id }) => id);
   const task = tasks.find(
-    ({ desiredState, status, serviceId }) =>
+    ({ id, desiredState, status, serviceId }) =>
+      !kept.includes(id) &&
       serviceId !== '' &&
       desiredState <= TaskState.RUNNING &&
       (status?.state ?? TaskState.NEW) <= TaskState.RUNNING,
   );
   if (task !== undefined) return `${host.name} has task ${task.id}`;
-  const container = taskContainersOf(host).find(({ state }) => state === 'running');
+  const container = taskContainersOf(host).find(
+    (each) => each.state === 'running' && !kept.includes(taskIdOf(each)),
+  );
   return container && `${host.name} runs ${container.id}`;
 }
 

@@ -52,11 +52,16 @@ export class Operator {
     return host && `the operator works on ${host.name}`;
   }
 
-  setAside(random: Random, kind: 'drain' | 'pause'): Promise<void> {
+  setAside(
+    random: Random,
+    verb: 'drain' | 'empty' | 'pause',
+    hosts = this.#cluster.hosts,
+  ): Promise<void> {
     const cluster = this.#cluster;
-    return this.#withOneOf(random, cluster.hosts, (subject) =>
+    const kind = verb === 'empty' ? 'drain' : verb;
+    return this.#withOneOf(random, hosts, (subject) =>
       this.#recorded(kind, subject, async () => {
-        await changeNode(cluster, random, kind, subject);
+        await changeNode(cluster, random, verb, subject);
         if (kind === 'drain' && random.integer(3) > 0) {
           await insist(cluster, 'a drained node has no tasks', () =>
             this.#isStranded(subject.host)
@@ -215,4 +220,13 @@ export class Operator {
     });
     await linger(cluster, pick(random, staysMs));
   }
+}
+
+const operators = new WeakMap<SimCluster, Operator>();
+
+/** All features share one operator, so that none undoes what another waits for. */
+export function operatorOf(cluster: SimCluster): Operator {
+  const operator = operators.get(cluster) ?? new Operator(cluster);
+  operators.set(cluster, operator);
+  return operator;
 }

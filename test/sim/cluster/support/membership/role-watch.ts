@@ -6,6 +6,7 @@ import type { SentMessage } from '../../../world/transport/stacks.ts';
 import type { SimCluster } from '../../cluster.ts';
 import { checkPeriodMs } from '../../feature.ts';
 import type { SimHost } from '../../host.ts';
+import { staysWithVolumes } from '../ledger/operations.ts';
 import { infoOf } from './host-facts.ts';
 
 const beyondRule = 'no node acts beyond its role';
@@ -101,6 +102,7 @@ export class RoleWatch {
         continue;
       const node = view.node.get(task.nodeId);
       if (node?.spec?.availability === NodeSpecAvailability.ACTIVE) continue;
+      if (staysWithVolumes(this.#cluster, task, view)) continue;
       const name = node?.description?.hostname ?? `the removed node ${task.nodeId}`;
       this.#cluster.fail('only active nodes get new tasks', `${name} gets task ${task.id}`);
     }

@@ -1,0 +1,229 @@
+/**
+ * A database that appends numbered rows to all its volumes for as long as its container really runs,
+ * whatever the managers believe. Each row is on the disk when it is acknowledged.
+ */
+import type { ContainerRequest, ExitStatus } from '#machine/runtime/types';
+import {
+  type Task,
+  type VolumeOperation,
+  VolumeOperationKind,
+  VolumeOperationPhase,
+} from '#proto/gen/swarm';
+import { verbOf } from '#proto/model/volumes/operations';
+import type { SimCluster } from '../../cluster.ts';
+import type { SimHost } from '../../host.ts';
+import { serviceNameOf, taskIdOf } from '../services.ts';
+import { describe, isWanted } from '../task-log.ts';
+import { folderOf } from '../volumes.ts';
+import { Histories, type History, lastRowOf, summaryOf } from './histories.ts';
+import { onOperation } from './operations.ts';
+
+const { BACKUP } = VolumeOperationKind;
+const { COMMITTED, ABORTING, SUCCEEDED, FAILED } = VolumeOperationPhase;
+
+export const ledgerName = 'ledger';
+export const ledgerVolumes = ['ledger-data', 'ledger-log'] as const;
+const killedCode = 137;
+
+interface Writer {
+  readonly host: SimHost;
+  readonly taskId: string;
+  readonly histories: ReadonlyMap<Histories, History | undefined>;
+}
+
+/** What a volume had when its backup began. */
+interface Beginning {
+  readonly history: History;
+  readonly rows: string;
+}
+
+function phaseText(phase: VolumeOperationPhase): string {
+  const [name = ''] = Object.entries(VolumeOperationPhase).find(([, it]) => it === phase) ?? [];
+  return name.toLowerCase();
+}
+
+export class Ledger {
+  readonly #cluster: SimCluster;
+  readonly #volumes: readonly Histories[];
+  /** By container id. */
+  readonly #writers = new Map<string, Writer>();
+  /** The node of each task that has had one. */
+  readonly #assigned = new Map<string, string>();
+  /** The rows of each backup, also of those that retention has removed. */
+  readonly #backups = new Map<string, string>();
+  /** By `OPERATION/VOLUME`. */
+  readonly #beginnings = new Map<string, Beginning>();
+  /** The last rows with which the volumes have been together, which a restore may leave unequal. */
+  readonly #restored = new Set<string>();
+  #rows = 0;
+  /** Users remove everything. */
+  isGivenUp = false;
+
+  constructor(cluster: SimCluster) {
+    this.#cluster = cluster;
+    this.#volumes = ledgerVolumes.map((name) => new Histories(cluster, name));
+    cluster.on('commit', ({ changes }) => {
+      for (const { table, object, previous } of changes) {
+        if (table !== 'task' || object.serviceAnnotations?.name !== ledgerName) continue;
+        if (object.nodeId !== '') this.#assigned.set(object.id, object.nodeId);
+        if (previous?.isLost === true && isWanted(object)) this.#judgeReturn(object);
+      }
+    });
+    onOperation(cluster, (operation, before) => this.#follow(operation, before));
+    cluster.on('container', (host, event, request) => {
+      if (serviceNameOf(request) !== ledgerName) return;
+      if (event.kind === 'start') this.#start(host, request);
+      if (event.kind === 'exit') this.#exit(request.id, event.exit);
+    });
+    // The rows change between any two steps of a copy.
+    cluster.on('effect', (host, what, [path]) => {
+      const isOfData = typeof path === 'string' && path.endsWith('/_data/rows');
+      if (isOfData || what === 'restic.upload') this.#write(host);
+    });
+  }
+
+  /** The host with which the replica must go on. */
+  get owner(): SimHost | undefined {
+    return this.#volumes[0]?.owner;
+  }
+
+  get hasBackup(): boolean {
+    this.#readBackups();
+    return this.#backups.size > 0;
+  }
+
+  check(): void {
+    if (this.isGivenUp || this.#assigned.size === 0) return;
+    this.#write();
+    this.#readBackups();
+    for (const volume of this.#volumes) volume.check();
+  }
+
+  /** Adds a row as `docker cp` would. Call it while the node lets that write to the volumes. */
+  copyInto(host: SimHost): void {
+    const present = this.#volumes.filter((volume) => volume.rowsOn(host) !== '');
+    const histories = new Map(present.map((volume) => [volume, volume.ownedBy(host)]));
+    this.#append({ host, taskId: '', histories });
+  }
+
+  /** Why the volumes do not have exactly one owner, on which the replica runs. */
+  unsettled(): string | undefined {
+    for (const { host, histories } of this.#writers.values()) {
+      const [other] = [...histories].find(([volume, history]) => !volume.isMain(history)) ?? [];
+      if (other !== undefined) return `${host.name} runs with a former copy of ${other.name}`;
+    }
+    return this.#volumes.map((volume) => volume.surplus()).find((it) => it !== undefined);
+  }
+
+  #start(host: SimHost, request: ContainerRequest): void {
+    if (this.isGivenUp) return;
+    const taskId = taskIdOf(request);
+    const starter = { host, taskId, nodeId: this.#assigned.get(taskId) ?? '' };
+    const mounted = this.#volumes.filter(({ name }) =>
+      request.mounts.some(({ volume }) => volume === name),
+    );
+    const histories = new Map(mounted.map((volume) => [volume, volume.open(starter)]));
+    this.#restored.add([...histories.values()].map(({ rows }) => lastRowOf(rows)).join());
+    this.#writers.set(request.id, { host, taskId, histories });
+  }
+
+  #judgeReturn(task: Task): void {
+    const writer = [...this.#writers.values()].find(({ taskId }) => taskId === task.id);
+    if (![...(writer?.histories.values() ?? [])].some((history) => history?.isOutdated)) return;
+    this.#cluster.fail('no task is resumed on an outdated copy', describe(task));
+  }
+
+  /** A database that is asked to stop writes once more. */
+  #exit(containerId: string, { code }: ExitStatus): void {
+    const writer = this.#writers.get(containerId);
+    this.#writers.delete(containerId);
+    if (writer?.host.hasPower === true && code !== killedCode) this.#append(writer);
+  }
+
+  #write(only?: SimHost): void {
+    for (const [id, writer] of this.#writers) {
+      if (only !== undefined && writer.host !== only) continue;
+      const state = writer.host.runtime.containerFacts.find((one) => one.id === id)?.state;
+      if (state === 'running') this.#append(writer);
+      else if (state !== 'paused') this.#writers.delete(id);
+    }
+  }
+
+  #append({ host, taskId, histories }: Writer): void {
+    const change = { path: folderOf(ledgerVolumes[0]), addedBytes: 8, replacedBytes: 0 };
+    if (this.isGivenUp || host.disk.admit(change) !== undefined) return;
+    const row = ++this.#rows;
+    for (const [volume, history] of histories) volume.append(history, host, taskId, row);
+  }
+
+  #readBackups(): void {
+    for (const { snapshots } of this.#cluster.storage.repositories.values()) {
+      for (const { snapshot, entries } of snapshots) {
+        if (snapshot.volumeName === '' || this.#backups.has(snapshot.id)) continue;
+        const file = entries.find(({ path }) => path === '/rows');
+        this.#backups.set(snapshot.id, file?.content?.toString() ?? '');
+      }
+    }
+  }
+
+  #rowsOfBackup(id: string): string {
+    this.#readBackups();
+    const rows = this.#backups.get(id);
+    if (rows === undefined) this.#cluster.fail('a backup is in its repository', `${id} is not`);
+    return rows ?? '';
+  }
+
+  #follow(operation: VolumeOperation, before: VolumeOperation | undefined): void {
+    const cluster = this.#cluster;
+    const { id, kind, phase, fromHostname, toHostname, error } = operation;
+    const verb = kind === BACKUP ? `backup (${operation.quiesce})` : verbOf(operation);
+    const what = `${verb} ${id.slice(0, 4)} from ${fromHostname} to ${toHostname}`;
+    cluster.tell(`  ${what}: ${phaseText(phase)}${error && `: ${error}`}`);
+    if (phase === SUCCEEDED) cluster.count(`succeeded: ${operation.isDrain ? 'drain' : verb}`);
+    if (phase === FAILED) cluster.count(`failed: ${verbOf(operation)}`);
+    if (this.isGivenUp) return;
+    if (kind === BACKUP) {
+      if (before === undefined) this.#beginBackup(operation);
+      if (phase === SUCCEEDED) this.#judgeBackup(operation);
+      return;
+    }
+    const isGivenBack = phase === ABORTING && before?.phase === COMMITTED;
+    if (isGivenBack) cluster.count('moves given back');
+    for (const { name, backup } of operation.volumes) {
+      const volume = this.#volumes.find((each) => each.name === name);
+      if (phase === COMMITTED) {
+        volume?.commit(operation, backup && this.#rowsOfBackup(backup.id), this.#assigned.keys());
+      }
+      if (isGivenBack) volume?.giveBack(operation);
+      if (phase === SUCCEEDED) volume?.confirm(operation);
+    }
+  }
+
+  #beginBackup({ id, fromNodeId }: VolumeOperation): void {
+    const host = this.#cluster.hostOf(fromNodeId);
+    for (const volume of this.#volumes) {
+      const history = host && volume.ownedBy(host);
+      if (history === undefined) continue;
+      this.#beginnings.set(`${id}/${volume.name}`, { history, rows: history.rows });
+    }
+  }
+
+  #judgeBackup({ id, volumes, quiesce }: VolumeOperation): void {
+    const cluster = this.#cluster;
+    const lastRows: string[] = [];
+    for (const { name, backup } of volumes.toSorted((a, b) => a.name.localeCompare(b.name))) {
+      const beginning = this.#beginnings.get(`${id}/${name}`);
+      if (beginning === undefined) continue;
+      const rows = this.#rowsOfBackup(backup?.id ?? '');
+      lastRows.push(lastRowOf(rows));
+      if (rows.startsWith(beginning.rows) && beginning.history.rows.startsWith(rows)) continue;
+      const facts = `that of ${name} has ${summaryOf(rows)}, not ${summaryOf(beginning.rows)}`;
+      cluster.fail('a backup has all rows from before it began', facts);
+    }
+    if (quiesce === 'none' || lastRows.length < 2) return;
+    cluster.count('backups of two volumes at one moment');
+    if (new Set(lastRows).size === 1 || this.#restored.has(lastRows.join())) return;
+    const facts = `its volumes end with the rows ${lastRows.join(' and ')}`;
+    cluster.fail('a backup that pauses or stops the tasks shows one moment', facts);
+  }
+}
