@@ -183,10 +183,35 @@ class Moves {
     return this.#cluster.view.node.get(nodeId)?.status?.state === NodeStatusState.DOWN;
   }
 
+  /** Nobody could recover a volume without a backup, or without the only manager. */
+  async #prepareLoss(random: Random): Promise<void> {
+    await this.user.ensureBackup(random);
+    if (this.ledger.owner === this.#cluster.leader) await this.#reach(random, 'move', SUCCEEDED);
+  }
+
+  /** The owner leaves the swarm, and joins it again. The replica may start empty before the recovery. */
+  async removeOwner(random: Random): Promise<void> {
+    const cluster = this.#cluster;
+    await this.#prepareLoss(random);
+    const host = this.ledger.owner;
+    if (host === undefined || cluster.isCalm) return;
+    const { nodeId } = host;
+    const over = operatorOf(cluster).takeOut(random, pick(random, ['leave', 'remove']), [host]);
+    const isRemoved = (): boolean => cluster.view.node.get(nodeId) === undefined;
+    await linger(
+      cluster,
+      aim.phaseMs,
+      pick(random, [isRemoved, () => isRemoved() || this.#isDown(nodeId)]),
+    );
+    await cluster.sleep(pick(random, [0, 300, 2_000]));
+    await this.user.recover(random);
+    await over;
+  }
+
   /** The owner is lost, or only seems so and writes on. A user recovers the volume meanwhile. */
   async loseOwner(random: Random): Promise<void> {
     const cluster = this.#cluster;
-    await this.user.ensureBackup(random);
+    await this.#prepareLoss(random);
     if (random.integer(4) === 0)
       await this.#reach(random, 'move', pick(random, [STOPPING, COMMITTED]));
     const host = this.ledger.owner;
@@ -198,7 +223,7 @@ class Moves {
     await linger(cluster, forMs, () => this.#isDown(nodeId));
     // A late recovery meets the node that returns.
     await linger(cluster, pick(random, [0, 0, 0, Math.max(0, forMs - 5_000)]));
-    const phase = pick(random, [COPYING, STOPPING, COMMITTED, COMMITTED, SUCCEEDED]);
+    const phase = pick(random, [COPYING, STOPPING, COMMITTED, COMMITTED, SUCCEEDED, SUCCEEDED]);
     const operation = await this.#reach(random, 'recover', phase);
     if (operation !== undefined && phase !== SUCCEEDED) {
       await this.#amid(random, operation);
@@ -290,7 +315,7 @@ function start(cluster: SimCluster): Behaviour {
       'move a volume': every(20, (random) => user.move(random)),
       'back up a volume': every(15, (random) => user.backUp(random)),
       'restore a volume': every(30, (random) => user.restore(random)),
-      'recover a volume': every(30, (random) => user.recover(random)),
+      'remove the owner of a volume': every(40, (random) => moves.removeOwner(random)),
       'cancel a volume operation': every(30, (random) => moves.cancel(random)),
       'write to a volume that moves': every(30, (random) => moves.copyIntoSource(random)),
       'drain the owner of a volume': every(30, (random) => moves.drain(random)),
@@ -302,7 +327,7 @@ function start(cluster: SimCluster): Behaviour {
       },
       'power cut after a move': every(30, (random) => moves.cutPowerOfTarget(random)),
       'loss of the target of a move': every(40, (random) => moves.loseTarget(random)),
-      'loss of the owner of a volume': every(25, (random) => moves.loseOwner(random)),
+      'loss of the owner of a volume': every(20, (random) => moves.loseOwner(random)),
     },
     check: () => ledger.check(),
     unsettled: () => moves.unsettled(),

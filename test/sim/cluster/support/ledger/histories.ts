@@ -114,7 +114,7 @@ export class Histories {
     const cluster = this.#cluster;
     const what = `${host.name} accepts row ${row} in ${this.name}`;
     if (history?.host !== host || (history.isOutdated && !history.unaware.has(taskId))) {
-      cluster.fail(oneWriter, `${what}, whose owner is ${this.owner?.name}`);
+      cluster.fail(oneWriter, `${what}, in a copy that one on ${this.owner?.name} has replaced`);
       return;
     }
     if (this.rowsOn(host) !== history.rows) {

@@ -91,20 +91,22 @@ export function taskLeftOn(cluster: SimCluster, host: SimHost, nodeId: string): 
   return container && `${host.name} runs ${container.id}`;
 }
 
-/** Demotes the node first if the refusal asks for that. */
+/** Demotes the node first, or gives up its volumes, if the refusal asks for that. */
 export async function removeNode(
   cluster: SimCluster,
   random: Random,
   target: Target,
-  force: boolean,
+  isForced: boolean,
 ): Promise<void> {
   const { nodeId, name } = target;
-  const what = `node rm ${force ? '--force ' : ''}${name}`;
-  const problem = (): string | undefined => cluster.view.node.get(nodeId) && what;
+  let force = isForced;
+  const problem = (): string | undefined => cluster.view.node.get(nodeId) && `node rm ${name}`;
   await insist(cluster, 'a node can be removed', problem, async () => {
+    const what = `node rm ${force ? '--force ' : ''}${name}`;
     const { error } = await cluster.control(random, what, (control) =>
       control.removeNode({ nodeId, force }),
     );
+    force ||= error?.message.includes('shoal volume recover') === true;
     if (error?.message.includes('must be demoted'))
       await updateNode(cluster, random, 'demote', target);
   });

@@ -90,10 +90,13 @@ export class Operator {
     this.#roleChanges--;
   }
 
-  async takeOut(random: Random, kind: 'leave' | 'remove'): Promise<void> {
-    const cluster = this.#cluster;
+  async takeOut(
+    random: Random,
+    kind: 'leave' | 'remove',
+    hosts = this.#cluster.hosts,
+  ): Promise<void> {
     if (this.#out !== undefined || this.#roleChanges > 0) return;
-    await this.#withOneOf(random, cluster.hosts, async (subject) => {
+    await this.#withOneOf(random, hosts, async (subject) => {
       this.#out = subject.host;
       const mayStayManager = kind === 'leave' && this.#hasSpareManager() && random.integer(3) > 0;
       if (mayStayManager || (await this.#demote(random, subject))) {
