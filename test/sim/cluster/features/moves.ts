@@ -183,7 +183,7 @@ class Moves {
     return this.#cluster.view.node.get(nodeId)?.status?.state === NodeStatusState.DOWN;
   }
 
-  /** Nobody could recover a volume without a backup, or without the only manager. */
+  /** A recovery needs a backup, and a manager other than the lost node. */
   async #prepareLoss(random: Random): Promise<void> {
     await this.user.ensureBackup(random);
     if (this.ledger.owner === this.#cluster.leader) await this.#reach(random, 'move', SUCCEEDED);

@@ -109,7 +109,7 @@ export class Histories {
     return Object.assign(this.#main, { nodeId, source: 'start' });
   }
 
-  /** Durably adds a row. `taskId` is empty for a writer that is no task. */
+  /** Durably adds a row. `taskId` is empty for a writer that is not a task. */
   append(history: History | undefined, host: SimHost, taskId: string, row: number): void {
     const cluster = this.#cluster;
     const what = `${host.name} accepts row ${row} in ${this.name}`;
