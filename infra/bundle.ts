@@ -6,14 +6,13 @@
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { build, type OutputFile, type Plugin } from 'esbuild';
+import type { OutputFile } from 'esbuild';
 import { bundleDashboard } from './bundle-dashboard.ts';
 import { architectures, nativeBinary } from './bundle-native.ts';
-import { bundleOptions } from './bundle-options.ts';
+import { bundlePrograms } from './bundle-programs.ts';
 
 const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
-const programs = ['daemon', 'cli', 'resolver', 'output', 'files', 'takeover'];
 const licenseFile = /^(licen[cs]e|notice|copying)/i;
 
 /** Renames the new file into place, so that a program that starts meanwhile reads a whole file. */
@@ -39,26 +38,14 @@ function licenseOf(folder: string): string {
   return [`${name} ${version} (${license})`, ...texts].join('\n\n');
 }
 
-/** The command line imports the bundle of a takeover from beside its own. */
-const separateTakeover: Plugin = {
-  name: 'separate-takeover',
-  setup: (bundler) => {
-    const beside = { path: '../takeover/main.js', external: true };
-    bundler.onResolve({ filter: /^#services\/takeover\/main$/ }, () => beside);
-  },
-};
-
-const { outputFiles, metafile } = await build({
-  ...bundleOptions,
-  absWorkingDir: root,
-  entryPoints: programs.map((name) => `services/${name}/main.ts`),
-  outbase: root,
-  outdir: dist,
-  plugins: [separateTakeover],
-  metafile: true,
-  write: false,
-});
-for (const file of outputFiles) save(file);
+const services = join(dist, 'services');
+const programs = await bundlePrograms(root);
+for (const [name, text] of programs.files) {
+  save({ path: join(services, name), contents: Buffer.from(text) });
+}
+for (const name of readdirSync(services, { recursive: true, encoding: 'utf8' })) {
+  if (name.endsWith('.js') && !programs.files.has(name)) rmSync(join(services, name));
+}
 const isPortable = process.argv.includes('--all-architectures');
 for (const architecture of architectures.filter((each) => isPortable || each === process.arch)) {
   const path = join(dist, 'native', `koffi-${architecture}.node`);
@@ -68,7 +55,7 @@ const dashboard = await bundleDashboard(root);
 const assets = join(dist, 'dashboard');
 for (const [name, contents] of dashboard.files) save({ path: join(assets, name), contents });
 for (const name of readdirSync(assets)) if (!dashboard.files.has(name)) rmSync(join(assets, name));
-const inputs = [...Object.keys(metafile.inputs), ...dashboard.inputs, 'node_modules/koffi'];
+const inputs = [...programs.inputs, ...dashboard.inputs, 'node_modules/koffi'];
 const licenses = packagesOf(inputs).map(licenseOf);
 const notice = `${relative(root, dist)}/ contains code of these packages:`;
 const separator = `\n\n${'-'.repeat(80)}\n\n`;
