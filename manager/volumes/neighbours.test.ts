@@ -10,6 +10,8 @@ import {
   NodeDescription,
   NodeSpecAvailability,
   NodeVolume,
+  ResourceRequirements,
+  Resources,
   TaskSpec,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
@@ -113,4 +115,27 @@ test('move: the task has bind mounts → the target is asked for those that must
   await cluster.move('b');
   await cluster.run(1);
   assert.deepEqual(cluster.bindSources, ['/etc/db.conf']);
+});
+
+test('stop: the running task could not be started again → it is not stopped', async (t) => {
+  for (const [change, expected] of [
+    [{ labels: { 'shoal.privileged': 'true' } }, /policy does not allow/],
+    [{ memoryBytes: 2 ** 40 }, /insufficient resources/],
+  ] as const) {
+    const cluster = await started(t);
+    const { id } = await cluster.data.store.update((tx) => {
+      const task = must(cluster.data.wanted()[0], 'the task runs');
+      const container = ContainerSpec.create({ ...task.spec?.container, ...change });
+      const resources = ResourceRequirements.create({
+        reservations: Resources.create({ memoryBytes: 0, ...change }),
+      });
+      return tx.update('task', {
+        ...task,
+        spec: TaskSpec.create({ ...task.spec, container, resources }),
+      });
+    });
+    await assert.rejects(cluster.move('b'), expected);
+    assert.match((await cluster.finish(cluster.backUp('a', 'stop'))).error, expected);
+    assert.equal(cluster.view.task.get(id)?.stoppedFor, '');
+  }
 });

@@ -8,6 +8,7 @@ import {
   TaskState,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
+import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { refusalOf } from '#proto/model/node/conditions';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
@@ -18,7 +19,7 @@ import { reportedVolume } from '#proto/model/volumes/report';
 import { volumeUsers } from '#proto/model/volumes/users';
 import { unmetConstraint } from '../filters/constraint.ts';
 import { readyFilter } from '../filters/ready.ts';
-import { NodeInfo, occupies } from '../node-info.ts';
+import { isActive, NodeInfo, occupies } from '../node-info.ts';
 import { Pipeline } from '../pipeline.ts';
 import { nextTaskOf, type ServiceVolume, serviceVolumes } from './inventory.ts';
 import { hostnameOf, isBoundTo } from './places.ts';
@@ -99,8 +100,14 @@ export class Destinations {
     if (toNodeId !== undefined && chosen === undefined) {
       throw refuse(`${subject} cannot go to node ${toNodeId}, which is not in the swarm`);
     }
+    const running = this.#running(request);
+    const ban = this.#ban(running);
+    if (ban !== undefined) throw refuse(`a task with ${subject} could not start again: ${ban}`);
     if (chosen?.id === fromNodeId) {
-      const reason = request.objection?.(chosen) ?? objectionInPlace(chosen);
+      const reason =
+        request.objection?.(chosen) ??
+        objectionInPlace(chosen) ??
+        this.#lackInPlace(chosen, running);
       if (reason === undefined) return chosen;
       throw refuse(`${subject} cannot be used on node ${hostnameOf(chosen)}: ${reason}`);
     }
@@ -118,6 +125,26 @@ export class Destinations {
     const more = reasons.length > reasonsMax ? ['…'] : [];
     const detail = [...reasons.slice(0, reasonsMax), ...more].join('; ');
     throw refuse(`no node can take ${subject}: ${detail || 'the swarm has no other node'}`);
+  }
+
+  /** The tasks that the operation would stop. */
+  #running({ names, fromNodeId }: DestinationRequest): Task[] {
+    return volumeUsers(this.#view, fromNodeId, names).filter(isWanted);
+  }
+
+  /** A stricter policy lets tasks run on, but not their successors. */
+  #ban(tasks: readonly Task[]): string | undefined {
+    const needed = new Set(tasks.flatMap(({ spec }) => neededBy(spec?.container?.labels)));
+    return policyObjection([...needed], allowedIn(this.#view));
+  }
+
+  /** What the node has lost since it took the tasks, such as a plugin. */
+  #lackInPlace(node: Node, tasks: readonly Task[]): string | undefined {
+    if (node.status?.state !== NodeStatusState.READY) return undefined;
+    const info = new NodeInfo(node);
+    for (const task of this.#view.task.where('node', node.id)) if (isActive(task)) info.set(task);
+    for (const { id } of tasks) info.delete(id);
+    return lackOf(info, tasks);
   }
 
   /** Why the volumes belong on their node, whatever the other nodes are like. */
@@ -185,16 +212,9 @@ export class Destinations {
       return `it does not meet the constraint ${unmet}; if that only ties the service to its data, run "shoal service update --constraint-rm '${unmet}' ${annotations?.name}" first`;
     }
     const from = this.#view.node.get(request.fromNodeId);
-    for (const task of tasks) {
-      const share = missingShare(task, from, node);
-      if (share !== undefined) {
-        return `it lacks volume ${share}, whose driver or options the service does not name: create it there first`;
-      }
-      const lack = new Pipeline(task).awaited(info, task);
-      if (lack !== undefined) return lack.replace(/^which /, 'it ');
-      place(info, task);
-    }
-    return undefined;
+    const [share] = tasks.flatMap((task) => missingShare(task, from, node) ?? []);
+    if (share === undefined) return lackOf(info, tasks);
+    return `it lacks volume ${share}, whose driver or options the service does not name: create it there first`;
   }
 
   /** Volumes of one name on two nodes have different data, so neither may take the other's place. */
@@ -244,6 +264,16 @@ function objectionInPlace(node: Node): string | undefined {
   if (node.status?.state === NodeStatusState.DOWN) return 'it is down';
   const refusal = refusalOf(node);
   return refusal && `it takes no new tasks (${refusal.summary})`;
+}
+
+/** Why the node cannot run all of the tasks, apart from being paused or drained. Counts them in it. */
+function lackOf(info: NodeInfo, tasks: readonly Task[]): string | undefined {
+  for (const task of tasks) {
+    const lack = new Pipeline(task, { mayStay: true }).awaited(info, task);
+    if (lack !== undefined) return lack.replace(/^which /, 'it ');
+    place(info, task);
+  }
+  return undefined;
 }
 
 function place(info: NodeInfo, task: Task): void {
