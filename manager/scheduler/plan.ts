@@ -16,6 +16,7 @@ import type { NodeSet } from './node-set.ts';
 import { Pipeline } from './pipeline.ts';
 import { makePicker } from './spread.ts';
 import { type Homes, noHomes } from './volumes/homes.ts';
+import { keepsRoom, withKeptRoom } from './volumes/kept-room.ts';
 import { planByVolumes, waitForOperation } from './volumes/volume-plan.ts';
 
 /** The revision of the task's service, or the task's id if it has no service. */
@@ -103,17 +104,22 @@ export function planSchedule(
   allowed: readonly Permission[] = [],
   formerNodes: FormerNodes = () => undefined,
 ): Decision[] {
-  const decisions: Decision[] = [];
-  const unplaced: Task[] = [];
-  for (const task of pending) {
-    const reason = policyObjection(neededBy(task.spec?.container?.labels), allowed);
-    if (reason !== undefined) decisions.push({ kind: 'explain', task, reason });
-    else if (task.nodeId !== '') decisions.push(planPreassigned(task, nodes, homes));
-    else unplaced.push(task);
-  }
-  const groups = groupBy(unplaced, requirementsOf);
-  for (const group of groups.values()) {
-    decisions.push(...planGroup(group, nodes, now, homes, formerNodes));
-  }
-  return decisions;
+  const plan = (tasks: readonly Task[]): Decision[] => {
+    const decisions: Decision[] = [];
+    const unplaced: Task[] = [];
+    for (const task of tasks) {
+      const reason = policyObjection(neededBy(task.spec?.container?.labels), allowed);
+      if (reason !== undefined) decisions.push({ kind: 'explain', task, reason });
+      else if (task.nodeId !== '') decisions.push(planPreassigned(task, nodes, homes));
+      else unplaced.push(task);
+    }
+    const groups = groupBy(unplaced, requirementsOf);
+    for (const group of groups.values()) {
+      decisions.push(...planGroup(group, nodes, now, homes, formerNodes));
+    }
+    return decisions;
+  };
+  const parts = groupBy([...pending], (task) => keepsRoom(task, homes));
+  const [interrupted = [], others = []] = [parts.get(true), parts.get(false)];
+  return [...plan(interrupted), ...withKeptRoom(interrupted, nodes, homes, () => plan(others))];
 }

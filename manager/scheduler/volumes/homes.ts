@@ -32,6 +32,8 @@ export interface Homes {
   mayMove(task: Task): boolean;
   /** See `mayStay`. */
   mayStay(task: Task, node: Node): boolean;
+  /** Whether an operation on volumes has stopped the task's predecessor. */
+  isInterrupted(task: Task): boolean;
   /** Absent if there are no operations to consider. */
   readonly holds?: VolumeHolds;
 }
@@ -41,6 +43,7 @@ export const noHomes: Homes = {
   holdersOf: () => [],
   mayMove: () => false,
   mayStay: () => false,
+  isInterrupted: () => false,
 };
 
 /**
@@ -49,15 +52,20 @@ export const noHomes: Homes = {
  */
 export function mayStay(view: ReadTx, task: Task, node: Node): boolean {
   const service = view.service.get(task.serviceId);
-  const key = replicaOf(view, task);
-  if (service === undefined || key === undefined) return false;
+  if (service === undefined) return false;
   if (node.spec?.availability !== NodeSpecAvailability.PAUSE)
     return awaitsMove(task, service, node);
-  const last = tasksOf(view, key, service.id)
-    .filter((other) => other.nodeId !== '' && other.id !== task.id)
+  return interruptedBefore(view, task)?.nodeId === node.id;
+}
+
+/** The replica's last task that had a node, if an operation has stopped it. */
+function interruptedBefore(view: ReadTx, task: Task): Task | undefined {
+  const key = replicaOf(view, task);
+  const last = (key ? tasksOf(view, key, task.serviceId) : [])
+    .filter((other) => other.id !== task.id && other.nodeId !== '')
     .sort(compareCreation)
     .at(-1);
-  return last !== undefined && last.stoppedFor !== '' && last.nodeId === node.id;
+  return last?.stoppedFor === '' ? undefined : last;
 }
 
 /** Valid as long as the view. */
@@ -76,6 +84,7 @@ export function readHomes(view: ReadTx): Homes {
     mayMove: (task) =>
       mayLeaveVolumes(task, view.service.get(task.serviceId)?.spec?.annotations?.labels),
     mayStay: (task, node) => mayStay(view, task, node),
+    isInterrupted: (task) => interruptedBefore(view, task) !== undefined,
     holds: new VolumeHolds(view),
   };
 }

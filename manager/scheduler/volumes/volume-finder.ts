@@ -129,8 +129,11 @@ export class VolumeFinder {
       if (holder !== undefined) entry.holders.push(holder);
       byNode.set(info, entry);
     };
+    const isMember = (id: string): boolean => nodes.get(id) !== undefined;
     for (const name of names) {
       for (const info of nodes.withVolume(name)) add(info, name);
+      for (const id of homes.holds?.unreportedOwners(name, isMember) ?? [])
+        add(nodes.get(id), name);
       for (const holder of homes.holdersOf(name)) add(nodes.get(holder.nodeId), name, holder);
     }
     const ownName = task.serviceAnnotations?.name.toLowerCase();

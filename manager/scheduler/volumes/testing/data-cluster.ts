@@ -26,6 +26,8 @@ import {
   NodeStatusState,
   NodeVolume,
   Placement,
+  ResourceRequirements,
+  Resources,
   RestartPolicy,
   Service,
   ServiceSpec,
@@ -70,13 +72,16 @@ export interface Settings {
   readonly force: number;
   readonly labels: Readonly<Record<string, string>>;
   readonly restarts: boolean;
+  /** What each task reserves. A node has `nodeMemoryBytes`. */
+  readonly memoryBytes: number;
 }
 
 const defaults: Settings = {
-  ...{ mode: 'replicated', replicas: 1, sources: ['db'] },
+  ...{ mode: 'replicated', replicas: 1, sources: ['db'], memoryBytes: 0 },
   ...{ constraints: [], maxReplicas: 0, moves: false, force: 0, labels: {}, restarts: true },
 };
 const stepMs = 500;
+export const nodeMemoryBytes = 2 ** 30;
 const volumeSupport = { rsyncVersion: '3.2.7', resticVersion: '0.14.0', operationIds: [] };
 
 function specOf(name: string, settings: Settings): ServiceSpec {
@@ -97,6 +102,9 @@ function specOf(name: string, settings: Settings): ServiceSpec {
       container: ContainerSpec.create({ image: 'db', mounts }),
       placement: Placement.create({ constraints, maxReplicas }),
       restart: RestartPolicy.create({ condition: restarts ? 2 : 0, delay: durationOfMs(stepMs) }),
+      resources: ResourceRequirements.create({
+        reservations: Resources.create({ memoryBytes: settings.memoryBytes }),
+      }),
       forceUpdate: force,
     }),
   });
@@ -132,7 +140,8 @@ export class DataCluster {
       for (const id of ['a', 'b', 'c']) {
         cluster.hosts.set(id, new Host());
         const status = NodeStatus.create({ state: NodeStatusState.READY });
-        const description = NodeDescription.create({ hostname: id, volumeSupport });
+        const resources = Resources.create({ memoryBytes: nodeMemoryBytes });
+        const description = NodeDescription.create({ hostname: id, volumeSupport, resources });
         tx.create('node', Node.create({ id, spec: NodeSpec.create(), status, description }));
       }
     });
