@@ -26,12 +26,18 @@ fi
 release=$1
 shift
 directory=$CACHE/node-$release
-# The mark is written last, so that an interrupted download is repeated.
+# The mark is written last, so that an interrupted download is repeated. With the lock, a second
+# command waits for the download of the first.
 if [[ ! -e $directory/complete ]]; then
-  for fetch in fetch_from_conda fetch_from_npm; do
-    rm -rf -- "$directory"
-    "$fetch" "$release" "$directory" >&2 && touch "$directory/complete" && break
-  done
+  mkdir -p "$CACHE"
+  {
+    flock 9
+    for fetch in fetch_from_conda fetch_from_npm; do
+      [[ ! -e $directory/complete ]] || break
+      rm -rf -- "$directory"
+      if "$fetch" "$release" "$directory" >&2; then touch "$directory/complete"; fi
+    done
+  } 9>"$directory.lock"
 fi
 [[ -e $directory/complete ]] || {
   printf 'Node.js %s could not be fetched with micromamba or npm: see above\n' "$release" >&2

@@ -59,8 +59,13 @@ stop_jobs() {
 }
 
 # The simulator uses no real time, so it runs at a low priority beside all other tests, and takes
-# the processor time that they leave.
-simulate() { nice -n 10 npm run --silent sim -- "$@"; }
+# the processor time that they leave. Each release of Node.js gives the same runs, and the newest is
+# the fastest.
+simulate() {
+  local -a newest=(infra/node-release.sh "${NODE_RELEASES[-1]}")
+  "${newest[@]}" true || newest=()
+  nice -n 10 "${newest[@]}" npm run --silent sim -- "$@"
+}
 
 fetch_node_releases() {
   local release
