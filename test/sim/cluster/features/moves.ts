@@ -51,6 +51,11 @@ const lossesMs = [9_000, 14_000, 25_000];
 const givingBackMs = 66_000;
 const copyPeriodMs = 40;
 
+/** A swarm may have no leader, and an operation may name a node that is gone. */
+function victimAmong(random: Random, hosts: readonly (SimHost | undefined)[]): SimHost | undefined {
+  return hosts[random.integer(hosts.length)];
+}
+
 class Moves {
   readonly ledger: Ledger;
   readonly user: LedgerUser;
@@ -152,7 +157,7 @@ class Moves {
     await this.#amid(random, operation);
     if (cluster.isCalm) return;
     const [from, to] = [cluster.hostOf(operation.fromNodeId), cluster.hostOf(operation.toNodeId)];
-    const host = pick(random, [from, from, to, to, cluster.leader]);
+    const host = victimAmong(random, [from, from, to, to, cluster.leader]);
     cluster.count(`faults amid a ${verbOf(operation)}`);
     await this.#strike(random, pick(random, blows), host, pick(random, outagesMs));
   }
@@ -228,7 +233,7 @@ class Moves {
     if (operation !== undefined && phase !== SUCCEEDED) {
       await this.#amid(random, operation);
       const target = cluster.hostOf(operation.toNodeId);
-      const other = pick(random, [target, target, cluster.leader]);
+      const other = victimAmong(random, [target, target, cluster.leader]);
       await this.#strike(random, pick(random, blows), other, pick(random, [200, forMs]));
     }
     await over;

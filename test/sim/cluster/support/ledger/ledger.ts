@@ -3,27 +3,31 @@
  * whatever the managers believe. Each row is on the disk when it is acknowledged.
  */
 import type { ContainerRequest, ExitStatus } from '#machine/runtime/types';
+import type { ReadTx } from '#manager/store/types';
 import {
   type Task,
   type VolumeOperation,
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { verbOf } from '#proto/model/volumes/operations';
+import { openOperations, verbOf } from '#proto/model/volumes/operations';
 import type { SimCluster } from '../../cluster.ts';
 import type { SimHost } from '../../host.ts';
+import { nodeChanges } from '../members.ts';
 import { serviceNameOf, taskIdOf } from '../services.ts';
 import { describe, isWanted } from '../task-log.ts';
 import { folderOf } from '../volumes.ts';
 import { Histories, type History, lastRowOf, summaryOf } from './histories.ts';
-import { onOperation } from './operations.ts';
+import { hasVolumeOf, onOperation } from './operations.ts';
 
 const { BACKUP } = VolumeOperationKind;
-const { COMMITTED, ABORTING, SUCCEEDED, FAILED } = VolumeOperationPhase;
+const { STOPPING, COMMITTED, ABORTING, SUCCEEDED, FAILED } = VolumeOperationPhase;
 
 export const ledgerName = 'ledger';
 export const ledgerVolumes = ['ledger-data', 'ledger-log'] as const;
 const killedCode = 137;
+/** How long after a fault a node may still be declared down, or be without a session. */
+const aftermathMs = 15_000;
 
 interface Writer {
   readonly host: SimHost;
@@ -51,6 +55,8 @@ export class Ledger {
   readonly #assigned = new Map<string, string>();
   /** The rows of each backup, also of those that retention has removed. */
   readonly #backups = new Map<string, string>();
+  /** By operation. */
+  readonly #begunMs = new Map<string, number>();
   /** By `OPERATION/VOLUME`. */
   readonly #beginnings = new Map<string, Beginning>();
   /** The last rows with which the volumes have been together, which a restore may leave unequal. */
@@ -62,9 +68,10 @@ export class Ledger {
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
     this.#volumes = ledgerVolumes.map((name) => new Histories(cluster, name));
-    cluster.on('commit', ({ changes }) => {
+    cluster.on('commit', ({ changes }, view) => {
       for (const { table, object, previous } of changes) {
         if (table !== 'task' || object.serviceAnnotations?.name !== ledgerName) continue;
+        if (object.nodeId !== '' && !this.#assigned.has(object.id)) this.#judgeHold(object, view);
         if (object.nodeId !== '') this.#assigned.set(object.id, object.nodeId);
         if (previous?.isLost === true && isWanted(object)) this.#judgeReturn(object);
       }
@@ -127,6 +134,27 @@ export class Ledger {
     this.#writers.set(request.id, { host, taskId, histories });
   }
 
+  #judgeHold(task: Task, view: ReadTx): void {
+    const operation = openOperations(view).find(
+      (each) =>
+        [STOPPING, COMMITTED, ABORTING].some((phase) => phase === each.phase) &&
+        [each.fromNodeId, each.toNodeId].includes(task.nodeId) &&
+        hasVolumeOf(each, task),
+    );
+    if (operation === undefined) return;
+    const facts = `${describe(task)} amid a ${verbOf(operation)} (${phaseText(operation.phase)})`;
+    this.#cluster.fail('no task is assigned while its volumes must rest', facts);
+  }
+
+  /** Faults may have late effects, and a user who changes nodes may take the operation's away. */
+  #judgeFailure({ id, error }: VolumeOperation): void {
+    const cluster = this.#cluster;
+    const sinceMs = (this.#begunMs.get(id) ?? 0) - aftermathMs;
+    if (cluster.faultsSince(sinceMs).length > 0 || nodeChanges(cluster).length > 0) return;
+    if (error.startsWith('a user cancelled it')) return;
+    cluster.fail('an operation fails only for a reason', error);
+  }
+
   #judgeReturn(task: Task): void {
     const writer = [...this.#writers.values()].find(({ taskId }) => taskId === task.id);
     if (![...(writer?.histories.values() ?? [])].some((history) => history?.isOutdated)) return;
@@ -182,6 +210,8 @@ export class Ledger {
     if (phase === SUCCEEDED) cluster.count(`succeeded: ${operation.isDrain ? 'drain' : verb}`);
     if (phase === FAILED) cluster.count(`failed: ${verbOf(operation)}`);
     if (this.isGivenUp) return;
+    if (before === undefined) this.#begunMs.set(id, cluster.nowMs);
+    if (phase === FAILED) this.#judgeFailure(operation);
     if (kind === BACKUP) {
       if (before === undefined) this.#beginBackup(operation);
       if (phase === SUCCEEDED) this.#judgeBackup(operation);
