@@ -36,8 +36,7 @@ function status(): Promise<BackupStatusJson> {
 }
 
 function events(): Promise<string> {
-  const until = new Date(Date.now()).toISOString();
-  return lab.mustShoal('m1', `events --since 1h --until ${until}`);
+  return lab.mustShoal('m1', 'events --since 1h --until 0s');
 }
 
 /** The command fails, and the reason is in an event and in the status. */
@@ -206,7 +205,8 @@ export function backupTests(): void {
 
   test('a restore brings back the backup of a time, and sets the present data aside', async () => {
     await ledger.exec('w2', 'touch', '/data/mistake');
-    await lab.mustShoal('m1', `backup restore db --yes --at ${new Date().toISOString()}`);
+    const time = (await status()).Volumes[0]?.LastBackup?.Time;
+    await lab.mustShoal('m1', `backup restore db --yes --at ${time}`);
     assert.doesNotMatch(await ledger.exec('w2', 'ls', '/data'), /mistake/);
     await ledger.assertWhole('w2', saved.rows);
     assert.match((await lab.volumeNames('w2')).join(), /db\.replaced-/);
