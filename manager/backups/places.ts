@@ -4,6 +4,7 @@ import type { ServiceVolume } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx } from '#manager/store/types';
 import { hostnameOf, isLost } from '#manager/volumes/nodes';
 import type { Node } from '#proto/gen/swarm';
+import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 
@@ -18,15 +19,14 @@ export interface Place {
 
 export function placesOf(view: ReadTx, name: string, inventory: readonly ServiceVolume[]): Place[] {
   const places = new Map<string, Place>();
+  const holds = new VolumeHolds(view);
   const add = (nodeId: string, lastHostname: string, recordedId = ''): void => {
     const node = view.node.get(nodeId);
     const reported = reportedVolume(node, name);
     const isRemoved = reported === undefined && reportedRemoval(node, name) !== undefined;
     if (places.has(nodeId) || isRemoved || reported?.nodeBound === false) return;
     const volumeId = recordedId || (reported?.trackedId ?? '');
-    const record = trackedVolumes.get(view, volumeId);
-    const isOutdated = record && (reported?.generation ?? 0) < record.generation;
-    if (isOutdated && record.nodeId !== nodeId) return;
+    if (recordedId === '' && node !== undefined && holds.isOutdated(node, name)) return;
     places.set(nodeId, {
       nodeId,
       hostname: node ? hostnameOf(node) : lastHostname,

@@ -6,6 +6,7 @@ import { context } from '#manager/control/testing/fixture';
 import { NodeVolume, RestoreBackupRequest } from '#proto/gen/swarm';
 import { putTarget } from '#proto/model/backups/targets';
 import { timestampOfMs } from '#proto/model/time';
+import { putTracked } from '#proto/model/volumes/tracked';
 import { BackupSite, hourMs, minuteMs } from '../testing/site.ts';
 
 const daily = { schedule: '@daily', keep: 'all' };
@@ -252,4 +253,14 @@ withTarget('restore: a new volume has the name of a removed one → both are fou
   await site.backUp('db');
   assert.match(await plan(site), /^w1>w1 db=2 An earlier volume named db has backups up to /);
   assert.match(await plan(site, { at }), /^w1>w1 db=1 The backup is of another volume/);
+});
+
+withTarget('restore: a move was given back → the copy that it left is no choice', async (site) => {
+  await site.deploy('db', { db: daily });
+  await site.backUp('db');
+  const record = must(site.status('db').volume, 'it has a backup');
+  await site.store.update((tx) => putTracked(tx, { ...record, abandonedGeneration: 2 }));
+  const copy = { name: 'db', nodeBound: true, trackedId: record.id, generation: 2 };
+  await site.describe('w2', { volumes: [NodeVolume.create(copy)] });
+  assert.equal(await plan(site), 'w1>w1 db=1');
 });
