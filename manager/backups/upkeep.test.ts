@@ -217,3 +217,14 @@ test('retention: the repository had backups of this cluster before its target â†
     await site.pass(minuteMs);
     assert.equal(site.snapshots('').length, 2);
   }));
+
+test("cluster's state: a mistake, and another backup in the same hour â†’ the one before stays", () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget();
+    for (const _ of [1, 2]) {
+      await site.pass(minuteMs);
+      await site.run('');
+    }
+    await site.pass(minuteMs);
+    assert.equal(site.snapshots('').length, 3);
+  }));

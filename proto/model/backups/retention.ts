@@ -8,7 +8,8 @@ export type RetentionRule = (typeof retentionRules)[number];
 export type Retention = Readonly<Partial<Record<RetentionRule, number>>> | 'all';
 
 export const defaultVolumeRetention = 'last=3,daily=7,weekly=4,monthly=6';
-export const defaultStateRetention = 'hourly=24,daily=7,weekly=4';
+/** The removal of a volume leads to a backup at once, which must not displace the one before. */
+export const defaultStateRetention = 'last=10,hourly=24,daily=7,weekly=4';
 
 /** More than a year of hourly backups. restic reads every snapshot for most of its commands. */
 const keptMax = 10_000;
