@@ -98,13 +98,13 @@ function backupKeeperOf(deps: LeaderDeps): BackupKeeper | undefined {
 
 /** Calls about volumes have connections of their own, so that copies delay no heartbeat. */
 function volumeDepsOf(
-  { store, clock, log, raft, nodeCalls, repositories }: LeaderDeps,
+  { store, clock, log, random, raft, nodeCalls, repositories }: LeaderDeps,
   backups: BackupKeeper | undefined,
 ): OperationDeps {
   const agentOf = (id: string): Client<typeof AgentService> =>
     createClient(AgentService, nodeCalls.channel(id));
   return {
-    ...{ store, clock, log, agentOf },
+    ...{ store, clock, log, random, agentOf },
     term: raft.status().term,
     forNodes: async (access, signal) => {
       if (repositories === undefined) throw missingRestic();

@@ -4,6 +4,7 @@ import type { CallOptions } from '#lib/rpc/types';
 import { printable } from '#lib/text/printable';
 import { imageTasks } from '#manager/scheduler/volumes/destination';
 import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
+import type { WriteTx } from '#manager/store/types';
 import {
   AdoptedVolume,
   CaptureVolumesRequestStep,
@@ -24,6 +25,7 @@ import { accessOf } from '#proto/model/backups/targets';
 import { msOfTimestamp } from '#proto/model/time';
 import { holderOf, putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
+import { includeLate, lateNames } from './late-volumes.ts';
 import { callMsMax, longCallMsMax, noteCharsMax, notesMax } from './limits.ts';
 import { type Call, copiedVolumes, presentVolumes } from './next-step.ts';
 import { reread } from './transitions.ts';
@@ -128,8 +130,11 @@ export class OperationCalls {
     return this.#deps.agentOf(toNodeId);
   }
 
-  async #adopt({ operation, signal }: Attempt): Promise<void> {
-    const { store } = this.#deps;
+  async #adopt({ operation: seen, signal }: Attempt): Promise<void> {
+    const { store, clock, random } = this.#deps;
+    const include = (tx: WriteTx): VolumeOperation =>
+      includeLate(tx, reread(tx, seen), { nowMs: clock.now(), random });
+    const operation = lateNames(store.view, seen).length > 0 ? await store.update(include) : seen;
     const refs = presentRefs(operation);
     const newIds = refs
       .map(({ id }) => id)

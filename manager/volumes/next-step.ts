@@ -11,6 +11,7 @@ import {
 } from '#proto/gen/swarm';
 import { taskForCommand } from '#proto/model/backups/command';
 import { holderOf } from '#proto/model/volumes/operations';
+import { lateNames } from './late-volumes.ts';
 import * as limits from './limits.ts';
 import { isLost, isReady } from './nodes.ts';
 import {
@@ -133,12 +134,18 @@ function awaitObstacle(view: ReadTx, operation: VolumeOperation): Step | undefin
   return obstacle && wait('obstacle', obstacle.awaited, limits.obstacleWaitMsMax);
 }
 
+function adoptLate(view: ReadTx, operation: VolumeOperation): Step | undefined {
+  const isNeeded = lateNames(view, operation).length > 0;
+  return isNeeded ? { kind: 'call', call: { name: 'adopt' } } : undefined;
+}
+
 function whileCopying(view: ReadTx, operation: VolumeOperation, memory: Memory): Step {
   // An operation that could not go on anyway leaves its turn to others.
   const early = memory.hasTurn ? undefined : awaitObstacle(view, operation);
   const step =
     early ??
     awaitTurn(view, operation, memory) ??
+    adoptLate(view, operation) ??
     firstOpen(memory, [presentVolumes(operation).length > 0 && { name: 'adopt' }]) ??
     (operation.kind === BACKUP ? capture(view, operation, memory) : fill(view, operation, memory));
   if (step !== undefined) return step;
@@ -203,7 +210,7 @@ function whileStopping(view: ReadTx, operation: VolumeOperation, memory: Memory)
     // It also proves that the target still has what it has downloaded.
     { name: 'last-seal' },
   ]);
-  return step ?? { kind: 'commit' };
+  return adoptLate(view, operation) ?? step ?? { kind: 'commit' };
 }
 
 function whileUploading(view: ReadTx, operation: VolumeOperation, memory: Memory): Step {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { sleep } from '#lib/clock';
 import { VolumeOperationPhase } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -136,6 +137,31 @@ test('restore: a user has removed the volume → it comes back in its series', a
   await cluster.run(5);
   assertRestored(cluster, 'a', backup.id);
   assert.equal(cluster.record().id, backup.volumeId);
+});
+
+test('restore: elsewhere, and the replica starts empty meanwhile → that volume is set aside', async (t) => {
+  for (const slowCall of ['download', 'fence']) {
+    const cluster = await started(t, { sources: ['db', 'wal'] });
+    const backup = await backUp(cluster);
+    await cluster.data.deploy({ replicas: 0 });
+    await cluster.run(4);
+    cluster.data.removeVolume('a', 'db');
+    await cluster.run(1);
+    cluster.late.add('a');
+    await cluster.data.deploy({ replicas: 1 });
+    await cluster.run(5);
+    assert.deepEqual(cluster.runningOn(), ['a']);
+    cluster.interceptors.set(slowCall, async (proceed, signal) => {
+      cluster.late.clear();
+      await sleep(cluster.data.clock, 1_200, signal);
+      proceed();
+    });
+    const volumes = [{ name: 'db', backup }, { name: 'wal' }];
+    await cluster.finish(cluster.restore(backup, { volumes, toNodeId: 'b' }));
+    assertRestored(cluster, 'b', backup.id);
+    assert.deepEqual(kindsOn(cluster, 'a'), ['db.outdated', 'wal.moved']);
+    assert.ok(cluster.calls.lastIndexOf('fence@a') > cluster.calls.lastIndexOf('adopt@a'));
+  }
 });
 
 test('recovery: the owner returns afterwards → it sets its copy aside, with or without a record', async (t) => {

@@ -203,6 +203,8 @@ export class OperationRun {
     log.debug('volume operation step', { ...fields, reason: error?.message ?? '' });
     if (error === undefined) {
       this.#done.add(keyOf(call));
+      // A volume that has just been adopted has no fence yet.
+      if (call.name === 'adopt') this.#done.delete('fence');
       if (call.name !== 'pass' && call.name !== 'prepare') return;
       this.#passesMs.push(tookMs);
       this.#isPassStale = false;

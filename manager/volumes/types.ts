@@ -1,6 +1,7 @@
 /** What the leader's work on volumes depends on. */
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
+import type { Random } from '#lib/random';
 import type { Client } from '#lib/rpc/types';
 import type { Store } from '#manager/store/types';
 import type { AgentService, RepositoryAccess } from '#proto/gen/shoal';
@@ -32,6 +33,7 @@ export interface VolumeDeps {
 }
 
 export interface OperationDeps extends VolumeDeps {
+  readonly random: Random;
   /** See `copyPass`. */
   copy(
     pass: PassRequest,

@@ -110,7 +110,7 @@ export class StorageCluster {
   #lead(): [VolumeOperations, VolumeChores] {
     const { store, clock } = this.data;
     const deps: OperationDeps = {
-      ...{ store, clock, log: nullLogger, term: ++this.#term },
+      ...{ store, clock, log: nullLogger, random: this.#random, term: ++this.#term },
       agentOf: (id) => this.#agentOf(id),
       forNodes: async (access) => ({ ...access, password: Buffer.from(password) }),
       copy: async ({ work, from, to, isLast }, signal) => {
