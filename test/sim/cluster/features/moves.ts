@@ -346,6 +346,14 @@ function start(cluster: SimCluster): Behaviour {
 
 export const feature: Feature = {
   workloadWeight: 3,
-  mustBeSeen: ['starts with all rows after a move', 'starts with all rows after a restore'],
+  mustBeSeen: [
+    'starts with all rows after a move',
+    'starts with all rows after a restore',
+    'faults amid a move',
+    'succeeded: recover',
+    'outdated copies set aside',
+    'writes refused by a fence',
+    'backups of two volumes at one moment',
+  ],
   start,
 };

@@ -59,8 +59,6 @@ export class Ledger {
   readonly #begunMs = new Map<string, number>();
   /** By `OPERATION/VOLUME`. */
   readonly #beginnings = new Map<string, Beginning>();
-  /** The last rows with which the volumes have been together, which a restore may leave unequal. */
-  readonly #restored = new Set<string>();
   #rows = 0;
   /** Users remove everything. */
   isGivenUp = false;
@@ -130,7 +128,6 @@ export class Ledger {
       request.mounts.some(({ volume }) => volume === name),
     );
     const histories = new Map(mounted.map((volume) => [volume, volume.open(starter)]));
-    this.#restored.add([...histories.values()].map(({ rows }) => lastRowOf(rows)).join());
     this.#writers.set(request.id, { host, taskId, histories });
   }
 
@@ -241,18 +238,21 @@ export class Ledger {
   #judgeBackup({ id, volumes, quiesce }: VolumeOperation): void {
     const cluster = this.#cluster;
     const lastRows: string[] = [];
+    // A restore may have left the volumes with different rows.
+    let hasNewRows = false;
     for (const { name, backup } of volumes.toSorted((a, b) => a.name.localeCompare(b.name))) {
       const beginning = this.#beginnings.get(`${id}/${name}`);
       if (beginning === undefined) continue;
       const rows = this.#rowsOfBackup(backup?.id ?? '');
       lastRows.push(lastRowOf(rows));
+      hasNewRows ||= rows !== beginning.rows;
       if (rows.startsWith(beginning.rows) && beginning.history.rows.startsWith(rows)) continue;
       const facts = `that of ${name} has ${summaryOf(rows)}, not ${summaryOf(beginning.rows)}`;
       cluster.fail('a backup has all rows from before it began', facts);
     }
     if (quiesce === 'none' || lastRows.length < 2) return;
     cluster.count('backups of two volumes at one moment');
-    if (new Set(lastRows).size === 1 || this.#restored.has(lastRows.join())) return;
+    if (new Set(lastRows).size === 1 || !hasNewRows || lastRows.includes('')) return;
     const facts = `its volumes end with the rows ${lastRows.join(' and ')}`;
     cluster.fail('a backup that pauses or stops the tasks shows one moment', facts);
   }
