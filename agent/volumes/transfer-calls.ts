@@ -43,7 +43,7 @@ export interface PassDirectories {
 interface End {
   readonly pass: Pass;
   readonly directory: string;
-  readonly receiverHost: string;
+  readonly senderHost: string;
   readonly stream: TransferStream;
   readonly signal: AbortSignal;
 }
@@ -55,14 +55,14 @@ export function transferCalls(directories: PassDirectories, clock: Clock): Calls
     context: CallContext,
   ): AsyncGenerator<TransferResponse> {
     const stream = new TransferStream(requests, clock);
-    const { work, isLast, receiverHost } = createTransferStart(await stream.start());
+    const { work, isLast, senderHost } = createTransferStart(await stream.start());
     const [volume, ...others] = work?.volumes ?? [];
     if (work === undefined || volume === undefined || others.length > 0) {
       throw new ShoalError('invalid_argument', 'a pass must begin with exactly one volume');
     }
     const pass: Pass = { operationId: work.operationId, name: volume.name, isLast };
     const run: InDirectory = (directory, signal) => {
-      const end: End = { pass, directory, receiverHost, stream, signal };
+      const end: End = { pass, directory, senderHost, stream, signal };
       return (role === 'sender' ? send : receive)(end, directories.copier);
     };
     yield* stream.respond(context.signal, (signal) =>
@@ -78,23 +78,22 @@ export function transferCalls(directories: PassDirectories, clock: Clock): Calls
 }
 
 async function send(end: End, copier: TreeCopier): Promise<TransferResult> {
-  const { pass, directory, receiverHost, stream, signal } = end;
-  const offer = await abortable(stream.expect('offer'), signal);
-  const isOffered = offer.port !== 0 && receiverHost !== '';
-  const direct = isOffered ? await copier.direct?.connect(receiverHost, offer, signal) : undefined;
+  const { pass, directory, senderHost, stream, signal } = end;
+  const awaited = senderHost === '' ? undefined : await copier.direct?.expect(senderHost);
   try {
-    await abortable(stream.post({ route: { isDirect: direct !== undefined } }), signal);
+    const offer = createTransferOffer(awaited?.offer);
+    await abortable(stream.post({ offer }), signal);
+    const { isDirect } = await abortable(stream.expect('route'), signal);
+    const link = isDirect && awaited ? await abortable(awaited.link, signal) : stream.link;
+    if (!isDirect) awaited?.close();
     const onProgress = (progress: PassProgress): void => stream.report(progress);
     onProgress({ doneBytes: 0, totalBytes: 0 });
-    const result = await copier.send(pass, directory, direct ?? stream.link, {
-      signal,
-      onProgress,
-    });
-    const isRelayed = copier.direct !== undefined && direct === undefined;
-    const notes = isRelayed ? [relayNote(receiverHost, offer.port), ...result.notes] : result.notes;
+    const result = await copier.send(pass, directory, link, { signal, onProgress });
+    const isRelayed = copier.direct !== undefined && !isDirect;
+    const notes = isRelayed ? [relayNote(senderHost, offer.port), ...result.notes] : result.notes;
     return { ...result, notes: [...notes] };
   } finally {
-    direct?.close();
+    awaited?.close();
   }
 }
 
@@ -104,16 +103,15 @@ function relayNote(host: string, port: number): string {
 }
 
 async function receive(end: End, copier: TreeCopier): Promise<TransferResult> {
-  const { pass, directory, receiverHost, stream, signal } = end;
-  const awaited = receiverHost === '' ? undefined : await copier.direct?.expect(receiverHost);
+  const { pass, directory, senderHost, stream, signal } = end;
+  const offer = await abortable(stream.expect('offer'), signal);
+  const isOffered = offer.port !== 0 && senderHost !== '';
+  const direct = isOffered ? await copier.direct?.connect(senderHost, offer, signal) : undefined;
   try {
-    await abortable(stream.post({ offer: createTransferOffer(awaited?.offer) }), signal);
-    const { isDirect } = await abortable(stream.expect('route'), signal);
-    const link = isDirect && awaited ? await abortable(awaited.link, signal) : stream.link;
-    if (!isDirect) awaited?.close();
-    await copier.receive(pass, directory, link, { signal });
+    await abortable(stream.post({ route: { isDirect: direct !== undefined } }), signal);
+    await copier.receive(pass, directory, direct ?? stream.link, { signal });
     return createTransferResult();
   } finally {
-    awaited?.close();
+    direct?.close();
   }
 }

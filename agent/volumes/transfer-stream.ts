@@ -2,6 +2,7 @@
 
 import type { Clock, Timer } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { ignoreRejection, Wakeup, withEither } from '#lib/signal';
 import type { ByteLink, PassProgress } from '#machine/volumes/copy/types';
 import {
@@ -46,7 +47,10 @@ export class TransferStream {
     input: this.#data(),
     write: async (bytes) => {
       for (let at = 0; at < bytes.length; at += dataBytesMax) {
-        await this.post({ data: bytes.subarray(at, at + dataBytesMax) });
+        // The frame outlives this call.
+        const data = Buffer.from(bytes.subarray(at, at + dataBytesMax));
+        countSpentBuffer(data);
+        await this.post({ data });
       }
     },
     end: () => void this.post({ endsData: true }),
@@ -132,6 +136,7 @@ export class TransferStream {
 
   async *#data(): AsyncGenerator<Uint8Array> {
     for (let frame = await this.#next(); !frame.endsData; frame = await this.#next()) {
+      countSpentBuffer(frame.data);
       yield frame.data;
     }
   }

@@ -113,7 +113,7 @@ async function copyVolume(
   signal: AbortSignal,
   onProgress: (progress: PassProgress) => void,
 ): Promise<TransferResult> {
-  const host = deps.store.view.node.get(request.to)?.status?.addr ?? '';
+  const host = deps.store.view.node.get(request.from)?.status?.addr ?? '';
   const observer: Observer = { isDirect: false, onProgress };
   try {
     return await connectEnds(request, host, deps, signal, observer);
@@ -126,12 +126,12 @@ async function copyVolume(
 
 function connectEnds(
   { work, from, to, isLast }: PassRequest,
-  receiverHost: string,
+  senderHost: string,
   { store, clock, agentOf }: TransferDeps,
   signal: AbortSignal,
   observer: Observer,
 ): Promise<TransferResult> {
-  const start: TransferStart = { work, isLast, receiverHost };
+  const start: TransferStart = { work, isLast, senderHost };
   const ended = new AbortController();
   const nameOf = (id: string): string => store.view.node.get(id)?.description?.hostname || id;
   return withEither([signal, ended.signal], async (either) => {

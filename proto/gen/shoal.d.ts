@@ -680,8 +680,8 @@ export interface TransferStart {
   readonly work: VolumeWork | undefined;
   /** Nothing writes to the volume any more, and tasks wait. */
   readonly isLast: boolean;
-  /** The IP address on which the receiver listens. If it is empty, the data goes through the leader. */
-  readonly receiverHost: string;
+  /** The IP address on which the sender listens. If it is empty, the data goes through the leader. */
+  readonly senderHost: string;
 }
 export declare const TransferStart: MessageType<TransferStart>;
 export declare function createTransferStart(init?: Partial<TransferStart>): TransferStart;
@@ -701,7 +701,7 @@ export declare function readTransferFrame(reader: Reader, end: number): Transfer
 export declare function writeTransferFrame(message: TransferFrame, writer: Writer): Writer;
 
 export interface TransferOffer {
-  /** 0 if the receiver does not listen. */
+  /** 0 if the sender does not listen. */
   readonly port: number;
   /** The identity and the pre-shared key of one TLS connection. */
   readonly id: string;

@@ -2014,12 +2014,12 @@ export function readTransferRequest(r, end) {
 export const TransferRequest = messageType('shoal.v1.TransferRequest', createTransferRequest, writeTransferRequest, readTransferRequest);
 
 export function createTransferStart(init) {
-  return { work: undefined, isLast: false, receiverHost: '', ...init };
+  return { work: undefined, isLast: false, senderHost: '', ...init };
 }
 export function writeTransferStart(m, w) {
   if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
   if (m.isLast !== false) w.uint32(16).bool(m.isLast);
-  if (m.receiverHost !== '') w.uint32(26).string(m.receiverHost);
+  if (m.senderHost !== '') w.uint32(26).string(m.senderHost);
   return w;
 }
 export function readTransferStart(r, end) {
@@ -2036,7 +2036,7 @@ export function readTransferStart(r, end) {
         break;
       }
       case 3: {
-        m.receiverHost = r.string();
+        m.senderHost = r.string();
         break;
       }
       default:

@@ -1,11 +1,18 @@
 /**
  * Direct connections between the two nodes of a pass. They use TLS 1.3 with a pre-shared key, which
- * the receiver makes for one connection and the leader hands to the sender. The port is open only
- * while a connection is expected.
+ * the sender makes for one connection and the leader hands to the receiver. The port is open only
+ * while a connection is expected. The receiver connects, because in Node.js only a TLS client can read
+ * without a new buffer for each record.
  */
 import { once } from 'node:events';
-import { type AddressInfo, isIP, type Socket } from 'node:net';
-import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
+import { type AddressInfo, type ConnectOpts, isIP, type Socket } from 'node:net';
+import {
+  type ConnectionOptions,
+  connect,
+  createServer,
+  type Server,
+  type TLSSocket,
+} from 'node:tls';
 import type { Clock } from '#lib/clock';
 import { explain, hasCode } from '#lib/errors';
 import { newId } from '#lib/ids';
@@ -14,19 +21,21 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { type Deferred, deferred, ignoreRejection } from '#lib/signal';
 import { brokenLink } from '#proto/model/volumes/transfer';
-import { chunksOf, writeTo } from './streams.ts';
+import { Batches, forThisTurn } from './batches.ts';
+import { writeTo } from './streams.ts';
 import type { AwaitedLink, DirectLink, DirectLinks, LinkOffer } from './types.ts';
 
 /** Swarm's port for gossip, which firewalls between nodes have open, and which Shoal does not use. */
 export const directPort = 7946;
 /** Enough for one lost packet. A firewall that drops packets costs this time once. */
 export const connectDeadlineMs = 2_500;
-/** How long a sender does not try a silent address again, so that no last pass waits for it. */
+/** How long a node does not try a silent address again, so that no last pass waits for it. */
 export const silentForMs = 10 * 60_000;
 const handshakeDeadlineMs = 5_000;
 /** Connections that have not shown a key yet. A newer one pushes out the oldest. */
 const strangersMax = 64;
 const keyBytes = 32;
+const recordBytes = 16 * 1024;
 const keepAliveMs = 15_000;
 /** The hash of the suites must be the one that OpenSSL assumes for a pre-shared key. */
 const tlsOptions = {
@@ -85,7 +94,8 @@ export class TlsLinks implements DirectLinks {
     const isValid = isIP(host) !== 0 && port > 0 && port < 2 ** 16 && key.length === keyBytes;
     const silentAtMs = this.#silentAtMs.get(host) ?? Number.NEGATIVE_INFINITY;
     if (!isValid || clock.monotonic() - silentAtMs < silentForMs) return undefined;
-    const socket = connect({
+    const record = new Uint8Array(recordBytes);
+    const options: ConnectionOptions & ConnectOpts = {
       ...tlsOptions,
       host,
       port,
@@ -93,7 +103,16 @@ export class TlsLinks implements DirectLinks {
       ca: [],
       checkServerIdentity: () => undefined,
       pskCallback: () => ({ identity: id, psk: Buffer.from(key) }),
-    });
+      onread: {
+        buffer: record,
+        callback: (length) => {
+          input.add(length === recordBytes ? record : record.subarray(0, length));
+          return true;
+        },
+      },
+    };
+    const socket = connect(options);
+    const input = new Batches(socket, forThisTurn);
     const timer = clock.schedule(connectDeadlineMs, () => {
       this.#silentAtMs.set(host, clock.monotonic());
       socket.destroy(new Error(`no answer within ${connectDeadlineMs} ms`));
@@ -101,7 +120,7 @@ export class TlsLinks implements DirectLinks {
     try {
       await once(socket, 'secureConnect', { signal });
       if (!socket.isSessionReused()) throw new Error('the server does not know the key');
-      return linkOf(socket);
+      return linkOf(socket, input);
     } catch (error) {
       socket.destroy();
       signal.throwIfAborted();
@@ -139,7 +158,7 @@ class Listener {
     this.#server.on('connection', (socket: Socket) => this.#meet(socket));
     this.#server.on('secureConnection', (socket) => this.#admit(socket));
     this.#server.on('tlsClientError', (_, socket) => socket.destroy());
-    // A failed `accept` concerns one connection, whose sender then uses the leader.
+    // A failed `accept` concerns one connection, whose node then uses the leader.
     this.#server.on('error', () => undefined);
   }
 
@@ -162,7 +181,9 @@ class Listener {
   expect(id: string, key: Uint8Array): AwaitedLink {
     const socket = deferred<TLSSocket>();
     this.#expected.set(id, { key, socket });
-    const link = ignoreRejection(socket.promise.then(linkOf));
+    const link = ignoreRejection(
+      socket.promise.then((open) => linkOf(open, Batches.of(open, forThisTurn))),
+    );
     return {
       offer: { port: (this.#server.address() as AddressInfo).port, id, key },
       link,
@@ -208,12 +229,12 @@ function peerOf({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }
 
-function linkOf(socket: TLSSocket): DirectLink {
+function linkOf(socket: TLSSocket, input: Batches): DirectLink {
   // An error ends the input and fails the writes.
   socket.on('error', () => undefined);
   socket.setNoDelay(true).setKeepAlive(true, keepAliveMs);
   return {
-    input: chunksOf(socket),
+    input,
     write: async (bytes) => {
       if (!(await writeTo(socket, bytes))) throw brokenLink('the other node has closed it');
     },

@@ -3,8 +3,8 @@ import type { Readable, Writable } from 'node:stream';
 import { type Clock, pause, within } from '#lib/clock';
 import { messageOf, ShoalError } from '#lib/errors';
 import { syncFileSystem } from '#lib/files/sync';
-import { countSpentBuffer } from '#lib/memory/collector';
 import { abortable, ignoreRejection } from '#lib/signal';
+import { Batches, type Patience } from './batches.ts';
 import { type Changes, listChanges, markStale } from './changes.ts';
 import type { Jailed } from './jail.ts';
 import {
@@ -17,7 +17,7 @@ import {
 } from './preamble.ts';
 import { clientCommand, doneBytesIn, localCommand, type Rsync, serverCommand } from './rsync.ts';
 import { type PassContext, run } from './run.ts';
-import { ByteReader, chunksOf, gatherWrites, writeTo } from './streams.ts';
+import { ByteReader, writeTo } from './streams.ts';
 import type { ByteLink, PassProgress, PassResult } from './types.ts';
 
 /** Compression pays when holes are a quarter of what is sent, and at least this much. */
@@ -26,6 +26,10 @@ const compressedHoleBytesMin = 64 * 1024 * 1024;
 const lingerMs = 5_000;
 /** Each flush commits the journal of the file system, which its other users notice. */
 const flushPeriodMs = 2_000;
+/** How long the output of rsync waits for more. rsync rarely waits for an answer. */
+const gatherMs = 2;
+/** rsync reports after each file. */
+const progressPeriodMs = 100;
 
 export interface RsyncContext extends PassContext {
   readonly rsync: Rsync;
@@ -137,9 +141,12 @@ async function whileFlushing(
 
 function followProgress(context: RsyncContext, { stdout }: Jailed, changes: Changes): void {
   context.onProgress({ doneBytes: 0, totalBytes: changes.changedBytes });
-  stdout.setEncoding('latin1').on('data', (output: string) => {
-    const doneBytes = doneBytesIn(output);
-    if (doneBytes === undefined) return;
+  let dueAtMs = Number.NEGATIVE_INFINITY;
+  stdout.on('data', (output: Buffer) => {
+    const nowMs = context.clock.monotonic();
+    const doneBytes = nowMs < dueAtMs ? undefined : doneBytesIn(output.toString('latin1'));
+    if (doneBytes === undefined || doneBytes === 0) return;
+    dueAtMs = nowMs + progressPeriodMs;
     // Files grow during the pass.
     context.onProgress({ doneBytes, totalBytes: Math.max(doneBytes, changes.changedBytes) });
   });
@@ -171,21 +178,23 @@ class Peer {
   /** Passes bytes between the link and a program, until the program's output has ended. */
   async connect(input: Writable, output: Readable): Promise<void> {
     const fed = ignoreRejection(this.#feed(input));
-    for await (const chunk of chunksOf(output)) {
-      countSpentBuffer(chunk);
+    const { clock } = this.#context;
+    const patience: Patience = (done) => {
+      const timer = clock.schedule(gatherMs, done);
+      return () => timer.cancel();
+    };
+    for await (const chunk of Batches.of(output, patience)) {
       this.sentBytes += chunk.length;
       await this.#link.write(chunk);
     }
     this.#link.end();
-    await within(this.#context.clock, lingerMs, fed);
+    await within(clock, lingerMs, fed);
   }
 
   /** A broken link ends the program's input, and the program decides whether it had all it needs. */
   async #feed(input: Writable): Promise<void> {
     const next = (): Promise<Uint8Array | undefined> => this.reader.next().catch(() => undefined);
     for (let chunk = await next(); chunk !== undefined; chunk = await next()) {
-      countSpentBuffer(chunk);
-      gatherWrites(input);
       await writeTo(input, chunk);
     }
     input.end();

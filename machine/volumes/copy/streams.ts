@@ -1,60 +1,17 @@
 /** Reads and writes streams of bytes with backpressure. */
-import type { Readable, Writable } from 'node:stream';
-import { Wakeup } from '#lib/signal';
+import type { Writable } from 'node:stream';
 import { brokenLink } from '#proto/model/volumes/transfer';
 
-/** What may wait in each direction. Smaller amounts cost more system calls and wake-ups. */
-const aheadBytesMax = 256 * 1024;
-
-/** Resolves to true when the stream takes more, and to false if it is closed. */
-export async function writeTo(stream: Writable, bytes: Uint8Array): Promise<boolean> {
-  if (!stream.writable) return false;
-  if (stream.write(bytes) || stream.writableLength < aheadBytesMax) return true;
-  await new Promise<void>((resolve) => {
+/** Resolves when the stream no longer needs the bytes: to true, or to false if it is closed. */
+export function writeTo(stream: Writable, bytes: Uint8Array): Promise<boolean> {
+  return new Promise((resolve) => {
+    if (!stream.writable) return resolve(false);
     const done = (): void => {
-      stream.off('drain', done).off('close', done);
-      resolve();
+      stream.off('close', done);
+      resolve(!stream.destroyed && stream.errored === null);
     };
-    stream.on('drain', done).on('close', done);
+    stream.on('close', done).write(bytes, done);
   });
-  return !stream.destroyed;
-}
-
-/** Joins the writes of one turn of the event loop: TLS delivers pieces of 16 KiB. */
-export function gatherWrites(stream: Writable): void {
-  if (stream.writableCorked > 0) return;
-  stream.cork();
-  setImmediate(() => stream.uncork());
-}
-
-/**
- * Yields what a stream has, and ends when it ends or breaks: rsync notices missing data. Unlike the
- * stream's own iterator, it copies no bytes and leaves the other direction open.
- */
-export async function* chunksOf(stream: Readable): AsyncGenerator<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  const wakeup = new Wakeup();
-  let waitingBytes = 0;
-  const wake = (): void => wakeup.signal();
-  stream.on('end', wake).on('close', wake);
-  stream.on('data', (chunk: Uint8Array) => {
-    chunks.push(chunk);
-    waitingBytes += chunk.length;
-    if (waitingBytes >= aheadBytesMax) stream.pause();
-    wake();
-  });
-  for (;;) {
-    const chunk = chunks.shift();
-    if (chunk !== undefined) {
-      waitingBytes -= chunk.length;
-      yield chunk;
-    } else if (stream.readableEnded || stream.destroyed) {
-      return;
-    } else {
-      stream.resume();
-      await wakeup.wait();
-    }
-  }
 }
 
 /** Reads pieces of known length from the start of a stream, and then hands over the rest. */
@@ -68,7 +25,7 @@ export class ByteReader {
 
   async read(length: number): Promise<Buffer> {
     const parts: Uint8Array[] = [];
-    for await (const part of this.take(length)) parts.push(part);
+    for await (const part of this.take(length)) parts.push(Uint8Array.from(part));
     return Buffer.concat(parts);
   }
 
@@ -82,7 +39,7 @@ export class ByteReader {
     }
   }
 
-  /** Resolves to undefined at the end. */
+  /** Resolves to undefined at the end. The bytes are valid until the next call. */
   async next(): Promise<Uint8Array | undefined> {
     const buffered = this.#buffered;
     if (buffered.length === 0) return (await this.#chunks.next()).value;

@@ -39,9 +39,9 @@ export interface PassControl {
 
 /** One end of a stream of bytes in both directions. */
 export interface ByteLink {
-  /** Ends when the other end has called `end`. */
+  /** Ends when the other end has called `end`. A chunk is valid until the next one is asked for. */
   readonly input: AsyncIterable<Uint8Array>;
-  /** Resolves when the link takes more. */
+  /** Resolves when the link takes more, and the caller may overwrite the bytes. */
   write(bytes: Uint8Array): Promise<void>;
   end(): void;
 }

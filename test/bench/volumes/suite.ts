@@ -101,7 +101,7 @@ async function measureRsync(bench: Bench, rsync: PlainRsync): Promise<void> {
 async function measureRelay(bench: Bench): Promise<void> {
   const rules = `add table inet bench; add chain inet bench input { type filter hook input priority 0; }
     add rule inet bench input tcp dport ${directPort} reject with tcp reset`;
-  await bench.lab.mustExec(bench.workload.other, 'nft', rules);
+  await bench.lab.mustExec(bench.workload.owner, 'nft', rules);
   const growth = watchDaemonBytes(pidOf(bench, 'm1'));
   const { time } = await move(bench);
   bench.own.add({ relayed: time, leader: growth() / megabyte });

@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { must } from '#lib/assert';
+import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { sha256Hex } from '#lib/sha256';
 import { settleAll } from '#lib/signal';
-import { FakeClock } from '#lib/testing/fake-clock';
 import { RsyncCopier } from '../rsync-copier.ts';
 import type { Pass, PassControl, PassResult } from '../types.ts';
 
@@ -45,7 +45,7 @@ export class CopyBench {
 
   /** Returns the copier of a daemon that has just started. */
   copier(name: string): RsyncCopier {
-    const deps = { clock: new FakeClock(), random: systemRandom, log: nullLogger };
+    const deps = { clock: systemClock, random: systemRandom, log: nullLogger };
     return new RsyncCopier({ directory: join(this.root, name), port: 0, settleMs }, deps);
   }
 
@@ -71,12 +71,14 @@ export class CopyBench {
     control: Partial<PassControl> = {},
   ): Promise<[Promise<PassResult>, Promise<void>]> {
     const { sender, receiver, from, to } = this;
-    const awaited = must(await receiver.direct.expect(loopback), 'loopback has free ports');
-    const link = must(await sender.direct.connect(loopback, awaited.offer, never), 'it listens');
+    const awaited = must(await sender.direct.expect(loopback), 'loopback has free ports');
+    const link = must(await receiver.direct.connect(loopback, awaited.offer, never), 'it listens');
     const accepted = await awaited.link;
     return [
-      sender.send(passOf(isLast), from, link, { signal: never, ...control }).finally(link.close),
-      receiver.receive(passOf(isLast), to, accepted, { signal: never }).finally(awaited.close),
+      sender
+        .send(passOf(isLast), from, accepted, { signal: never, ...control })
+        .finally(awaited.close),
+      receiver.receive(passOf(isLast), to, link, { signal: never }).finally(link.close),
     ];
   }
 

@@ -145,7 +145,7 @@ function resultOf(changedBytes: number, { onProgress }: PassControl): PassResult
 
 async function readJson<T>(link: ByteLink): Promise<T> {
   const chunks: Uint8Array[] = [];
-  for await (const chunk of link.input) chunks.push(chunk);
+  for await (const chunk of link.input) chunks.push(Buffer.from(chunk));
   try {
     return JSON.parse(Buffer.concat(chunks).toString()) as T;
   } catch {
