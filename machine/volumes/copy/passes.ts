@@ -52,7 +52,7 @@ export async function copyLocally(
   const changes = await listChanges(context, { from, token, hasBasis, settleMs });
   await markStale(context, to, changes.paths);
   await run(context, {
-    command: localCommand(rsync, { isSparse: changes.holeBytes > 0 }),
+    command: localCommand(rsync, context.pass, { isSparse: changes.holeBytes > 0 }),
     mounts: { from, to },
     attend: async (program) => followProgress(context, program, changes),
   });
@@ -78,7 +78,7 @@ export async function send(
   for await (const chunk of paths?.read() ?? []) await peer.write(chunk);
   await abortable(peer.reader.read(1), signal);
   await run(context, {
-    command: clientCommand(rsync, tuning),
+    command: clientCommand(rsync, context.pass, tuning),
     mounts: { from },
     hasPeer: true,
     attend: (program) => {
@@ -102,7 +102,7 @@ export async function receive(context: RsyncContext, to: string, link: ByteLink)
   await peer.write(Uint8Array.of(0));
   await whileFlushing(context, to, () =>
     run(context, {
-      command: serverCommand(rsync, announcement),
+      command: serverCommand(rsync, context.pass, announcement),
       mounts: { to },
       hasPeer: true,
       attend: ({ stdin, stdout }) => peer.connect(stdin, stdout),

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { programDirectories } from './jail.ts';
+import type { Pass } from './types.ts';
 
 /** The first version with the capabilities in `serverCommand`. Debian 11 has it. */
 const versionMin = '3.2.3';
@@ -78,7 +79,7 @@ function isRecent({ version }: Rsync): boolean {
 /** Links, hard links, owners, groups, special files, times, modes, ACLs, attributes, recursion. */
 const preserved = '-lHogDtpAXr';
 
-function commonOptions({ isSparse }: Pick<Tuning, 'isSparse'>): string[] {
+function commonOptions({ isLast }: Pass, { isSparse }: Pick<Tuning, 'isSparse'>): string[] {
   return [
     '--numeric-ids',
     // Compares nanoseconds.
@@ -90,32 +91,46 @@ function commonOptions({ isSparse }: Pick<Tuning, 'isSparse'>): string[] {
     // Otherwise one vanished file would stop all deletions.
     '--ignore-errors',
     `--timeout=${silenceSecondsMax}`,
+    // If hard links change while rsync lists and copies in turns, it may wait for itself forever.
+    ...(isLast ? [] : ['--no-inc-recursive']),
     ...(isSparse ? ['--sparse'] : []),
   ];
 }
 
-function remoteOptions(tuning: Tuning): string[] {
+function remoteOptions(pass: Pass, tuning: Tuning): string[] {
   const compression = ['--compress', '--compress-choice=zstd', '--compress-level=1'];
-  return [...commonOptions(tuning), ...(tuning.isCompressed ? compression : [])];
+  return [...commonOptions(pass, tuning), ...(tuning.isCompressed ? compression : [])];
 }
 
 const progressOptions = ['--info=progress2', '--no-human-readable'];
 
-export function localCommand({ path }: Rsync, tuning: Pick<Tuning, 'isSparse'>): string[] {
-  return [path, preserved, ...commonOptions(tuning), ...progressOptions, '/from/', '/to/'];
+export function localCommand(
+  { path }: Rsync,
+  pass: Pass,
+  tuning: Pick<Tuning, 'isSparse'>,
+): string[] {
+  return [path, preserved, ...commonOptions(pass, tuning), ...progressOptions, '/from/', '/to/'];
 }
 
 /** It talks to the server on descriptor 3, through a "remote shell" that only passes bytes on. */
-export function clientCommand({ path }: Rsync, tuning: Tuning): string[] {
+export function clientCommand({ path }: Rsync, pass: Pass, tuning: Tuning): string[] {
   // rsync waits for the shell, so that must end with the server's output.
   const shell = ['--blocking-io', `--rsh=sh -c 'exec 4<&0; cat <&4 >&3 & exec cat <&3'`];
-  const options = [preserved, ...remoteOptions(tuning), ...progressOptions, ...shell];
+  const options = [preserved, ...remoteOptions(pass, tuning), ...progressOptions, ...shell];
   return [path, ...options, '/from/', 'peer:/to/'];
 }
 
 /** What the client would start over ssh. The letters after `e.` are the client's capabilities. */
-export function serverCommand({ path }: Rsync, tuning: Tuning): string[] {
-  return [path, '--server', `${preserved}e.iLsfxCIvu`, ...remoteOptions(tuning), '.', '/to/'];
+export function serverCommand({ path }: Rsync, pass: Pass, tuning: Tuning): string[] {
+  const capabilities = `e.${pass.isLast ? 'i' : ''}LsfxCIvu`;
+  return [
+    path,
+    '--server',
+    `${preserved}${capabilities}`,
+    ...remoteOptions(pass, tuning),
+    '.',
+    '/to/',
+  ];
 }
 
 /** Returns the bytes that are done according to the last whole report in a piece of the output. */
