@@ -6,7 +6,9 @@ import { isShoalError } from '#lib/errors';
 import { driverKey } from '#machine/volumes/plugins/drivers';
 import type { PluginVolumes } from '#machine/volumes/plugins/plugin-volumes';
 import type { Client } from '#services/cli/client';
-import { isAnonymous, listVolumes } from './docker-volumes.ts';
+import { isTask } from './containers/docker-json.ts';
+import { listContainers } from './containers/source.ts';
+import { type DockerVolume, isAnonymous, listVolumes } from './docker-volumes.ts';
 import type { Progress, UnsharedVolume } from './steps.ts';
 
 export interface DockerPlugin {
@@ -30,6 +32,18 @@ export function isVolumePlugin({ Config }: DockerPlugin): boolean {
   return Config?.Interface?.Types?.includes('docker.volumedriver/1.0') === true;
 }
 
+/**
+ * The volumes of plugins, without the anonymous ones that Docker removes with their tasks. A moved
+ * container has only the name of its anonymous volume, and would get a new one without a record.
+ */
+async function lastingVolumes(engine: Pick<Client, 'get'>): Promise<readonly DockerVolume[]> {
+  const all = (await listVolumes(engine)).volumes.filter(({ Driver }) => Driver !== 'local');
+  if (!all.some(({ Name }) => isAnonymous(Name))) return all;
+  const standalone = (await listContainers(engine)).filter((container) => !isTask(container));
+  const used = new Set(standalone.flatMap(({ Mounts }) => Mounts ?? []).map(({ Name }) => Name));
+  return all.filter(({ Name }) => !isAnonymous(Name) || used.has(Name));
+}
+
 /** Returns why some volumes could not be shared. A plugin that fails holds up only its volumes. */
 export async function sharePlugins(
   engine: Pick<Client, 'get'>,
@@ -51,10 +65,7 @@ export async function sharePlugins(
     }
   }
   const problems: UnsharedVolume[] = [];
-  for (const { Name: name, Driver: driver, Labels, Options } of (await listVolumes(engine))
-    .volumes) {
-    // A container finds an anonymous volume by its name, and Docker removes those of tasks.
-    if (driver === 'local' || isAnonymous(name)) continue;
+  for (const { Name: name, Driver: driver, Labels, Options } of await lastingVolumes(engine)) {
     signal.throwIfAborted();
     const key = driverKey(driver);
     const request = { name, driver, labels: Labels ?? {}, options: Options ?? {}, ownerTaskId: '' };
