@@ -3,27 +3,27 @@
  * volumes and bind mounts, but without tmpfs and the kernel's file systems. The container may run or
  * not. All users of a container share one view, because the same files must not be mounted twice.
  */
-import { type FileHandle, mkdir, open, readFile, stat } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { assert } from '#lib/assert';
 import { type Clock, within } from '#lib/clock';
 import { ShoalError, unlessMissing } from '#lib/errors';
-import { entryPath, fromBytes, makeDirectories, toBytes, walk } from '#lib/files/walk';
+import { fromBytes } from '#lib/files/walk';
 import { type Deferred, deferred } from '#lib/signal';
 import type { Mount } from '#proto/gen/containerd/types';
 import { type ImageViews, shortenLowerdirs } from '../../images/view.ts';
-import type { OciMount, OciSpec } from '../../oci/oci.ts';
+import type { OciSpec } from '../../oci/oci.ts';
 import type { ContainerRoot, FileChange } from '../../runtime/types.ts';
 import { type Connection, callOptions } from '../connection.ts';
 import type { ImageMounts } from '../containers/image-mounts.ts';
 import { parseStored } from '../containers/record.ts';
 import { textOf } from '../values.ts';
+import { bindAll, bindAllInChild } from './binds.ts';
 import { changesOf } from './changes.ts';
 import { type FirstMount, PrivateMounts, safeOptions } from './private-mounts.ts';
 
 /** A client that reads slowly must not keep a container from starting for longer. */
 const startWaitMsMax = 10_000;
-const mountPointMode = 0o755;
 const upperOption = 'upperdir=';
 
 const scopes = ['all', 'own'] as const;
@@ -133,13 +133,14 @@ export class ContainerRoots {
   }
 
   async #mount(id: string, scope: Scope): Promise<OpenedFiles> {
-    const { connection, mountPoint, rootMounts, imageMounts } = this.#deps;
+    const { clock, connection, mountPoint, rootMounts, imageMounts } = this.#deps;
     const found = await unlessMissing(connection.clients.containers.get({ id }, callOptions));
     if (found?.container === undefined) {
       throw new ShoalError('not_found', `No such container: ${id}`);
     }
     const { mounts } = JSON.parse(textOf(found.container.spec)) as OciSpec;
-    const images = parseStored(found.container)?.images ?? [];
+    const { images = [], request } = parseStored(found.container) ?? {};
+    const bind = request?.mounts.some(({ plugin }) => plugin) ? bindAllInChild : bindAll;
     const [mount] = await rootMounts(id);
     assert(mount !== undefined, 'a snapshot has a mount');
     await mkdir(mountPoint, { recursive: true, mode: 0o700 });
@@ -151,7 +152,8 @@ export class ContainerRoots {
     return imageMounts.whileMounted(images, async () => {
       const opened = await PrivateMounts.open(first, mountPoint);
       try {
-        return { mounts: opened, mountPaths: await bindAll(opened, mounts, mountPoint) };
+        const binds = { mounts, mountPoint, namespace: opened.namespacePath };
+        return { mounts: opened, mountPaths: await bind(opened.root, binds, clock) };
       } catch (error) {
         await opened.close();
         throw error;
@@ -186,54 +188,4 @@ function unescapeField(text: string): string {
     String.fromCharCode(Number.parseInt(octal, 8)),
   );
   return fromBytes(bytes);
-}
-
-/**
- * Adds the bind mounts in their order, and returns the paths of all mounts. A mount whose source is
- * gone, such as a secret of a task that has ended, is left out.
- */
-async function bindAll(
-  opened: PrivateMounts,
-  mounts: readonly OciMount[],
-  mountPoint: string,
-): Promise<readonly string[]> {
-  const paths: string[] = [];
-  for (const { destination, source, options, type } of mounts) {
-    const stats = type === 'bind' ? await unlessMissing(stat(source)) : undefined;
-    if (stats === undefined) {
-      paths.push(posix.normalize(destination));
-      continue;
-    }
-    const path = await makeTarget(opened.root, destination, stats.isDirectory());
-    const target = `${mountPoint}${path}`;
-    paths.push(path);
-    await opened.bind({ source, target, isReadOnly: options.includes('ro') });
-  }
-  return paths;
-}
-
-/** Creates the target like the start of the container would, and returns its path without links. */
-async function makeTarget(
-  root: FileHandle,
-  destination: string,
-  isDirectory: boolean,
-): Promise<string> {
-  const path = toBytes(destination);
-  if (isDirectory) {
-    const made = await makeDirectories(root, path, mountPointMode);
-    await made.close();
-    return fromBytes(made.path);
-  }
-  const found = await walk(root, path, true);
-  await found.close();
-  if (found.stats === undefined) {
-    const { dir, base } = posix.parse(found.path);
-    const parent = await makeDirectories(root, dir, mountPointMode);
-    try {
-      await (await open(entryPath(parent.directory, base), 'ax', mountPointMode)).close();
-    } finally {
-      await parent.close();
-    }
-  }
-  return fromBytes(found.path);
 }

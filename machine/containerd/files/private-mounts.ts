@@ -70,17 +70,24 @@ export class PrivateMounts {
     }
   }
 
-  /** Adds a mount below the root, with all that is mounted below its source. Errors: unavailable. */
-  bind({ source, target, isReadOnly }: BindMount): Promise<void> {
-    const options = `rbind,${safeOptions}${isReadOnly ? ',ro' : ''}`;
-    const namespace = `--mount=/proc/${process.pid}/fd/${this.#namespace.fd}`;
-    return mount([namespace], ['-o', options, '--', source, target]);
+  /** Other processes can enter the namespace by this path. */
+  get namespacePath(): string {
+    return `/proc/${process.pid}/fd/${this.#namespace.fd}`;
   }
 
   async close(): Promise<void> {
     await this.root.close();
     await this.#namespace.close();
   }
+}
+
+/** Adds a mount to a namespace, with all that is mounted below its source. Errors: unavailable. */
+export function bindIn(
+  namespace: string,
+  { source, target, isReadOnly }: BindMount,
+): Promise<void> {
+  const options = `rbind,${safeOptions}${isReadOnly ? ',ro' : ''}`;
+  return mount([`--mount=${namespace}`], ['-o', options, '--', source, target]);
 }
 
 /** Runs mount(8) in another namespace. `place` has the options for nsenter(1). */

@@ -1,15 +1,13 @@
 /** Works on the files of a container in a child process, which a hanging file system may block. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { pipeline } from 'node:stream/promises';
-import { fileURLToPath } from 'node:url';
 import { must } from '#lib/assert';
-import { type ErrorCode, explain, ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import { abortable, deferred, ignoreRejection } from '#lib/signal';
+import { type ChildError, startFileProgram } from '../../runtime/file-program.ts';
 import type { ContainerInfo, ContainerRoot } from '../../runtime/types.ts';
 import type { PathStat } from './path-stat.ts';
 
-/** The child's descriptor of the container's root directory. */
-export const rootDescriptor = 3;
 /** A client gives no signal for this request, and a file system may have to ask its server. */
 const statMs = 30_000;
 
@@ -33,7 +31,7 @@ export interface FileJob {
 /** A read has two: the first with `stat`, and another after its archive. */
 export interface FileReport {
   readonly stat?: PathStat;
-  readonly error?: { readonly code: ErrorCode; readonly message: string };
+  readonly error?: ChildError;
 }
 
 export interface OpenFiles extends Pick<FileJob, 'info' | 'name'> {
@@ -53,9 +51,7 @@ export class ChildFiles {
     const { info, name, root } = files;
     this.#files = files;
     this.#signal = signal;
-    this.#child = spawn(process.execPath, programArguments(), {
-      stdio: ['pipe', 'pipe', 'ignore', root.directory.fd, 'ipc'],
-    });
+    this.#child = startFileProgram(root.directory);
     const awaited = [...this.#reports];
     const fail = (reason: string): void => {
       const message = `the files of container ${name} cannot be copied: ${reason}`;
@@ -139,12 +135,4 @@ export class ChildFiles {
     this.#ending ??= this.#files.close();
     return this.#ending;
   }
-}
-
-/** The program is beside the daemon's bundle. The sources need the daemon's loader. */
-function programArguments(): string[] {
-  const { url } = import.meta;
-  if (!url.endsWith('.ts')) return [fileURLToPath(new URL('../files/main.js', url))];
-  const main = fileURLToPath(new URL('../../../services/files/main.ts', url));
-  return ['--conditions=source', '--import', import.meta.resolve('tsx'), main];
 }
