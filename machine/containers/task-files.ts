@@ -1,6 +1,6 @@
 /** What a task's container mounts from this machine: volumes, files in /etc, secrets and configs. */
 import { join } from 'node:path';
-import type { ImageInfo, MountRequest } from '../runtime/types.ts';
+import type { ContainerInfo, ImageInfo, MountRequest } from '../runtime/types.ts';
 import { type EtcFilesInput, etcMounts, readNodeResolvConf, writeEtcFiles } from './etc-files.ts';
 import {
   type MountDeps,
@@ -49,6 +49,12 @@ export class TaskFiles {
     signal?: AbortSignal,
   ): Promise<T> {
     return startWithVolumes(containerId, this.#deps, start, signal);
+  }
+
+  /** Waits a while for plugins to unmount the volumes of a container that has ended. */
+  unmountAfter(info: ContainerInfo): Promise<void> | undefined {
+    const { pluginVolumes } = this.#deps;
+    return pluginVolumes?.hasVolumes() ? pluginVolumes.unmountAfter(info) : undefined;
   }
 
   /**

@@ -33,6 +33,7 @@ export function driverOf(
     id,
     name,
     socket: runner.socketOf(record),
+    directory: runner.propagatedOf(id),
     state: isEnabled ? ifEnabled : 'disabled',
     hostPath: (path) => hostPathOf(record, runner.propagatedOf(id), path),
   };

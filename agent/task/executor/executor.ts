@@ -6,7 +6,7 @@ import { type Clock, pause } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
-import { settleAll } from '#lib/signal';
+import { abortable, settleAll } from '#lib/signal';
 import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '#machine/containers/defaults';
 import {
   afterReport,
@@ -109,6 +109,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const isUnrecorded = info?.state === 'exited' && info.exit === undefined;
     const view = viewOf(isUnrecorded ? { ...info, exit: await containers.wait(id, signal) } : info);
     if (view.kind !== 'running') this.#unadopted.delete(id);
+    const unmounting = info?.state === 'exited' && this.#deps.taskFiles.unmountAfter(info);
+    if (unmounting) await abortable(unmounting, signal);
     if (view.kind === 'running') await this.#adopt(task, view.pid);
     else if ((view.kind === 'exited' || !shouldRun) && !this.holdsNetwork(task)) {
       // `release` follows only for a task with an address. One on the host's network has none.

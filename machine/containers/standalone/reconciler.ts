@@ -183,9 +183,9 @@ export class ContainerReconciler {
     });
     await this.networking.bringUp(this.requireRecord(id), node);
     await this.changeRecord(id, (record) => ({ ...record, hasStarted: true, error: '' }));
-    const { pid } = await startWithVolumes(id, this.#deps, () =>
-      this.#deps.runtime.containers.start(id),
-    );
+    const start = (): Promise<{ pid: number }> => this.#deps.runtime.containers.start(id);
+    // A plugin that hangs must not keep the node from leaving its swarm.
+    const { pid } = await startWithVolumes(id, this.#deps, start, node.signal);
     node.network.started(id, pid);
     this.clients.running(id);
     this.#listener.onDue(id);

@@ -22,6 +22,8 @@ import {
 
 /** The creation of a local volume waits this long to learn that no plugin has its name. */
 const searchMs = 2_000;
+/** A plugin with the scope `global` asks its server, and has the volumes that other nodes made. */
+const globalSearchMs = 20_000;
 
 export interface VolumeChange {
   readonly action: 'create' | 'destroy';
@@ -113,7 +115,8 @@ export class Catalog {
   async search(name: string): Promise<{ driver: VolumeDriver; seen: DriverVolume } | undefined> {
     if (!isVolumeName(name)) return undefined;
     const ask = async (driver: VolumeDriver) => {
-      const seen = await driver.get({ name, options: {} }, searchMs).catch(ignoreExpected);
+      const limitMs = driver.scope === 'global' ? globalSearchMs : searchMs;
+      const seen = await driver.get({ name, options: {} }, limitMs).catch(ignoreExpected);
       return seen && { driver, seen };
     };
     await this.#deps.drivers.settled(searchMs);
@@ -172,6 +175,8 @@ export class Catalog {
     const { log, records } = this.#deps;
     const refusal = await refusalOf(driver.get(record));
     if (refusal === undefined) return;
+    // Some plugins would make a second, empty disk of the same name.
+    if (request === undefined && !saysMissing(refusal)) throw refusal;
     const { id, name, scope } = record;
     const hasOptions = Object.keys(record.options).length > 0;
     if (request === undefined && (!hasOptions || scope === 'global')) {

@@ -50,6 +50,8 @@ export interface VolumeSubject {
 export interface DriverEndpoint {
   readonly name: string;
   readonly address: PluginAddress;
+  /** Where all its volumes must be; absent if they may be anywhere. */
+  readonly directory?: string;
   hostPath(path: string): string;
 }
 
@@ -73,6 +75,10 @@ export class VolumeDriver {
 
   get name(): string {
     return this.#endpoint.name;
+  }
+
+  get directory(): string | undefined {
+    return this.#endpoint.directory;
   }
 
   /** The handshake. Returns whether the plugin is a volume driver. */
@@ -225,7 +231,9 @@ function withoutSecrets(text: string, options: Texts): string {
   const isSecret = (key: string): boolean => /pass|secret|key|token|credential/i.test(key);
   const secrets = Object.entries(options).flatMap(([key, value]) => {
     const inner = [...value.matchAll(/([\w-]{1,64})=['"]?([^,'"\s]+)/g)];
+    const inUrls = [...value.matchAll(/\/\/[^/:@\s]*:([^/\s]+)@/g)];
     return [
+      ...inUrls.map(([, password = '']) => password),
       ...(isSecret(key) ? [value] : []),
       ...inner.flatMap(([, name = '', part = '']) => (isSecret(name) ? part : [])),
     ];

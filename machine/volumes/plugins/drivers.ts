@@ -216,14 +216,14 @@ export class Drivers {
   }
 
   #entryOfManaged(plugin: ManagedDriver): Entry {
-    const { name, id, socket, state } = plugin;
+    const { name, id, socket, directory, state } = plugin;
     const origin = { id, socket, state };
     if (state === 'disabled') {
       return unusable(name, origin, state, `is disabled: run "docker plugin enable ${name}"`);
     }
     if (state === 'starting') return unusable(name, origin, state, 'has not started yet');
     const hostPath = (path: string): string => plugin.hostPath(path);
-    return this.#entry({ name, address: { socket }, hostPath }, origin);
+    return this.#entry({ name, address: { socket }, directory, hostPath }, origin);
   }
 
   #entry(endpoint: DriverEndpoint, origin: unknown): Entry {

@@ -11,6 +11,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
+import { printable } from '#lib/text/printable';
 import { RefusedError, UnansweredError, UnsentError, type VolumeDriver } from './driver.ts';
 import type { Drivers } from './drivers.ts';
 import type { PathState, PluginPaths } from './host.ts';
@@ -145,6 +146,9 @@ export class Mounter {
       throw failure('is a dead mount');
     }
     const { realPath: mountpoint } = state;
+    if (mountpoint !== given && !(await this.#isAllowed(id, driver, mountpoint))) {
+      throw failure(`leads to ${printable(mountpoint)}, outside the plugin's directory`);
+    }
     const isMountPoint = (await paths.mountPoints()).has(mountpoint);
     const isSuspect = wasMountPoint && !isMountPoint;
     if (isSuspect && (await this.touch(id, (signal) => paths.isEmpty(mountpoint, signal)))) {
@@ -158,6 +162,13 @@ export class Mounter {
     if (!isMountPoint || (await paths.mountPoints()).has(mountpoint)) return;
     await this.#unbind(id);
     throw failure('was unmounted at once');
+  }
+
+  /** A link that a plugin has made in its container means another place on the node. */
+  async #isAllowed(id: string, { directory }: VolumeDriver, realPath: string): Promise<boolean> {
+    if (directory === undefined) return realPath !== '/';
+    const root = await this.#probe(id, directory);
+    return root.kind === 'directory' && `${realPath}/`.startsWith(`${root.realPath}/`);
   }
 
   /**

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { beforeEach, describe, test } from 'node:test';
+import { must } from '#lib/assert';
 import { TaskVolumes } from '#proto/gen/swarm';
 import { idleMs } from './drivers.ts';
 import { touchMs } from './mounter.ts';
@@ -71,6 +72,16 @@ describe('volumes of plugins', () => {
     await assert.rejects(node.create('b', mountOf('shared'), demands), /no admin has approved/);
   });
 
+  test('made on another node, in a plugin that is slow → no local volume in its place', async () => {
+    plugin.scope = 'global';
+    await node.restartDaemon();
+    addElsewhere('shared');
+    plugin.hang();
+    node.clock.schedule(8_000, () => plugin.resume());
+    await node.run('a', mountOf('shared'));
+    assert.equal(node.mounted.get('a')?.volume, 'shared');
+  });
+
   test('a damaged record → no local volume in its place, until it is repaired', async () => {
     await node.create('a', data);
     node.memory.cut(`/data/plugin-volumes/${recordIdOf('data')}.json`, 5);
@@ -112,6 +123,13 @@ describe('volumes of plugins', () => {
     assert.deepEqual(await listed(), []);
   });
 
+  test('removal while the plugin cannot find its server → the volume stays known', async () => {
+    await node.create('a', data);
+    for (const call of ['Remove', 'Get']) plugin.overrides.set(call, refusal('s3: no such host'));
+    await assert.rejects(node.finish(node.pluginVolumes.remove('data', [], false)), /no such host/);
+    assert.equal(node.pluginVolumes.recorded().length, 1);
+  });
+
   test('an anonymous volume whose plugin hangs → removed later, also after a restart', async () => {
     await node.run('a', mountOf('', 'cloud'));
     plugin.hang();
@@ -123,6 +141,25 @@ describe('volumes of plugins', () => {
     plugin.restart();
     await node.clock.advanceAsync(30_000);
     assert.deepEqual([plugin.volumes.size, node.pluginVolumes.recorded().length], [0, 0]);
+  });
+
+  test("a task's end → reported after the unmount; if that hangs, after one short wait", async () => {
+    const end = async (id: string): Promise<number> => {
+      const startMs = node.clock.monotonic();
+      await node.stop(id);
+      const info = must(await node.runtime.containers.inspect(id), 'it is not removed');
+      await node.finish(node.pluginVolumes.unmountAfter(info));
+      return Math.floor((node.clock.monotonic() - startMs) / 1_000);
+    };
+    await node.run('a', data);
+    await node.run('b', data);
+    plugin.hang();
+    node.clock.schedule(3_500, () => plugin.resume());
+    assert.deepEqual([await end('a'), await end('b')], [0, 3]);
+    assert.deepEqual(callsOf(/Unmount/), ['Unmount data']);
+    await node.run('c', data);
+    plugin.hang();
+    assert.deepEqual([await end('c'), await end('c')], [15, 0]);
   });
 
   test('shutdown → what no container needs is unmounted', async () => {
@@ -211,6 +248,13 @@ describe('plugins that fail', () => {
     await assert.rejects(node.finish(node.start('a')), /volume not found: if it is gone/);
   });
 
+  test('it fails to look a volume up → no second one is created', async () => {
+    await node.create('a', data);
+    plugin.overrides.set('Get', refusal('too many requests'));
+    await assert.rejects(node.finish(node.start('a')), /too many requests$/);
+    assert.deepEqual(callsOf(/Create/), ['Create data']);
+  });
+
   test('it says "mounted" and mounts nothing → no start on the empty directory', async () => {
     await node.run('a', data);
     await node.stop('a');
@@ -219,8 +263,10 @@ describe('plugins that fail', () => {
   });
 
   test('bad answers → errors that name the plugin and hide passwords', async () => {
-    await node.create('a', mountOf('data', 'cloud', { remote: ':s3,secret_key=hunter2:b' }));
+    const options = { remote: ':s3,secret_key=hunter2:b', url: 'dav://ann:hunter3@host/' };
+    await node.create('a', mountOf('data', 'cloud', options));
     const cases = [
+      [refusal(`bad ${options.url}`), /bad dav:\/\/ann:\*\*\*@host/],
       [refusal('bad :s3,secret_key=hunter2:b\u001b'), /cloud cannot mount .*key=\*\*\*\\u001b$/],
       [{ status: 404, body: 'page not found\n' }, /cannot mount volume data: page not found$/],
       [{ status: 200, body: '<html>' }, /its answer is no JSON object/],
@@ -244,12 +290,28 @@ describe('plugins that fail', () => {
   });
 });
 
+const own = {
+  ...{ name: 'own:latest', id: '1', socket: '/own.sock', directory: '/mnt/own' },
+  hostPath: (path: string): string => path,
+};
+
+test('managed plugin: its path is a link to a directory of the node → not mounted', async () => {
+  const drivers = (): ManagedDriver[] => [{ ...own, state: 'running' }];
+  node = await PluginNode.open({ drivers, watch: () => () => undefined });
+  node.host.plugins.set('/own.sock', new ModelPlugin('own', 'ids', node.host.table));
+  node.host.paths.probe = async (path) => {
+    return { kind: 'directory', realPath: path === '/mnt/own/data' ? '/mnt/owner' : path };
+  };
+  await assert.rejects(node.run('a', mountOf('data', 'own')), /leads to \/mnt\/owner, outside/);
+  await node.clock.advanceAsync(1);
+  assert.equal(node.host.table.size, 0);
+});
+
 test('managed plugin: starting → a container waits for it; disabled → refused', async () => {
   let state: ManagedDriver['state'] = 'starting';
   let changed = (): void => undefined;
-  const hostPath = (path: string): string => path;
   node = await PluginNode.open({
-    drivers: () => [{ name: 'own:latest', id: '1', socket: '/own.sock', state, hostPath }],
+    drivers: () => [{ ...own, state }],
     watch: (listener) => {
       changed = listener;
       return () => undefined;

@@ -12,10 +12,10 @@ import type { Random } from '#lib/random';
 import { abortable, deferred } from '#lib/signal';
 import { deepEqual } from '#proto/model/equal';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
-import type { Runtime } from '../../runtime/types.ts';
+import type { ContainerInfo, Runtime } from '../../runtime/types.ts';
 import type { VolumeDemands } from '../requests.ts';
 import { Catalog, type PluginVolumeList, type VolumeChange } from './catalog.ts';
-import { ContainerMounts } from './container-mounts.ts';
+import { ContainerMounts, isPluginMount } from './container-mounts.ts';
 import { Drivers, driverKey } from './drivers.ts';
 import type { PluginHost } from './host.ts';
 import { Mounter } from './mounter.ts';
@@ -42,6 +42,8 @@ import { Upkeep } from './upkeep.ts';
 const folderName = 'plugin-volumes';
 /** How long the removal of a container waits for the plugin to remove its anonymous volumes. */
 const removalWaitMs = 5_000;
+/** How long the report of a task's end waits for the plugin to unmount its volumes. */
+const handOverWaitMs = 15_000;
 /** How long a stopping daemon waits for work on volumes. */
 const stopWaitMs = 1_000;
 /** How long plugins get to write their caches when the machine shuts down. */
@@ -75,6 +77,8 @@ export class PluginVolumes implements PluginUsage {
   readonly #upkeep: Upkeep;
   /** By the id of the record. */
   readonly #mutex = new KeyedMutex();
+  /** The mount that has outlasted the wait of `unmountAfter`, by the id of the record. */
+  readonly #overdue = new Map<string, string>();
   readonly #stopped = new AbortController();
   readonly #watchers = new Set<(change?: VolumeChange) => void>();
   #unwatch: () => void = () => undefined;
@@ -144,13 +148,35 @@ export class PluginVolumes implements PluginUsage {
 
   /** Call when the machine shuts down, after `stop` and the end of the containers. */
   async unmountAll(): Promise<void> {
+    await this.#unmountUnused(this.#records.all(), shutdownWaitMs);
+  }
+
+  /**
+   * Call before the end of a task is reported: its successor on another node needs the disk, or the
+   * last writes. It waits only once for each mount, and leaves a failed unmount to the upkeep.
+   */
+  async unmountAfter({ request }: ContainerInfo): Promise<void> {
+    const mounted = request.mounts
+      .filter(isPluginMount)
+      .flatMap(({ volume }) => this.#records.get(recordIdOf(volume)) ?? [])
+      .filter(({ id, mountId }) => mountId !== '' && this.#overdue.get(id) !== mountId);
+    if (mounted.length === 0) return;
+    const users = await this.containers.users();
+    const unused = mounted.filter(({ name }) => !users.has(name));
+    await this.#unmountUnused(unused, handOverWaitMs);
+    for (const { id, mountId } of unused) {
+      if (this.#records.get(id)?.mountId === mountId) this.#overdue.set(id, mountId);
+      else this.#overdue.delete(id);
+    }
+  }
+
+  async #unmountUnused(records: readonly PluginVolumeRecord[], limitMs: number): Promise<void> {
     const release = ({ id, name }: PluginVolumeRecord): Promise<void> =>
       this.#mutex.run(id, async () => {
         const isUsed = (await this.containers.users()).has(name);
         if (!isUsed && this.#records.get(id)) await this.#mounter.release(id);
       });
-    const releasing = Promise.allSettled(this.#records.all().map(release));
-    await within(this.#deps.clock, shutdownWaitMs, releasing);
+    await within(this.#deps.clock, limitMs, Promise.allSettled(records.map(release)));
   }
 
   /** Calls `listener` when volumes or plugins have changed, until the result is called. */

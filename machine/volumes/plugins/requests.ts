@@ -73,7 +73,10 @@ export function silenceCondition(names: readonly string[]): NodeCondition | unde
 
 /** The protocol has no code for this, so the wording must tell. */
 export function saysMissing({ message }: ShoalError): boolean {
-  return /not found|no such|not exist|doesn't exist|unknown volume|unable to find/i.test(message);
+  const isAboutServer = /no such (host|device)|(host|server|credentials?) not found/i.test(message);
+  const absence =
+    /not found|no such|not exist|doesn't exist|unknown volume|(unable to|not|n't) find/i;
+  return !isAboutServer && absence.test(message);
 }
 
 export function newRecord(

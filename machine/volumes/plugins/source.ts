@@ -7,6 +7,8 @@ export interface ManagedDriver {
   readonly id: string;
   /** The plugin's unix socket, as the daemon sees it. */
   readonly socket: string;
+  /** Its propagated mount, as the daemon sees it. */
+  readonly directory: string;
   /**
    * - `disabled`: calls are refused.
    * - `starting`: it is enabled but does not listen yet, also between two restarts. Calls wait for
