@@ -114,16 +114,21 @@ function failureTests(trial: Trial): void {
   });
 }
 
-export function managedPluginTests(lab: Lab): void {
+/** Builds the plugin on m1, and pushes it to the lab's registry. */
+export async function publishPlugin(lab: Lab): Promise<void> {
+  const context = lab.path('m1', 'plugin');
+  await Promise.all([mustRun(script, [context]), lab.registry('up')]);
+  await lab.mustDocker('m1', 'plugin', 'create', remote, context);
+  await lab.mustDocker('m1', 'plugin', 'push', remote);
+}
+
+export function managedPluginTests(lab: Lab, published: () => Promise<void>): void {
   describe('managed plugins', () => {
     const trial = new Trial(lab);
 
     before(async () => {
-      const context = lab.path('m1', 'plugin');
-      await Promise.all([mustRun(script, [context]), lab.registry('up'), mkdir(trial.share)]);
+      await Promise.all([published(), mkdir(trial.share)]);
       await writeFile(join(trial.share, 'note'), 'kept');
-      await lab.mustDocker('m1', 'plugin', 'create', remote, context);
-      await lab.mustDocker('m1', 'plugin', 'push', remote);
     });
 
     installTests(trial);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import { storageToolPath } from '../../support/storage-tools.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
@@ -51,7 +51,8 @@ function awaitNoMounts(host: string): Promise<boolean> {
 
 async function moving(): Promise<void> {
   mkdirSync(bucket);
-  const create = ['service', 'create', '-d', '--name=files', '--mount', media, ...sleeper];
+  const flags = ['-d', '--name=files', '--restart-delay=1s', '--mount', media];
+  const create = ['service', 'create', ...flags, ...sleeper];
   assert.match((await lab.docker('m1', ...create)).stderr, /driver rclone, which no node has/);
   await startPlugin('m1');
   await lab.mustDocker('m1', 'exec', await containerOf('files'), 'sh', '-c', 'echo hi >/data/note');
@@ -65,7 +66,10 @@ async function moving(): Promise<void> {
     '--constraint-add=node.hostname==w1',
     'files',
   );
-  await awaitNoMounts('m1');
+  await waitFor('the task runs on w1', deadlineMs, async () =>
+    (await lab.containers('w1')).some(({ State }) => State === 'running'),
+  );
+  assert.deepEqual(await mountsOn('m1'), []);
   const id = await containerOf('files');
   assert.equal(await lab.mustDocker('w1', 'exec', id, 'cat', '/data/note'), 'hi\n');
 }
@@ -89,6 +93,53 @@ async function commands(): Promise<void> {
   await docker('rm', 'box');
   await docker('volume', 'rm', 'conf');
   assert.doesNotMatch(await docker('volume', 'ls'), /conf/);
+}
+
+function stackFile(remote: string): string {
+  return `
+services:
+  app:
+    image: busybox
+    command: [sleep, '600']
+    stop_grace_period: 0s
+    volumes: ['files:/data']
+    deploy: { placement: { constraints: [node.role == manager] } }
+volumes:
+  files:
+    driver: rclone
+    driver_opts: { remote: ${remote}, vfs-read-chunk-streams: 0 }
+`;
+}
+
+async function stacks(): Promise<void> {
+  const [remote, file] = [join(lab.directory, 'third'), join(lab.directory, 'stack.yml')];
+  mkdirSync(remote);
+  writeFileSync(join(remote, 'note'), 'stored');
+  writeFileSync(file, stackFile(remote));
+  const deploy = ['deploy', '--detach=true', '--resolve-image=never', '-c', file];
+  await lab.mustDocker('m1', 'stack', ...deploy, 'shop');
+  await lab.mustShoal('m1', 'stack', ...deploy, 'blog');
+  for (const service of ['shop_app', 'blog_app']) {
+    const id = await containerOf(service);
+    assert.equal(await lab.mustDocker('m1', 'exec', id, 'cat', '/data/note'), 'stored');
+  }
+
+  const context = join(lab.directory, 'olga.tar');
+  await lab.mustShoal('m1', 'user add olga --role operator --stack shop -o', context);
+  const docker = ['env', '-u', 'DOCKER_HOST', `DOCKER_CONFIG=${lab.directory}/olga`, 'docker'];
+  await lab.mustExec('m1', ...docker, 'context', 'import', 'olga', context);
+  const asOlga = (...args: readonly string[]) => lab.exec('m1', ...docker, '-c', 'olga', ...args);
+  assert.equal((await asOlga('volume', 'ls', '-q')).stdout, 'shop_files\n');
+  const format = '{{.Driver}} {{len .Options}} {{len .Status}}';
+  assert.equal(
+    (await asOlga('volume', 'inspect', '-f', format, 'shop_files')).stdout,
+    'rclone 0 0\n',
+  );
+  writeFileSync(file, stackFile('/etc'));
+  assert.match(
+    (await asOlga('stack', ...deploy, 'shop')).stderr,
+    /with a driver or driver options/,
+  );
 }
 
 async function failing(): Promise<void> {
@@ -123,6 +174,9 @@ export function socketTests(): void {
     for (const host of pids.keys()) await signalPlugin(host, 'TERM');
   });
   test('a task waits for a node with the plugin; it moves → it reads its files there', moving);
-  test('volume create, ls, cp and rm → they reach the plugin and its files', commands);
-  test('it hangs, then is killed → only its own task fails, and returns with it', failing);
+  describe('on both nodes at once', { concurrency: true }, () => {
+    test('volume create, ls, cp and rm → they reach the plugin and its files', commands);
+    test('a stack file with a driver → both clients deploy it, but only for admins', stacks);
+    test('it hangs, then is killed → only its own task fails, and returns with it', failing);
+  });
 }
