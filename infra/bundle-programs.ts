@@ -3,7 +3,7 @@
  * one function: Node.js 20 can cache the compiled code of a script, but not that of a module. Its
  * main.js is bundle-loader.ts.
  */
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { bundleOptions } from './bundle-options.ts';
 
@@ -18,6 +18,11 @@ export interface ProgramBundles {
   /** Source files, relative to the root. */
   readonly inputs: readonly string[];
 }
+
+type Entry = readonly [name: string, value: string];
+type Entries = readonly Entry[];
+
+const entryOf = (name: string): Entry => [name, `services/${name}/main.ts`];
 
 const separateTakeover: Plugin = {
   name: 'separate-takeover',
@@ -54,29 +59,31 @@ function toFunction(code: string): string {
 
 export async function bundlePrograms(root: string): Promise<ProgramBundles> {
   const inputs: string[] = [];
-  const bundle = async (entry: string, options: BuildOptions): Promise<string> => {
+  /** Returns the code by name. One build for several entries parses what they share only once. */
+  const bundle = async (entries: Entries, options: BuildOptions): Promise<Entries> => {
     const { outputFiles, metafile } = await build({
       ...bundleOptions,
       ...options,
       absWorkingDir: root,
-      entryPoints: [entry],
+      entryPoints: Object.fromEntries(entries),
+      outdir: 'dist',
       metafile: true,
       write: false,
     });
     inputs.push(...Object.keys(metafile.inputs));
-    return outputFiles.map(({ text }) => text).join('');
+    return outputFiles.map(({ path, text }) => [basename(path, '.js'), text]);
   };
   const files = new Map<string, string>();
-  for (const name of small) {
-    files.set(join(name, 'main.js'), await bundle(`services/${name}/main.ts`, {}));
+  for (const [name, code] of await bundle(small.map(entryOf), {})) {
+    files.set(join(name, 'main.js'), code);
   }
-  for (const name of [library, ...large]) {
-    const options = { ...commonJs, banner: {}, plugins: [separateTakeover] };
-    const code = await bundle(`services/${name}/main.ts`, options);
+  const asScript = { ...commonJs, banner: {}, plugins: [separateTakeover] };
+  for (const [name, code] of await bundle([library, ...large].map(entryOf), asScript)) {
     files.set(join(name, 'program.js'), toFunction(code));
   }
-  const options = { ...commonJs, banner: { js: loaderBanner }, minifyWhitespace: false };
-  const loader = await bundle('infra/bundle-loader.ts', options);
-  for (const name of large) files.set(join(name, 'main.js'), loader);
+  const asLoader = { ...commonJs, banner: { js: loaderBanner }, minifyWhitespace: false };
+  const loaders: Entries = large.map((name) => [name, 'infra/bundle-loader.ts']);
+  for (const [name, code] of await bundle(loaders, asLoader))
+    files.set(join(name, 'main.js'), code);
   return { files, inputs };
 }
