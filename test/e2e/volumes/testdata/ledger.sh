@@ -14,7 +14,8 @@ stop() {
 }
 
 statements() {
-  echo 'PRAGMA busy_timeout = 10000; PRAGMA synchronous = FULL;'
+  # With FULL, a power cut can bring the deleted journal back, which undoes the last commit.
+  echo 'PRAGMA busy_timeout = 10000; PRAGMA synchronous = EXTRA;'
   echo 'CREATE TABLE IF NOT EXISTS rows (id TEXT PRIMARY KEY, padding BLOB);'
   run=$(cat /proc/sys/kernel/random/uuid)
   row=0
