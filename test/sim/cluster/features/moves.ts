@@ -331,7 +331,7 @@ function start(cluster: SimCluster): Behaviour {
         isAlways: true,
       },
       'power cut after a move': every(30, (random) => moves.cutPowerOfTarget(random)),
-      'loss of the target of a move': every(40, (random) => moves.loseTarget(random)),
+      'loss of the target of a move': every(20, (random) => moves.loseTarget(random)),
       'loss of the owner of a volume': every(20, (random) => moves.loseOwner(random)),
     },
     check: () => ledger.check(),
