@@ -1,4 +1,8 @@
-/** `npm run bench -- volumes`: moves of a volume between two workers, beside plain rsync. */
+/**
+ * `npm run bench -- volumes`: moves of a volume between two workers, beside plain rsync. Both copy the
+ * same changing files. rsync makes one pass and a sync, which leaves an inconsistent copy. The time of
+ * a move also includes its later passes, and the stop and the start of the task.
+ */
 import { spawnSync } from 'node:child_process';
 import { must } from '#lib/assert';
 import { directPort } from '#machine/volumes/copy/direct-links';
