@@ -41,3 +41,10 @@ test('complaints: the peer has gone → a broken link, also after vanished files
   assert.throws(() => check(true, 12, closed), isBrokenLink);
   assert.throws(() => check(false, 12, vanished + closed), isBrokenLink);
 });
+
+test('complaints: rsync asks too late for a hard link → tolerated, except in the last pass', () => {
+  const output = `${vanished}Invalid packet at end of run (47) [sender]\n`;
+  check(false, 2, output);
+  assert.throws(() => check(true, 2, output), /Invalid packet/);
+  assert.throws(() => check(false, 2, vanished), { code: 'unavailable' });
+});

@@ -12,6 +12,8 @@ const partialCodes: readonly number[] = [23, 24];
 /** Its codes for errors of the socket and of the stream, and for a timeout. */
 const lostPeerCodes: readonly number[] = [10, 12, 30];
 
+/** When names of a hard link vanish, rsync may ask for the next one after it has copied all else. */
+const lateRequest = /^Invalid packet at end of run /;
 const fullDisk = /: (No space left on device|Disk quota exceeded)( \(\d+\))?$/;
 /** Summaries, and what rsync says when its peer has gone. */
 const consequence =
@@ -29,6 +31,7 @@ export class Complaints {
   readonly #lasting: string[] = [];
   #rest = '';
   #isDiskFull = false;
+  #hasAskedLate = false;
 
   constructor(pass: Pass) {
     this.#pass = pass;
@@ -47,7 +50,8 @@ export class Complaints {
   check(code: number, hasPeer: boolean): void {
     this.add('\n');
     const { name, isLast } = this.#pass;
-    const isTolerated = !isLast && partialCodes.includes(code) && this.#lasting.length === 0;
+    const isPartial = partialCodes.includes(code) || this.#hasAskedLate;
+    const isTolerated = !isLast && isPartial && this.#lasting.length === 0;
     if (code === 0 || (isTolerated && !this.#isDiskFull)) return;
     if (this.#isDiskFull) {
       const message = `the disk has no room for the copy of volume ${name}: free some space`;
@@ -63,6 +67,7 @@ export class Complaints {
 
   #addLine(line: string): void {
     if (line.trim() === '' || consequence.test(line)) return;
+    this.#hasAskedLate ||= lateRequest.test(line);
     this.#isDiskFull ||= fullDisk.test(line);
     const lines = lasting.test(line) ? this.#lasting : this.#lines;
     if (lines.length === linesMax) return;
