@@ -35,7 +35,7 @@ function viewOf(nodes: readonly Node[], allowed = '', phase = ''): ReadTx {
   const cluster = { spec: { annotations: { labels: { 'shoal.allow': allowed } } } };
   return {
     node: { get },
-    resource: { get: () => (phase === '' ? undefined : takeover) },
+    resource: { get: () => (phase === '' ? undefined : takeover), where: () => [] },
     service: { all: () => [] },
     cluster: { all: () => [cluster] },
   } as unknown as ReadTx;

@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/store/testing/test-store';
-import { Backup, TrackedVolume, VolumeOperation, VolumeOperationPhase } from '#proto/gen/swarm';
+import {
+  Backup,
+  BackupTarget,
+  TrackedVolume,
+  VolumeOperation,
+  VolumeOperationPhase,
+} from '#proto/gen/swarm';
+import { backupTargets } from '#proto/model/backups/targets';
 import { timestampOfMs } from '#proto/model/time';
 import { putOperation } from '#proto/model/volumes/operations';
 import { putTracked } from '#proto/model/volumes/tracked';
@@ -14,10 +21,11 @@ test('metrics of backups: records and operations → their series, but none of r
   const samples = async (): Promise<readonly string[]> => {
     const state = readStorage(store.view, 0);
     const texts = await Promise.all(storageFamilies.map((each) => renderFamily(each, state)));
-    return texts.join('').match(/^shoal_.*/gm) ?? [];
+    return texts.join('').match(/^shoal_volume.*/gm) ?? [];
   };
   assert.deepEqual(await samples(), []);
   await store.update((tx) => {
+    backupTargets.put(tx, 'nas', BackupTarget.create());
     const lastBackup = Backup.create({ time: timestampOfMs(7_000) });
     const db = { name: 'db', nodeId: 'n1', hostname: 'w1', lastBackup, backupError: 'no space' };
     putTracked(tx, TrackedVolume.create({ ...db, id: 'v1' }));

@@ -1,6 +1,5 @@
 /** Describes each service and stand-alone container by what it shares with others. */
 import { groupBy } from '#lib/collections';
-import { namesOn } from '#proto/model/volumes/names';
 import {
   MountType,
   type Network,
@@ -15,6 +14,7 @@ import { stackOf } from '#proto/model/access/roles';
 import { attachmentsOf, isMesh, isPredefined, networkName } from '#proto/model/network';
 import { replicasOf } from '#proto/model/spec-defaults';
 import { namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { namesOn } from '#proto/model/volumes/names';
 import { nameOf } from '../import/findings.ts';
 import { watchesEngine } from '../import/mounts.ts';
 import { isIngress } from '../import/networks.ts';
