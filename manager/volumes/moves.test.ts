@@ -46,7 +46,8 @@ test('move: under writes → the task goes on with all of them, and the copy is 
 
 test('move: passes get shorter → they are repeated until one is short, or gains little', async (t) => {
   for (const [durationsMs, expected] of [
-    [[8_000, 2_000, 400], 3],
+    [[8_000, 4_000, 400], 3],
+    [[40_000, 2_000, 1_800], 2],
     [[4_000, 3_900], 2],
     [[32_000, 16_000, 8_000, 4_000, 2_000, 1_000, 600], limits.passesMax],
   ] as const) {

@@ -182,12 +182,17 @@ function fill(view: ReadTx, operation: VolumeOperation, memory: Memory): Step | 
   return copies && needsPass(memory) ? { kind: 'call', call: { name: 'pass' } } : undefined;
 }
 
-/** The changes during one pass are the work of the next, so passes go on while they get shorter. */
+/**
+ * The changes during one pass are the work of the next, so that work shrinks as the passes do. Passes
+ * go on while enough of it is left. The time to list the files is part of every pass.
+ */
 function needsPass({ passesMs, isPassStale }: Memory): boolean {
-  const [lastMs = 0, beforeMs = Number.POSITIVE_INFINITY] = [...passesMs].reverse();
+  const [lastMs = 0, beforeMs] = [...passesMs].reverse();
   if (passesMs.length >= limits.passesMax) return false;
   if (isPassStale) return true;
-  return lastMs > limits.shortPassMs && lastMs <= beforeMs * limits.passShrinkRatio;
+  if (beforeMs === undefined) return lastMs > limits.shortPassMs;
+  const ratio = lastMs / beforeMs;
+  return ratio <= limits.passShrinkRatio && lastMs * ratio > limits.shortPassMs;
 }
 
 function whileStopping(view: ReadTx, operation: VolumeOperation, memory: Memory): Step {
