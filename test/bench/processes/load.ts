@@ -35,12 +35,13 @@ export async function closedLoop(
   const began = performance.now();
   const end = began + ms;
   const caller = async (number: number): Promise<void> => {
-    for (let sent = performance.now(); sent < end; ) {
+    let sent = performance.now();
+    do {
       await call(number);
       const done = performance.now();
       latencies.push(done - sent);
       sent = done;
-    }
+    } while (sent < end);
   };
   await Promise.all(Array.from({ length: inFlight }, (_, number) => caller(number)));
   return loadOf(latencies, (performance.now() - began) / 1000);
