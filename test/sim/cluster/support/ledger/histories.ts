@@ -29,6 +29,8 @@ export interface History {
   isOutdated: boolean;
   /** The tasks that may still write to it, because their node has not heard of the recovery. */
   unaware: ReadonlySet<string>;
+  /** The tasks that got a node while the owner was removed. A later move does not call them back. */
+  untied?: ReadonlySet<string>;
 }
 
 export interface Starter {
@@ -101,7 +103,7 @@ export class Histories {
       cluster.fail('no later task uses an outdated copy', what);
     } else if (main !== undefined && own === main) {
       if (main.source !== 'start') cluster.count(`starts with all rows after a ${main.source}`);
-    } else if (main !== undefined && main.rows !== '' && this.#isMember(main.nodeId)) {
+    } else if (main !== undefined && main.rows !== '' && this.#isTied(main, taskId)) {
       const wanted = `${summaryOf(main.rows)} on ${main.host.name}`;
       cluster.fail(startRules[main.source], `${what}, instead of ${wanted}`);
     } else if (own === undefined && rows !== '') cluster.fail(oneWriter, what);
@@ -133,6 +135,7 @@ export class Histories {
    */
   commit(operation: VolumeOperation, backup: string | undefined, assigned: Iterable<string>): void {
     const { kind, isRecovery, fromHostname, toHostname, toNodeId } = operation;
+    const tasks = new Set(assigned);
     const to = { host: this.#hostNamed(toHostname), nodeId: toNodeId };
     const moved = backup === undefined && !isRecovery ? this.#currentOn(fromHostname) : [];
     const replaced = [...this.#currentOn(fromHostname), ...this.#currentOn(toHostname)];
@@ -143,9 +146,12 @@ export class Histories {
         if (this.ownedBy(to.host) === history) this.#cluster.fail(startRules.move, facts);
       }
       history.isOutdated = true;
-      if (isRecovery && history.nodeId !== toNodeId) history.unaware = new Set(assigned);
+      if (isRecovery && history.nodeId !== toNodeId) history.unaware = tasks;
     }
-    for (const history of moved) Object.assign(history, to, { source: 'move', isStored: false });
+    for (const history of moved) {
+      if (!this.#isMember(history.nodeId)) history.untied = tasks;
+      Object.assign(history, to, { source: 'move', isStored: false });
+    }
     if (backup === undefined && !isRecovery) return;
     const restored = Object.assign(this.#add(to, backup ?? '', 'restore'), { isStored: false });
     const main = this.#main;
@@ -196,6 +202,10 @@ export class Histories {
 
   #currentOn(hostname: string): History[] {
     return this.#all.filter(({ host, isOutdated }) => host.name === hostname && !isOutdated);
+  }
+
+  #isTied({ nodeId, untied }: History, taskId: string): boolean {
+    return this.#isMember(nodeId) && untied?.has(taskId) !== true;
   }
 
   #isMember(nodeId: string): boolean {
