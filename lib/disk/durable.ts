@@ -9,7 +9,7 @@ import type { Logger } from '../log.ts';
 import { type Disk, ownerOnly } from './disk.ts';
 import { withPath } from './problem.ts';
 
-function temporaryOf(path: string): string {
+export function temporaryOf(path: string): string {
   return `${path}.tmp`;
 }
 

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Disk } from '#lib/disk/disk';
-import { removeDurable, writeDurable } from '#lib/disk/durable';
+import { removeDurable, temporaryOf, writeDurable } from '#lib/disk/durable';
 import { diskProblemOf } from '#lib/disk/problem';
 import { explain } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
@@ -49,7 +49,7 @@ export class RecordFiles<T extends Identified> {
     this.#folder = folder;
   }
 
-  /** Leaves unreadable files for an operator to repair. */
+  /** Removes what interrupted writes have left. Leaves unreadable files for an operator to repair. */
   static async open<T extends Identified>(
     folder: string,
     format: RecordFormat<T>,
@@ -57,9 +57,14 @@ export class RecordFiles<T extends Identified> {
   ): Promise<RecordFiles<T>> {
     const records = new RecordFiles<T>(disk, folder, format);
     for (const name of await disk.list(folder)) {
+      const path = join(folder, name);
+      if (name.endsWith(temporaryOf(suffix))) {
+        await disk.remove(path).catch((error: unknown) => {
+          log.warn('an unfinished record stays', { path, err: explain(error) });
+        });
+      }
       if (!name.endsWith(suffix)) continue;
       const id = name.slice(0, -suffix.length);
-      const path = join(folder, name);
       try {
         const bytes = await disk.read(path);
         if (bytes !== undefined) records.#records.set(id, parse(bytes.toString(), id, format));
