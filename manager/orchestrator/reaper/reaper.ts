@@ -14,6 +14,7 @@ import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { OrchestratorDeps } from '../service-loop.ts';
 import {
   firstAttempt,
@@ -30,6 +31,13 @@ interface SlotRef {
   readonly slot: number;
   /** Undefined if the service has numbered slots. */
   readonly nodeId: string | undefined;
+}
+
+/** While a task waits for its volumes, its predecessor stays to show where they are. */
+function hasFoundVolumes(task: Task, previous: Task | undefined): boolean {
+  const wasPending = previous?.status?.state === TaskState.PENDING;
+  const isAssigned = task.status?.state === TaskState.ASSIGNED;
+  return wasPending && isAssigned && nodeBoundSources(task.spec).length > 0;
 }
 
 export class TaskReaper implements Planner {
@@ -64,7 +72,7 @@ export class TaskReaper implements Planner {
       // A task that is no longer held does not need its predecessor any more.
       const isReleased =
         previous?.desiredState === TaskState.READY && task.desiredState !== TaskState.READY;
-      this.#noteTask(task, view.service, isReleased);
+      this.#noteTask(task, view.service, isReleased || hasFoundVolumes(task, previous));
     }
     if (change.table === 'service') {
       const { object: service, kind } = change;
