@@ -59,6 +59,8 @@ export class Histories {
   readonly #all: History[] = [];
   /** The one that the replica must go on with. */
   #main: History | undefined;
+  /** The one that it had until its node was removed. If that machine joins again, either will do. */
+  #former: History | undefined;
   /** Where the rows of each history were seen last. */
   readonly #places = new Map<History, string>();
 
@@ -98,7 +100,8 @@ export class Histories {
     const own = this.ownedBy(host);
     // A removed node may not know it yet. Its task is no longer the replica.
     if (!this.#isMember(nodeId)) return own ?? this.#add(starter, rows, 'start');
-    const main = this.#main;
+    const main = own !== undefined && own === this.#former ? own : this.#main;
+    this.#former = undefined;
     if (own === undefined && rows !== '' && found.length > 0) {
       cluster.fail('no later task uses an outdated copy', what);
     } else if (main !== undefined && own === main) {
@@ -155,8 +158,9 @@ export class Histories {
     if (backup === undefined && !isRecovery) return;
     const restored = Object.assign(this.#add(to, backup ?? '', 'restore'), { isStored: false });
     const main = this.#main;
-    if (main === undefined || main.isOutdated || !this.#isMember(main.nodeId))
-      this.#main = restored;
+    if (main !== undefined && !main.isOutdated && this.#isMember(main.nodeId)) return;
+    this.#former = main;
+    this.#main = restored;
   }
 
   /** The target of a move has not put the data in place, and the source is the owner again. */
