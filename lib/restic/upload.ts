@@ -60,8 +60,9 @@ async function refuseIncomplete(
 ): Promise<never> {
   const file = shortened(visible(reason.includes(path) ? reason : `${path} ${reason}`.trim()), 400);
   let text = `a file of volume ${wanted.volumeName} cannot be read: ${file}`;
-  const series = await session.snapshots(seriesTags(wanted)).catch(() => []);
-  const made = series.find(
+  const series = await session.snapshots(seriesTags(wanted)).catch(() => undefined);
+  if (series === undefined) text += '; a partial backup may remain: look with "shoal backup ls"';
+  const made = series?.find(
     ({ snapshot: { id, operationId } }) =>
       operationId === wanted.operationId && !earlier.some((each) => each.id === id),
   )?.snapshot.id;
