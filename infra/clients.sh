@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
 # Runs a command with current Docker clients first on the PATH: docker, its Compose and buildx
 # plugins, and Traefik. Distributions have older ones, so they come from conda-forge, once.
+# shellcheck source-path=SCRIPTDIR
 set -euo pipefail
+# shellcheck source=conda.sh
+source "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/conda.sh"
 
 BUILDX_RELEASE=0.34
 PACKAGES=(docker-cli=29 docker-compose=5 "docker-buildx=$BUILDX_RELEASE" traefik=3)
@@ -20,24 +23,15 @@ EOF
   chmod 755 "$1"
 }
 
-install_clients() {
-  command -v micromamba >/dev/null || {
-    echo 'the current Docker clients come from conda-forge: install micromamba to fetch them' >&2
-    exit 1
-  }
-  rm -rf -- "$DIRECTORY"
-  micromamba create --quiet --yes --prefix "$DIRECTORY" --override-channels --channel conda-forge \
-    "${PACKAGES[@]}" >&2
+link_plugins() {
   mkdir -p "$DIRECTORY/config/cli-plugins"
   ln -s "$DIRECTORY/bin/docker-compose" "$DIRECTORY/config/cli-plugins/"
   write_buildx_wrapper "$DIRECTORY/config/cli-plugins/docker-buildx"
-  # The mark is written last, so that an interrupted download is repeated.
-  echo "${PACKAGES[*]}" >"$DIRECTORY/complete"
 }
 
 if (($# == 0)); then
   printf 'usage: %s COMMAND ...    for example: docker compose version\n' "${0##*/}" >&2
   exit 2
 fi
-[[ -e $DIRECTORY/complete && $(<"$DIRECTORY/complete") == "${PACKAGES[*]}" ]] || install_clients
+conda_ensure "$DIRECTORY" link_plugins "${PACKAGES[@]}"
 DOCKER_CONFIG=$DIRECTORY/config PATH=$DIRECTORY/bin:$PATH exec "$@"
