@@ -3,7 +3,7 @@
  * certificate takes effect with the next connection and existing connections stay open.
  */
 import type { Socket } from 'node:net';
-import { connect } from 'node:tls';
+import { connect, type TLSSocket } from 'node:tls';
 import { CallCredentials, ChannelCredentials, type experimental } from '@grpc/grpc-js';
 import { cipherSuites } from './tls-listener.ts';
 
@@ -65,7 +65,7 @@ export class TlsCredentials extends ChannelCredentials {
   override _createSecureConnector(): experimental.SecureConnector {
     const none = CallCredentials.createEmpty();
     return {
-      connect: async (socket) => ({ socket: await this.#connect(socket), secure: true }),
+      connect: async (socket) => ({ socket: await this.secure(socket, ['h2']), secure: true }),
       waitForReady: () => Promise.resolve(),
       getCallCredentials: () => none,
       destroy: () => {},
@@ -77,10 +77,11 @@ export class TlsCredentials extends ChannelCredentials {
     for (const socket of this.#handshakes) socket.destroy();
   }
 
-  async #connect(socket: Socket): Promise<Socket> {
+  /** `protocols` are offered by ALPN. */
+  async secure(socket: Socket, protocols: readonly string[]): Promise<TLSSocket> {
     this.#handshakes.add(socket);
     try {
-      return await startTls(socket, this.#loadMaterial());
+      return await startTls(socket, this.#loadMaterial(), protocols);
     } finally {
       this.#handshakes.delete(socket);
     }
@@ -88,13 +89,17 @@ export class TlsCredentials extends ChannelCredentials {
 }
 
 /** Resolves once the server's certificate has been verified. */
-function startTls(socket: Socket, material: ClientTls): Promise<Socket> {
+function startTls(
+  socket: Socket,
+  material: ClientTls,
+  protocols: readonly string[],
+): Promise<TLSSocket> {
   const isVerified = material.rootsPem !== 'unverified';
   return new Promise((resolve, reject) => {
     const secured = connect({
       socket,
       servername: material.serverName,
-      ALPNProtocols: ['h2'],
+      ALPNProtocols: [...protocols],
       minVersion: 'TLSv1.2',
       ciphers: cipherSuites,
       rejectUnauthorized: isVerified,

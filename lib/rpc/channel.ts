@@ -6,6 +6,8 @@ import * as grpc from '@grpc/grpc-js';
 import { type Clock, systemClock, type Timer } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { type ClientTls, TlsCredentials } from './channel-tls.ts';
+import type { CallTransport } from './client-call.ts';
+import { DirectCall } from './direct/direct-call.ts';
 
 export type { ClientTls } from './channel-tls.ts';
 
@@ -68,6 +70,20 @@ export class Channel {
     }
     // grpc-js compares the deadline with the system's clock.
     return this.#inner.createCall(path, systemClock.now() + deadlineMs, undefined, null, undefined);
+  }
+
+  /** Only for `ClientCall`. Throws `unavailable` after `close`. */
+  createDirectCall(path: string): CallTransport {
+    const tls = this.#tls;
+    const overGrpc = (): CallTransport => this.createCall(path, Number.POSITIVE_INFINITY);
+    if (tls === undefined || this.#isClosed) return overGrpc();
+    return new DirectCall({
+      address: this.address,
+      path,
+      messageBytesMax: this.#options.messageBytesMax ?? messageBytesMaxDefault,
+      secure: (socket, protocols) => tls.secure(socket, protocols),
+      overGrpc,
+    });
   }
 
   /** Turns grpc-js's status text for a failed connection into the end of an error message. */

@@ -22,6 +22,8 @@ export interface CallChannel {
   readonly address: string;
   /** The call ends after `deadlineMs`, which may be Infinity. */
   createCall(path: string, deadlineMs: number): CallTransport;
+  /** A call without a deadline on a connection of its own. */
+  createDirectCall?(path: string): CallTransport;
   /** Turns grpc-js's status text for a failed connection into the end of an error message. */
   explainUnavailable(details: string): string;
 }
@@ -58,7 +60,10 @@ export class ClientCall<Req, Res> {
     this.#channel = channel;
     this.#address = channel.address;
     this.#options = options;
-    const call = channel.createCall(method.path, options.deadlineMs ?? Number.POSITIVE_INFINITY);
+    const isDirect = method.isDirect === true && options.deadlineMs === undefined;
+    const call =
+      (isDirect ? channel.createDirectCall?.(method.path) : undefined) ??
+      channel.createCall(method.path, options.deadlineMs ?? Number.POSITIVE_INFINITY);
     this.#call = call;
     this.responses = new Inbox({
       onResume: () => call.startRead(),

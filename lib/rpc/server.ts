@@ -8,6 +8,8 @@ import { within } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { RoleProof, Rules } from './authorize.ts';
 import { type Caller, callerOf } from './caller.ts';
+import { directProtocol } from './direct/frames.ts';
+import { type DirectRoutes, serveDirect } from './direct/serve-direct.ts';
 import { releaseLastMessage } from './last-message.ts';
 import { Routes } from './routes.ts';
 import type { Service } from './service.ts';
@@ -45,12 +47,15 @@ export class RpcServer {
   readonly #listening = new Map<number, TlsListener>();
   /** Connections that were handed over to grpc-js. */
   readonly #served = new Set<Socket>();
+  readonly #directPaths = new Set<string>();
+  readonly #messageBytesMax: number;
 
   constructor(options: RpcServerOptions, deps: RpcServerDeps) {
     this.#routes = new Routes(options.rules, deps);
     this.#deps = deps;
+    this.#messageBytesMax = options.messageBytesMax ?? messageBytesMaxDefault;
     this.#server = new grpc.Server({
-      'grpc.max_receive_message_length': options.messageBytesMax ?? messageBytesMaxDefault,
+      'grpc.max_receive_message_length': this.#messageBytesMax,
       'grpc.max_concurrent_streams': options.streamsMax ?? streamsMaxDefault,
       'grpc.keepalive_time_ms': serverKeepalive.periodMs,
       'grpc.keepalive_timeout_ms': serverKeepalive.timeoutMs,
@@ -64,13 +69,15 @@ export class RpcServer {
     for (const method of Object.values(service.methods)) {
       // Only makes the path known to grpc-js: `#intercept` handles the call.
       this.#server.register(method.path, neverCalled, passThrough, passThrough, 'bidi');
+      if (method.isDirect) this.#directPaths.add(method.path);
     }
   }
 
   /** Resolves with the port. Rejects with `unavailable` if the address cannot be bound. */
   async listenTls(options: TlsListenerOptions, tls: ServerTls): Promise<number> {
     const listener = new TlsListener(tls, this.#deps.log, (socket) => {
-      this.#serve(socket, callerOf(socket));
+      if (socket.alpnProtocol === directProtocol) this.#serveDirect(socket, callerOf(socket));
+      else this.#serve(socket, callerOf(socket));
     });
     const port = await listener.listen(options);
     this.#tlsListeners.add(listener);
@@ -136,6 +143,15 @@ export class RpcServer {
       injector.destroy();
     });
     injector.injectConnection(socket);
+  }
+
+  #serveDirect(socket: Socket, caller: Caller): void {
+    const routes: DirectRoutes = {
+      paths: this.#directPaths,
+      messageBytesMax: this.#messageBytesMax,
+      begin: (path, call) => this.#routes.begin(path, call, caller),
+    };
+    serveDirect(socket, routes, this.#deps.clock);
   }
 
   #intercept(

@@ -31,6 +31,8 @@ export interface Method<
   readonly roles: readonly Role[];
   /** The method changes nothing, so a call without an answer may be sent again. */
   readonly isReadOnly?: boolean;
+  /** Each call gets a connection of its own; see `direct/frames.ts`. */
+  readonly isDirect?: boolean;
   /** The server sends large messages to many callers, and saves memory rather than time. */
   readonly isFannedOut?: boolean;
 }

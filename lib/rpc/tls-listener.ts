@@ -15,6 +15,7 @@ import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { pemOf } from '#lib/tls/pem';
 import { chainProblem } from '#lib/tls/verify';
+import { directProtocol } from './direct/frames.ts';
 
 export interface ServerTls {
   /** The roots that clients' certificates must chain to. */
@@ -67,7 +68,7 @@ export class TlsListener {
       ...contextOf(tls),
       requestCert: true,
       rejectUnauthorized: false,
-      ALPNProtocols: ['h2'],
+      ALPNProtocols: [directProtocol, 'h2'],
       handshakeTimeout,
     });
     this.#tcp.maxConnections = connectionsMax;
