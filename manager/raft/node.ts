@@ -8,11 +8,11 @@ import { ShoalError } from '#lib/errors';
 import { probes } from '#lib/metrics/probes';
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
 import { noNode } from './core/types.ts';
+import { tickMsDefault } from './driver/core-config.ts';
 import { Driver } from './driver/driver.ts';
 import { MemberChanges } from './driver/member-changes.ts';
 import { recoverNode, walDirectory } from './driver/recovery.ts';
 import { statusBeforeStart, statusOf } from './driver/status.ts';
-import { Ticker } from './driver/ticker.ts';
 import { listMembers } from './membership.ts';
 import type { PeerHandlers } from './transport/transport.ts';
 import type {
@@ -29,7 +29,6 @@ import type {
 import { LostEntriesError } from './wal/failure.ts';
 import { markLostEntries } from './wal/lost-entries.ts';
 
-const tickMsDefault = 100;
 /**
  * How often finished WAL segments are read again, to detect damage while the other members still
  * have good copies.
@@ -45,7 +44,6 @@ const transferTries = 2;
 interface Running {
   readonly driver: Driver;
   readonly changes: MemberChanges;
-  readonly ticker: Ticker;
   readonly scrub: () => Promise<void>;
 }
 
@@ -99,16 +97,12 @@ export class RaftNode implements Raft {
         onFailure: (error) => this.#fail(error),
         onRemoved: () => this.#removed(),
         onTick: () => this.#onTick(),
+        onLate: (lateMs) => this.#onLate(lateMs),
         onRoleChange: () => this.#onRoleChange(),
         onLeadership: (leadership) => this.#notify(leadership),
       });
-      const ticker = new Ticker(this.#options.tickMs ?? tickMsDefault, this.#deps.clock, {
-        onTicks: (count) => driver.addTicks(count),
-        onLate: (lateMs) => this.#onLate(lateMs),
-      });
       const scrub = (): Promise<void> => recovered.wal.scrub();
-      this.#running = { driver, changes: this.#memberChanges(driver), ticker, scrub };
-      ticker.start(this.#deps.random);
+      this.#running = { driver, changes: this.#memberChanges(driver), scrub };
       driver.wake();
     } catch (error) {
       if (this.#halting !== undefined) throw error;
@@ -365,7 +359,6 @@ export class RaftNode implements Raft {
     const running = this.#running;
     this.#stopped.abort(this.#notRunningError());
     if (running === undefined) return;
-    running.ticker.stop();
     running.driver.leadership.lose();
     running.driver.reads.rejectAll(this.#notRunningError());
     if (this.#failure instanceof LostEntriesError) {

@@ -204,7 +204,7 @@ export interface RaftOptions {
    * Default 10.
    */
   readonly electionTicks?: number;
-  /** Default 1. */
+  /** Default 2. */
   readonly heartbeatTicks?: number;
   /** Applied entries after which a snapshot is made. Default 10,000. */
   readonly snapshotEntries?: number;
@@ -224,6 +224,11 @@ export interface RaftDeps {
    * check that the server's certificate belongs to node `nodeId`.
    */
   readonly connect: (address: string, nodeId: string) => Client<typeof RaftPeerService>;
+  /**
+   * Whether a kernel answers at `address`, even if its process is paused. Without it, a leader that
+   * is cut off is replaced only after an election timeout.
+   */
+  readonly isMachineUp?: (address: string) => Promise<boolean>;
   readonly stateMachine: StateMachine;
   readonly cipher?: Cipher;
   /** The node has stopped for good, because its disk or its state machine failed. Called once. */

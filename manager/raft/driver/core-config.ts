@@ -15,6 +15,7 @@ const inflightAppendsMax = 256;
 /** What a link of 64 Mbit/s carries in one second. */
 const inflightBytesMax = 8 * 1024 * 1024;
 
+export const tickMsDefault = 100;
 export const electionTicksDefault = 10;
 /** Heartbeats are most of the work of an idle manager. TCP loses none, so five per timeout suffice. */
 export const heartbeatTicksDefault = 2;

@@ -23,7 +23,7 @@ import {
   noNode,
   type Snapshot,
 } from '../core/types.ts';
-import { applyChange, Membership, removedBy } from '../membership.ts';
+import { applyChange, Membership, memberOf, removedBy } from '../membership.ts';
 import { SnapshotInstaller } from '../snapshot/snapshot-installer.ts';
 import { Snapshotter } from '../snapshot/snapshotter.ts';
 import type { ReceivedSnapshot } from '../transport/snapshot-receiver.ts';
@@ -31,15 +31,17 @@ import { Transport } from '../transport/transport.ts';
 import type { Leadership, RaftDeps, RaftOptions } from '../types.ts';
 import { LostEntriesError } from '../wal/failure.ts';
 import { Applier } from './applier.ts';
-import { coreConfig, electionTicksDefault } from './core-config.ts';
+import { coreConfig, electionTicksDefault, tickMsDefault } from './core-config.ts';
 import { EarlyElection } from './early-election.ts';
 import { Inbox } from './inbox.ts';
 import { LeadershipState } from './leadership.ts';
 import { LogStorage } from './log-storage.ts';
 import { LogWriter } from './log-writer.ts';
+import { ticksToDeadline } from './next-deadline.ts';
 import { Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { type RecoveredNode, walDirectory } from './recovery.ts';
+import { Ticker } from './ticker.ts';
 
 const snapshotEntriesDefault = 10_000;
 const keepEntriesDefault = 500;
@@ -52,6 +54,8 @@ export interface DriverOwner {
   readonly onRemoved: () => void;
   /** Called after each tick of the core. */
   readonly onTick: () => void;
+  /** The event loop was late for a tick. */
+  readonly onLate: (lateMs: number) => void;
   /** The known leader or this node's role changed. */
   readonly onRoleChange: () => void;
   readonly onLeadership: (leadership: Leadership) => void;
@@ -68,6 +72,7 @@ export class Driver {
   readonly #logWriter: LogWriter;
   readonly #installer: SnapshotInstaller;
   readonly #earlyElection: EarlyElection;
+  readonly #ticker: Ticker;
   readonly #inbox = new Inbox(() => this.wake());
   readonly #recovered: RecoveredNode;
   readonly #owner: DriverOwner;
@@ -99,7 +104,11 @@ export class Driver {
     const { electionTicks, heartbeatTicks } = options;
     const settings = { raftId: identity.raftId, electionTicks, heartbeatTicks, applied: index };
     this.core = new RawNode(coreConfig(settings, random, log), storage);
-    this.#earlyElection = new EarlyElection(this.core, random);
+    const wake = (): void => this.wake();
+    const addressOf = (raftId: number): string | undefined => this.addressOf(raftId);
+    this.#earlyElection = new EarlyElection(this.core, deps, { addressOf, wake });
+    const { tickMs = tickMsDefault } = options;
+    this.#ticker = new Ticker(tickMs, deps, { wake, onLate: owner.onLate });
     this.proposals = new Proposals(owner.notLeaderError);
     this.reads = new Reads(identity.raftId, random);
     this.leadership = new LeadershipState({
@@ -132,21 +141,26 @@ export class Driver {
       onDurable: (responses) => this.#inbox.addDurable(responses),
       onFailure,
     });
+    this.transport = this.#openTransport(options, deps);
+  }
+
+  #openTransport(options: RaftOptions, deps: RaftDeps): Transport {
+    const { identity, membership, snapshots } = this.#recovered;
     const self = {
-      clusterId,
+      clusterId: options.clusterId,
       raftId: identity.raftId,
       get address(): string {
         return options.address;
       },
     };
-    this.transport = new Transport(self, membership, deps, {
+    return new Transport(self, membership, deps, {
       onMessages: (messages) => this.#inbox.addMessages(messages),
       onUnreachable: (raftId) => this.#inbox.addUnreachable(raftId),
       onLost: (raftId) => this.#inbox.addLost(raftId),
       onSnapshot: (snapshot) => this.#inbox.addSnapshot(snapshot),
       onSnapshotSent: (raftId, isDelivered) => this.#inbox.addSentSnapshot(raftId, isDelivered),
       onSnapshotUnreadable: (error) => this.#snapshotUnreadable(error),
-      onRemoved: owner.onRemoved,
+      onRemoved: this.#owner.onRemoved,
       trustsUnknownPeers: () => this.core.raft.log.committed === 0,
       beginSnapshot: (meta) => snapshots.begin(meta),
     });
@@ -172,8 +186,9 @@ export class Driver {
     return this.core.raft.tracker.confState();
   }
 
-  addTicks(count: number): void {
-    this.#inbox.addTicks(count);
+  /** The address at which a member is called. */
+  addressOf(raftId: number): string | undefined {
+    return this.transport.claimedAddress(raftId) ?? memberOf(this.#membership, raftId)?.address;
   }
 
   /** Schedules a turn, unless one is scheduled already. */
@@ -195,7 +210,9 @@ export class Driver {
     } catch (error) {
       this.#owner.onFailure(error);
     }
-    if (!this.#isHalted && (this.applier.hasWork || this.core.hasReady())) this.#wakeForWork();
+    if (this.#isHalted) return;
+    this.#ticker.plan(ticksToDeadline(this.core.raft));
+    if (this.applier.hasWork || this.core.hasReady()) this.#wakeForWork();
   }
 
   /**
@@ -206,7 +223,13 @@ export class Driver {
     if (this.core.hasReady() || !(this.#isDegraded || this.#installer.isLoading)) this.wake();
   }
 
+  /**
+   * Quiet ticks passed before the messages arrived. Due ticks come after them, so that a stalled
+   * node hears from a live leader before its election timeout fires.
+   */
   #feed(): void {
+    const { quiet, due } = this.#ticker.take();
+    for (let tick = 0; tick < quiet; tick++) this.#tick();
     const batch = this.#inbox.take();
     for (const response of batch.durable) {
       if (response.to === this.raftId) this.core.step(response);
@@ -222,7 +245,8 @@ export class Driver {
     }
     for (const raftId of batch.unreachable) this.core.reportUnreachable(raftId);
     for (const raftId of batch.lost) this.#earlyElection.lost(raftId);
-    for (let tick = 0; tick < batch.ticks; tick++) this.#tick();
+    for (let tick = 0; tick < due; tick++) this.#tick();
+    this.#earlyElection.feed();
     this.#campaignIfAlone();
     if (this.#isDegraded) return;
     if (this.proposals.hasQueued) {
@@ -418,6 +442,8 @@ export class Driver {
   /** Stops the loop. Resolves once all background work has ended. */
   async halt(): Promise<void> {
     this.#isHalted = true;
+    this.#ticker.stop();
+    this.#earlyElection.stop();
     await this.transport.stop();
     await this.#logWriter.stop();
     await this.snapshotter.stop();

@@ -1,15 +1,8 @@
 /**
- * Collects the inputs for the next turn of the driver. A turn processes them in a fixed order:
- * durable writes, messages, ticks. Ticks come last, so that a stalled node hears from a live leader
- * before its election timeout fires.
+ * Collects the inputs for the next turn of the driver. A turn processes them in a fixed order.
  */
 import type { Message } from '../core/types.ts';
 import type { ReceivedSnapshot } from '../transport/snapshot-receiver.ts';
-
-/**
- * Most ticks in one turn. More would make a stall of this node look like silence from the others.
- */
-const waitingTicksMax = 2;
 
 export interface Batch {
   readonly durable: readonly Message[];
@@ -18,7 +11,6 @@ export interface Batch {
   readonly sentSnapshots: readonly { readonly raftId: number; readonly isDelivered: boolean }[];
   readonly unreachable: readonly number[];
   readonly lost: readonly number[];
-  readonly ticks: number;
 }
 
 export class Inbox {
@@ -29,7 +21,6 @@ export class Inbox {
   #sentSnapshots: { raftId: number; isDelivered: boolean }[] = [];
   #unreachable: number[] = [];
   #lost: number[] = [];
-  #ticks = 0;
 
   /** `wake` schedules a turn of the driver. */
   constructor(wake: () => void) {
@@ -66,11 +57,6 @@ export class Inbox {
     this.#wake();
   }
 
-  addTicks(count: number): void {
-    this.#ticks = Math.min(waitingTicksMax, this.#ticks + count);
-    this.#wake();
-  }
-
   take(): Batch {
     const batch: Batch = {
       durable: this.#durable,
@@ -79,7 +65,6 @@ export class Inbox {
       sentSnapshots: this.#sentSnapshots,
       unreachable: this.#unreachable,
       lost: this.#lost,
-      ticks: this.#ticks,
     };
     this.#durable = [];
     this.#messages = [];
@@ -87,7 +72,6 @@ export class Inbox {
     this.#sentSnapshots = [];
     this.#unreachable = [];
     this.#lost = [];
-    this.#ticks = 0;
     return batch;
   }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import fc from 'fast-check';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Ticker } from './ticker.ts';
@@ -7,64 +8,61 @@ import { Ticker } from './ticker.ts';
 interface Watched {
   readonly clock: FakeClock;
   readonly ticker: Ticker;
-  readonly counts: number[];
+  readonly wakes: number[];
   readonly late: number[];
 }
 
-/** A clock whose timers can fire late, as in a stalled process. */
-class StallingClock extends FakeClock {
-  stallMs = 0;
-
-  override monotonic(): number {
-    return super.monotonic() + this.stallMs;
-  }
-}
-
-function watched(clock: FakeClock): Watched {
-  const counts: number[] = [];
+function watched(seed: number): Watched {
+  const clock = new FakeClock();
+  const wakes: number[] = [];
   const late: number[] = [];
-  const ticker = new Ticker(100, clock, {
-    onTicks: (count) => counts.push(count),
-    onLate: (lateMs) => late.push(lateMs),
-  });
-  ticker.start(seededRandom(4));
-  return { clock, ticker, counts, late };
+  const owner = {
+    wake: () => wakes.push(clock.monotonic()),
+    onLate: (lateMs: number) => late.push(lateMs),
+  };
+  const ticker = new Ticker(100, { clock, random: seededRandom(seed) }, owner);
+  return { clock, ticker, wakes, late };
 }
 
 describe('ticker', () => {
-  it('time passes → one tick per period', () => {
-    const { clock, ticker, counts, late } = watched(new FakeClock());
-    clock.advance(1_000);
-    assert.equal(counts.length, 10);
-    assert.ok(counts.every((each) => each === 1));
-    assert.deepEqual(late, []);
-    ticker.stop();
-    clock.advance(1_000);
-    assert.equal(counts.length, 10);
+  it('any plans and turns → one tick per period, and a wake only for a due tick', () => {
+    const turns = fc.array(fc.tuple(fc.integer({ min: 1, max: 10 }), fc.nat(1_000)));
+    const property = fc.property(fc.nat(), turns, (seed, steps) => {
+      const { clock, ticker, wakes, late } = watched(seed);
+      let ticks = 0;
+      for (const [planned, turnAfterMs] of steps) {
+        ticker.plan(planned);
+        clock.advance(Math.min(turnAfterMs, clock.nextDelayMs ?? 0));
+        const { quiet, due } = ticker.take();
+        assert.ok(quiet < planned);
+        if (wakes.splice(0).length > 0) assert.deepEqual([quiet, due], [planned - 1, 1]);
+        ticks += quiet + due;
+      }
+      assert.ok(Math.abs(ticks - clock.monotonic() / 100) <= 1);
+      assert.deepEqual(late, []);
+    });
+    fc.assert(property, { numRuns: 50, seed: 1 });
   });
 
-  it('long stall → one missed tick counts, and the stall is reported', () => {
-    const clock = new StallingClock();
-    const { counts, late } = watched(clock);
-    clock.advance(500);
-    const before = counts.length;
-    clock.stallMs = 5_000;
-    clock.advance(100);
-    assert.deepEqual(counts.slice(before), [2]);
+  it('long stall → one tick beyond the planned one counts, and the stall is reported', () => {
+    const { clock, ticker, late } = watched(4);
+    ticker.plan(4);
+    clock.advance(5_000);
+    assert.deepEqual(ticker.take(), { quiet: 3, due: 2 });
     assert.equal(late.length, 1);
-    clock.advance(300);
-    assert.deepEqual(counts.slice(before), [2, 1, 1, 1]);
+    ticker.plan(1);
+    clock.advance(100);
+    assert.deepEqual(ticker.take(), { quiet: 0, due: 1 });
   });
 
   it('started together → tick at different points of the period', () => {
     const starts = new Set<number>();
     for (let seed = 1; seed <= 20; seed++) {
-      const clock = new FakeClock();
-      const ticker = new Ticker(100, clock, { onTicks: () => undefined, onLate: () => undefined });
-      ticker.start(seededRandom(seed));
-      starts.add(Math.floor(clock.nextDelayMs ?? -1));
+      const { clock, ticker } = watched(seed);
+      ticker.plan(1);
+      starts.add(clock.nextDelayMs ?? -1);
     }
     assert.ok(starts.size > 10);
-    assert.ok([...starts].every((each) => each >= 0 && each < 100));
+    assert.ok([...starts].every((each) => each > 0 && each <= 100));
   });
 });

@@ -99,6 +99,12 @@ export class MemoryNetwork {
     this.#cut.clear();
   }
 
+  /** Whether the machine at `to` answers. Across a cut, nothing ever does. */
+  isMachineUp(from: string, to: string): Promise<boolean> {
+    const isCut = this.#isCut(from, to) || this.#isCut(to, from);
+    return isCut ? new Promise(() => undefined) : Promise.resolve(true);
+  }
+
   #isCut(from: string, to: string): boolean {
     return this.#cut.has(`${from} ${to}`);
   }

@@ -59,6 +59,10 @@ export interface TestNode {
   isUp: boolean;
   readonly fatal: Error[];
   removed: number;
+  /** Turns of its driver so far. */
+  turns: number;
+  /** The turns that wait while it is paused. */
+  paused?: (() => void)[] | undefined;
   readonly leadership: Leadership[];
 }
 
@@ -121,6 +125,7 @@ export class TestCluster {
       isUp: false,
       fatal: [],
       removed: 0,
+      turns: 0,
       leadership: [],
     };
     this.nodes.set(name, test);
@@ -153,6 +158,12 @@ export class TestCluster {
       random: seededRandom(this.random.integer(2 ** 32)),
       log: this.#options.log?.child({ node: name }) ?? nullLogger,
       connect: this.network.connector(name, address),
+      isMachineUp: (to) => this.network.isMachineUp(address, to),
+      defer: (turn) => {
+        test.turns++;
+        if (test.paused === undefined) setImmediate(turn);
+        else test.paused.push(turn);
+      },
       stateMachine: machine,
       onFatal: (error) => {
         if (test.isUp) test.fatal.push(error);
@@ -185,6 +196,18 @@ export class TestCluster {
 
   async stopAll(): Promise<void> {
     for (const test of this.up()) await this.stop(test.name);
+  }
+
+  /** Lets time pass while the drivers of these nodes stand still. */
+  async pause(names: readonly string[], durationMs: number): Promise<void> {
+    const nodes = names.map((name) => this.get(name));
+    for (const test of nodes) test.paused = [];
+    await this.run(durationMs);
+    for (const test of nodes) {
+      for (const turn of test.paused ?? []) setImmediate(turn);
+      test.paused = undefined;
+    }
+    await this.quiet();
   }
 
   isolate(name: string): void {

@@ -31,7 +31,7 @@ const redial = { firstMs: 50, capMs: 1_000 } as const;
  * How long a new commit index may wait before it is sent. In a row of single writes it travels with
  * the next entries, which saves half of the messages.
  */
-const commitDelayMs = 1;
+const commitDelayMs = 5;
 
 export interface LinkOptions {
   readonly clusterId: string;
@@ -91,10 +91,14 @@ export class Link {
     return this.#dialled?.isConfirmed === true || this.#accepted?.isConfirmed === true;
   }
 
-  /** Updates the peer's record. A new address is used at the next attempt to connect. */
+  /**
+   * Called for each change of the membership. A new address is used at the next attempt to connect.
+   * The commit index leaves at once: until the peer has it, it counts the former voters.
+   */
   update(member: MemberRecord): void {
     if (member.address !== this.#member.address) this.claimedAddress = undefined;
     this.#member = member;
+    this.#wake();
   }
 
   /** Queues a message. All messages of a turn leave as one batch. */

@@ -6,8 +6,8 @@
 import type { Message } from '../core/types.ts';
 import type { PeerQueue } from './peer-queue.ts';
 
-/** An idle stream sends an empty batch at this interval: half a second. */
-const keepaliveTicks = 5;
+/** An idle stream sends an empty batch at this interval, a multiple of that of heartbeats. */
+const keepaliveTicks = 8;
 /** Ticks of silence after which the stream is closed: 2 s, less than most elections take. */
 const silentTicksMax = 20;
 

@@ -61,7 +61,7 @@ describe('raft transport: messages', () => {
     one.transport.flush();
     await settle();
     assert.equal(two.received.length, 0);
-    await lab.clock.advanceAsync(1);
+    await lab.clock.advanceAsync(5);
     await settle();
     assert.deepEqual(
       two.received.map((each) => each.commit),

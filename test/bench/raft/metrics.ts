@@ -35,17 +35,17 @@ function rate(
 }
 
 const writes: readonly Metric[] = [
-  ...rate('stream1', 'proposals, stream client, 1 in flight', ratioAtLeast(0.75), {
+  ...rate('stream1', 'proposals, stream client, 1 in flight', ratioAtLeast(1.2), {
     perSecond: 931,
     p50Ms: 0.91,
     p99Ms: 4.8,
   }),
-  ...rate('stream64', 'proposals, stream client, 64', ratioAtLeast(1.5), {
+  ...rate('stream64', 'proposals, stream client, 64', ratioAtLeast(3), {
     perSecond: 7_573,
     p50Ms: 6.5,
     p99Ms: 25,
   }),
-  ...rate('stream256', 'proposals, stream client, 256', ratioAtLeast(2.5), {
+  ...rate('stream256', 'proposals, stream client, 256', ratioAtLeast(4), {
     perSecond: 10_481,
     p50Ms: 17.4,
     p99Ms: 109,
@@ -73,7 +73,7 @@ const changes: readonly Metric[] = [
     id: 'failover',
     what: 'leader killed → next accepted write',
     unit: 's',
-    goal: valueAtMost(1.5),
+    goal: valueAtMost(0.3),
     quotedPeer: 1.1,
   },
   { id: 'handover', what: 'handover: no write for', unit: 'ms', goal: valueAtMost(100) },

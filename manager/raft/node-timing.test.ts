@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { must } from '#lib/assert';
+import { TestCluster } from './testing/test-cluster.ts';
+
+interface Formed {
+  readonly cluster: TestCluster;
+  readonly leader: string;
+  readonly term: number;
+}
+
+/** The seed also decides how long ago the last heartbeat was sent. */
+async function formed(size: number, seed: number): Promise<Formed> {
+  const cluster = new TestCluster({ seed });
+  await cluster.form(size);
+  await cluster.run(300 + cluster.random.integer(200));
+  const { name, node } = must(cluster.leader(), 'there is a leader');
+  return { cluster, leader: name, term: node.status().term };
+}
+
+const groups = [
+  [3, 1],
+  [3, 2],
+  [3, 3],
+  [5, 4],
+] as const;
+
+describe('raft node: timing', () => {
+  for (const [fault, limitMs] of [
+    ['crash', 100],
+    ['isolate', 750],
+  ] as const) {
+    it(`${fault} the leader → another leads within ${limitMs} ms, in the next term`, async () => {
+      for (const [size, seed] of groups) {
+        const { cluster, leader, term } = await formed(size, seed);
+        cluster[fault](leader);
+        const isReplaced = (): boolean => (cluster.leader()?.name ?? leader) !== leader;
+        await cluster.until(isReplaced, 'another member leads', limitMs);
+        assert.equal(cluster.leader()?.node.status().term, term + 1);
+        await cluster.stopAll();
+      }
+    });
+  }
+
+  it('leader paused for 700 ms, cut off for 300 ms, or all paused → no election', async () => {
+    for (const [size, seed] of groups) {
+      const { cluster, leader, term } = await formed(size, seed);
+      const assertStable = async (fault: string): Promise<void> => {
+        await cluster.run(500);
+        for (const { node } of cluster.up()) assert.equal(node.status().term, term, fault);
+        assert.equal(cluster.leader()?.name, leader, fault);
+      };
+      await cluster.pause([leader], 700);
+      await assertStable('leader paused');
+      await cluster.pause([...cluster.nodes.keys()], 5_000);
+      await assertStable('all paused');
+      cluster.isolate(leader);
+      await cluster.run(300);
+      cluster.network.heal();
+      await assertStable('leader cut off');
+      await cluster.stopAll();
+    }
+  });
+
+  it('idle → a follower runs once per heartbeat, a single member once a second', async () => {
+    for (const [size, turnsMax] of [
+      [3, 21],
+      [1, 5],
+    ] as const) {
+      const { cluster } = await formed(size, 1);
+      const last = cluster.get(`n${size}`);
+      last.turns = 0;
+      await cluster.run(4_000);
+      assert.ok(last.turns <= turnsMax, `${last.turns} turns`);
+      await cluster.stopAll();
+    }
+  });
+});
