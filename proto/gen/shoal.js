@@ -4629,6 +4629,7 @@ export const RaftPeerService = {
       requestStream: true,
       responseStream: true,
       roles: ["manager"],
+      isDirect: true,
     },
     snapshotProgress: {
       path: '/shoal.v1.RaftPeer/SnapshotProgress',

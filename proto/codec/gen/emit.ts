@@ -10,6 +10,7 @@ import { fileOf, type Module, nameOf } from './schema.ts';
 const header = '// Generated from the .proto files by `npm run gen`. Do not edit.\n';
 const rolesOption = '(shoal.v1.roles)';
 const readOnlyOption = '(shoal.v1.read_only)';
+const directOption = '(shoal.v1.direct)';
 
 /** Collects the names that a module needs from other modules. */
 class Imports {
@@ -114,6 +115,7 @@ function emitService(service: protobuf.Service, refer: Refer): string[] {
     `    responseStream: ${method.responseStream === true},`,
     `    roles: ${JSON.stringify(rolesOf(method))},`,
     ...(method.options?.[readOnlyOption] === true ? ['    isReadOnly: true,'] : []),
+    ...(method.options?.[directOption] === true ? ['    isDirect: true,'] : []),
     '  },',
   ]);
   const body = ['{', `  name: '${name}',`, '  methods: {', ...indent(methods, 1), '  },', '};'];
