@@ -4,10 +4,9 @@ import type {
   TableChange,
   TableEndpoint,
   TableNode,
-  TableService,
   TablesMessage,
 } from '#proto/gen/shoal';
-import { changeRows, findRow } from './rows.ts';
+import { changeTable, findEndpoint, findNode } from '#proto/model/table-rows';
 
 export type Tables = ReadonlyMap<string, NetworkTable>;
 
@@ -64,21 +63,10 @@ export function replay(saved: Tables, messages: readonly TablesMessage[]): Table
   return tables;
 }
 
-const nodeKey = ({ nodeId }: TableNode): string => nodeId;
-const endpointKey = ({ taskId }: TableEndpoint): string => taskId;
-const serviceKey = ({ serviceId }: TableService): string => serviceId;
-
 function applyChange(table: NetworkTable, change: TableChange): NetworkTable {
-  const { removedNodes, removedEndpoints, setServices, removedServices } = change;
   const setNodes = withKnownKeys(change.setNodes, table);
   const setEndpoints = withKnownAddresses(change.setEndpoints, table);
-  return {
-    ...table,
-    version: change.toVersion,
-    nodes: changeRows(table.nodes, setNodes, removedNodes, nodeKey),
-    endpoints: changeRows(table.endpoints, setEndpoints, removedEndpoints, endpointKey),
-    services: changeRows(table.services, setServices, removedServices, serviceKey),
-  };
+  return changeTable(table, { ...change, setNodes, setEndpoints });
 }
 
 /**
@@ -95,7 +83,7 @@ function withKnownAddresses(
   }
   return endpoints.map((endpoint) => {
     if (endpoint.addresses.length > 0) return endpoint;
-    const known = findRow(before.endpoints, endpoint.taskId, endpointKey);
+    const known = findEndpoint(before, endpoint.taskId);
     return known === undefined ? endpoint : { ...endpoint, addresses: known.addresses };
   });
 }
@@ -115,7 +103,7 @@ function withKnownKeys(
   }
   return nodes.map((node) => {
     if (node.wireguardKey !== '') return node;
-    const known = findRow(before.nodes, node.nodeId, nodeKey);
+    const known = findNode(before, node.nodeId);
     return known === undefined ? node : { ...node, wireguardKey: known.wireguardKey };
   });
 }

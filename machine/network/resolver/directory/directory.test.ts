@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { changeRows } from '#agent/tables/rows';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { NetworkTable } from '#proto/gen/shoal';
+import { changeRows } from '#proto/model/table-rows';
 import { makeClient, makeTable, makeTables, webTask } from '../testing/tables.ts';
 import type { DnsClient } from '../types.ts';
 import type { NodeClients } from './clients.ts';
