@@ -25,6 +25,7 @@ const storedDependencies = forStored((labels: Labels) => read(labels, settings.d
 
 /** The dependencies in the labels of a stored service. */
 export function dependenciesIn(labels: Labels | undefined): readonly Dependency[] {
+  if (labels?.[settings.dependsOn.name] === undefined) return [];
   return storedDependencies(labels) ?? [];
 }
 

@@ -1,7 +1,7 @@
 /** Reads and validates `shoal.image.follow`, with which a service follows the tag of its image. */
 import type { FollowStatus, Service, ServiceSpec } from '#proto/gen/swarm';
 import { imageReferenceText, parseImageReference } from '../image-reference.ts';
-import { forStored, invalidLabel, read } from '../settings/read.ts';
+import { forStored, forStoredWith, invalidLabel, read } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 
 export interface TaggedImage {
@@ -44,7 +44,7 @@ export function parseFollowPolicy(spec: ServiceSpec): FollowPolicy | undefined {
 }
 
 export const followPolicyOf: (spec: ServiceSpec | undefined) => FollowPolicy | undefined =
-  forStored(parseFollowPolicy);
+  forStoredWith(imageFollow, parseFollowPolicy);
 
 /** Undefined unless the service follows a tag, and the stored status is about that tag. */
 export function followStatusOf({

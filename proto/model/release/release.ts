@@ -8,7 +8,7 @@ import {
   type Task,
   type Version,
 } from '#proto/gen/swarm';
-import { forStored, read } from '../settings/read.ts';
+import { forStoredWith, read } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import type { ReleaseStep } from './steps.ts';
 
@@ -29,7 +29,7 @@ export interface ReleasePolicy {
 
 /** Undefined if updates of the service are not releases. */
 export const releasePolicyOf: (spec: ServiceSpec | undefined) => ReleasePolicy | undefined =
-  forStored((spec: ServiceSpec) => {
+  forStoredWith(settings.release, (spec: ServiceSpec) => {
     const labels = spec.annotations?.labels;
     const steps = read(labels, settings.release) ?? [];
     if (steps.length === 0) return undefined;

@@ -6,7 +6,7 @@ import {
   type ServiceSpec,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { forStored, invalidLabel, read } from '../settings/read.ts';
+import { forStoredWith, invalidLabel, read } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import { refuseMisspeltIn } from '../settings/validate.ts';
 import { serviceModeOf } from '../spec-defaults.ts';
@@ -39,7 +39,7 @@ export function parseRebalancePolicy(spec: ServiceSpec): RebalancePolicy | undef
 }
 
 export const rebalancePolicyOf: (spec: ServiceSpec | undefined) => RebalancePolicy | undefined =
-  forStored(parseRebalancePolicy);
+  forStoredWith(settings.rebalance, parseRebalancePolicy);
 
 function whyImmovable(spec: ServiceSpec | undefined): string | undefined {
   const mode = serviceModeOf(spec);

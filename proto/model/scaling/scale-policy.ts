@@ -1,6 +1,6 @@
 /** Reads and validates the autoscaling settings of a service. */
 import type { ServiceSpec } from '#proto/gen/swarm';
-import { forStored, invalidLabel, read } from '../settings/read.ts';
+import { forStoredWith, invalidLabel, read } from '../settings/read.ts';
 import { type Labels, settings, topicOf } from '../settings/table.ts';
 import { refuseMisspeltIn } from '../settings/validate.ts';
 import { serviceModeOf } from '../spec-defaults.ts';
@@ -68,7 +68,7 @@ export function parseScalePolicy(spec: ServiceSpec): ScalePolicy | undefined {
 }
 
 export const scalePolicyOf: (spec: ServiceSpec | undefined) => ScalePolicy | undefined =
-  forStored(parseScalePolicy);
+  forStoredWith(scaleMax, parseScalePolicy);
 
 function cpuTargetOf(labels: Labels, { task }: ServiceSpec): CpuTarget | undefined {
   const percent = read(labels, scaleCpu);

@@ -3,7 +3,7 @@ import { CronExpression } from '#lib/cron/cron-expression';
 import { plainCronForm } from '#lib/cron/plain-form';
 import type { ServiceSpec } from '#proto/gen/swarm';
 import { isJob } from '../revision/iteration.ts';
-import { forStored, invalidLabel, parseLabel, read } from '../settings/read.ts';
+import { forStoredWith, invalidLabel, parseLabel, read } from '../settings/read.ts';
 import { type Labels, settings } from '../settings/table.ts';
 
 const label = settings.schedule.name;
@@ -52,4 +52,4 @@ export function parseSchedule(spec: ServiceSpec): Schedule | undefined {
 /** The schedule of a stored job. With an invalid one, the job never runs by itself. */
 export const scheduleOf: (spec: ServiceSpec | undefined) => Schedule | undefined =
   // The annotation lets the bundler leave the cron library out of `shoal`.
-  /* @__PURE__ */ forStored(parseSchedule);
+  /* @__PURE__ */ forStoredWith(settings.schedule, parseSchedule);

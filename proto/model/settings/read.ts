@@ -1,5 +1,6 @@
 /** Reads settings from labels. */
 import { explain, isShoalError, type ShoalError } from '#lib/errors';
+import type { ServiceSpec } from '#proto/gen/swarm';
 import { invalid } from '../validate/common.ts';
 import type { Carrier, Labels, Setting } from './table.ts';
 import { entriesOf } from './values.ts';
@@ -83,4 +84,16 @@ export function forStored<K extends object, T>(
     }
     return cache.get(object);
   };
+}
+
+/**
+ * Like `forStored`, for a feature that is off without the label of `setting`. Most services lack
+ * that label. They get no entry in the cache, which the garbage collector would have to visit.
+ */
+export function forStoredWith<T>(
+  { name }: Setting,
+  parse: (spec: ServiceSpec) => T | undefined,
+): (spec: ServiceSpec | undefined) => T | undefined {
+  const stored = forStored(parse);
+  return (spec) => (spec?.annotations?.labels[name] === undefined ? undefined : stored(spec));
 }
