@@ -65,7 +65,12 @@ export class Reader {
   }
 
   raw(name: string): unknown {
-    return this.#input.get(name.toLowerCase());
+    return this.rawByKey(name.toLowerCase());
+  }
+
+  /** Like `raw`, for a name that is already in lower case. */
+  rawByKey(key: string): unknown {
+    return this.#input.get(key);
   }
 
   path(name: string): string {

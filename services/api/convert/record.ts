@@ -59,9 +59,10 @@ export function fieldsOf<M>(): FieldMakers<M> {
   return {
     field: (name, key, codec, presence?: Presence) => {
       const isAlwaysShown = presence === 'always' || presence === 'required';
+      const lowerName = name.toLowerCase();
       return {
         decode: (input, into) => {
-          const value = input.raw(name);
+          const value = input.rawByKey(lowerName);
           if (value !== undefined) into[key] = codec.decode(value, input.path(name));
           else if (presence === 'required') {
             throw invalidJson(input.path(name), `missing: want ${codec.wants}`);

@@ -16,9 +16,12 @@ const versionPattern = /^\/v(\d{1,4})\.(\d{1,4})(\/.*)$/;
 
 /** Negative, zero or positive, as `a` is older than, equal to or newer than `b`. */
 export function compareVersions(a: string, b: string): number {
-  const [majorA = 0, minorA = 0] = a.split('.').map(Number);
-  const [majorB = 0, minorB = 0] = b.split('.').map(Number);
-  return majorA - majorB || minorA - minorB;
+  return Number.parseInt(a, 10) - Number.parseInt(b, 10) || minorOf(a) - minorOf(b);
+}
+
+function minorOf(version: string): number {
+  const dot = version.indexOf('.');
+  return dot === -1 ? 0 : Number.parseInt(version.slice(dot + 1), 10);
 }
 
 /** Throws `HttpError` 400 for an unsupported version. Clients parse its text. */
