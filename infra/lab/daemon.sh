@@ -25,16 +25,14 @@ daemon_build() {
 
 # Sets DAEMON_PROGRAM.
 daemon_choose_program() {
-  local -a flags
-  read -ra flags <<<"$NODE_MEMORY_FLAG $(compiler_flags node)"
   if [[ -n ${SHOALD:-} ]]; then
     read -ra DAEMON_PROGRAM <<<"$SHOALD"
   elif daemon_runs_dist; then
     [[ -e $ROOT/dist/services/daemon/main.js ]] ||
       die "dist/services/daemon/main.js is missing: run 'npm run build', or set SHOAL_DIST=0"
-    DAEMON_PROGRAM=(node "${flags[@]}" "$ROOT/dist/services/daemon/main.js")
+    DAEMON_PROGRAM=(node "$NODE_MEMORY_FLAG" "$ROOT/dist/services/daemon/main.js")
   else
-    DAEMON_PROGRAM=(node "${flags[@]}" --conditions=source --import tsx "$ROOT/services/daemon/main.ts")
+    DAEMON_PROGRAM=(node "$NODE_MEMORY_FLAG" --conditions=source --import tsx "$ROOT/services/daemon/main.ts")
   fi
 }
 
