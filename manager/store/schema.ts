@@ -4,6 +4,7 @@
  */
 
 import type { NetworkAttachmentConfig, ServiceSpec, TaskSpec } from '#proto/gen/swarm';
+import { portsOf } from '#proto/model/mesh/service-ports';
 import { stableSpecOf } from '#proto/model/release/release';
 import { taskName } from '#proto/model/task-name';
 import { type Indexes, type Objects, slotKey, type TableName } from './types.ts';
@@ -65,6 +66,7 @@ export const schema: { readonly [T in TableName]: TableSchema<T> } = {
       ]),
       secret: usedBy((spec) => (spec?.task?.container?.secrets ?? []).map((one) => one.secretId)),
       config: usedBy((spec) => configIds(spec?.task)),
+      port: (service) => distinct(portsOf(service).map((port) => String(port.publishedPort))),
     },
   },
   task: {

@@ -37,7 +37,8 @@ export type TableName = keyof Objects;
 /** Secondary indexes by table. `name` holds lower-case names, unique where Swarm requires it. */
 export interface Indexes {
   readonly node: 'name';
-  readonly service: 'name' | 'network' | 'secret' | 'config';
+  /** `port` keys are the published ports, requested or allocated, as decimal numbers. */
+  readonly service: 'name' | 'network' | 'secret' | 'config' | 'port';
   /** `slot` keys are made by `slotKey`; `state` and `desiredState` keys are decimal numbers. */
   readonly task: 'name' | 'service' | 'node' | 'slot' | 'state' | 'desiredState' | 'network';
   readonly network: 'name';
