@@ -11,10 +11,9 @@ source "$INFRA_DIR/lab/common.sh"
 source "$INFRA_DIR/node.sh"
 # shellcheck source=build.sh
 source "$INFRA_DIR/build.sh"
+# shellcheck source=bundled-node.sh
+source "$INFRA_DIR/bundled-node.sh"
 
-# The npm package node-linux-ARCH contains the program itself, and downloads nothing when it is
-# installed. A release with long-term support.
-BUNDLED_NODE=24.24.0
 CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/shoal
 
 usage() {

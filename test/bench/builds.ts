@@ -13,7 +13,7 @@ import { Lab } from '../e2e/support/lab.ts';
 import { labScript } from '../e2e/support/lab-folder.ts';
 import { waitFor } from '../e2e/support/wait.ts';
 import { ratioAtMost } from '../measure/goal.ts';
-import type { BenchOptions } from '../measure/options.ts';
+import { type BenchOptions, isChosen } from '../measure/options.ts';
 import { type Metric, renderReport } from '../measure/report.ts';
 import { SampleCollector } from '../measure/sample-collector.ts';
 import { clientPath, freshClientConfig, skipWithoutClients } from '../support/current-clients.ts';
@@ -202,9 +202,9 @@ export async function runBuilds(options: BenchOptions): Promise<boolean> {
     process.stderr.write(`${skipWithoutClients}\n`);
     return false;
   }
-  const { quick, rounds = quick ? 3 : roundsDefault, only, alone } = options;
-  const hasRebuilds = rebuilds.some(({ what }) => what.includes(only));
-  const contexts = quick ? [] : largeContexts.filter(({ title }) => title.includes(only));
+  const { quick, rounds = quick ? 3 : roundsDefault, chosen, alone } = options;
+  const hasRebuilds = rebuilds.some(({ what }) => isChosen(chosen, what));
+  const contexts = quick ? [] : largeContexts.filter(({ title }) => isChosen(chosen, title));
   const metrics = [
     ...(hasRebuilds ? rebuilds : []),
     ...contexts.flatMap(({ title }) => costMetrics(title)),

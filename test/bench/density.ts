@@ -2,9 +2,9 @@
 import { valueAtMost } from '../measure/goal.ts';
 import type { BenchOptions } from '../measure/options.ts';
 import type { Metric } from '../measure/report.ts';
-import { summarize } from '../measure/summary.ts';
+import { median } from '../measure/summary.ts';
 import { hostsOf } from './cluster/cluster.ts';
-import { idleCpu } from './skeleton/idle.ts';
+import { idleCalmMs, idleCpu } from './skeleton/idle.ts';
 import type { Measurement, Setting } from './skeleton/measurement.ts';
 import { cleanupMs, timeToRemove, timeToRun } from './skeleton/replicas.ts';
 import { runRounds } from './skeleton/rounds.ts';
@@ -47,14 +47,17 @@ async function medianStart(setting: Setting): Promise<number> {
     await timeToRemove(setting, init);
     await pause(cleanupMs);
   }
-  return summarize(seconds)?.median ?? Number.NaN;
+  return median(seconds);
 }
 
 const thousand: Measurement = {
   name: '1,000 containers',
   async run(setting) {
     const sinceMs = Date.now();
-    const idle = async (): Promise<number> => (await idleCpu(setting.cluster)).node;
+    const idle = async (): Promise<number> => {
+      await pause(idleCalmMs);
+      return (await idleCpu(setting)).node;
+    };
     const idle0 = await idle();
     const first = await medianStart(setting);
     await timeToRun(setting, { name: 'few', replicas: 100 }, patience);

@@ -8,7 +8,7 @@ import { mustRun } from '../e2e/support/command.ts';
 import { Lab } from '../e2e/support/lab.ts';
 import { labScript } from '../e2e/support/lab-folder.ts';
 import { type Goal, ratioAtMost, valueAtMost } from '../measure/goal.ts';
-import type { BenchOptions } from '../measure/options.ts';
+import { type BenchOptions, isChosen } from '../measure/options.ts';
 import { type Metric, renderReport } from '../measure/report.ts';
 import { SampleCollector } from '../measure/sample-collector.ts';
 import { obedient } from './cluster/images.ts';
@@ -107,8 +107,8 @@ async function timeCopy(lab: Lab, { image: { name, isLoaded }, holder }: Case): 
 }
 
 export async function runImages(options: BenchOptions): Promise<boolean> {
-  const { quick, rounds = quick ? 1 : roundsDefault, only, alone } = options;
-  const metrics = cases.filter(({ what }) => what.includes(only));
+  const { quick, rounds = quick ? 1 : roundsDefault, chosen, alone } = options;
+  const metrics = cases.filter(({ what }) => isChosen(chosen, what));
   const copied = new SampleCollector();
   const pulled = new SampleCollector();
   const report = (): void => {

@@ -26,7 +26,8 @@ export function downAtExit(
   const limit = setTimeout(() => end(1), runMsMax);
   const handlers = Object.entries(signals).map(([name, number]) => {
     const handler = (): void => end(exitCodeSignalBase + number);
-    process.once(name, handler);
+    // With `once`, the copy of the signal that npm passes on would end the cleanup half way.
+    process.on(name, handler);
     return { name, handler };
   });
   return () => {

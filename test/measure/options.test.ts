@@ -4,13 +4,13 @@ import { parseOptions } from './options.ts';
 
 describe('bench options', () => {
   test('only a suite → defaults', () => {
-    const options = { rounds: undefined, quick: false, only: '', alone: false };
+    const options = { rounds: undefined, quick: false, chosen: [], only: '', alone: false };
     assert.deepEqual(parseOptions(['skeleton']), { suite: 'skeleton', options });
   });
 
   test('every option → parsed', () => {
     const args = ['raft', '--rounds', '5', '--quick', '--only', 'leader', '--alone'];
-    const options = { rounds: 5, quick: true, only: 'leader', alone: true };
+    const options = { rounds: 5, quick: true, chosen: ['leader'], only: 'leader', alone: true };
     assert.deepEqual(parseOptions(args), { suite: 'raft', options });
   });
 

@@ -1,4 +1,4 @@
-/** The command line of `npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT] [--alone]`. */
+/** The command line of `npm run bench`. */
 import { parseArgs } from 'node:util';
 
 export interface BenchOptions {
@@ -6,7 +6,9 @@ export interface BenchOptions {
   readonly rounds: number | undefined;
   /** A smoke test: measures everything once and briefly. */
   readonly quick: boolean;
-  /** Only measurements whose name contains this. */
+  /** The texts of `--only`, see `isChosen`. */
+  readonly chosen: readonly string[];
+  /** The first of them. */
   readonly only: string;
   /** Does not measure the peer. */
   readonly alone: boolean;
@@ -17,6 +19,11 @@ export interface Parsed {
   readonly options: BenchOptions;
 }
 
+/** Whether to run the measurement: its name contains a text of `--only`, or there is none. */
+export function isChosen(chosen: readonly string[], name: string): boolean {
+  return chosen.length === 0 || chosen.some((text) => name.includes(text));
+}
+
 function parse(args: readonly string[]) {
   return parseArgs({
     args: [...args],
@@ -24,8 +31,10 @@ function parse(args: readonly string[]) {
     options: {
       rounds: { type: 'string' },
       quick: { type: 'boolean', default: false },
-      only: { type: 'string', default: '' },
+      only: { type: 'string', multiple: true, default: [] },
       alone: { type: 'boolean', default: false },
+      // test/bench/start.sh acts on it.
+      'path-node': { type: 'boolean' },
     },
   });
 }
@@ -43,8 +52,8 @@ export function parseOptions(args: readonly string[]): Parsed | undefined {
     const rounds = values.rounds === undefined ? undefined : Number(values.rounds);
     if (suite === undefined || rest.length > 0) return undefined;
     if (rounds !== undefined && !(Number.isInteger(rounds) && rounds > 0)) return undefined;
-    const { quick, only, alone } = values;
-    return { suite, options: { rounds, quick, only, alone } };
+    const { quick, only: chosen, alone } = values;
+    return { suite, options: { rounds, quick, chosen, only: chosen[0] ?? '', alone } };
   } catch (error) {
     if (isUsageError(error)) return undefined;
     throw error;

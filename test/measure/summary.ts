@@ -22,3 +22,8 @@ export function summarize(values: readonly number[]): Summary | undefined {
   }
   return { count: sorted.length, min, median: (lower + upper) / 2, max };
 }
+
+/** NaN without values. */
+export function median(values: readonly number[]): number {
+  return summarize(values)?.median ?? Number.NaN;
+}

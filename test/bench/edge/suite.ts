@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { EdgeLab } from '../../e2e/edge/edge-lab.ts';
 import { labScript } from '../../e2e/support/lab-folder.ts';
 import { ratioAtMost, valueAtMost } from '../../measure/goal.ts';
-import type { BenchOptions } from '../../measure/options.ts';
+import { type BenchOptions, isChosen } from '../../measure/options.ts';
 import { type Metric, renderReport } from '../../measure/report.ts';
 import { SampleCollector } from '../../measure/sample-collector.ts';
 import { skipWithoutClients } from '../../support/current-clients.ts';
@@ -86,7 +86,7 @@ async function measureRoutes(
   results.add({ memory: proxyMB + growthMB, proxy: proxyMB, daemon: growthMB });
 }
 
-export async function runEdge({ quick, rounds, only, alone }: BenchOptions): Promise<boolean> {
+export async function runEdge({ quick, rounds, chosen, alone }: BenchOptions): Promise<boolean> {
   const sizes = { ...(quick ? brief : full), ...(rounds === undefined ? {} : { rounds }) };
   const [own, peer] = [new SampleCollector(), new SampleCollector()];
   const report = (): void => {
@@ -102,15 +102,15 @@ export async function runEdge({ quick, rounds, only, alone }: BenchOptions): Pro
   const release = downAtExit([{ downNow: () => spawnSync(labScript, ['down'], { env }) }], report);
   try {
     await lab.start();
-    if ('routes'.includes(only)) await pause(settleMs);
+    if (isChosen(chosen, 'routes')) await pause(settleMs);
     const { daemonMB } = memoryOf(lab, 'w1');
     const edge = { proxy: await startEdge(lab), results: own };
     const sides = [edge];
     if (skipWithoutClients) process.stdout.write(`no Traefik: ${skipWithoutClients}\n`);
     else if (!alone) sides.push({ proxy: await startTraefik(lab), results: peer });
-    if ('requests'.includes(only)) await measureRequests(lab, sides, sizes);
-    if ('updates'.includes(only)) await measureUpdates(lab, sides, sizes);
-    if ('routes'.includes(only)) await measureRoutes(lab, edge, sizes, daemonMB);
+    if (isChosen(chosen, 'requests')) await measureRequests(lab, sides, sizes);
+    if (isChosen(chosen, 'updates')) await measureUpdates(lab, sides, sizes);
+    if (isChosen(chosen, 'routes')) await measureRoutes(lab, edge, sizes, daemonMB);
     report();
     return true;
   } finally {

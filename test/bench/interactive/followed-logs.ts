@@ -18,7 +18,9 @@ import {
 } from './numbered-lines.ts';
 
 const service = { name: 'writers', replicas: 20, command: numberedWriter };
-/** The client reads for this many times `rateMs`, and then stalls for as long. */
+const sampleMs = 3_000;
+const sampleMsQuick = 1_000;
+/** The client reads for this many times `sampleMs`, and then stalls for as long. */
 const samples = 7;
 /** The writers' clock has steps of 10 ms. */
 const rateMin = 0.99 * linesPerSecond;
@@ -72,10 +74,10 @@ function slowestRate(before: Progress, after: Progress): number {
 }
 
 /** Waits for one phase. Returns the most memory that the manager used in it. */
-async function peakMb({ cluster, leader, rateMs }: Setting): Promise<number> {
+async function peakMb({ cluster, leader, quick }: Setting): Promise<number> {
   let peak = 0;
   for (let sample = 0; sample < samples; sample++) {
-    await pause(rateMs);
+    await pause(quick ? sampleMsQuick : sampleMs);
     peak = Math.max(peak, await cluster.memoryBytes(leader));
   }
   return peak / 1e6;

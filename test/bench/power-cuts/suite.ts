@@ -7,7 +7,7 @@ import { rmSync } from 'node:fs';
 import { messageOf } from '#lib/errors';
 import { Lab } from '../../e2e/support/lab.ts';
 import { labScript } from '../../e2e/support/lab-folder.ts';
-import type { BenchOptions } from '../../measure/options.ts';
+import { type BenchOptions, isChosen } from '../../measure/options.ts';
 import { obedient } from '../cluster/images.ts';
 import { serviceSpec } from '../cluster/swarm-api.ts';
 import { downAtExit } from '../shutdown.ts';
@@ -195,9 +195,9 @@ async function runSwarm(swarm: Swarm, cuts: number): Promise<boolean> {
   }
 }
 
-export async function runPowerCuts({ quick, rounds, only }: BenchOptions): Promise<boolean> {
+export async function runPowerCuts({ quick, rounds, chosen }: BenchOptions): Promise<boolean> {
   const results: boolean[] = [];
-  for (const swarm of swarms.filter(({ name }) => name.includes(only))) {
+  for (const swarm of swarms.filter(({ name }) => isChosen(chosen, name))) {
     results.push(await runSwarm(swarm, rounds ?? (quick ? 2 : cutsPerSwarm)));
   }
   return results.length > 0 && results.every(Boolean);

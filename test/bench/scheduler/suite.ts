@@ -12,7 +12,7 @@ import type { MemoryStore } from '#manager/store/store';
 import { createTestStore } from '#manager/store/testing/test-store';
 import { type Node, type Task, TaskState } from '#proto/gen/swarm';
 import { ratioAtMost } from '../../measure/goal.ts';
-import type { BenchOptions } from '../../measure/options.ts';
+import { type BenchOptions, isChosen } from '../../measure/options.ts';
 import { type Metric, renderReport } from '../../measure/report.ts';
 import { SampleCollector } from '../../measure/sample-collector.ts';
 import { makeNode, makeOneOff, makeReplica } from './cluster-model.ts';
@@ -113,7 +113,7 @@ async function withStore(load: Load): Promise<number> {
   return used;
 }
 
-export async function runScheduler({ quick, rounds, only }: BenchOptions): Promise<boolean> {
+export async function runScheduler({ quick, rounds, chosen }: BenchOptions): Promise<boolean> {
   const loads = {
     replicas: makeLoad(10_000, 100_000, makeReplica),
     oneOff: makeLoad(100_000, 1_000, makeOneOff),
@@ -121,7 +121,7 @@ export async function runScheduler({ quick, rounds, only }: BenchOptions): Promi
   const collector = new SampleCollector();
   for (let round = 0; round < (rounds ?? (quick ? 1 : roundsDefault)); round++) {
     for (const [name, load] of Object.entries(loads)) {
-      if (!name.includes(only)) continue;
+      if (!isChosen(chosen, name)) continue;
       collector.add({ [`${name}Plan`]: planOnly(load) });
       collector.add({ [`${name}Store`]: await withStore(load) });
     }

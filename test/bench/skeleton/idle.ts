@@ -1,13 +1,14 @@
 /** Measures what a cluster costs while nothing changes. */
 import { type Cluster, hostsOf } from '../cluster/cluster.ts';
 import { pause } from '../until.ts';
-import { type Measurement, secondsSince } from './measurement.ts';
+import { type Measurement, type Setting, secondsSince } from './measurement.ts';
 import { timeToRun } from './replicas.ts';
 
 const bytesPerMb = 1e6;
 /** Lets most of the background work after a start finish. */
-const calmMs = 10_000;
+export const idleCalmMs = 10_000;
 const idleMs = 20_000;
+const idleMsQuick = 10_000;
 
 async function largestManagerMb(cluster: Cluster): Promise<number> {
   const sizes = await Promise.all(cluster.managers.map((host) => cluster.memoryBytes(host)));
@@ -15,13 +16,15 @@ async function largestManagerMb(cluster: Cluster): Promise<number> {
 }
 
 /** Milliseconds per second that daemon, containerd and shims use on an average node and worker. */
-export async function idleCpu(cluster: Cluster): Promise<{ node: number; worker: number }> {
+export async function idleCpu({
+  cluster,
+  quick,
+}: Setting): Promise<{ node: number; worker: number }> {
   const meanMs = (hosts: readonly string[]): number =>
     hosts.reduce((sum, host) => sum + cluster.systemCpuMs(host), 0) / hosts.length;
-  await pause(calmMs);
   const began = performance.now();
   const [node, worker] = [meanMs(hostsOf(cluster)), meanMs(cluster.workers)];
-  await pause(idleMs);
+  await pause(quick ? idleMsQuick : idleMs);
   return {
     node: (meanMs(hostsOf(cluster)) - node) / secondsSince(began),
     worker: (meanMs(cluster.workers) - worker) / secondsSince(began),
@@ -30,17 +33,19 @@ export async function idleCpu(cluster: Cluster): Promise<{ node: number; worker:
 
 export const idle: Measurement = {
   name: 'idle, empty',
-  async run({ cluster }) {
-    const { node, worker } = await idleCpu(cluster);
+  prepare: async () => undefined,
+  async run(setting) {
+    const { cluster } = setting;
+    const { node, worker } = await idleCpu(setting);
     return { cpuIdle: node, cpuIdleWorker: worker, memoryIdle: await largestManagerMb(cluster) };
   },
 };
 
 export const idleWithTasks: Measurement = {
   name: 'idle with tasks',
+  prepare: (setting) => timeToRun(setting, { name: 'sleeping', replicas: 100 }),
   async run(setting) {
-    await timeToRun(setting, { name: 'sleeping', replicas: 100 });
-    const { node } = await idleCpu(setting.cluster);
+    const { node } = await idleCpu(setting);
     return { cpuIdle100: node, memory100: await largestManagerMb(setting.cluster) };
   },
 };

@@ -5,7 +5,7 @@ import { HttpClient } from '../http.ts';
 import { pause } from '../until.ts';
 import { type Measurement, type Setting, secondsSince, stepMs } from './measurement.ts';
 
-const retryMs = 20;
+const retryMs = 10;
 
 /** Sends writes to all survivors until one is accepted. */
 async function untilAccepted(cluster: Cluster, survivors: readonly string[]): Promise<void> {
@@ -35,14 +35,16 @@ async function secondsToWrite(
   lose: () => Promise<void>,
 ): Promise<number> {
   const survivors = cluster.managers.filter((host) => host !== leader);
-  const began = performance.now();
+  // The loss is the last step of `lose`; the steps before it run the lab's scripts.
   await lose();
+  const began = performance.now();
   await untilAccepted(cluster, survivors);
   return secondsSince(began);
 }
 
 export const leaderKilled: Measurement = {
   name: 'leader killed',
+  peerOnce: true,
   async run(setting) {
     const { cluster, leader } = setting;
     const leaderKilled = await secondsToWrite(setting, () => cluster.kill(leader));
@@ -53,6 +55,7 @@ export const leaderKilled: Measurement = {
 
 export const leaderCut: Measurement = {
   name: 'leader cut off',
+  peerOnce: true,
   async run(setting) {
     const { cluster, leader } = setting;
     const leaderCut = await secondsToWrite(setting, () => cluster.partition(leader));

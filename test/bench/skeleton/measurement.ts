@@ -8,14 +8,23 @@ export interface Setting {
   readonly leader: string;
   /** Connected to the leader's socket. */
   readonly client: HttpClient;
-  /** Duration of rate measurements. */
-  readonly rateMs: number;
+  /** Measures briefly, for a smoke test. */
+  readonly quick: boolean;
 }
+
+/** Values by metric id, see metrics.ts. */
+export type Values = Readonly<Record<string, number>>;
 
 export interface Measurement {
   readonly name: string;
-  /** Values by metric id, see metrics.ts. */
-  run(setting: Setting): Promise<Readonly<Record<string, number>>>;
+  /**
+   * Makes this a measurement that only watches: each cluster is prepared once, and then each round
+   * runs on all clusters at the same time.
+   */
+  prepare?(setting: Setting): Promise<unknown>;
+  /** Docker Swarm runs only one round, because it waits for long timers and no goal is a ratio. */
+  readonly peerOnce?: true;
+  run(setting: Setting): Promise<Values>;
 }
 
 /** A step that takes longer has failed; Docker Swarm never needs more. */

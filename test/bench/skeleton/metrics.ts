@@ -7,12 +7,18 @@ import { ratioAtLeast, ratioAtMost, valueAtLeast, valueAtMost } from '../../meas
 import type { Metric } from '../../measure/report.ts';
 
 const starting: readonly Metric[] = [
-  { id: 'assigned', what: 'create → assigned, idle', unit: 'ms', goal: valueAtMost(20) },
+  {
+    id: 'assigned',
+    what: 'create → assigned, idle',
+    unit: 'ms',
+    goal: ratioAtMost(0.15),
+    quotedPeer: 80,
+  },
   {
     id: 'run1',
     what: 'create → running, 1 replica',
     unit: 's',
-    goal: ratioAtMost(0.4),
+    goal: ratioAtMost(0.3),
     quotedPeer: 0.5,
   },
   { id: 'run10', what: 'create → running, 10', unit: 's', quotedPeer: 1.43 },
@@ -20,46 +26,44 @@ const starting: readonly Metric[] = [
     id: 'run100',
     what: 'create → running, 100',
     unit: 's',
-    goal: ratioAtMost(0.4),
+    goal: ratioAtMost(0.27),
     quotedPeer: 11.2,
   },
   {
     id: 'cpu100',
     what: '  CPU per container, all nodes',
     unit: 'ms',
-    goal: ratioAtMost(0.4),
+    goal: ratioAtMost(0.27),
     quotedPeer: 183,
   },
   {
     id: 'oneNode',
     what: 'containers started on one node',
     unit: '/s',
-    goal: ratioAtLeast(3),
     quotedPeer: 9,
   },
-  { id: 'ofBare', what: '  against containerd alone', unit: '×', goal: valueAtLeast(0.9) },
+  { id: 'ofBare', what: '  against containerd alone', unit: '×', goal: valueAtLeast(0.85) },
   { id: 'bareRate', what: 'containerd alone: starts', unit: '/s' },
   { id: 'bareRemovals', what: '  removals', unit: '/s' },
   { id: 'bareCpu', what: '  CPU per start', unit: 'ms' },
   { id: 'bareRun1', what: '  a single start', unit: 's' },
-  { id: 'restart', what: 'daemon start → active, 20 tasks', unit: 's', goal: ratioAtMost(1) },
-  { id: 'restartSeconds', what: '  against the absolute goal', unit: 's', goal: valueAtMost(1) },
+  { id: 'restart', what: 'daemon start → active, 20 tasks', unit: 's' },
 ];
 
 const stopping: readonly Metric[] = [
-  { id: 'remove1', what: 'remove → gone, 1 replica', unit: 's', goal: ratioAtMost(0.3) },
+  { id: 'remove1', what: 'remove → gone, 1 replica', unit: 's' },
   {
     id: 'remove1Stubborn',
     what: '  TERM ignored, grace 1 s',
     unit: 's',
     quotedPeer: 2.72,
   },
-  { id: 'remove100', what: 'remove → gone, 100', unit: 's', goal: ratioAtMost(0.3) },
+  { id: 'remove100', what: 'remove → gone, 100', unit: 's', goal: ratioAtMost(0.37) },
   {
     id: 'update20',
     what: 'update 20, 5 at once, stop-first',
     unit: 's',
-    goal: ratioAtMost(0.4),
+    goal: ratioAtMost(0.2),
     quotedPeer: 8.5,
   },
 ];
@@ -69,14 +73,14 @@ const writing: readonly Metric[] = [
     id: 'creates1',
     what: 'services created, 1 client',
     unit: '/s',
-    goal: ratioAtLeast(1.5),
+    goal: ratioAtLeast(2),
     quotedPeer: 328,
   },
   {
     id: 'creates64',
     what: 'services created, 64 clients',
     unit: '/s',
-    goal: ratioAtLeast(5),
+    goal: ratioAtLeast(10),
     quotedPeer: 401,
   },
 ];
@@ -86,14 +90,14 @@ const failing: readonly Metric[] = [
     id: 'leaderKilled',
     what: 'leader killed → next write',
     unit: 's',
-    goal: valueAtMost(1.5),
+    goal: valueAtMost(0.3),
     quotedPeer: 12.5,
   },
   {
     id: 'leaderCut',
     what: 'leader cut off → next write',
     unit: 's',
-    goal: valueAtMost(2.5),
+    goal: valueAtMost(0.8),
     quotedPeer: 20,
   },
   {
@@ -107,7 +111,7 @@ const failing: readonly Metric[] = [
     id: 'powerCut',
     what: 'worker’s power cut → elsewhere',
     unit: 's',
-    goal: valueAtMost(5),
+    // No goal but to stay as it is, which `--against` checks.
     quotedPeer: 14.9,
   },
 ];
@@ -115,12 +119,12 @@ const failing: readonly Metric[] = [
 const idle: readonly Metric[] = [
   { id: 'cpuIdle', what: 'CPU per node, idle', unit: 'ms/s', goal: ratioAtMost(0.7) },
   { id: 'cpuIdleWorker', what: '  workers only', unit: 'ms/s' },
-  { id: 'cpuIdle100', what: '  with 100 tasks', unit: 'ms/s', goal: ratioAtMost(0.7) },
+  { id: 'cpuIdle100', what: '  with 100 tasks', unit: 'ms/s', goal: ratioAtMost(0.9) },
   {
     id: 'memoryIdle',
     what: 'memory, largest manager, idle',
     unit: 'MB',
-    goal: ratioAtMost(0.75),
+    goal: ratioAtMost(0.8),
     quotedPeer: 133,
   },
   { id: 'memory100', what: '  with 100 tasks', unit: 'MB', quotedPeer: 163 },

@@ -1,8 +1,8 @@
 /** Measures time and CPU to start the replicas of a service, and the time to remove them. */
 
 import type { TaskJson } from '#services/api-types/cluster';
+import { median } from '../../measure/summary.ts';
 import { shoalTitle } from '../cluster/clusters.ts';
-import { stubborn } from '../cluster/images.ts';
 import {
   containersOf,
   createService,
@@ -15,14 +15,17 @@ import { BareRuntime } from './bare-runtime.ts';
 import { type Measurement, type Setting, secondsSince, stepMs } from './measurement.ts';
 
 /** Polling many tasks is expensive and would slow the cluster down, so it happens less often. */
-const pollFewMs = 10;
-const pollManyMs = 50;
-const fewReplicas = 10;
+const pollOneMs = 10;
+const pollManyMs = 100;
+const pollSomeMs = 25;
+const someReplicas = 20;
+const bareSingles = 3;
 /** containerd collects the garbage of a removal a little later. */
 export const cleanupMs = 500;
 
 function pollMs(replicas: number): number {
-  return replicas <= fewReplicas ? pollFewMs : pollManyMs;
+  if (replicas === 1) return pollOneMs;
+  return replicas <= someReplicas ? pollSomeMs : pollManyMs;
 }
 
 /** Waits until exactly `replicas` tasks are desired, and all of them run and satisfy `counts`. */
@@ -64,18 +67,6 @@ export async function timeToRemove(
   return secondsSince(began);
 }
 
-export const oneReplica: Measurement = {
-  name: '1 replica',
-  async run(setting) {
-    const init = { name: 'one', replicas: 1 };
-    const run1 = await timeToRun(setting, init);
-    const remove1 = await timeToRemove(setting, init);
-    const init2 = { name: 'stubborn', replicas: 1, command: stubborn };
-    await timeToRun(setting, init2);
-    return { run1, remove1, remove1Stubborn: await timeToRemove(setting, init2) };
-  },
-};
-
 export const tenReplicas: Measurement = {
   name: '10 replicas',
   run: async (setting) => ({ run10: await timeToRun(setting, { name: 'ten', replicas: 10 }) }),
@@ -105,7 +96,9 @@ export const oneNode: Measurement = {
     try {
       await timeToRemove(setting, init);
       const many = await measureBare(setting, runtime, init.replicas);
-      const one = await measureBare(setting, runtime, 1);
+      const singles: number[] = [];
+      while (singles.length < bareSingles)
+        singles.push((await measureBare(setting, runtime, 1)).startSeconds);
       const bareRate = init.replicas / many.startSeconds;
       return {
         oneNode: rate,
@@ -113,7 +106,7 @@ export const oneNode: Measurement = {
         ofBare: rate / bareRate,
         bareCpu: many.cpuMs / init.replicas,
         bareRemovals: init.replicas / many.removeSeconds,
-        bareRun1: one.startSeconds,
+        bareRun1: median(singles),
       };
     } finally {
       runtime.close();
@@ -131,21 +124,3 @@ async function measureBare({ cluster }: Setting, runtime: BareRuntime, count: nu
   await runtime.removeAll();
   return { startSeconds, cpuMs, removeSeconds: secondsSince(began) - startSeconds };
 }
-
-/** States of tasks without a node. */
-const unassigned = new Set(['new', 'allocated', 'pending']);
-
-export const assignment: Measurement = {
-  name: 'assignment',
-  async run({ client }) {
-    const init = { name: 'assigned', replicas: 1 };
-    const began = performance.now();
-    await createService(client, init);
-    const waiting = { what: 'the task is assigned', deadlineMs: stepMs, periodMs: 0 };
-    await until(waiting, async () => {
-      const [task] = await wantedTasks(client, init.name);
-      return task !== undefined && !unassigned.has(task.Status.State) ? true : undefined;
-    });
-    return { assigned: performance.now() - began };
-  },
-};

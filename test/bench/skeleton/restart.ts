@@ -15,12 +15,12 @@ export const restart: Measurement = {
     const client = new HttpClient(cluster.socket(on));
     await cluster.start(on);
     const began = performance.now();
-    await until({ what: `${on} is active`, deadlineMs: stepMs, periodMs: 50 }, async () => {
+    await until({ what: `${on} is active`, deadlineMs: stepMs, periodMs: 20 }, async () => {
       const { Swarm } = await client.must<InfoJson>('GET', '/info');
       return Swarm.LocalNodeState === 'active' ? true : undefined;
     });
     const ended = performance.now();
     const seconds = (ended - Math.min(began, await cluster.startedAtMs(on))) / 1000;
-    return { restart: seconds, restartSeconds: seconds };
+    return { restart: seconds };
   },
 };

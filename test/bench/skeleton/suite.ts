@@ -4,9 +4,10 @@ import { idle, idleWithTasks } from './idle.ts';
 import { leaderCut, leaderKilled } from './leader-loss.ts';
 import type { Measurement } from './measurement.ts';
 import { metrics } from './metrics.ts';
-import { assignment, hundredReplicas, oneNode, oneReplica, tenReplicas } from './replicas.ts';
+import { hundredReplicas, oneNode, tenReplicas } from './replicas.ts';
 import { restart } from './restart.ts';
 import { runRounds } from './rounds.ts';
+import { singleStarts } from './single-starts.ts';
 import { rollingUpdate } from './update.ts';
 import { powerCut, workerKilled } from './worker-loss.ts';
 import { writes } from './writes.ts';
@@ -17,8 +18,7 @@ import { writes } from './writes.ts';
  */
 const measurements: readonly Measurement[] = [
   idle,
-  assignment,
-  oneReplica,
+  singleStarts,
   tenReplicas,
   hundredReplicas,
   oneNode,

@@ -6,6 +6,8 @@ import { HttpClient } from '../http.ts';
 import { type Measurement, type Setting, secondsSince } from './measurement.ts';
 
 const clientsMany = 64;
+const rateMsDefault = 3_000;
+const rateMsQuick = 1_000;
 
 interface Burst {
   readonly created: number;
@@ -13,11 +15,12 @@ interface Burst {
 }
 
 async function createFor(
-  { cluster, leader, rateMs }: Setting,
+  { cluster, leader, quick }: Setting,
   clients: number,
   prefix: string,
 ): Promise<Burst> {
   const http = new HttpClient(cluster.socket(leader), clients);
+  const rateMs = quick ? rateMsQuick : rateMsDefault;
   const began = performance.now();
   let created = 0;
   const create = async (client: number): Promise<void> => {

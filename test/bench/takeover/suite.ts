@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { DockerLab } from '../../e2e/support/docker-lab.ts';
 import { labScript } from '../../e2e/support/lab-folder.ts';
 import { valueAtMost } from '../../measure/goal.ts';
-import type { BenchOptions } from '../../measure/options.ts';
+import { type BenchOptions, isChosen } from '../../measure/options.ts';
 import { type Metric, renderReport } from '../../measure/report.ts';
 import { SampleCollector } from '../../measure/sample-collector.ts';
 import { downAtExit } from '../shutdown.ts';
@@ -50,7 +50,7 @@ async function measureMoves(lab: DockerLab, rounds: number, own: SampleCollector
 }
 
 export async function runTakeover(options: BenchOptions): Promise<boolean> {
-  const { quick, rounds = quick ? 1 : roundsDefault, only } = options;
+  const { quick, rounds = quick ? 1 : roundsDefault, chosen } = options;
   const own = new SampleCollector();
   const report = (): void => {
     const table = renderReport({ metrics, own: { title: 'Shoal', samples: own.samples } });
@@ -60,8 +60,8 @@ export async function runTakeover(options: BenchOptions): Promise<boolean> {
   const env = { ...process.env, ...lab.environment };
   const release = downAtExit([{ downNow: () => spawnSync(labScript, ['down'], { env }) }], report);
   try {
-    if ('check'.includes(only)) await measureCheck(lab.directory, rounds, own);
-    if ('move'.includes(only)) await measureMoves(lab, rounds, own);
+    if (isChosen(chosen, 'check')) await measureCheck(lab.directory, rounds, own);
+    if (isChosen(chosen, 'move')) await measureMoves(lab, rounds, own);
     report();
     return true;
   } finally {

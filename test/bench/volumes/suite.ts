@@ -9,7 +9,7 @@ import { directPort } from '#machine/volumes/copy/direct-links';
 import { EdgeLab } from '../../e2e/edge/edge-lab.ts';
 import { labScript } from '../../e2e/support/lab-folder.ts';
 import { ratioAtMost, valueAtMost } from '../../measure/goal.ts';
-import type { BenchOptions } from '../../measure/options.ts';
+import { type BenchOptions, isChosen } from '../../measure/options.ts';
 import { type Metric, renderReport } from '../../measure/report.ts';
 import { SampleCollector } from '../../measure/sample-collector.ts';
 import { cpuMsOf, daemonBytes, labCpuFolder, watchDaemonBytes } from '../cluster/accounting.ts';
@@ -111,7 +111,7 @@ async function measureRelay(bench: Bench): Promise<void> {
   bench.own.add({ relayed: time, leader: growth() / megabyte });
 }
 
-async function measure(bench: Bench, sizes: Sizes, { alone, only }: BenchOptions): Promise<void> {
+async function measure(bench: Bench, sizes: Sizes, { alone, chosen }: BenchOptions): Promise<void> {
   const { lab, workload, own } = bench;
   if (skipWithoutSshd) process.stdout.write(`no rsync over ssh: ${skipWithoutSshd}\n`);
   const rsync = alone || skipWithoutSshd ? undefined : new PlainRsync(lab);
@@ -123,12 +123,12 @@ async function measure(bench: Bench, sizes: Sizes, { alone, only }: BenchOptions
   const { peakMB: few } = await move(bench);
   own.add({ few });
   await workload.growTo(sizes.files);
-  for (let round = 0; round < sizes.rounds && 'direct'.includes(only); round++) {
+  for (let round = 0; round < sizes.rounds && isChosen(chosen, 'direct'); round++) {
     if (rsync !== undefined) await measureRsync(bench, rsync);
     const { peakMB, ...timing } = await move(bench);
     own.add({ ...timing, unencrypted: timing.time, many: peakMB, growth: peakMB - few });
   }
-  if ('relayed'.includes(only)) await measureRelay(bench);
+  if (isChosen(chosen, 'relayed')) await measureRelay(bench);
 }
 
 export async function runVolumes(options: BenchOptions): Promise<boolean> {
