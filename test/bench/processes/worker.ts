@@ -11,14 +11,11 @@ import type { Call, Methods, Reply } from './methods.ts';
 /** Longer than any call takes, even on a busy machine. */
 const callMs = 120_000;
 const settings = join(import.meta.dirname, '../../../infra/commands/settings.sh');
-const printFlags = '. "$0"; echo $NODE_MEMORY_FLAG $(compiler_flags "$1")';
+const printFlags = '. "$0"; echo $NODE_MEMORY_FLAG';
 /** The flags of Node.js with which shoald runs. */
-export const daemonFlags = String(
-  execFileSync('sh', ['-c', printFlags, settings, process.execPath]),
-)
+export const daemonFlags = String(execFileSync('sh', ['-c', printFlags, settings]))
   .trim()
   .split(' ');
-const memoryFlags = daemonFlags.slice(0, 1);
 const mallocArenas = '2';
 
 interface Waiting {
@@ -33,7 +30,7 @@ export interface WorkerOptions {
   readonly script: string;
   /** Path of the network namespace; by default that of the suite. */
   readonly netns?: string;
-  /** For a process that only makes load: optimizing its code late would slow what it measures. */
+  /** Has no effect. */
   readonly isLoad?: boolean;
 }
 
@@ -43,14 +40,13 @@ export class Worker<O extends Methods<O>> {
   readonly #waiting = new Map<number, Waiting>();
   #calls = 0;
 
-  constructor({ title, script, netns, isLoad = false }: WorkerOptions, children: Children) {
+  constructor({ title, script, netns }: WorkerOptions, children: Children) {
     this.title = title;
-    const flags = isLoad ? memoryFlags : daemonFlags;
     // `nsenter` replaces itself by the program, so IPC channel and PID belong to the worker.
     const start =
       netns === undefined
-        ? { execArgv: flags }
-        : { execPath: 'nsenter', execArgv: [`--net=${netns}`, process.execPath, ...flags] };
+        ? { execArgv: daemonFlags }
+        : { execPath: 'nsenter', execArgv: [`--net=${netns}`, process.execPath, ...daemonFlags] };
     this.#child = fork(bundleOf(script), {
       ...start,
       env: { ...process.env, MALLOC_ARENA_MAX: mallocArenas },
