@@ -14,7 +14,7 @@ export interface PollSchedule {
 /** A sample that ends at its first poll is the new fastest one, so the next poll comes earlier. */
 const firstShare = 0.7;
 const periodShare = 0.03;
-/** Timers are no finer. */
+/** The resolution of timers. */
 const periodMsMin = 1;
 const periodMsUnknown = 5;
 
