@@ -11,6 +11,7 @@ import {
   type Service,
   type ServiceSpec,
 } from '#proto/gen/swarm';
+import { portsOf } from '#proto/model/mesh/service-ports';
 import { tunnelPortsOf } from '#proto/model/mesh/tunnel-ports';
 
 /** Throws `failed_precondition` with the port and the service that uses it. */
@@ -18,7 +19,8 @@ export function refusePortConflicts(view: ReadTx, serviceId: string, spec: Servi
   const requested = (spec.endpoint?.ports ?? []).filter(({ publishedPort }) => publishedPort !== 0);
   if (requested.length === 0) return;
   const numbers = new Set(requested.map(({ publishedPort }) => publishedPort));
-  for (const service of view.service.all()) {
+  const rivals = new Set([...numbers].flatMap((port) => view.service.where('port', String(port))));
+  for (const service of rivals) {
     if (service.id === serviceId) continue;
     for (const taken of portsOf(service)) {
       if (!numbers.has(taken.publishedPort)) continue;
@@ -45,12 +47,6 @@ export function refuseTunnelPorts(view: ReadTx, spec: ServiceSpec): void {
     `port '${port.publishedPort}/udp' cannot be published: nodes use it for their containers' ` +
       'packets; publish another one',
   );
-}
-
-/** Both the requested ports and the allocated ones. */
-export function portsOf({ spec, endpoint }: Service): readonly PortConfig[] {
-  const ports = [...(spec?.endpoint?.ports ?? []), ...(endpoint?.ports ?? [])];
-  return ports.filter(({ publishedPort }) => publishedPort !== 0);
 }
 
 export function areInConflict(left: PortConfig, right: PortConfig): boolean {

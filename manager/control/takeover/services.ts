@@ -11,11 +11,12 @@ import {
   type ServiceSpec,
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { portsOf } from '#proto/model/mesh/service-ports';
 import { isMesh } from '#proto/model/network';
 import { replicasOf } from '#proto/model/spec-defaults';
 import { isReleasedIn, referencesOf } from '#proto/model/takeover';
 import { validateServiceSpec } from '#proto/model/validate/service';
-import { areInConflict, portsOf, refuseTunnelPorts } from '../service/ports.ts';
+import { areInConflict, refuseTunnelPorts } from '../service/ports.ts';
 import { nameOf, refusal } from './refusals.ts';
 import { followsDocker, type Scope } from './scope.ts';
 
