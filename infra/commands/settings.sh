@@ -9,12 +9,3 @@ MALLOC_ARENAS=2
 # Disk and TLS work share these threads; with the default of four, slow fsyncs delay everything
 # else.
 NODE_THREADS=8
-
-# Prints the flags that let the node $1 optimize the code of shoald later. shoald runs much code a
-# few times each, and Node.js 20 spends 11 ms on compiling it for each container start. A higher
-# budget leaves the code of writes unoptimized for too long. Later releases have no such flag.
-compiler_flags() {
-  case $("$1" --version) in
-    v20.*) echo --interrupt-budget=500000 ;;
-  esac
-}

@@ -31,6 +31,4 @@ if [ -r "$SSL_CERT_FILE" ]; then
 else
   set -- "$program" "$@"
 fi
-# shellcheck disable=SC2046 # each word is a flag
-case $program in */daemon/main.js) set -- $(compiler_flags "$SHOAL_NODE") "$@" ;; esac
 exec "$SHOAL_NODE" "$NODE_MEMORY_FLAG" "$@"
