@@ -1,4 +1,5 @@
 /** Applies a message of the leader's stream to the network tables of a node. Pure. */
+import { ShoalError } from '#lib/errors';
 import type {
   NetworkTable,
   TableChange,
@@ -6,7 +7,9 @@ import type {
   TableNode,
   TablesMessage,
 } from '#proto/gen/shoal';
-import { changeTable, findEndpoint, findNode } from '#proto/model/table-rows';
+import { deepEqual } from '#proto/model/equal';
+import { changeOfPatch } from '#proto/model/table-digests';
+import { changeTable, findEndpoint, findNode, headOfTable } from '#proto/model/table-rows';
 
 export type Tables = ReadonlyMap<string, NetworkTable>;
 
@@ -14,6 +17,35 @@ export type Applied =
   | { readonly kind: 'applied'; readonly tables: Tables; readonly changed: readonly string[] }
   /** The change is based on a version that the node does not have, so it needs the whole table. */
   | { readonly kind: 'gap'; readonly reason: string };
+
+/**
+ * Turns patches into changes, or into whole tables if the head differs. A patch does not name the
+ * version that it applies to, so the journal could not replay it.
+ */
+export function withoutPatches(known: Tables, message: TablesMessage): TablesMessage {
+  if (message.patches.length === 0) return message;
+  const tables: NetworkTable[] = [];
+  const changes: TableChange[] = [];
+  for (const { table, ...patch } of message.patches) {
+    const before = table && known.get(table.networkId);
+    if (table === undefined || before === undefined) {
+      throw new ShoalError('data_loss', 'the manager sent a patch for an unknown network table');
+    }
+    const change = changeOfPatch(before, table, patch);
+    if (deepEqual(headOfTable(before), headOfTable(table))) {
+      changes.push(change);
+    } else {
+      const { nodes, endpoints, services } = changeTable(before, change);
+      tables.push({ ...table, nodes, endpoints, services });
+    }
+  }
+  return {
+    ...message,
+    tables: [...tables, ...message.tables],
+    changes: [...changes, ...message.changes],
+    patches: [],
+  };
+}
 
 export function applyMessage(before: Tables, message: TablesMessage): Applied {
   const tables = new Map(before);

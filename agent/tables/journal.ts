@@ -1,12 +1,13 @@
 /**
  * The messages since the tables were last saved, each written before it takes effect. An agent that
  * is killed at any moment thus restarts with tables at least as new as the state of the kernel, and
- * reverts none of it. The file is not synced, because a power failure also clears the kernel.
+ * reverts none of it. A message is not synced at once, because a power failure also clears the
+ * kernel.
  */
 
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { type Disk, type DiskFile, ownerOnly } from '#lib/disk/disk';
+import type { Disk, DiskFile } from '#lib/disk/disk';
 import { withPath } from '#lib/disk/problem';
 import { unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
@@ -21,6 +22,7 @@ export class TablesJournal {
   #file: DiskFile | undefined;
   /** The size of the open file, without a message that was not written completely. */
   #bytes = 0;
+  #isNameSynced = false;
   /** The last operation; the next one waits for it. */
   readonly #turns = new Limiter(1);
 
@@ -48,6 +50,16 @@ export class TablesJournal {
     });
   }
 
+  /** Makes the messages so far survive a power failure. */
+  sync(): Promise<void> {
+    return this.#turns.run(async () => {
+      if (this.#file === undefined) return;
+      await this.#file.sync();
+      if (!this.#isNameSynced) await this.#disk.syncDirectory(dirname(this.#path));
+      this.#isNameSynced = true;
+    });
+  }
+
   /** Call before saving the tables. The messages that they include move to another file. */
   rotate(): Promise<void> {
     return this.#turns.run(async () => {
@@ -68,7 +80,7 @@ export class TablesJournal {
   }
 
   async #open(): Promise<DiskFile> {
-    await this.#disk.makeDirectory(dirname(this.#path), ownerOnly.directory);
+    await this.#disk.makeDurableDirectory(dirname(this.#path));
     const file = await this.#disk.open(this.#path, 'write');
     try {
       // A power failure may leave an incomplete message, which would hide all later ones.
@@ -80,6 +92,7 @@ export class TablesJournal {
       throw error;
     }
     this.#file = file;
+    this.#isNameSynced = false;
     return file;
   }
 

@@ -12,6 +12,7 @@ import {
   createTableEndpoint,
   EndpointState,
 } from '#proto/gen/shoal';
+import { loadTables } from './table-file.ts';
 import { NodeTables } from './tables.ts';
 import { FakeTables } from './testing/fake-tables.ts';
 
@@ -229,6 +230,39 @@ test('node tables: killed before the tables are saved → restored from the jour
     assert.equal(again.table('n1')?.version, 2);
     await again.stop();
     assert.deepEqual(await bench.disk.mount().list('/data/network'), ['tables.json']);
+  }));
+
+test('node tables: changes of a large table → only the journal grows, until it is as large', () =>
+  withBench(async (bench) => {
+    const { manager, tables, clock } = bench;
+    const saved = async (): Promise<number | undefined> =>
+      (await loadTables(bench.disk.mount(), '/data/network/tables.json', nullLogger)).get('n1')
+        ?.version;
+    const endpoints = Array.from({ length: 40 }, (_, at) =>
+      createTableEndpoint({ taskId: `t${at}` }),
+    );
+    await bench.until('opened', () => manager.streams.length === 1);
+    manager.pushTables({ ...table, endpoints });
+    await bench.until('heard', () => tables.isConnected);
+    await clock.advanceAsync(5_000);
+    for (let version = 1; version <= 20; version++) {
+      assert.equal(await saved(), 1);
+      const setEndpoints = [createTableEndpoint({ taskId: 't0', slot: version })];
+      manager.push({ changes: [{ ...next(version), setEndpoints }] });
+      await bench.until('heard', () => tables.table('n1')?.version === version + 1);
+      await clock.advanceAsync(5_000);
+    }
+    assert.equal(await saved(), 21);
+    manager.push({ changes: [{ ...next(21), removedEndpoints: ['t1'] }] });
+    await bench.until('heard', () => tables.table('n1')?.version === 22);
+    await clock.advanceAsync(5_000);
+    const expected = tables.table('n1');
+    bench.disk.powerCut(seededRandom(2));
+    bench.leader = undefined;
+    const again = bench.make();
+    await again.start();
+    assert.deepEqual(again.table('n1'), expected, 'the journal survives a power cut');
+    await again.stop();
   }));
 
 test('node tables: a task is not healthy after a reboot → no connections here, managers are told', () =>

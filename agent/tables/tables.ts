@@ -20,8 +20,10 @@ import type {
   WatchTablesRequest,
 } from '#proto/gen/shoal';
 import { createReportTablesRequest, EndpointState } from '#proto/gen/shoal';
+import { digestsOf } from '#proto/model/table-digests';
+import { findEndpoint, rowsOfChange, rowsOfTable } from '#proto/model/table-rows';
 import type { Tables } from './apply.ts';
-import { applyMessage, replay } from './apply.ts';
+import { applyMessage, replay, withoutPatches } from './apply.ts';
 import { TablesJournal } from './journal.ts';
 import { ReportSender } from './report-sender.ts';
 import { loadTables, saveTables } from './table-file.ts';
@@ -29,7 +31,7 @@ import { UnhealthyTasks } from './unhealthy-tasks.ts';
 
 /** Changes in quick succession share one report. */
 const reportDelayMs = 50;
-/** The journal has what the file lacks. It is not synced, so a power failure may lose this much. */
+/** The journal is synced, or the tables are saved, this long after a change. */
 const saveDelayMs = 2_000;
 /** Short, because the leader answers a report from memory. */
 const reportDeadlineMs = 5_000;
@@ -56,7 +58,7 @@ export interface NodeTablesDeps {
   /** The leader's address; undefined without a session. */
   leader(): string | undefined;
   /** What the node tells the leader when it opens the stream. */
-  describe(): Omit<WatchTablesRequest, 'known'>;
+  describe(): Omit<WatchTablesRequest, 'known' | 'digests'>;
   /** What the kernel has applied; called for each report. */
   report(): NetworkReport;
   /** Compares the kernel with the tables now; `report` has the result afterwards. */
@@ -83,6 +85,11 @@ export class NodeTables implements TableSource {
   #verified = 0;
   /** Initially equal to `#tables`: a stop before the start must not save empty tables. */
   #saved: Tables | undefined = this.#tables;
+  /**
+   * The size of the journal, in messages and rows. The tables are saved when it reaches their own
+   * size, so that a change costs the same in any table. Infinite if they must be saved in any case.
+   */
+  #journalSize = 0;
   /** Tasks to which no node sends new connections any more. */
   readonly #drained = new Set<string>();
 
@@ -115,7 +122,7 @@ export class NodeTables implements TableSource {
     this.#watching.start();
     this.#reporting.start();
     this.#saving.start();
-    if (since.length > 0) this.#saving.wake();
+    if (since.length > 0) this.#requireSave();
   }
 
   async stop(): Promise<void> {
@@ -160,8 +167,8 @@ export class NodeTables implements TableSource {
    */
   setHealthy(taskId: string, isHealthy: boolean): void {
     if (!this.#unhealthy.set(taskId, isHealthy)) return;
-    const affected = [...this.#tables.values()].filter(({ endpoints }) =>
-      endpoints.some((endpoint) => endpoint.taskId === taskId),
+    const affected = [...this.#tables.values()].filter(
+      (table) => findEndpoint(table, taskId) !== undefined,
     );
     this.#notify(affected.map(({ networkId }) => networkId));
     this.reportChanged();
@@ -189,8 +196,12 @@ export class NodeTables implements TableSource {
     const signal = AbortSignal.any([stop, this.#endStream.signal]);
     const client = this.#deps.connect(leader);
     try {
-      const request = { ...this.#deps.describe(), known: [...this.#tables.keys()] };
-      for await (const message of client.watch(request, { signal })) {
+      const digests = Object.fromEntries(
+        [...this.#tables].map(([id, each]) => [id, digestsOf(each)]),
+      );
+      const request = { ...this.#deps.describe(), known: [...this.#tables.keys()], digests };
+      for await (const received of client.watch(request, { signal })) {
+        const message = withoutPatches(this.#tables, received);
         await this.#writeJournal(message);
         this.#apply(message);
         if (this.#reports !== undefined) continue;
@@ -214,6 +225,7 @@ export class NodeTables implements TableSource {
       await this.#journal.append(message);
       this.#isJournalFailing = false;
     } catch (error) {
+      this.#requireSave();
       if (this.#isJournalFailing) return;
       this.#isJournalFailing = true;
       this.#deps.log.error('the journal of the network tables was not written', {
@@ -225,25 +237,30 @@ export class NodeTables implements TableSource {
   #apply(message: TablesMessage): void {
     const result = applyMessage(this.#tables, message);
     if (result.kind === 'gap') throw new ShoalError('data_loss', result.reason);
-    this.#forgetResumed(result.tables, result.changed);
+    this.#forgetResumed(message);
     for (const taskId of message.drained) this.#drained.add(taskId);
     for (const taskId of this.#drained) {
       if (this.#drained.size <= drainedMax) break;
       this.#drained.delete(taskId);
     }
     this.#tables = result.tables;
+    this.#journalSize += message.changes.reduce((sum, change) => sum + rowsOfChange(change), 1);
+    // A replay skips a whole table with a lower version, as a cluster restored from a backup sends.
+    if (message.tables.length + message.gone.length > 0) this.#requireSave();
     if (result.changed.length > 0) this.#saving.wake();
     if (result.changed.length > 0 || message.drained.length > 0) this.#notify(result.changed);
     if (message.verify > 0) void this.#verifyForOlderLeader(message.verify);
   }
 
   /** The tasks of a node drain while it is down. If they serve again, they must drain again. */
-  #forgetResumed(tables: Tables, networkIds: readonly string[]): void {
+  #forgetResumed({ tables, changes }: TablesMessage): void {
     if (this.#drained.size === 0) return;
-    for (const id of networkIds) {
-      for (const { taskId, state } of tables.get(id)?.endpoints ?? []) {
-        if (state !== EndpointState.ENDPOINT_DRAINING) this.#drained.delete(taskId);
-      }
+    const rows = [
+      ...tables.map((each) => each.endpoints),
+      ...changes.map((each) => each.setEndpoints),
+    ];
+    for (const { taskId, state } of rows.flat()) {
+      if (state !== EndpointState.ENDPOINT_DRAINING) this.#drained.delete(taskId);
     }
   }
 
@@ -281,8 +298,14 @@ export class NodeTables implements TableSource {
     return clock.now() + idlePeriodMs;
   }
 
+  #requireSave(): void {
+    this.#journalSize = Number.POSITIVE_INFINITY;
+    this.#saving.wake();
+  }
+
   async #saveNow(): Promise<void> {
     await this.#journal.rotate();
+    this.#journalSize = 0;
     // Read after the rotation, so that the tables include every rotated message.
     const tables = this.#tables;
     await saveTables(this.#deps.disk, this.#path, tables);
@@ -294,8 +317,10 @@ export class NodeTables implements TableSource {
     await pause(this.#deps.clock, saveDelayMs, signal);
     if (this.#tables !== this.#saved) {
       try {
-        await this.#saveNow();
+        const rows = [...this.#tables.values()].reduce((sum, each) => sum + rowsOfTable(each), 0);
+        await (this.#journalSize < rows ? this.#journal.sync() : this.#saveNow());
       } catch (error) {
+        this.#requireSave();
         throw new ShoalError('unavailable', `network tables not saved: ${explain(error)}`, {
           cause: error,
         });

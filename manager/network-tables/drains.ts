@@ -13,7 +13,6 @@ interface Drain {
   readonly dueAtMs: number;
   /** Until when it waits for requests in flight. */
   requestsDueAtMs: number;
-  isDone: boolean;
 }
 
 export interface DrainProgress {
@@ -25,7 +24,11 @@ export interface DrainProgress {
 
 export class Drains {
   readonly #deadlineMs: number;
+  /** These two are by task id. */
   readonly #drains = new Map<string, Drain>();
+  readonly #waiting = new Map<string, Drain>();
+  /** The tasks whose drains are complete, by node id. */
+  readonly #done = new Map<string, Set<string>>();
 
   constructor(deadlineMs: number) {
     this.#deadlineMs = deadlineMs;
@@ -39,7 +42,7 @@ export class Drains {
     const known = this.#drains.get(taskId);
     if (version === undefined) {
       known?.requiredVersions.delete(networkId);
-      if (known?.requiredVersions.size === 0) this.#drains.delete(taskId);
+      if (known?.requiredVersions.size === 0) this.#remove(taskId, known);
       return;
     }
     const drain = known ?? {
@@ -47,29 +50,42 @@ export class Drains {
       requiredVersions: new Map<string, number>(),
       dueAtMs: nowMs + this.#deadlineMs,
       requestsDueAtMs: nowMs,
-      isDone: false,
     };
     drain.requestsDueAtMs = Math.max(drain.requestsDueAtMs, nowMs + requestsMs);
     drain.requiredVersions.set(networkId, version);
     this.#drains.set(taskId, drain);
+    if (known === undefined) this.#waiting.set(taskId, drain);
+  }
+
+  #remove(taskId: string, { nodeId }: Drain): void {
+    this.#drains.delete(taskId);
+    this.#waiting.delete(taskId);
+    const done = this.#done.get(nodeId);
+    done?.delete(taskId);
+    if (done?.size === 0) this.#done.delete(nodeId);
   }
 
   /** Finds the drains that have completed since the last call, and returns their backends' nodes. */
   complete({ isAppliedByAll, isBusy }: DrainProgress, nowMs: number): Set<string> {
     // The oldest drains come first, so one answer usually holds for all others of the network.
     const lacking = new Map<string, number>();
+    const applied = new Map<string, number>();
     const isApplied = ([networkId, version]: [string, number]): boolean => {
       if (version >= (lacking.get(networkId) ?? Number.POSITIVE_INFINITY)) return false;
-      if (isAppliedByAll(networkId, version)) return true;
+      if (version <= (applied.get(networkId) ?? 0)) return true;
+      if (isAppliedByAll(networkId, version)) {
+        applied.set(networkId, version);
+        return true;
+      }
       lacking.set(networkId, version);
       return false;
     };
     const nodes = new Set<string>();
-    for (const [taskId, drain] of this.#drains) {
-      if (drain.isDone) continue;
+    for (const [taskId, drain] of this.#waiting) {
       if (drain.dueAtMs > nowMs && ![...drain.requiredVersions].every(isApplied)) continue;
       if (drain.requestsDueAtMs > nowMs && isBusy(taskId)) continue;
-      drain.isDone = true;
+      this.#waiting.delete(taskId);
+      this.#done.set(drain.nodeId, (this.#done.get(drain.nodeId) ?? new Set<string>()).add(taskId));
       nodes.add(drain.nodeId);
     }
     return nodes;
@@ -77,18 +93,17 @@ export class Drains {
 
   /** The drained tasks of a node that have not stopped yet. */
   doneOf(nodeId: string): string[] {
-    const done: string[] = [];
-    for (const [taskId, drain] of this.#drains) {
-      if (drain.isDone && drain.nodeId === nodeId) done.push(taskId);
-    }
-    return done;
+    return [...(this.#done.get(nodeId) ?? [])];
+  }
+
+  get isWaiting(): boolean {
+    return this.#waiting.size > 0;
   }
 
   /** The next deadline of a drain in progress; infinity if there is none. */
   nextDueMs(nowMs: number): number {
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const { isDone, dueAtMs, requestsDueAtMs } of this.#drains.values()) {
-      if (isDone) continue;
+    for (const { dueAtMs, requestsDueAtMs } of this.#waiting.values()) {
       if (dueAtMs > nowMs) nextMs = Math.min(nextMs, dueAtMs);
       if (requestsDueAtMs > nowMs) nextMs = Math.min(nextMs, requestsDueAtMs);
     }

@@ -224,7 +224,8 @@ export function nodeOf(
     hostname: node.description?.hostname ?? '',
     address: dataPathOf(node) ?? withoutIpv4Mapping(node.status?.addr ?? ''),
     number: node.number,
-    wireguardKey: reports.of(nodeId).wireguardKey,
+    // Other tables need no keys, so they stay the same while nodes report to a new leader.
+    wireguardKey: gateway || isEncrypted(network.spec) ? reports.of(nodeId).wireguardKey : '',
     gatewaySubnet: gateway ? node.gatewaySubnet : '',
     isEdge: gateway && hasProxy(node) && servesRoutes(node, view.cluster.all()[0]),
   });

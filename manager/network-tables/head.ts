@@ -1,4 +1,5 @@
 /** Builds the head of a network's table: everything except the rows. */
+import { addCount } from '#lib/collections';
 import { formatIpBlock, parseIpBlock } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/store/types';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
@@ -16,7 +17,7 @@ import type { NodeReports } from './node-reports.ts';
 
 export type Head = Omit<NetworkTable, 'version' | 'nodes' | 'endpoints' | 'services'>;
 
-/** `tunnelMtu` is the result of `tunnelMtuOf` for the network's nodes. */
+/** `tunnelMtu` is the `mtu` of the network's `Tunnels`. */
 export function headOf(view: ReadTx, network: Network, tunnelMtu: number): Head {
   const requestedMtu = requestedMtuOf(network.spec);
   const lan = isLan(network);
@@ -43,10 +44,30 @@ function canonicalSubnet(subnet: string): string {
   return block === undefined ? subnet : formatIpBlock(block);
 }
 
-/** The largest packet that fits through an unencrypted tunnel between any two of the nodes. */
-export function tunnelMtuOf(nodes: readonly TableNode[], reports: NodeReports): number {
-  const widths = nodes.map(({ nodeId }) => reports.of(nodeId).underlayMtu || defaultUnderlayMtu);
-  const underlay = widths.length === 0 ? defaultUnderlayMtu : Math.min(...widths);
-  const outer = nodes.some(({ address }) => address.includes(':')) ? overheadIpv6 : overheadIpv4;
-  return underlay - outer;
+/** Counts the links of a network's nodes, so that a node that comes or goes costs no look at all. */
+export class Tunnels {
+  /** By node id. */
+  readonly #widths = new Map<string, number>();
+  readonly #nodesByWidth = new Map<number, number>();
+  readonly #ipv6Nodes = new Set<string>();
+
+  /** `row` is undefined if the node has left the network. */
+  update(nodeId: string, row: TableNode | undefined, reports: NodeReports): void {
+    const before = this.#widths.get(nodeId);
+    if (before !== undefined) addCount(this.#nodesByWidth, before, -1);
+    this.#widths.delete(nodeId);
+    this.#ipv6Nodes.delete(nodeId);
+    if (row === undefined) return;
+    const width = reports.of(nodeId).underlayMtu || defaultUnderlayMtu;
+    this.#widths.set(nodeId, width);
+    addCount(this.#nodesByWidth, width, 1);
+    if (row.address.includes(':')) this.#ipv6Nodes.add(nodeId);
+  }
+
+  /** The largest packet that fits through an unencrypted tunnel between any two of the nodes. */
+  get mtu(): number {
+    const widths = [...this.#nodesByWidth.keys()];
+    const underlay = widths.length === 0 ? defaultUnderlayMtu : Math.min(...widths);
+    return underlay - (this.#ipv6Nodes.size > 0 ? overheadIpv6 : overheadIpv4);
+  }
 }

@@ -109,16 +109,16 @@ describe('network tables: content', () => {
     });
   });
 
-  it('node connects with a new key → other nodes of its networks get the key', async () => {
+  it('node connects with a new key → other nodes get the key', async () => {
     await withCluster(async (bench) => {
       const first = await openAgent(bench, 'n1');
-      const keys = () => first.tables.get('a')?.nodes.map((node) => node.wireguardKey);
-      assert.deepEqual(keys(), ['key-n1', '']);
+      const keys = () => first.tables.get('gw')?.nodes.map((node) => node.wireguardKey);
+      assert.deepEqual(keys(), ['key-n1', '', '']);
       const second = await openAgent(bench, 'n2');
-      assert.deepEqual(keys(), ['key-n1', 'key-n2']);
+      assert.deepEqual(keys(), ['key-n1', 'key-n2', '']);
       await second.close();
       await second.open({ wireguardKey: 'another', underlayMtu: 1500 });
-      assert.deepEqual(keys(), ['key-n1', 'another']);
+      assert.deepEqual(keys(), ['key-n1', 'another', '']);
     });
   });
 
@@ -126,15 +126,15 @@ describe('network tables: content', () => {
     await withCluster(async (bench) => {
       const first = await openAgent(bench, 'n1');
       const second = await openAgent(bench, 'n2');
-      const keys = () => first.tables.get('a')?.nodes.map((node) => node.wireguardKey);
+      const keys = () => first.tables.get('gw')?.nodes.map((node) => node.wireguardKey);
       await second.close();
       await second.open({ wireguardKey: 'key-n1', underlayMtu: 1500 });
-      assert.deepEqual(keys(), ['key-n1', '']);
+      assert.deepEqual(keys(), ['key-n1', '', '']);
       await first.close();
       await first.open({ wireguardKey: 'new', underlayMtu: 1500 });
       await second.close();
       await second.open({ wireguardKey: 'key-n1', underlayMtu: 1500 });
-      assert.deepEqual(keys(), ['new', 'key-n1']);
+      assert.deepEqual(keys(), ['new', 'key-n1', '']);
     });
   });
 

@@ -23,7 +23,6 @@ import {
 } from '#proto/gen/shoal';
 import { NodeStatusState } from '#proto/gen/swarm';
 import { requestsDrainMs } from '#proto/model/edge/drain';
-import { servedServices } from '#proto/model/mesh/served-services';
 import { type DrainProgress, Drains } from './drains.ts';
 import {
   drainDeadlineMs,
@@ -61,8 +60,6 @@ export class NetworkTables {
   readonly #sendQueue: SendQueue<Watcher>;
   /** Nodes that have opened a stream since the last refresh. */
   readonly #opened = new Set<string>();
-  /** By network id: the services that can be reached. */
-  readonly #served = new Map<string, ReadonlySet<string>>();
   readonly #verifications: Verifications;
   readonly #loop: ReconcileLoop;
   readonly #abort = new AbortController();
@@ -118,7 +115,9 @@ export class NetworkTables {
       this.#watchers.get(id)?.stream.end(reason);
       this.#watchers.delete(id);
     }
-    this.#loop.wake();
+    // Drains do not wait for nodes that are down or gone.
+    const hasNodes = commit.changes.some(({ table }) => table === 'node');
+    if (hasNodes || this.#tables.isStale) this.#loop.wake();
   }
 
   get #isPaced(): boolean {
@@ -166,7 +165,7 @@ export class NetworkTables {
     const networkIds = [networkId];
     for (const id of told) this.#watchers.get(id)?.markChanged(networkIds);
     // Users expect that a service answers once its task is shown as running.
-    if (this.#servesMore(networkId)) this.#hurry(told);
+    if (table?.servesMore) this.#hurry(told);
   }
 
   /** Returns when it has to be called again, on the monotonic clock. */
@@ -177,15 +176,6 @@ export class NetworkTables {
     this.#unannouncedId = undefined;
     this.#joinsDueMs = nowMs + this.#watchers.size * joinPauseMsPerStream;
     return Number.POSITIVE_INFINITY;
-  }
-
-  /** Whether a service of the network can be reached that could not before. */
-  #servesMore(networkId: string): boolean {
-    const before = this.#served.get(networkId);
-    const now = servedServices(this.#tables.get(networkId)?.endpoints.values() ?? []);
-    if (now.size === 0) this.#served.delete(networkId);
-    else this.#served.set(networkId, now);
-    return [...now].some((id) => before?.has(id) !== true);
   }
 
   #hurry(nodeIds: Iterable<string>): void {
@@ -266,7 +256,7 @@ export class NetworkTables {
       watcher.hurry();
       this.#sendQueue.leave(watcher);
     });
-    const watcher: Watcher = new Watcher(nodeId, request.known, stream, this.#deps.clock);
+    const watcher: Watcher = new Watcher(nodeId, request, stream, this.#deps.clock);
     this.#watchers.set(nodeId, watcher);
     const known = this.#reports.of(nodeId).lacks;
     const holder = this.#reports.connect(nodeId, request);
@@ -319,7 +309,7 @@ export class NetworkTables {
     const { moved, health } = this.#reports.report(store.view, nodeId, request, clock.now());
     this.#tables.markGatewayTasks(moved);
     this.#tables.markTasks(health);
-    this.#loop.wake();
+    if (this.#tables.isStale || this.#drains.isWaiting) this.#loop.wake();
     return reportResponse;
   }
 

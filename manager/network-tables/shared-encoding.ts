@@ -2,25 +2,54 @@
  * Encodes each table and each change once, however many nodes get it. In protobuf, the
  * concatenation of messages is their merge, so a message can be put together from such parts.
  */
-import { NetworkTablesService, TablesMessage } from '#proto/gen/shoal';
+import { NetworkTable, NetworkTablesService, TablesMessage } from '#proto/gen/shoal';
+import { headOfTable, rowsOfTable } from '#proto/model/table-rows';
+import { tableRowsPerMessageMax } from './limits.ts';
+
+/** The tag of `TablesMessage.tables`. */
+const tablesTag = 0x0a;
 
 const encoded = new WeakMap<object, Uint8Array>();
 
-function encodeOnce(part: object, message: Partial<TablesMessage>): Uint8Array {
+function once(part: object, encodePart: () => Uint8Array): Uint8Array {
   let bytes = encoded.get(part);
   if (bytes === undefined) {
     // Copy the bytes, because they may be a slice that keeps a large buffer alive.
-    bytes = new Uint8Array(TablesMessage.encode(TablesMessage.create(message)));
+    bytes = new Uint8Array(encodePart());
     encoded.set(part, bytes);
   }
   return bytes;
 }
 
-function encode({ tables, changes, ...rest }: TablesMessage): Uint8Array {
+function messageWith(fields: Partial<TablesMessage>): Uint8Array {
+  return TablesMessage.encode(TablesMessage.create(fields));
+}
+
+function tableWith(fields: Partial<NetworkTable>): Uint8Array {
+  return NetworkTable.encode(NetworkTable.create(fields));
+}
+
+/** While a large network fills, each version goes whole to some node. Its rows are encoded once. */
+function encodeTable(table: NetworkTable): Uint8Array {
+  if (rowsOfTable(table) <= tableRowsPerMessageMax) return messageWith({ tables: [table] });
   const parts = [
-    ...tables.map((table) => encodeOnce(table, { tables: [table] })),
-    ...changes.map((change) => encodeOnce(change, { changes: [change] })),
-    TablesMessage.encode(TablesMessage.create(rest)),
+    tableWith({ ...headOfTable(table), version: table.version }),
+    ...table.nodes.map((row) => once(row, () => tableWith({ nodes: [row] }))),
+    ...table.endpoints.map((row) => once(row, () => tableWith({ endpoints: [row] }))),
+    ...table.services.map((row) => once(row, () => tableWith({ services: [row] }))),
+  ];
+  const prefix = [tablesTag];
+  let length = parts.reduce((sum, part) => sum + part.length, 0);
+  for (; length > 0x7f; length >>>= 7) prefix.push((length & 0x7f) | 0x80);
+  return Buffer.concat([Uint8Array.of(...prefix, length), ...parts]);
+}
+
+function encode({ tables, changes, patches, ...rest }: TablesMessage): Uint8Array {
+  const parts = [
+    ...tables.map((table) => once(table, () => encodeTable(table))),
+    ...changes.map((change) => once(change, () => messageWith({ changes: [change] }))),
+    messageWith(rest),
+    ...patches.map((patch) => once(patch, () => messageWith({ patches: [patch] }))),
   ].filter(({ length }) => length > 0);
   const [only, second] = parts;
   return only !== undefined && second === undefined ? only : Buffer.concat(parts);
@@ -28,7 +57,7 @@ function encode({ tables, changes, ...rest }: TablesMessage): Uint8Array {
 
 const { methods } = NetworkTablesService;
 
-/** The service as the leader serves it. The bytes are the same as with the generated encoder. */
+/** The service as the leader serves it. Its bytes decode as those of the generated encoder do. */
 export const sharedTablesService: typeof NetworkTablesService = {
   ...NetworkTablesService,
   methods: {

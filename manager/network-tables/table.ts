@@ -11,12 +11,17 @@ import {
   TableChange,
   type TableEndpoint,
   type TableNode,
+  type TablePatch,
   type TableService,
 } from '#proto/gen/shoal';
 import type { Network } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { servedServices } from '#proto/model/mesh/served-services';
+import type { TableRow } from '#proto/model/table-digests';
+import { rowsOfChange } from '#proto/model/table-rows';
+import { Buckets } from './buckets.ts';
 import { endpointOf, isGateway, isOnGateway, nodeOf, serviceOf } from './entries.ts';
-import { type Head, headOf, tunnelMtuOf } from './head.ts';
+import { type Head, headOf, Tunnels } from './head.ts';
 import { changesKeptMax } from './limits.ts';
 import type { NodeReports } from './node-reports.ts';
 
@@ -59,21 +64,26 @@ export class Table {
   readonly services = new Map<string, TableService>();
   readonly #perNode = new Map<string, number>();
   readonly #perService = new Map<string, number>();
+  /** The number of ready endpoints of each service and route. */
+  readonly #served = new Map<string, number>();
+  readonly #tunnels = new Tunnels();
+  /** Built when the first node sends digests. */
+  #buckets: Buckets | undefined;
+  /** Whether the newest version lets a service be reached that could not be before. */
+  servesMore = false;
   /** Whether the newest version has only set rows of nodes, as when they join or reconnect. */
   hasOnlyJoins = false;
   #network: Network;
   #head: Head;
-  #tunnelMtu: number;
   #version: number;
   #changes: TableChange[] = [];
   #message: NetworkTable | undefined;
 
   /** Creates an empty table. */
-  constructor(view: ReadTx, network: Network, version: number, reports: NodeReports) {
+  constructor(view: ReadTx, network: Network, version: number) {
     this.#network = network;
     this.#version = version;
-    this.#tunnelMtu = tunnelMtuOf([], reports);
-    this.#head = headOf(view, network, this.#tunnelMtu);
+    this.#head = headOf(view, network, this.#tunnels.mtu);
   }
 
   get version(): number {
@@ -104,6 +114,17 @@ export class Table {
     return this.#message;
   }
 
+  /** What a node lacks whose table has these digests; undefined if it needs the whole table. */
+  patchFor(digests: Uint8Array): TablePatch | undefined {
+    this.#buckets ??= new Buckets(this.isGateway, [
+      ...this.nodes.values(),
+      ...this.endpoints.values(),
+      ...this.services.values(),
+    ]);
+    const head = NetworkTable.create({ ...this.#head, version: this.#version });
+    return this.#buckets.patchFor(digests, head);
+  }
+
   /** The changes since a version, or undefined if that version is unknown or too old. */
   changesSince(version: number): readonly TableChange[] | undefined {
     if (version === this.#version) return [];
@@ -121,10 +142,7 @@ export class Table {
   ): TableChange | undefined {
     this.#network = network;
     const step = this.#refreshRows(view, stale, reports);
-    if (stale.nodes.size + step.setNodes.length + step.removedNodes.length > 0) {
-      this.#tunnelMtu = tunnelMtuOf([...this.nodes.values()], reports);
-    }
-    const head = headOf(view, network, this.#tunnelMtu);
+    const head = headOf(view, network, this.#tunnels.mtu);
     const hasNewHead = !deepEqual(head, this.#head);
     const changedRows = Object.values(step).flat().length;
     if (!hasNewHead && changedRows === 0) return undefined;
@@ -143,6 +161,7 @@ export class Table {
     if (hasNewHead) this.#changes = [];
     else this.#changes.push(change);
     this.#dropOldChanges();
+    if (head.gateway !== this.#head.gateway) this.#buckets = undefined;
     this.#head = head;
     return change;
   }
@@ -164,30 +183,34 @@ export class Table {
     const services = new Set(stale.services);
     const setEndpoints: TableEndpoint[] = [];
     const removedEndpoints: string[] = [];
+    const served = new Map<string, number>();
     for (const id of stale.tasks) {
       const before = this.endpoints.get(id);
       const now = endpointOf(view, network, id, reports);
-      if (!replaceRow(this.endpoints, id, now, setEndpoints, removedEndpoints)) continue;
-      this.#count(before, -1);
-      this.#count(now, 1);
+      if (!this.#replace(this.endpoints, id, now, setEndpoints, removedEndpoints)) continue;
+      this.#count(before, -1, served);
+      this.#count(now, 1, served);
       for (const row of [before, now]) {
         if (row === undefined) continue;
         nodes.add(row.nodeId);
         services.add(row.serviceId);
       }
     }
+    this.servesMore = [...served].some(([key, by]) => by > 0 && !this.#served.has(key));
+    for (const [key, by] of served) addCount(this.#served, key, by);
     const setNodes: TableNode[] = [];
     const removedNodes: string[] = [];
     for (const id of nodes) {
       const hosts = (this.#perNode.get(id) ?? 0) > 0;
       const now = nodeOf(view, network, id, hosts, reports);
-      replaceRow(this.nodes, id, now, setNodes, removedNodes);
+      this.#replace(this.nodes, id, now, setNodes, removedNodes);
+      this.#tunnels.update(id, now, reports);
     }
     const setServices: TableService[] = [];
     const removedServices: string[] = [];
     for (const id of services) {
       const now = serviceOf(view, network, id, this.hasTasksOf(id));
-      replaceRow(this.services, id, now, setServices, removedServices);
+      this.#replace(this.services, id, now, setServices, removedServices);
     }
     return {
       setNodes,
@@ -199,40 +222,37 @@ export class Table {
     };
   }
 
-  #count(endpoint: TableEndpoint | undefined, by: number): void {
+  /** Sets or removes a row, and adds it to `set` or `removed`. Returns false if nothing changed. */
+  #replace<T extends TableRow>(
+    rows: Map<string, T>,
+    id: string,
+    now: T | undefined,
+    set: T[],
+    removed: string[],
+  ): boolean {
+    const before = rows.get(id);
+    if (deepEqual(before, now)) return false;
+    if (before !== undefined) this.#buckets?.toggle(before);
+    if (now === undefined) {
+      rows.delete(id);
+      removed.push(id);
+    } else {
+      this.#buckets?.toggle(now);
+      rows.set(id, now);
+      set.push(now);
+    }
+    return true;
+  }
+
+  /** Adds to `served` how the number of ready endpoints changes. */
+  #count(endpoint: TableEndpoint | undefined, by: number, served: Map<string, number>): void {
     if (endpoint === undefined) return;
     addCount(this.#perNode, endpoint.nodeId, by);
     addCount(this.#perService, endpoint.serviceId, by);
+    for (const key of servedServices([endpoint])) served.set(key, (served.get(key) ?? 0) + by);
   }
-}
-
-export function rowsOfChange(change: TableChange): number {
-  const { setNodes, setEndpoints, setServices } = change;
-  const removed =
-    change.removedNodes.length + change.removedEndpoints.length + change.removedServices.length;
-  return setNodes.length + setEndpoints.length + setServices.length + removed;
 }
 
 export function isDraining(endpoint: TableEndpoint): boolean {
   return endpoint.state === EndpointState.ENDPOINT_DRAINING;
-}
-
-/** Sets or removes a row, and adds it to `set` or `removed`. Returns false if nothing changed. */
-function replaceRow<T>(
-  rows: Map<string, T>,
-  id: string,
-  now: T | undefined,
-  set: T[],
-  removed: string[],
-): boolean {
-  const before = rows.get(id);
-  if (deepEqual(before, now)) return false;
-  if (now === undefined) {
-    rows.delete(id);
-    removed.push(id);
-  } else {
-    rows.set(id, now);
-    set.push(now);
-  }
-  return true;
 }

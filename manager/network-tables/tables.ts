@@ -62,6 +62,11 @@ export class Tables {
     return this.#store.view;
   }
 
+  /** Whether `refresh` has anything to do. */
+  get isStale(): boolean {
+    return this.#stale.size > 0 || this.#areRoutesStale;
+  }
+
   get(networkId: string): Table | undefined {
     return this.#tables.get(networkId);
   }
@@ -146,7 +151,7 @@ export class Tables {
       return [...before.nodes.keys()];
     }
     const nextVersion = (): number => ++this.#version;
-    const table = before ?? new Table(this.#view, network, nextVersion(), this.#reports);
+    const table = before ?? new Table(this.#view, network, nextVersion());
     this.#tables.set(id, table);
     const was = new Map([...rows.tasks].map((taskId) => [taskId, table.endpoints.get(taskId)]));
     const change = table.refresh(this.#view, network, rows, this.#reports, nextVersion);
@@ -199,10 +204,11 @@ export class Tables {
 
   #markService(service: Service, gatewayId: string | undefined): void {
     const { id, spec, endpoint } = service;
+    const isPublic = hasRoutes(spec) || (endpoint?.ports.length ?? 0) > 0;
     const networks = new Set([
       ...attachmentsOf(spec?.task, spec).map(({ target }) => target),
       ...(endpoint?.virtualIps ?? []).map(({ networkId }) => networkId),
-      ...(gatewayId === undefined ? [] : [gatewayId]),
+      ...(gatewayId !== undefined && isPublic ? [gatewayId] : []),
     ]);
     for (const [networkId, table] of this.#tables) {
       if (table.services.has(id)) networks.add(networkId);

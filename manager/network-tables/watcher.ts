@@ -5,9 +5,16 @@
 import type { Clock } from '#lib/clock';
 import { Pacer } from '#lib/pacer';
 import type { StreamWaiter } from '#lib/rpc/stream-waiter';
-import { type NetworkTable, type TableChange, TablesMessage } from '#proto/gen/shoal';
+import {
+  type NetworkTable,
+  type TableChange,
+  type TablePatch,
+  TablesMessage,
+  type WatchTablesRequest,
+} from '#proto/gen/shoal';
+import { rowsOfChange, rowsOfTable } from '#proto/model/table-rows';
 import { messageCostMs, messagePace, rowsPerMessageMax, tableRowsPerMessageMax } from './limits.ts';
-import { rowsOfChange, type Table } from './table.ts';
+import type { Table } from './table.ts';
 
 export class Watcher {
   readonly nodeId: string;
@@ -17,14 +24,17 @@ export class Watcher {
   readonly #sent = new Map<string, number>();
   /** Networks of which the node still has tables from an earlier stream, in unknown versions. */
   readonly #known: Set<string>;
+  /** Digests of these tables. Each is valid until the first message about its network. */
+  readonly #digests: Map<string, Uint8Array>;
   readonly #drainedSent = new Set<string>();
 
-  constructor(nodeId: string, known: readonly string[], stream: StreamWaiter, clock: Clock) {
+  constructor(nodeId: string, request: WatchTablesRequest, stream: StreamWaiter, clock: Clock) {
     this.nodeId = nodeId;
     this.stream = stream;
     this.#pacer = new Pacer(messagePace, clock);
-    this.#known = new Set(known);
-    this.markChanged(known);
+    this.#known = new Set(request.known);
+    this.#digests = new Map(Object.entries(request.digests));
+    this.markChanged(request.known);
   }
 
   markChanged(networkIds: Iterable<string>): void {
@@ -52,17 +62,22 @@ export class Watcher {
   ): TablesMessage[] {
     const tables: NetworkTable[] = [];
     const changes: TableChange[] = [];
+    const patches: TablePatch[] = [];
     const gone: string[] = [];
     for (const id of this.#changed) {
       const table = tableOf(id);
       const before = this.#sent.get(id);
+      const digests = this.#digests.get(id);
+      this.#digests.delete(id);
       if (table === undefined || !(table.isGateway || table.nodes.has(this.nodeId))) {
         const wasKnown = this.#known.delete(id);
         if (this.#sent.delete(id) || wasKnown) gone.push(id);
         continue;
       }
       const since = before === undefined ? undefined : table.changesSince(before);
-      if (since === undefined) tables.push(table.toMessage());
+      const patch = digests && table.patchFor(digests);
+      if (patch !== undefined) patches.push(patch);
+      else if (since === undefined) tables.push(table.toMessage());
       else changes.push(...since);
       this.#sent.set(id, table.version);
     }
@@ -72,6 +87,9 @@ export class Watcher {
     return [
       ...splitByRows(tables, rowsOfTable, tableRowsPerMessageMax).map((part) =>
         TablesMessage.create({ tables: part }),
+      ),
+      ...splitByRows(patches, rowsOfPatch, tableRowsPerMessageMax).map((part) =>
+        TablesMessage.create({ patches: part }),
       ),
       ...splitByRows(changes, rowsOfChange, rowsPerMessageMax).map((part) =>
         TablesMessage.create({ changes: part }),
@@ -88,12 +106,17 @@ export class Watcher {
   }
 }
 
-export function rowsOfMessage({ tables, changes }: TablesMessage): number {
-  return [...tables.map(rowsOfTable), ...changes.map(rowsOfChange)].reduce((a, b) => a + b, 0);
+export function rowsOfMessage({ tables, changes, patches }: TablesMessage): number {
+  const counts = [
+    ...tables.map(rowsOfTable),
+    ...changes.map(rowsOfChange),
+    ...patches.map(rowsOfPatch),
+  ];
+  return counts.reduce((a, b) => a + b, 0);
 }
 
-function rowsOfTable({ endpoints, nodes, services }: NetworkTable): number {
-  return endpoints.length + nodes.length + services.length;
+function rowsOfPatch({ table }: TablePatch): number {
+  return table === undefined ? 0 : rowsOfTable(table);
 }
 
 /** Splits items into messages of at most `rowsMax` rows, with at least one item each. */

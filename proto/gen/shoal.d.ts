@@ -931,6 +931,8 @@ export interface WatchTablesRequest {
   readonly lacks: readonly string[];
   /** Networks whose tables the caller has already. Those that it no longer needs are sent as `gone`. */
   readonly known: readonly string[];
+  /** Digests of known tables, by network id; see `proto/model/table-digests.ts`. The leader may answer each with a patch instead of the whole table. Leaders up to version 0.2.0 ignore them. */
+  readonly digests: Readonly<Record<string, Uint8Array>>;
 }
 export declare const WatchTablesRequest: MessageType<WatchTablesRequest>;
 export declare function createWatchTablesRequest(init?: Partial<WatchTablesRequest>): WatchTablesRequest;
@@ -949,11 +951,27 @@ export interface TablesMessage {
   readonly drained: readonly string[];
   /** If not 0: compare kernel and tables now, and report this number afterwards. Only leaders of version 0.1.0 send this; newer ones call `Agent.VerifyNetworks`. */
   readonly verify: number;
+  /** Only for tables whose digests the caller has sent, and before anything else about them. */
+  readonly patches: readonly TablePatch[];
 }
 export declare const TablesMessage: MessageType<TablesMessage>;
 export declare function createTablesMessage(init?: Partial<TablesMessage>): TablesMessage;
 export declare function readTablesMessage(reader: Reader, end: number): TablesMessage;
 export declare function writeTablesMessage(message: TablesMessage, writer: Writer): Writer;
+
+/** Turns the table whose digests the caller has sent into the leader's table. */
+export interface TablePatch {
+  /** Has all rows of `buckets`, and all other rows with a value that digests leave out. */
+  readonly table: NetworkTable | undefined;
+  /** The buckets whose digests differ. The caller removes its other rows from them. */
+  readonly buckets: readonly number[];
+  /** The number of buckets in the caller's digests. */
+  readonly bucketCount: number;
+}
+export declare const TablePatch: MessageType<TablePatch>;
+export declare function createTablePatch(init?: Partial<TablePatch>): TablePatch;
+export declare function readTablePatch(reader: Reader, end: number): TablePatch;
+export declare function writeTablePatch(message: TablePatch, writer: Writer): Writer;
 
 export interface NetworkTable {
   readonly networkId: string;

@@ -2755,13 +2755,18 @@ export function readDownloadVolumeRequest(r, end) {
 export const DownloadVolumeRequest = messageType('shoal.v1.DownloadVolumeRequest', createDownloadVolumeRequest, writeDownloadVolumeRequest, readDownloadVolumeRequest);
 
 export function createWatchTablesRequest(init) {
-  return { wireguardKey: '', underlayMtu: 0, lacks: [], known: [], ...init };
+  return { wireguardKey: '', underlayMtu: 0, lacks: [], known: [], digests: {}, ...init };
 }
 export function writeWatchTablesRequest(m, w) {
   if (m.wireguardKey !== '') w.uint32(10).string(m.wireguardKey);
   if (m.underlayMtu !== 0) w.uint32(16).uint32(m.underlayMtu);
   for (const v of m.lacks) w.uint32(26).string(v);
   for (const v of m.known) w.uint32(34).string(v);
+  for (const k of globalThis.Object.keys(m.digests)) {
+    w.uint32(42).fork().uint32(10).string(k);
+    w.uint32(18).bytes(m.digests[k]);
+    w.ldelim();
+  }
   return w;
 }
 export function readWatchTablesRequest(r, end) {
@@ -2785,6 +2790,19 @@ export function readWatchTablesRequest(r, end) {
         m.known.push(r.string());
         break;
       }
+      case 5: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = emptyBytes;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = readBytes(r);
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.digests, key, value);
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2794,7 +2812,7 @@ export function readWatchTablesRequest(r, end) {
 export const WatchTablesRequest = messageType('shoal.v1.WatchTablesRequest', createWatchTablesRequest, writeWatchTablesRequest, readWatchTablesRequest);
 
 export function createTablesMessage(init) {
-  return { tables: [], changes: [], gone: [], drained: [], verify: 0, ...init };
+  return { tables: [], changes: [], gone: [], drained: [], verify: 0, patches: [], ...init };
 }
 export function writeTablesMessage(m, w) {
   for (const v of m.tables) writeNetworkTable(v, w.uint32(10).fork()).ldelim();
@@ -2802,6 +2820,7 @@ export function writeTablesMessage(m, w) {
   for (const v of m.gone) w.uint32(26).string(v);
   for (const v of m.drained) w.uint32(34).string(v);
   if (m.verify !== 0) writeUint64(w.uint32(40), m.verify);
+  for (const v of m.patches) writeTablePatch(v, w.uint32(50).fork()).ldelim();
   return w;
 }
 export function readTablesMessage(r, end) {
@@ -2829,6 +2848,10 @@ export function readTablesMessage(r, end) {
         m.verify = readUint64(r);
         break;
       }
+      case 6: {
+        m.patches.push(readTablePatch(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2836,6 +2859,47 @@ export function readTablesMessage(r, end) {
   return m;
 }
 export const TablesMessage = messageType('shoal.v1.TablesMessage', createTablesMessage, writeTablesMessage, readTablesMessage);
+
+export function createTablePatch(init) {
+  return { table: undefined, buckets: [], bucketCount: 0, ...init };
+}
+export function writeTablePatch(m, w) {
+  if (m.table !== undefined) writeNetworkTable(m.table, w.uint32(10).fork()).ldelim();
+  if (m.buckets.length > 0) {
+    w.uint32(18).fork();
+    for (const v of m.buckets) w.uint32(v);
+    w.ldelim();
+  }
+  if (m.bucketCount !== 0) w.uint32(24).uint32(m.bucketCount);
+  return w;
+}
+export function readTablePatch(r, end) {
+  const m = createTablePatch();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.table = readNetworkTable(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.buckets.push(r.uint32());
+        } else m.buckets.push(r.uint32());
+        break;
+      }
+      case 3: {
+        m.bucketCount = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TablePatch = messageType('shoal.v1.TablePatch', createTablePatch, writeTablePatch, readTablePatch);
 
 export function createNetworkTable(init) {
   return { networkId: '', name: '', version: 0, vni: 0, subnets: [], internal: false, encrypted: false, mtu: 0, gateway: false, nodes: [], endpoints: [], services: [], tunnelPort: 0, lan: false, ...init };

@@ -82,6 +82,17 @@ export function headOfTable(table: NetworkTable): NetworkTable {
   return { ...table, version: 0, nodes: [], endpoints: [], services: [] };
 }
 
+export function rowsOfTable({ endpoints, nodes, services }: NetworkTable): number {
+  return endpoints.length + nodes.length + services.length;
+}
+
+export function rowsOfChange(change: TableChange): number {
+  const { setNodes, setEndpoints, setServices } = change;
+  const removed =
+    change.removedNodes.length + change.removedEndpoints.length + change.removedServices.length;
+  return setNodes.length + setEndpoints.length + setServices.length + removed;
+}
+
 /** The arrays that derive from one another. */
 interface Lineage<T> {
   newest: readonly T[];

@@ -7,8 +7,8 @@ import { NodeStatusState, TaskState } from '#proto/gen/swarm';
 import { messagePace } from '../limits.ts';
 import { NodeReports } from '../node-reports.ts';
 import { possibleRows, Table } from '../table.ts';
-import { openAgent, withCluster } from './small-cluster.ts';
-import { comparable, type FakeAgent, type TablesBench } from './tables-bench.ts';
+import { withCluster } from './small-cluster.ts';
+import { comparable, FakeAgent, type TablesBench } from './tables-bench.ts';
 
 const { RUNNING, SHUTDOWN, FAILED } = TaskState;
 
@@ -66,14 +66,16 @@ export async function checkHistories(runs: fc.Parameters<unknown>): Promise<void
       fc.array(event, { minLength: 10, maxLength: 40, size: 'max' }),
       async (history) => {
         await withCluster(async (bench) => {
-          const agents = [
-            await openAgent(bench, 'n1'),
-            await openAgent(bench, 'n2'),
-            await openAgent(bench, 'n3'),
-          ];
+          const agents = ['n1', 'n2', 'n3'].map((id) => new FakeAgent(bench, id));
           const reports = new NodeReports();
           for (const { nodeId } of agents) {
-            const request = { wireguardKey: '', underlayMtu: 1500, lacks: [], known: [] };
+            const request = {
+              wireguardKey: '',
+              underlayMtu: 1500,
+              lacks: [],
+              known: [],
+              digests: {},
+            };
             reports.connect(nodeId, request);
           }
           for (const each of agents) await each.open({ underlayMtu: 1500 });
@@ -95,7 +97,7 @@ function assertSame(bench: TablesBench, agents: readonly FakeAgent[], reports: N
   const { view } = bench.store;
   for (const id of ['a', 'gw']) {
     const network = must(view.network.get(id), 'created by the test');
-    const fresh = new Table(view, network, 0, reports);
+    const fresh = new Table(view, network, 0);
     fresh.refresh(view, network, possibleRows(view, network), reports, () => 1);
     for (const { nodeId, tables, error } of agents) {
       assert.equal(

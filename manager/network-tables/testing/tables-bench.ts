@@ -14,6 +14,7 @@ import {
   type TableChange,
   type TableEndpoint,
   type TableNode,
+  type TablePatch,
   type TableService,
   type TablesMessage,
   WatchTablesRequest,
@@ -42,6 +43,8 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { driverOf, isLan, vniOption } from '#proto/model/network';
+import { changeOfPatch, digestsOf } from '#proto/model/table-digests';
+import { changeTable } from '#proto/model/table-rows';
 import { NetworkTables } from '../network-tables.ts';
 import type { VerifyingAgent } from '../verifications.ts';
 
@@ -215,8 +218,9 @@ export class FakeAgent {
   async open(request: Partial<WatchTablesRequest> = {}): Promise<void> {
     this.#abort = new AbortController();
     this.drained.clear();
+    const digests = Object.fromEntries([...this.tables].map(([id, each]) => [id, digestsOf(each)]));
     const stream = this.#bench.handlers.watch(
-      WatchTablesRequest.create({ known: [...this.tables.keys()], ...request }),
+      WatchTablesRequest.create({ known: [...this.tables.keys()], digests, ...request }),
       context(this.nodeId, this.#abort.signal),
     );
     this.#read(stream).catch((error: unknown) => {
@@ -240,10 +244,18 @@ export class FakeAgent {
     for await (const message of stream) {
       this.messages.push(message);
       for (const table of message.tables) this.tables.set(table.networkId, table);
+      for (const patch of message.patches) this.#patch(patch);
       for (const change of message.changes) this.#apply(change);
       for (const id of message.gone) this.tables.delete(id);
       for (const id of message.drained) this.drained.add(id);
     }
+  }
+
+  #patch(patch: TablePatch): void {
+    const table = must(patch.table, 'a patch has a table');
+    const before = must(this.tables.get(table.networkId), 'a patch is of a known table');
+    const { nodes, endpoints, services } = changeTable(before, changeOfPatch(before, table, patch));
+    this.tables.set(table.networkId, { ...table, nodes, endpoints, services });
   }
 
   #apply(change: TableChange): void {

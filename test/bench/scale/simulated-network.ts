@@ -1,10 +1,11 @@
 /**
  * Follows the network tables as `agent/tables/tables.ts` does, and reports each version as applied.
- * It keeps no rows: the tables of a thousand nodes would not fit into one process.
+ * All workers of a process share the rows, in `table-versions.ts`.
  */
 
 import { ReportSender } from '#agent/tables/report-sender';
 import type { TablesClient } from '#agent/tables/tables';
+import { assert, must } from '#lib/assert';
 import { systemClock, within } from '#lib/clock';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
@@ -13,6 +14,7 @@ import { type Deferred, deferred } from '#lib/signal';
 import { drainDeadlineMs } from '#manager/network-tables/limits';
 import { ReportTablesRequest, type TablesMessage, WatchTablesRequest } from '#proto/gen/shoal';
 import { pause } from '../until.ts';
+import { digestsOfVersion, keepVersion } from './table-versions.ts';
 
 /** A real node writes to its kernel for 20 ms and then waits 50 ms for further changes. */
 const reportDelayMs = 70;
@@ -86,6 +88,9 @@ export class SimulatedNetwork {
     const request = WatchTablesRequest.create({
       underlayMtu: 1_500,
       known: [...this.#applied.keys()],
+      digests: Object.fromEntries(
+        [...this.#applied].map(([id, version]) => [id, digestsOfVersion(id, version)]),
+      ),
     });
     try {
       for await (const message of client.watch(request, { signal })) {
@@ -100,9 +105,23 @@ export class SimulatedNetwork {
     }
   }
 
-  #apply({ tables, changes, gone, drained }: TablesMessage): void {
-    for (const { networkId, version } of tables) this.#applied.set(networkId, version);
-    for (const { networkId, toVersion } of changes) this.#applied.set(networkId, toVersion);
+  #reach(networkId: string, version: number, part: object, base?: number): void {
+    keepVersion(networkId, version, part, base);
+    this.#applied.set(networkId, version);
+  }
+
+  #apply({ tables, changes, patches, gone, drained }: TablesMessage): void {
+    for (const table of tables) this.#reach(table.networkId, table.version, table);
+    for (const patch of patches) {
+      const { networkId, version } = must(patch.table, 'a patch has a table');
+      const base = must(this.#applied.get(networkId), 'a patch is for a known table');
+      this.#reach(networkId, version, patch, base);
+    }
+    for (const change of changes) {
+      const { networkId, fromVersion, toVersion } = change;
+      assert(this.#applied.get(networkId) === fromVersion, 'a change fits the table of its node');
+      this.#reach(networkId, toVersion, change, fromVersion);
+    }
     for (const networkId of gone) this.#applied.delete(networkId);
     for (const taskId of drained) this.#drained.get(taskId)?.resolve();
     this.#reporting.wake();
