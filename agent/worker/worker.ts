@@ -14,6 +14,7 @@ import {
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import type { ContainerTaskExecutor, TaskExecutor } from '../task/types.ts';
 import type { BootMarker } from './boot-marker.ts';
+import { InterimStatuses } from './interim-statuses.ts';
 import type { Reporter } from './reporter.ts';
 import type { RunnerDeps } from './runner.ts';
 import { Runner } from './runner.ts';
@@ -75,6 +76,7 @@ export interface AssignedTask {
 
 export class Worker {
   readonly #deps: WorkerDeps;
+  readonly #statuses: InterimStatuses;
   readonly #runners = new Map<string, Runner>();
   readonly #loops = new Set<Promise<void>>();
   #isStopped = false;
@@ -87,6 +89,7 @@ export class Worker {
 
   constructor(deps: WorkerDeps) {
     this.#deps = deps;
+    this.#statuses = new InterimStatuses(deps);
   }
 
   /** Resumes every saved task without asking a manager. */
@@ -187,6 +190,7 @@ export class Worker {
     this.#saveRetry?.cancel();
     for (const runner of this.#runners.values()) runner.stop();
     await Promise.all(this.#loops);
+    this.#statuses.flush();
     await this.#catchUp();
     await this.#deps.file.close();
   }
@@ -238,7 +242,7 @@ export class Worker {
     const runner = this.#runners.get(taskId);
     if (runner === undefined || runner.isRemoved) return;
     runner.remove();
-    this.#deps.reporter.forget(taskId);
+    this.#statuses.forget(taskId);
     await this.#save({ kind: 'removing', taskId });
   }
 
@@ -277,13 +281,14 @@ export class Worker {
   }
 
   #saveStatus(taskId: string, status: TaskStatus): void {
-    if (this.#runners.get(taskId)?.isRemoved !== true) this.#deps.reporter.offer(taskId, status);
+    const runner = this.#runners.get(taskId);
+    if (runner?.isRemoved === false) this.#statuses.offer(runner.task, status);
     void this.#save({ kind: 'status', taskId, status });
   }
 
   #forget(taskId: string): void {
     this.#runners.delete(taskId);
-    this.#deps.reporter.forget(taskId);
+    this.#statuses.forget(taskId);
     void this.#save({ kind: 'forget', taskId });
   }
 
