@@ -8,6 +8,7 @@ import { Backoff } from '#lib/backoff';
 import { sleep } from '#lib/clock';
 import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
 import type { ExitStatus } from '../../runtime/types.ts';
@@ -28,6 +29,11 @@ const lookFirstMs = 50;
 const lookMsMax = 2_000;
 /** containerd runs `runc delete` for a dead shim, which takes a fraction of a second. */
 const deadShimWaitMsMax = 30_000;
+/**
+ * Tasks that are deleted at once. A deletion starts three programs and syncs the disk, so many
+ * would delay the records of the exits that follow.
+ */
+const deletionsMax = 8;
 
 interface Watched {
   readonly ended: Deferred<ExitStatus>;
@@ -56,6 +62,7 @@ export class ExitWatcher {
   readonly #starting = new Set<string>();
   /** Containers whose task this process has deleted since their last start. */
   readonly #deleted = new Set<string>();
+  readonly #deletions = new Limiter(deletionsMax);
 
   constructor(
     deps: ContainersDeps,
@@ -233,7 +240,9 @@ export class ExitWatcher {
     for (;;) {
       try {
         const request = { containerId: id };
-        const deleted = await unlessMissing(connection.clients.tasks.delete(request, callOptions));
+        const deleted = await this.#deletions.run(() =>
+          unlessMissing(connection.clients.tasks.delete(request, callOptions)),
+        );
         if (deleted !== undefined) this.#deleted.add(id);
         return;
       } catch (error) {

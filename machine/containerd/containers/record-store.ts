@@ -156,6 +156,11 @@ export class RecordStore {
     }
   }
 
+  /** Whether the process is known to have ended, and its exit is about to be recorded. */
+  hasEnded(id: string): boolean {
+    return this.#tasks.get(id)?.known?.status === Status.STOPPED;
+  }
+
   hasUnsavedExit(id: string): boolean {
     return this.#unsavedExits.has(id);
   }
@@ -201,7 +206,7 @@ export class RecordStore {
     try {
       return await change;
     } finally {
-      if (this.#tasks.has(id) && !this.#hasEnded(id)) this.#tasks.set(id, {});
+      if (this.#tasks.has(id) && !this.hasEnded(id)) this.#tasks.set(id, {});
     }
   }
 
@@ -228,10 +233,6 @@ export class RecordStore {
       if (isDeadShimError(error)) return undefined;
       throw error;
     }
-  }
-
-  #hasEnded(id: string): boolean {
-    return this.#tasks.get(id)?.known?.status === Status.STOPPED;
   }
 
   async #read(id: string): Promise<Entry | undefined> {
@@ -262,7 +263,7 @@ export class RecordStore {
         throw error;
       } finally {
         // A write precedes each further run, so an ended task is never taken for the next one.
-        if (this.#hasEnded(id)) this.#tasks.delete(id);
+        if (this.hasEnded(id)) this.#tasks.delete(id);
       }
     });
   }

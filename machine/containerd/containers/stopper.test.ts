@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { deferred } from '#lib/signal';
+import { FakeClock } from '#lib/testing/fake-clock';
 import type { LogSettings } from '#proto/model/logging/log-driver';
 import { instantClock } from '../../runtime/testing/defaults.ts';
 import { requestOf } from '../../runtime/testing/runtime-suite.ts';
+import type { ExitStatus } from '../../runtime/types.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import type { ExitWatcher } from './exit-watcher.ts';
 import type { RecordStore } from './record-store.ts';
@@ -40,4 +43,40 @@ test('removal: a log that stays readable → is sent on; another → deleted aft
   const unreadable = { driver: 'syslog', options: { 'cache-disabled': 'true' } };
   assert.deepEqual(await removal(unreadable, 1_000), deleted);
   assert.deepEqual(await removal({ driver: 'none' }, 1_000), deleted);
+});
+
+/** Stops a container whose exit is recorded only after the grace period. Returns the signals. */
+async function signalsOfLateExit(hasEnded: boolean): Promise<number[]> {
+  const signals: number[] = [];
+  const clock = new FakeClock();
+  const kill = async ({ signal }: { signal: number }) => void signals.push(signal);
+  const deps = { clock, connection: { clients: { tasks: { kill } } }, emit: () => {} };
+  const record = {
+    request: requestOf('c', 'web', ['x']),
+    stopSignal: 'SIGTERM',
+    startedAt: 'then',
+  };
+  const nothing = async (): Promise<void> => {};
+  const records = {
+    get: async () => record,
+    observe: nothing,
+    task: nothing,
+    hasEnded: () => hasEnded,
+  };
+  const exit = deferred<ExitStatus>();
+  const stopping = new Stopper(
+    {} as ContainersOptions,
+    deps as unknown as ContainersDeps,
+    records as unknown as RecordStore,
+    { wait: () => exit.promise } as unknown as ExitWatcher,
+  ).stop('c', 1_000);
+  await clock.advanceAsync(2_000);
+  exit.resolve({ code: 0, exitedAt: 'later', oomKilled: false });
+  await stopping;
+  return signals;
+}
+
+test('stop: the grace period ends → SIGKILL, unless only the record of the exit is missing', async () => {
+  assert.deepEqual(await signalsOfLateExit(false), [15, 9]);
+  assert.deepEqual(await signalsOfLateExit(true), [15]);
 });

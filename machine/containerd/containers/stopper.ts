@@ -151,8 +151,11 @@ export class Stopper {
   }
 
   async #killAll(id: string, ended: Promise<ExitStatus>): Promise<ExitStatus> {
-    this.#deps.emit({ kind: 'kill', id, signal: sigkill });
-    await this.#send(id, sigkill, true);
+    // On a busy disk, the record of an exit may take longer than the grace period.
+    if (!this.#records.hasEnded(id)) {
+      this.#deps.emit({ kind: 'kill', id, signal: sigkill });
+      await this.#send(id, sigkill, true);
+    }
     const exit = await within(this.#deps.clock, killWaitMsMax, ended);
     if (exit !== undefined) return exit;
     throw new ShoalError(
