@@ -45,7 +45,10 @@ import { hostPortRequests, portConfigs } from './ports.ts';
 import { isSameRegistry, parseRegistryAuth } from './registry-auth.ts';
 import { aliasEntries, networkingOf } from './task-networking.ts';
 
-/** How many containers are created or started at once. More would only slow each of them down. */
+/**
+ * How many containers are created, started or removed at once. More would only slow each of them
+ * down. Creations wait for the disk and starts for a processor, so each kind has its own queue.
+ */
 const containerOperationsMax = 8;
 const healthChecksMax = 4;
 /** Short, because a container gets no traffic from the mesh until its network is taken over. */
@@ -73,7 +76,9 @@ export interface ExecutorDeps extends DefaultsDeps, ListeningDeps {
 export class ContainerExecutor implements ContainerTaskExecutor {
   readonly #deps: ExecutorDeps;
   readonly #images: ImagePuller;
-  readonly #operations = new Limiter(containerOperationsMax);
+  readonly #creations = new Limiter(containerOperationsMax);
+  readonly #starts = new Limiter(containerOperationsMax);
+  readonly #removals = new Limiter(containerOperationsMax);
   readonly #probes = new Limiter(healthChecksMax);
   /** The health check of each container, by container id. Known after the first `inspect`. */
   readonly #checks = new Map<string, Healthcheck | undefined>();
@@ -164,7 +169,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       netnsPath: attachment.netnsPath,
       defaults: this.#deps.defaults,
     });
-    await this.#operations.run(() => runtime.containers.create(request), signal);
+    await this.#creations.run(() => runtime.containers.create(request), signal);
     this.#prepared.add(request.id);
   }
 
@@ -177,7 +182,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     await network.publish(id, taskName(task), hostPortRequests(task));
     const hasVolumes = specOf(task).mounts.some(({ type }) => type === MountType.VOLUME);
     const start = (): Promise<{ pid: number }> =>
-      this.#operations.run(() => runtime.containers.start(id), signal);
+      this.#starts.run(() => runtime.containers.start(id), signal);
     // A server that does not answer delays only the containers that need it.
     const { pid } = await (hasVolumes ? taskFiles.startWithVolumes(id, start, signal) : start());
     network.started(id, pid);
@@ -323,7 +328,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
 
   async #removeAll(taskId: string, containerId: string): Promise<void> {
     const { runtime, network, taskFiles } = this.#deps;
-    await this.#operations.run(() => runtime.containers.remove(containerId, removedLogMs));
+    await this.#removals.run(() => runtime.containers.remove(containerId, removedLogMs));
     await network.detach(containerId);
     this.#prepared.delete(containerId);
     this.#checks.delete(containerId);
