@@ -55,10 +55,13 @@ test('interim statuses: a slow start → the latest state follows the first one 
   assert.deepEqual(passed, [PREPARING, READY]);
 });
 
-test('interim statuses: an error, or a task with mounts → not held', () => {
+test('interim statuses: an error, its end, or a task with mounts → not held', () => {
   const failing = setUp();
   failing.offer(PREPARING, 'the disk is full');
   assert.deepEqual(failing.passed, [PREPARING]);
+  failing.offer(READY);
+  failing.offer(STARTING);
+  assert.deepEqual(failing.passed, [PREPARING, READY]);
   const mounting = setUp(taskWith([createMount()]));
   mounting.offer(STARTING);
   assert.deepEqual(mounting.passed, [STARTING]);

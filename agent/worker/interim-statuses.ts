@@ -22,6 +22,8 @@ interface Held {
 export class InterimStatuses {
   readonly #deps: InterimStatusesDeps;
   readonly #held = new Map<string, Held>();
+  /** Tasks whose latest status has an error. A leader may move such a task, so its end is urgent. */
+  readonly #troubled = new Set<string>();
 
   constructor(deps: InterimStatusesDeps) {
     this.#deps = deps;
@@ -30,7 +32,9 @@ export class InterimStatuses {
   /** Passes the status to the reporter within `interimHoldMs`, unless a newer one replaces it. */
   offer(task: Task, status: TaskStatus): void {
     const { id } = task;
-    if (!mayWait(task, status)) {
+    const wasTroubled = this.#troubled.delete(id);
+    if (status.err !== '') this.#troubled.add(id);
+    if (wasTroubled || !mayWait(task, status)) {
       this.#pass(id, status);
       return;
     }
@@ -43,6 +47,7 @@ export class InterimStatuses {
   /** Call when the task is gone from this node. */
   forget(taskId: string): void {
     this.#drop(taskId);
+    this.#troubled.delete(taskId);
     this.#deps.reporter.forget(taskId);
   }
 
