@@ -41,7 +41,8 @@ class Nonces {
       this.#prefix = this.#random.bytes(noncePrefixBytes);
       this.#counter = 0;
     }
-    const nonce = Buffer.alloc(nonceBytes);
+    // From the pool: native code can read a small array of its own only after a costly move.
+    const nonce = Buffer.allocUnsafe(nonceBytes);
     nonce.set(this.#prefix);
     nonce.writeUInt32LE(this.#counter++, noncePrefixBytes);
     return nonce;

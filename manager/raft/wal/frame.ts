@@ -71,7 +71,8 @@ export function decodeSegmentHead(bytes: Uint8Array): SegmentHead | undefined {
 
 /** Context for sealing a batch: key, segment and sequence, but not the length. */
 export function batchContext(keyId: number, segment: number, sequence: number): Uint8Array {
-  const bytes = Buffer.alloc(batchContextBytes);
+  // From the pool, for the same reason as the nonce in `cipher.ts`.
+  const bytes = Buffer.allocUnsafe(batchContextBytes).fill(0);
   bytes.writeUInt32LE(batchMagic, 0);
   bytes.writeUInt32LE(keyId, 4);
   bytes.writeUInt32LE(segment, 8);
