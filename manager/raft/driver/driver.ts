@@ -249,12 +249,21 @@ export class Driver {
     this.#earlyElection.feed();
     this.#campaignIfAlone();
     if (this.#isDegraded) return;
-    if (this.proposals.hasQueued) {
+    if (this.proposals.hasQueued && !this.#isBatchUnderWay()) {
       // A proposal was computed from the leader's state, so drop it if this node no longer leads.
       this.leadership.observe(this.core.raft.role, this.core.raft.term);
       this.proposals.feed(this.core);
     }
     this.reads.feed(this.core);
+  }
+
+  /**
+   * True while the last entries are neither on this disk nor committed. New proposals could not be
+   * written yet, so they gather and share one message per follower. Either event ends the wait.
+   */
+  #isBatchUnderWay(): boolean {
+    const { log } = this.core.raft;
+    return this.#logWriter.isWriting && log.committed < log.lastIndex();
   }
 
   /** A heartbeat commits only entries that this member has acknowledged, so it must have them. */

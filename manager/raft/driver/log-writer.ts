@@ -64,6 +64,10 @@ export class LogWriter {
     this.#deps = deps;
   }
 
+  get isWriting(): boolean {
+    return this.#running !== undefined;
+  }
+
   /** Queues the work of a MsgStorageAppend. */
   enqueue(message: Message): void {
     if (this.#isStopped) return;
