@@ -112,6 +112,23 @@ test('node tables: another stream → tells the manager the known tables', () =>
     assert.deepEqual(manager.requests[1]?.known, ['n1']);
   }));
 
+test('node tables: the gateway table → offered to a new leader only while it is recent', () =>
+  withBench(async (bench) => {
+    const { manager, tables, clock } = bench;
+    await bench.until('opened', () => manager.streams.length === 1);
+    manager.pushTables(table, { ...table, networkId: 'gw', gateway: true });
+    await bench.until('heard', () => tables.isConnected);
+    await clock.advanceAsync(40_000);
+    assert.equal(tables.recentGatewayTable()?.networkId, 'gw');
+    bench.leader = undefined;
+    tables.sessionChanged();
+    await bench.until('ended', () => !tables.isConnected);
+    await clock.advanceAsync(20_000);
+    assert.equal(tables.recentGatewayTable()?.networkId, 'gw');
+    await clock.advanceAsync(20_000);
+    assert.equal(tables.recentGatewayTable(), undefined);
+  }));
+
 test('node tables: many changes at once → one report; no difference → none', () =>
   withBench(async (bench) => {
     await bench.until('opened', () => bench.manager.streams.length === 1);

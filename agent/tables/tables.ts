@@ -37,6 +37,8 @@ const saveDelayMs = 2_000;
 const reportDeadlineMs = 5_000;
 /** An idle loop is woken when there is work; this only limits the effect of a lost wake-up. */
 const idlePeriodMs = 60_000;
+/** Long enough to notice that the leader is gone and to elect another. */
+const recentMs = 30_000;
 /** Far more than the tasks that stop on a node at once; the oldest are dropped. */
 const drainedMax = 10_000;
 
@@ -81,6 +83,8 @@ export class NodeTables implements TableSource {
   /** Belongs to the open stream, and is set once its first message has arrived. */
   #reports: ReportSender | undefined;
   #endStream = new AbortController();
+  /** When the last stream with a message ended, on the monotonic clock. */
+  #disconnectedAtMs = Number.NEGATIVE_INFINITY;
   /** The last `TablesMessage.verify` that was carried out. */
   #verified = 0;
   /** Initially equal to `#tables`: a stop before the start must not save empty tables. */
@@ -161,6 +165,13 @@ export class NodeTables implements TableSource {
     return [...this.#tables.values()].map((table) => this.#unhealthy.correct(table));
   }
 
+  /** The gateway table as the managers sent it; undefined if they have been silent for long. */
+  recentGatewayTable(): NetworkTable | undefined {
+    const silentMs = this.isConnected ? 0 : this.#deps.clock.monotonic() - this.#disconnectedAtMs;
+    if (silentMs > recentMs) return undefined;
+    return [...this.#tables.values()].find(({ gateway }) => gateway);
+  }
+
   /**
    * Says whether a task of this node is healthy if the managers may be wrong about it. Call it with
    * true when the task is healthy again or gone.
@@ -214,6 +225,7 @@ export class NodeTables implements TableSource {
       if (!signal.aborted) throw error;
       return this.#deps.clock.now();
     } finally {
+      if (this.isConnected) this.#disconnectedAtMs = this.#deps.clock.monotonic();
       this.#reports = undefined;
       client.close();
     }

@@ -4,7 +4,6 @@ import {
   bucketOf,
   bucketsMax,
   digestBytes,
-  hasReportedValue,
   keyOfRow,
   type TableRow,
   toggleRow,
@@ -12,34 +11,28 @@ import {
 import { patchesKeptMax } from './limits.ts';
 
 export class Buckets {
-  readonly #isGateway: boolean;
   readonly #digests = new Uint8Array(bucketsMax * digestBytes);
   readonly #rows = new Map<number, Set<TableRow>>();
-  /** Digests say nothing about the reported values of these rows, so every patch has them. */
-  readonly #reported = new Set<TableRow>();
   #size = 0;
   /** By the digests that they answer. Most nodes send the same ones, and share a patch's bytes. */
   readonly #patches = new Map<string, TablePatch | undefined>();
   #patchesVersion = 0;
 
-  constructor(isGateway: boolean, rows: Iterable<TableRow>) {
-    this.#isGateway = isGateway;
+  constructor(rows: Iterable<TableRow>) {
     for (const row of rows) this.toggle(row);
   }
 
   /** Adds a row, or removes it if this very object was added. */
   toggle(row: TableRow): void {
-    toggleRow(this.#digests, row, this.#isGateway);
+    toggleRow(this.#digests, row);
     const bucket = bucketOf(keyOfRow(row), bucketsMax);
     const rows = this.#rows.get(bucket) ?? new Set();
     this.#rows.set(bucket, rows);
     if (rows.delete(row)) {
-      this.#reported.delete(row);
       this.#size--;
       return;
     }
     rows.add(row);
-    if (hasReportedValue(row, this.#isGateway)) this.#reported.add(row);
     this.#size++;
   }
 
@@ -72,7 +65,7 @@ export class Buckets {
   }
 
   #patch(buckets: number[], bucketCount: number, head: NetworkTable): TablePatch | undefined {
-    const rows = new Set(this.#reported);
+    const rows = new Set<TableRow>();
     for (const bucket of buckets) {
       for (let own = bucket; own < bucketsMax; own += bucketCount) {
         for (const row of this.#rows.get(own) ?? []) rows.add(row);

@@ -13,6 +13,7 @@ import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { Commit, Store } from '#manager/store/types';
 import {
+  type NetworkTable,
   type NetworkTablesService,
   type ReportTablesRequest,
   ReportTablesResponse,
@@ -24,6 +25,7 @@ import {
 import { NodeStatusState } from '#proto/gen/swarm';
 import { requestsDrainMs } from '#proto/model/edge/drain';
 import { type DrainProgress, Drains } from './drains.ts';
+import { inheritanceOf } from './inheritance.ts';
 import {
   drainDeadlineMs,
   joinPauseMsPerStream,
@@ -49,6 +51,8 @@ export interface NetworkTablesDeps {
   /** The Raft term. Increases with every new leader. */
   readonly epoch: number;
   readonly agentOf: AgentOf;
+  /** The gateway table of this manager's own node, unless it may be out of date. */
+  readonly ownGatewayTable?: (() => NetworkTable | undefined) | undefined;
 }
 
 export class NetworkTables {
@@ -90,7 +94,12 @@ export class NetworkTables {
 
   /** Call once, on the leader. */
   start(): void {
-    this.#unwatch = this.#deps.store.watch((commit) => this.#follow(commit));
+    const { store, ownGatewayTable } = this.#deps;
+    const gateway = ownGatewayTable?.();
+    for (const [id, inherited] of gateway ? inheritanceOf(store.view, gateway) : []) {
+      this.#reports.inherit(store.view, id, inherited);
+    }
+    this.#unwatch = store.watch((commit) => this.#follow(commit));
     this.#tables.markAllStale();
     this.#refresh();
     this.#loop.start();

@@ -5,6 +5,7 @@
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/store/types';
 import type { ReportTablesRequest, WatchTablesRequest } from '#proto/gen/shoal';
+import type { Inherited } from './inheritance.ts';
 import { textLengthMax } from './limits.ts';
 
 export interface NodeReport {
@@ -47,6 +48,13 @@ export class NodeReports {
 
   of(nodeId: string): NodeReport {
     return this.#nodes.get(nodeId) ?? noReport;
+  }
+
+  /** Call before the first node connects. The values hold until the node reports its own. */
+  inherit(view: ReadTx, nodeId: string, inherited: Inherited): void {
+    const gatewayAddresses = trustedAddresses(view, nodeId, inherited.gatewayAddresses, noReport);
+    this.#nodes.set(nodeId, { ...noReport, ...inherited, gatewayAddresses });
+    if (inherited.wireguardKey !== '') this.#keyHolders.set(inherited.wireguardKey, nodeId);
   }
 
   /**

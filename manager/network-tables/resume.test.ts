@@ -62,7 +62,7 @@ test('resume: any two tables → a patch gives the node what the whole table giv
       old.map((kind, at) => edited.get(at) ?? kind),
       head,
     );
-    const buckets = new Buckets(gateway, [...now.nodes, ...now.services, ...before.endpoints]);
+    const buckets = new Buckets([...now.nodes, ...now.services, ...before.endpoints]);
     for (const row of [...before.endpoints, ...now.endpoints]) buckets.toggle(row);
     const patch = buckets.patchFor(digestsOf(before), NetworkTable.create(head));
     if (patch === undefined) return;

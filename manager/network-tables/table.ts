@@ -116,7 +116,7 @@ export class Table {
 
   /** What a node lacks whose table has these digests; undefined if it needs the whole table. */
   patchFor(digests: Uint8Array): TablePatch | undefined {
-    this.#buckets ??= new Buckets(this.isGateway, [
+    this.#buckets ??= new Buckets([
       ...this.nodes.values(),
       ...this.endpoints.values(),
       ...this.services.values(),
@@ -161,7 +161,6 @@ export class Table {
     if (hasNewHead) this.#changes = [];
     else this.#changes.push(change);
     this.#dropOldChanges();
-    if (head.gateway !== this.#head.gateway) this.#buckets = undefined;
     this.#head = head;
     return change;
   }

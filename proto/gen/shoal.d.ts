@@ -961,7 +961,7 @@ export declare function writeTablesMessage(message: TablesMessage, writer: Write
 
 /** Turns the table whose digests the caller has sent into the leader's table. */
 export interface TablePatch {
-  /** Has all rows of `buckets`, and all other rows with a value that digests leave out. */
+  /** The leader's table with the rows of `buckets` only. */
   readonly table: NetworkTable | undefined;
   /** The buckets whose digests differ. The caller removes its other rows from them. */
   readonly buckets: readonly number[];

@@ -1,9 +1,6 @@
 /**
  * Lets a leader find out which rows a node lacks, whichever leader has sent its table. The keys of
  * rows spread them over buckets, and the digest of a bucket is the XOR of the hashes of its rows.
- *
- * Digests leave out the values that nodes report to each leader: WireGuard keys, and addresses on
- * the gateway network. A new leader lacks them at first, and nodes keep those that they have.
  */
 import { sha256Hex } from '#lib/sha256';
 import {
@@ -38,22 +35,15 @@ export function bucketOf(key: string, bucketCount: number): number {
   return (hash >>> 16) % bucketCount;
 }
 
-/** Whether the row has a value that its hash leaves out. */
-export function hasReportedValue(row: TableRow, isGateway: boolean): boolean {
-  if ('taskId' in row) return isGateway && row.addresses.length > 0;
-  return 'nodeId' in row && row.wireguardKey !== '';
-}
-
-function hashedBytes(row: TableRow, isGateway: boolean): Uint8Array {
-  if ('taskId' in row) return TableEndpoint.encode(isGateway ? { ...row, addresses: [] } : row);
-  if ('nodeId' in row) return TableNode.encode({ ...row, wireguardKey: '' });
-  return TableService.encode(row);
+function bytesOf(row: TableRow): Uint8Array {
+  if ('taskId' in row) return TableEndpoint.encode(row);
+  return 'nodeId' in row ? TableNode.encode(row) : TableService.encode(row);
 }
 
 /** Adds a row to the digest of its bucket, or takes it out again. */
-export function toggleRow(digests: Uint8Array, row: TableRow, isGateway: boolean): void {
+export function toggleRow(digests: Uint8Array, row: TableRow): void {
   const start = bucketOf(keyOfRow(row), digests.length / digestBytes) * digestBytes;
-  const hex = sha256Hex(hashedBytes(row, isGateway));
+  const hex = sha256Hex(bytesOf(row));
   for (let at = 0; at < digestBytes; at++) {
     const byte = Number.parseInt(hex.slice(2 * at, 2 * at + 2), 16);
     digests[start + at] = (digests[start + at] ?? 0) ^ byte;
@@ -61,12 +51,12 @@ export function toggleRow(digests: Uint8Array, row: TableRow, isGateway: boolean
 }
 
 /** The number of buckets is a power of two, so that the leader can merge its own to match. */
-export function digestsOf({ nodes, endpoints, services, gateway }: NetworkTable): Uint8Array {
+export function digestsOf({ nodes, endpoints, services }: NetworkTable): Uint8Array {
   const rows = [...nodes, ...endpoints, ...services];
   let count = 1;
   while (count < bucketsMax && count * rowsPerBucket < rows.length) count *= 2;
   const digests = new Uint8Array(count * digestBytes);
-  for (const row of rows) toggleRow(digests, row, gateway);
+  for (const row of rows) toggleRow(digests, row);
   return digests;
 }
 

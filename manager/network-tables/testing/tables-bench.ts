@@ -67,9 +67,10 @@ export class TablesBench {
     return handlers as Required<Handlers<typeof NetworkTablesService>>;
   }
 
-  lead(): void {
+  /** `own` is the gateway table of the leader's own node. */
+  lead(own?: NetworkTable): void {
     const { store, clock } = this;
-    const deps = { store, clock, log: this.log, epoch: this.#epoch++ };
+    const deps = { store, clock, log: this.log, epoch: this.#epoch++, ownGatewayTable: () => own };
     this.#tables = new NetworkTables({ ...deps, agentOf: (id) => this.agents.get(id) });
     this.#tables.start();
   }
@@ -78,9 +79,9 @@ export class TablesBench {
     await this.#tables?.stop();
   }
 
-  async newLeader(): Promise<void> {
+  async newLeader(own?: NetworkTable): Promise<void> {
     await this.stop();
-    this.lead();
+    this.lead(own);
   }
 
   async addNode(id: string, number: number): Promise<void> {

@@ -3,6 +3,7 @@
  * All workers of a process share the rows, in `table-versions.ts`.
  */
 
+import { randomBytes } from 'node:crypto';
 import { ReportSender } from '#agent/tables/report-sender';
 import type { TablesClient } from '#agent/tables/tables';
 import { assert, must } from '#lib/assert';
@@ -35,6 +36,7 @@ function startLoop(work: () => Promise<void>): ReconcileLoop {
 
 export class SimulatedNetwork {
   readonly #open: () => TablesClient;
+  readonly #wireguardKey = randomBytes(32).toString('base64');
   readonly #applied = new Map<string, number>();
   /** These two are by task id. */
   readonly #addresses = new Map<string, string>();
@@ -86,6 +88,7 @@ export class SimulatedNetwork {
     if (signal === undefined) return;
     const client = this.#open();
     const request = WatchTablesRequest.create({
+      wireguardKey: this.#wireguardKey,
       underlayMtu: 1_500,
       known: [...this.#applied.keys()],
       digests: Object.fromEntries(
