@@ -13,7 +13,8 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { isDockerVersion } from '#proto/model/engine-version';
-import { restartMsMax, tasksThatFit } from '#proto/model/limits';
+import { restartMsMax } from '#proto/model/limits';
+import { tasksThatFit } from '#proto/model/task-batch';
 import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
 import { engineReturnMs, hungMsMax, upgradeMs, workerReturnMs } from './limits.ts';

@@ -3,7 +3,6 @@
  * service is stored with its previous spec, so an entry must hold two specs and the rest; each task
  * has its own copy of the spec.
  */
-import { Task } from '#proto/gen/swarm';
 
 const KiB = 1024;
 
@@ -83,19 +82,6 @@ export const mtuMin = 576;
 export const mtuMinIpv6 = 1280;
 /** The kernel's limit for a tunnel. */
 export const mtuMax = 65_535 - 50;
-
-/** Two thirds of a log entry, because stored tasks are slightly larger and not alone in it. */
-const taskBytesPerEntryMax = 1024 * KiB;
-
-/** Returns the first tasks that fit into one log entry together, but at least one. */
-export function tasksThatFit(tasks: readonly Task[]): readonly Task[] {
-  let bytes = 0;
-  const end = tasks.findIndex((task, index) => {
-    bytes += Task.encode(task).length;
-    return index > 0 && bytes > taskBytesPerEntryMax;
-  });
-  return end === -1 ? tasks : tasks.slice(0, end);
-}
 
 /**
  * Part of the protocol. A node opens a new stream after this many heartbeats, so that the leader

@@ -18,7 +18,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { clusterName, defaultCertificateExpirySeconds } from '#proto/model/cluster-defaults';
-import { tasksThatFit } from '#proto/model/limits';
+import { tasksThatFit } from '#proto/model/task-batch';
 import { observedState } from '#proto/model/task-state';
 import { msOfDuration, msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { requireId, requireStored } from '../request.ts';

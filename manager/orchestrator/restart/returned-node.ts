@@ -8,11 +8,11 @@
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { slotKey } from '#manager/store/types';
 import { type Node, type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
-import { tasksThatFit } from '#proto/model/limits';
 import { isCanary, isDiscarded, isSideBySide } from '#proto/model/release/release';
 import { isServing } from '#proto/model/release/transitions';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { tasksThatFit } from '#proto/model/task-batch';
 import { observedState } from '#proto/model/task-state';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
