@@ -1,11 +1,12 @@
 /**
- * Becomes main.js of each large program. It runs program.js from the same folder with cached code,
- * because compiling that file takes longer than all else in a start.
+ * Becomes main.js of each large program. It runs the chunks of program.js from the same folder with
+ * cached code, because compiling them takes longer than all else in a start.
  */
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { cacheFolder } from '../lib/code-cache/cache-file.ts';
-import { compileScript } from '../lib/code-cache/cached-script.ts';
+import { compileScript, type Source } from '../lib/code-cache/cached-script.ts';
+import { mainChunk, ProgramFile } from '../lib/code-cache/program-file.ts';
 
 /** By then a daemon has joined its cluster and started its tasks. */
 const daemonWarmMs = 20_000;
@@ -13,31 +14,51 @@ const daemonWarmMs = 20_000;
 const daemonRounds = 3;
 const commandRounds = 8;
 
+type Body = (require: (name: string) => unknown, module: object, meta: ImportMeta) => void;
+
 const requireModule = createRequire(import.meta.url);
-const loaded = new Map<string, unknown>();
+const programs = new Map<string, unknown>();
+const savesAtExit: (() => void)[] = [];
 
-/** Programs load only modules of Node.js, and one another. */
-function requireAny(name: string): unknown {
-  if (!name.startsWith('../')) return requireModule(name);
-  if (!loaded.has(name)) loaded.set(name, load(join(import.meta.dirname, name)));
-  return loaded.get(name);
-}
-
-function load(path: string): unknown {
-  const name = basename(dirname(path));
-  const isDaemon = name === 'daemon';
+function compile(program: string, source: Source): Record<string, Body> {
+  const isDaemon = program === 'daemon';
   const { script, save } = compileScript({
-    name,
-    path,
+    name: program,
+    source,
     folder: cacheFolder(process.env, process.geteuid?.() ?? 0),
     flags: [...process.execArgv, process.env.NODE_OPTIONS ?? ''],
     roundsMax: isDaemon ? daemonRounds : commandRounds,
   });
   if (save !== undefined && isDaemon) setTimeout(save, daemonWarmMs).unref();
-  else if (save !== undefined) process.once('exit', save);
-  const module = { exports: {} };
-  script.runInThisContext()(requireAny, module, import.meta);
-  return module.exports;
+  else if (save !== undefined) savesAtExit.push(save);
+  return script.runInThisContext();
 }
 
-load(join(import.meta.dirname, 'program.js'));
+/** Programs load only modules of Node.js, and one another. */
+function requireOutside(name: string): unknown {
+  if (!name.startsWith('../')) return requireModule(name);
+  if (!programs.has(name)) programs.set(name, run(join(import.meta.dirname, name)));
+  return programs.get(name);
+}
+
+function run(path: string): unknown {
+  const file = new ProgramFile(path);
+  const bodies: Record<string, Body> = {};
+  const modules = new Map<string, { exports: unknown }>();
+  function requireAny(name: string): unknown {
+    if (!name.startsWith('./')) return requireOutside(name);
+    const known = modules.get(name);
+    if (known !== undefined) return known.exports;
+    if (!(name in bodies)) Object.assign(bodies, compile(basename(dirname(path)), file.take(name)));
+    const module = { exports: {} };
+    modules.set(name, module);
+    bodies[name]?.(requireAny, module, import.meta);
+    return module.exports;
+  }
+  return requireAny(mainChunk);
+}
+
+process.once('exit', () => {
+  for (const save of savesAtExit) save();
+});
+run(join(import.meta.dirname, 'program.js'));

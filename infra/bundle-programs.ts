@@ -1,10 +1,11 @@
 /**
  * Bundles the programs. A small one is an ES module, main.js. A large one is program.js, which holds
- * one function: Node.js 20 can cache the compiled code of a script, but not that of a module. Its
+ * functions: Node.js 20 can cache the compiled code of a script, but not that of a module. Its
  * main.js is bundle-loader.ts.
  */
 import { basename, join } from 'node:path';
-import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { type BuildOptions, build, type OutputFile, type Plugin, transform } from 'esbuild';
+import { type Chunk, formatProgram, mainChunk } from '../lib/code-cache/program-file.ts';
 import { bundleOptions } from './bundle-options.ts';
 
 const small = ['resolver', 'output', 'files'];
@@ -52,9 +53,37 @@ function toAscii(code: string): string {
   return code.replaceAll(/[^\0-\x7f]/g, escaped);
 }
 
-function toFunction(code: string): string {
-  const body = toAscii(code.replace(/^#!.*/, ''));
-  return `(function (require, module, shoalMeta) {"use strict";${body}\n})\n`;
+function toProgram(chunks: readonly Chunk[]): string {
+  return formatProgram(
+    chunks.map((chunk) => ({ ...chunk, code: toAscii(chunk.code.replace(/^#!.*/, '')) })),
+  );
+}
+
+/** Splits the command line at each `import()`. esbuild can split only into ES modules. */
+async function commandLineChunks(root: string, inputs: string[]): Promise<Chunk[]> {
+  const { outputFiles, metafile } = await build({
+    ...bundleOptions,
+    absWorkingDir: root,
+    entryPoints: { main: 'services/cli/main.ts' },
+    outdir: '.',
+    splitting: true,
+    chunkNames: '[hash]',
+    banner: {},
+    plugins: [separateTakeover],
+    metafile: true,
+    write: false,
+  });
+  inputs.push(...Object.keys(metafile.inputs));
+  const { target, minifyWhitespace, lineLimit } = bundleOptions;
+  const options = { ...commonJs, platform: 'node', target, minifyWhitespace, lineLimit } as const;
+  const toChunk = async ({ path, text }: OutputFile): Promise<Chunk> => ({
+    name: `./${basename(path)}`,
+    code: (await transform(text, options)).code,
+    imports: (metafile.outputs[basename(path)]?.imports ?? [])
+      .filter(({ kind, external }) => kind === 'import-statement' && external !== true)
+      .map((imported) => `./${imported.path}`),
+  });
+  return Promise.all(outputFiles.map(toChunk));
 }
 
 export async function bundlePrograms(root: string): Promise<ProgramBundles> {
@@ -78,9 +107,10 @@ export async function bundlePrograms(root: string): Promise<ProgramBundles> {
     files.set(join(name, 'main.js'), code);
   }
   const asScript = { ...commonJs, banner: {}, plugins: [separateTakeover] };
-  for (const [name, code] of await bundle([library, ...large].map(entryOf), asScript)) {
-    files.set(join(name, 'program.js'), toFunction(code));
+  for (const [name, code] of await bundle([library, 'daemon'].map(entryOf), asScript)) {
+    files.set(join(name, 'program.js'), toProgram([{ name: mainChunk, code, imports: [] }]));
   }
+  files.set(join('cli', 'program.js'), toProgram(await commandLineChunks(root, inputs)));
   const asLoader = { ...commonJs, banner: { js: loaderBanner }, minifyWhitespace: false };
   const loaders: Entries = large.map((name) => [name, 'infra/bundle-loader.ts']);
   for (const [name, code] of await bundle(loaders, asLoader))

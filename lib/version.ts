@@ -1,12 +1,11 @@
 /** The version of Shoal. */
-import { readFile } from 'node:fs/promises';
-import { unlessMissing } from './errors.ts';
+import { existsSync, readFileSync } from 'node:fs';
 
 /** Reads the version in package.json, one directory above this one (three above a bundle). */
-export async function readVersion(): Promise<string> {
+export function readVersion(): string {
   for (const up of ['../package.json', '../../../package.json']) {
-    const text = await unlessMissing(readFile(new URL(up, import.meta.url), 'utf8'));
-    if (text !== undefined) return String(JSON.parse(text).version);
+    const file = new URL(up, import.meta.url);
+    if (existsSync(file)) return String(JSON.parse(readFileSync(file, 'utf8')).version);
   }
   return 'unknown';
 }

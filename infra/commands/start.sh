@@ -31,4 +31,6 @@ if [ -r "$SSL_CERT_FILE" ]; then
 else
   set -- "$program" "$@"
 fi
-exec "$SHOAL_NODE" "$NODE_MEMORY_FLAG" "$@"
+# Only the daemon gets a flag for V8: with one, Node.js rejects the compiled code of its own modules.
+case $program in */daemon/main.js) set -- "$NODE_MEMORY_FLAG" "$@" ;; esac
+exec "$SHOAL_NODE" "$@"

@@ -19,8 +19,8 @@ import {
 import { dirname, isAbsolute, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 
-/** Each program needs one for each Node.js and set of flags. The oldest ones beyond this go. */
-export const filesMax = 32;
+/** Each command needs a few, for each Node.js and set of flags. The oldest ones beyond this go. */
+export const filesMax = 256;
 const ownName = /^[a-z]+-[0-9a-f]{8}\.code(\.\d+)?$/;
 const writableByOthers = 0o022;
 /** A file starts with the checksum of its rest, the number of rounds and the origin's length. */
@@ -99,8 +99,9 @@ function headerOf(origin: string, { data, rounds }: CompiledCode): Buffer {
 }
 
 function removeOldest(folder: string): void {
-  const files = readdirSync(folder)
-    .filter((name) => ownName.test(name))
+  const names = readdirSync(folder).filter((name) => ownName.test(name));
+  if (names.length <= filesMax) return;
+  const files = names
     .map((name) => join(folder, name))
     .map((path) => ({ path, at: lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
     .sort((one, other) => other.at - one.at);

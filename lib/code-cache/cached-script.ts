@@ -2,16 +2,25 @@
  * Compiles a script with the code that its earlier runs have compiled. V8 compiles a function at its
  * first call, so each of the first runs adds the functions that it has used.
  */
-import { type BigIntStats, closeSync, fstatSync, openSync, readFileSync, statSync } from 'node:fs';
+import { type BigIntStats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 import { type CacheFile, cacheName, readCode, writeCode } from './cache-file.ts';
 
+export interface Source {
+  readonly path: string;
+  /** Tells the scripts of one file apart. */
+  readonly part: string;
+  readonly text: string;
+  /** Changes with the file. */
+  readonly stamp: string;
+}
+
 export interface ScriptOptions {
   /** The start of the cache file's name, in small letters. */
   readonly name: string;
-  readonly path: string;
+  readonly source: Source;
   /** Without it, nothing is cached. */
   readonly folder: string | undefined;
   /** The flags of this Node.js process. */
@@ -26,33 +35,18 @@ export interface CachedScript {
   readonly save: (() => void) | undefined;
 }
 
-function stampOf({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
+export function stampOf({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
   return `${ino} ${size} ${mtimeNs} ${ctimeNs}`;
 }
 
-/** Takes both from one open file, because an upgrade may replace it at any time. */
-function readSource(path: string): { text: string; stamp: string } {
-  const fd = openSync(path, 'r');
-  try {
-    const stamp = stampOf(fstatSync(fd, { bigint: true }));
-    const bytes = readFileSync(fd);
-    return { text: bytes.toString(), stamp: `${stamp} ${crc32(bytes)}` };
-  } finally {
-    closeSync(fd);
-  }
-}
-
-function fileOf(
-  { name, path, folder, flags }: ScriptOptions,
-  stamp: string,
-): CacheFile | undefined {
+function fileOf({ name, source, folder, flags }: ScriptOptions): CacheFile | undefined {
   const uid = process.geteuid?.();
   if (folder === undefined || uid === undefined) return undefined;
-  const variant = JSON.stringify([path, process.execPath, flags]);
+  const variant = JSON.stringify([source.path, source.part, process.execPath, flags]);
   try {
     // Unlike the path, this link leads to the running Node.js even after an upgrade of it.
     const node = stampOf(statSync('/proc/self/exe', { bigint: true }));
-    const origin = `${variant} ${process.version} ${node} ${stamp}`;
+    const origin = `${variant} ${process.version} ${node} ${source.stamp} ${crc32(source.text)}`;
     return { path: join(folder, cacheName(name, variant)), origin, uid };
   } catch {
     return undefined;
@@ -71,11 +65,11 @@ function saver(script: Script, file: CacheFile, rounds: number, isRejected: bool
 }
 
 export function compileScript(options: ScriptOptions): CachedScript {
-  const { text, stamp } = readSource(options.path);
-  const file = fileOf(options, stamp);
+  const { text, path } = options.source;
+  const file = fileOf(options);
   const code = file === undefined ? undefined : readCode(file);
   const cached = code === undefined ? {} : { cachedData: code.data };
-  const script = new Script(text, { filename: options.path, ...cached });
+  const script = new Script(text, { filename: path, ...cached });
   const isRejected = script.cachedDataRejected === true;
   const rounds = code === undefined || isRejected ? 0 : code.rounds;
   if (file === undefined || rounds >= options.roundsMax) return { script, save: undefined };

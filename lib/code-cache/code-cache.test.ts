@@ -21,11 +21,10 @@ describe('code cache', () => {
     return file;
   }
 
-  function program(source: string): ScriptOptions {
+  function program(text: string): ScriptOptions {
     const folder = newFolder();
-    const path = join(folder, 'program.js');
-    fs.writeFileSync(path, source);
-    return { name: 'cli', path, folder: join(folder, 'cache'), flags: [], roundsMax: 2 };
+    const source = { path: join(folder, 'program.js'), part: '0', text, stamp: 'first' };
+    return { name: 'cli', source, folder: join(folder, 'cache'), flags: [], roundsMax: 2 };
   }
 
   /** Returns the script's value, and whether V8 has taken cached code. */
@@ -112,12 +111,19 @@ describe('code cache', () => {
   });
 
   test('script: other source of the same length, or other flags → compiled again', () => {
-    const options = program('6 * 8');
-    run(options);
-    fs.writeFileSync(options.path, '6 * 9');
+    const first = program('6 * 8');
+    run(first);
+    const options = { ...first, source: { ...first.source, text: '6 * 9' } };
     assert.deepEqual(run(options), [54, false]);
     assert.deepEqual(run({ ...options, flags: ['--jitless'] }), [54, false]);
     assert.deepEqual(run(options), [54, true]);
+  });
+
+  test('script: two parts of one file → each keeps its code', () => {
+    const one = program('6 * 11');
+    const other = { ...one, source: { ...one.source, part: '1', text: '6 * 12' } };
+    const values = [one, other, one, other].map(run);
+    assert.deepEqual(values.flat(), [66, false, 72, false, 66, true, 72, true]);
   });
 
   test('script: without a folder → runs, and saves nothing', () => {

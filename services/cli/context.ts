@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import type { Command } from 'commander';
 import { pause, systemClock } from '#lib/clock';
 import { visibleLines } from '#lib/text/visible';
-import { localMachine, type MachineReader } from '#services/doctor/read/machine';
+import type { MachineReader } from '#services/doctor/read/machine';
 import { Client } from './client.ts';
 import type { Environment } from './connection/contexts.ts';
 import { endpointOf } from './connection/endpoint.ts';
@@ -31,7 +31,7 @@ export interface Context {
   /** The terminal, for commands that connect the user with a process. */
   console(): Console;
   /** Reads this machine, and connects to addresses that the user named or configured. */
-  readonly machine: MachineReader;
+  machine(): Promise<MachineReader>;
   /** Runs a program of the user, such as ssh. */
   readonly runWith: RunWith;
   /** A variable of the user's environment, for `--env NAME`. */
@@ -84,7 +84,7 @@ export function makeContext(program: Command, env: Environment): Context {
     sleep: (ms, signal) => pause(systemClock, ms, signal),
     input: () => process.stdin,
     console: () => systemConsole,
-    machine: localMachine,
+    machine: async () => (await import('#services/doctor/read/machine')).localMachine,
     runWith,
     variable: (name) => process.env[name],
     onInterrupt: (callback) => {

@@ -11,8 +11,9 @@ function helpAt(command: Command, helpWidth: number): string {
   return command.configureHelp({ helpWidth }).helpInformation();
 }
 
+const commands = allCommands((await makeProgram({ version: '1.2.3' })).command);
+
 describe('help', () => {
-  const commands = allCommands(makeProgram('1.2.3', {}).command);
   const find = (name: string, parent: string): Command => {
     const found = commands.find((one) => one.name() === name && one.parent?.name() === parent);
     assert.ok(found !== undefined);

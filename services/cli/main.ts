@@ -16,8 +16,13 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 async function main(): Promise<void> {
   // This code stays if the process runs out of work before the command has ended.
   process.exitCode = 1;
-  const { command, context } = makeProgram(await readVersion(), process.env);
-  process.exitCode = await run(command, context, process.argv.slice(2));
+  const args = process.argv.slice(2);
+  const { command, context } = await makeProgram({
+    version: readVersion(),
+    env: process.env,
+    args,
+  });
+  process.exitCode = await run(command, context, args);
 }
 
 void main();

@@ -120,7 +120,7 @@ export class Daemon {
     const paths = pathsOf(dataRoot, execRoot);
     const groupId = await socketGroupId(this.#flags.group);
     await diskWatch.start();
-    const version = await readVersion();
+    const version = readVersion();
     const facts = await readMachine(this.#flags, version, this.#deps);
     const sockets = await this.#chooseSockets(groupId);
     try {

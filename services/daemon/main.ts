@@ -74,7 +74,7 @@ async function run(commandLine: Values, { flags, path, values, notes }: Settings
     log.warn("the resolver's process was not told of this daemon", { reason: explain(error) });
   });
   await claimPidfile(flags.pidfile, process.pid);
-  await claimDataRoot(flags.dataRoot, await readVersion(), log);
+  await claimDataRoot(flags.dataRoot, readVersion(), log);
   const system = { clock: systemClock, random: systemRandom, disk: systemDisk, disks: systemDisks };
   let stopping = false;
   const exit = (): void => process.exit(0);
@@ -111,7 +111,7 @@ async function main(): Promise<void> {
   process.exitCode = exitFailed;
   const given = parseCommandLine(process.argv.slice(2));
   if (given.help) process.stdout.write(usage);
-  else if (given.version) process.stdout.write(`shoald version ${await readVersion()}\n`);
+  else if (given.version) process.stdout.write(`shoald version ${readVersion()}\n`);
   else if (given.validate) printValid(await loadSettings(given, process.env));
   else await run(given, await loadSettings(given, process.env));
   process.exitCode = 0;

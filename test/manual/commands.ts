@@ -38,7 +38,8 @@ function section(entry: CommandEntry): string[] {
   ];
 }
 
+const program = describeCommand((await makeProgram({ version: '' })).command);
+
 export function commandBlocks(): string[] {
-  const program = describeCommand(makeProgram('', {}).command);
   return allEntries(program).filter(isListed).flatMap(section);
 }

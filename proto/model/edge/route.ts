@@ -10,6 +10,9 @@ export interface Route {
   readonly port: number | undefined;
 }
 
+/** The label of a service that lists its routes. */
+export const routeLabel = 'shoal.route';
+
 export const routeSyntax = 'HOST[/PATH][:PORT]';
 
 /** The limits of DNS. */

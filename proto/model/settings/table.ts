@@ -6,7 +6,7 @@
 import { defaultVolumeRetention, retention } from '../backups/retention.ts';
 import { acmeDirectory, acmeDns, acmeEmail, acmeProfile } from '../edge/acme-values.ts';
 import { edgeConstraint, trustedProxy } from '../edge/edge-values.ts';
-import { parseRoute, routeSyntax } from '../edge/route.ts';
+import { parseRoute, routeLabel, routeSyntax } from '../edge/route.ts';
 import { parseGpus } from '../host-access/gpus.ts';
 import { deviceKey } from '../kernel/devices.ts';
 import { replicasMax } from '../limits.ts';
@@ -173,7 +173,7 @@ export const settings = {
     flag: '--affinity <string>',
     help: 'Connect a client to the same task each time',
   }),
-  route: routes('shoal.route', list(route), {
+  route: routes(routeLabel, list(route), {
     initial: '',
     listFlag: { name: 'route', add: 'Add or update a route', remove: 'Remove a route' },
     help: `Serve the service by HTTPS under a name (${routeSyntax})`,

@@ -94,7 +94,8 @@ interface DoctorFlags {
 }
 
 async function examine(context: Context, flags: DoctorFlags): Promise<void> {
-  const { client, machine, print } = context;
+  const { client, print } = context;
+  const machine = await context.machine();
   if (!machine.isRoot()) {
     throw new Error('only root can test the kernel and read the firewall: use sudo');
   }
@@ -135,12 +136,13 @@ function noteFindings({ note }: Context, findings: readonly Finding[]): void {
 
 /** Never rejects: joining may succeed nevertheless, and else the daemon says what is wrong. */
 async function findBeforeJoin(
-  { client, machine }: Context,
+  context: Context,
   addresses: readonly string[],
 ): Promise<readonly Finding[]> {
+  const machine = await context.machine();
   if (!machine.isRoot()) return [];
   try {
-    const info = await readInfo(client());
+    const info = await readInfo(context.client());
     // The socket may lead to another machine, or to a host of the lab.
     if (info?.Name !== machine.hostname()) return [];
     const [entrance, peers] = await Promise.all([

@@ -2,7 +2,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { explain } from '#lib/errors';
-import { sha256Hex } from '#lib/sha256';
 import { decodeLoosely, decodeText } from '#lib/text/text-file';
 import type { Lookup } from '#services/parse/env-file';
 
@@ -47,7 +46,9 @@ export function configFolder(variable: Lookup): string {
 }
 
 export function contextPaths(folder: string, name: string): ContextPaths {
-  const id = sha256Hex(name);
+  // Most commands use no context, so they need not load this large module.
+  const { createHash } = process.getBuiltinModule('node:crypto');
+  const id = createHash('sha256').update(name).digest('hex');
   return {
     metaFile: join(folder, 'contexts', 'meta', id, 'meta.json'),
     tlsFolder: join(folder, 'contexts', 'tls', id, 'docker'),

@@ -1,13 +1,16 @@
 /** Opens connections to a daemon: on a unix socket, over TCP with or without TLS, or through ssh. */
 import { connect, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
+import type { SecureContext } from 'node:tls';
 import { explain } from '#lib/errors';
 import type { ClientTls, Endpoint } from './contexts.ts';
 import { SshConnection, sshArguments } from './ssh.ts';
 
 const plainPort = 2375;
 const tlsPort = 2376;
+
+/** Loading TLS takes a tenth of a command's time, and most commands use the unix socket. */
+const loadTls = (): typeof import('node:tls') => process.getBuiltinModule('node:tls');
 
 function urlOf(host: string): URL {
   const url = URL.canParse(host) ? new URL(host) : undefined;
@@ -19,7 +22,7 @@ function urlOf(host: string): URL {
 function secureContextOf({ ca, cert, key }: ClientTls): SecureContext {
   try {
     // As for Docker's client, ca.pem may hold an intermediate certificate.
-    return createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
+    return loadTls().createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
   } catch (error) {
     throw new Error(`cannot use the client certificate and its key: ${explain(error)}`);
   }
@@ -39,7 +42,7 @@ export function dialerOf({ host, tls }: Endpoint): () => Duplex {
     secureContext: secureContextOf(tls),
     rejectUnauthorized: tls.verifiesDaemon,
   };
-  return () => connectTls(options).setNoDelay();
+  return () => loadTls().connect(options).setNoDelay();
 }
 
 function hintAt({ host, tls }: Endpoint, { code = '', message }: NodeJS.ErrnoException): string {

@@ -14,7 +14,7 @@ import { zshCompletion } from './zsh.ts';
 
 const packageJson = join(import.meta.dirname, '../../../package.json');
 const { version } = JSON.parse(await readFile(packageJson, 'utf8')) as { version: string };
-const program = describeCommand(makeProgram(version, {}).command);
+const program = describeCommand((await makeProgram({ version })).command);
 const pages = [
   ...commandPages(program, version),
   daemonPage(await readText(process.stdin), version),

@@ -7,7 +7,7 @@ import { bashCompletion } from './bash.ts';
 import { allEntries, describeCommand } from './describe.ts';
 import { commandPages } from './man.ts';
 
-const program = describeCommand(makeProgram('1.2.3', {}).command);
+const program = describeCommand((await makeProgram({ version: '1.2.3' })).command);
 
 /** What bash offers at the end of the line; `shoal` itself answers each call with two names. */
 function complete(...lines: readonly string[]): string[] {

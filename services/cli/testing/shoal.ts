@@ -129,7 +129,7 @@ export async function shoal(words: readonly string[], options: RunOptions = {}):
         else err += Buffer.from(bytes).toString();
       },
     }),
-    machine: fakeReader(options.machine),
+    machine: async () => fakeReader(options.machine),
     runWith: options.runWith ?? (async () => 127),
     variable: (name) => options.env?.[name],
     onInterrupt: (callback) => {
@@ -140,7 +140,8 @@ export async function shoal(words: readonly string[], options: RunOptions = {}):
     },
   };
   try {
-    const code = await run(makeProgram('1.2.3', {}, context).command, context, words);
+    const { command } = await makeProgram({ version: '1.2.3', context, args: words });
+    const code = await run(command, context, words);
     return { code, out, err, seen };
   } finally {
     server.closeAllConnections();

@@ -105,7 +105,7 @@ export async function backupFromDocker(
   const head = {
     clusterId: docker.member.clusterId,
     createdAt: new Date(context.nowMs()).toISOString(),
-    shoal: await readVersion(),
+    shoal: readVersion(),
   };
   const passphrase = Buffer.from(systemRandom.bytes(passphraseBytes)).toString('base64');
   const state = StoreSnapshot.encode(store);

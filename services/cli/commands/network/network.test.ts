@@ -82,7 +82,7 @@ async function shoal(
       sleep: async () => {},
       input: () => Readable.from([Buffer.from(input)]),
       console: () => systemConsole,
-      machine: fakeReader(),
+      machine: async () => fakeReader(),
       runWith: async () => 127,
       variable: () => undefined,
       onInterrupt: () => () => {},

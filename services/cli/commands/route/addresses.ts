@@ -1,6 +1,6 @@
 /** Tells the user where services with routes answer, after a command has made them. */
 import { visible } from '#lib/text/visible';
-import { settings } from '#proto/model/settings/table';
+import { routeLabel } from '#proto/model/edge/route';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { routeName } from '#services/service-spec/route-text';
@@ -9,7 +9,7 @@ import type { Context } from '../../context.ts';
 import type { WaitFlags } from '../../wait/wait.ts';
 
 export function routesText({ Labels }: ServiceSpecJson): string {
-  return Labels?.[settings.route.name] ?? '';
+  return Labels?.[routeLabel] ?? '';
 }
 
 function notesOn(routes: readonly RouteJson[], hasWaited: boolean): string[] {

@@ -10,7 +10,7 @@ import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { waitTimeoutOption } from '../../wait/wait.ts';
-import { findServices, type ListFlags, printServices } from '../service/service.ts';
+import { findServices, type ListFlags, printServices } from '../service/show.ts';
 import { printTasks, type TaskFlags } from '../tasks.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { deployStack } from './deploy.ts';

@@ -1,0 +1,153 @@
+/** `shoal service ls`, `ps` and `inspect`. */
+
+import { entriesOf } from '#proto/model/settings/values';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import { isBlueGreen } from '#services/service-spec/release-text';
+import { type Client, filtersParameter, path } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { isJob } from '../../output/convergence.ts';
+import { shortId } from '../../output/human.ts';
+import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { compareNatural } from '../../output/natural.ts';
+import { meshPorts } from '../../output/ports.ts';
+import { nextRunText } from '../../output/progress.ts';
+import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { routesText } from '../route/addresses.ts';
+import { imageOf, printTasksOf, type TaskFlags } from '../tasks.ts';
+
+function modeOf({ Spec }: ServiceJson): string {
+  if (Spec.Mode?.Global !== undefined) return 'global';
+  if (Spec.Mode?.ReplicatedJob !== undefined) return 'replicated job';
+  return Spec.Mode?.GlobalJob === undefined ? 'replicated' : 'global job';
+}
+
+/** For jobs, the docker client adds the completions and leaves out the limit per node. */
+function replicasOf(service: ServiceJson): string {
+  if (service.RunsInDocker) return 'in Docker';
+  const { ServiceStatus, Spec, AutoscaleStatus: auto } = service;
+  const { RunningTasks = 0, DesiredTasks = 0, CompletedTasks = 0 } = ServiceStatus ?? {};
+  if (isJob(service)) {
+    const total = Spec.Mode?.ReplicatedJob?.TotalCompletions ?? DesiredTasks + CompletedTasks;
+    return `${RunningTasks}/${DesiredTasks} (${CompletedTasks}/${total} completed)`;
+  }
+  const wanted = ServiceStatus?.DesiredTasks ?? Spec.Mode?.Replicated?.Replicas ?? 0;
+  const max = Spec.TaskTemplate.Placement?.MaxReplicas ?? 0;
+  const limit = max === 0 ? '' : ` (max ${max} per node)`;
+  const range = auto === undefined ? '' : ` (auto ${auto.Min}-${auto.Max})`;
+  return `${RunningTasks}/${wanted}${range}${limit}${releaseNote(service)}`;
+}
+
+function releaseNote({ ReleaseStatus: release }: ServiceJson): string {
+  if (release?.State !== 'holding') return '';
+  return isBlueGreen(release) ? ' (blue-green)' : ` (canary ${release.Percent}%)`;
+}
+
+const columns: readonly Column<ServiceJson>[] = [
+  { head: 'ID', name: 'ID', cell: ({ ID }) => shortId(ID) },
+  { head: 'NAME', name: 'Name', cell: ({ Spec }) => Spec.Name },
+  { head: 'MODE', name: 'Mode', cell: modeOf },
+  { head: 'REPLICAS', name: 'Replicas', cell: replicasOf },
+  {
+    head: 'IMAGE',
+    name: 'Image',
+    cell: ({ Spec }) => imageOf(Spec.TaskTemplate.ContainerSpec.Image),
+  },
+  { head: 'PORTS', name: 'Ports', cell: ({ Endpoint }) => meshPorts(Endpoint?.Ports ?? []) },
+];
+
+/** Shown only if a service has routes, so that other lists look like Docker's. */
+const routesColumn: Column<ServiceJson> = {
+  head: 'ROUTES',
+  name: 'Routes',
+  cell: ({ Spec }) => entriesOf(routesText(Spec)).join(', '),
+};
+
+export type ListFlags = ListOptions & { readonly filter: readonly string[] };
+
+/** Returns the services that match the filters, with their numbers of tasks unless `quiet`. */
+export async function findServices(client: Client, flags: ListFlags): Promise<ServiceJson[]> {
+  const filters = filtersParameter(flags.filter);
+  const status = flags.quiet === true ? undefined : 'true';
+  return client.get<ServiceJson[]>('/services', { filters, status });
+}
+
+export function printServices(
+  context: Context,
+  services: readonly ServiceJson[],
+  flags: ListOptions,
+): void {
+  const sorted = [...services].sort((a, b) => compareNatural(a.Spec.Name, b.Spec.Name));
+  const hasRoutes = services.some(({ Spec }) => routesText(Spec) !== '');
+  const isTemplate = !['table', 'json'].includes(flags.format ?? 'table');
+  const all = hasRoutes || isTemplate ? [...columns, routesColumn] : columns;
+  context.print(renderList(sorted, all, ({ ID }) => shortId(ID), flags));
+}
+
+async function list(context: Context, flags: ListFlags): Promise<void> {
+  printServices(context, await findServices(context.client(), flags), flags);
+}
+
+async function ps(context: Context, names: readonly string[], flags: TaskFlags): Promise<void> {
+  const client = context.client();
+  await printTasksOf(context, names, flags, async (name) => {
+    const service = await client.get<ServiceJson>(path`/services/${name}`);
+    const filters = [`service=${service.ID}`, ...(flags.filter ?? [])];
+    const found = await client.list<TaskJson>('/tasks', filters);
+    if (service.RunsInDocker) {
+      if (flags.quiet !== true)
+        context.note(`${name}: still runs in Docker, which lists its tasks\n`);
+      return found;
+    }
+    const problem = service.AutoscaleStatus?.Problem;
+    if (problem && flags.quiet !== true) context.note(`${name}: autoscaling: ${problem}\n`);
+    const unfollowed = service.FollowStatus?.Problem;
+    if (unfollowed && flags.quiet !== true) context.note(`${name}: following: ${unfollowed}\n`);
+    const schedule = service.JobStatus?.Schedule;
+    if (schedule !== undefined && found.length === 0 && flags.quiet !== true) {
+      context.note(`${name}: no tasks; the job ${nextRunText(schedule)}\n`);
+    }
+    return found;
+  });
+}
+
+export function addShowCommands(service: ShoalCommand, context: Context): void {
+  service
+    .command('ls')
+    .description('List services')
+    .option('-q, --quiet', 'Only display IDs')
+    .listOption('-f, --filter <filter>', 'Filter output (id, label, mode, name)')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .examples('shoal service ls --filter mode=global')
+    .action((flags) => list(context, flags));
+  service
+    .command('ps')
+    .description('List the tasks of one or more services')
+    .argument('<service...>')
+    .option('--no-trunc', 'Do not truncate output')
+    .option('--no-resolve', 'Do not map IDs to names')
+    .option('-q, --quiet', 'Only display task IDs')
+    .listOption('-f, --filter <filter>', 'Filter output (desired-state, id, name, node)')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .examples('shoal service ps --no-trunc --filter desired-state=running web')
+    .action((names: string[], flags: TaskFlags) => ps(context, names, flags));
+  service
+    .command('inspect')
+    .description('Display detailed information on one or more services')
+    .argument('<service...>')
+    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .option('--pretty', 'Print the information in a human friendly format')
+    .examples(
+      'shoal service inspect --pretty web',
+      "shoal service inspect --format '{{.Endpoint.Ports}}' web",
+    )
+    .action(async (names: string[], flags: InspectFlags) => {
+      const { renderService } = await import('../../output/pretty-service.ts');
+      const query = { insertDefaults: 'true' };
+      const find = (name: string) =>
+        context.client().get<ServiceJson>(path`/services/${name}`, query);
+      return inspectNames(context, names, flags, find, (service) =>
+        renderService(service, context.nowMs()),
+      );
+    });
+}
