@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { CallCredentials, ChannelCredentials, type experimental } from '@grpc/grpc-js';
-import { cipherSuites } from './tls-listener.ts';
+import { clientContext, type Identity } from './tls-context.ts';
 
 export interface ClientTls {
   /**
@@ -18,7 +18,7 @@ export interface ClientTls {
   /** The common name that the server's certificate must have, to reach one particular node. */
   readonly commonName?: string;
   /** The client's certificate. Without it the server sees an anonymous caller. */
-  readonly identity?: { readonly certPem: string; readonly keyPem: string };
+  readonly identity?: Identity;
 }
 
 /** The error text when the server's certificate does not chain to a trusted root. */
@@ -100,13 +100,8 @@ function startTls(
       socket,
       servername: material.serverName,
       ALPNProtocols: [...protocols],
-      minVersion: 'TLSv1.2',
-      ciphers: cipherSuites,
       rejectUnauthorized: isVerified,
-      ...(isVerified ? { ca: material.rootsPem } : {}),
-      ...(material.identity === undefined
-        ? {}
-        : { cert: material.identity.certPem, key: material.identity.keyPem }),
+      secureContext: clientContext(isVerified ? material.rootsPem : undefined, material.identity),
     });
     // Keep this listener: after the handshake the HTTP/2 session learns of errors through 'close'.
     secured.on('error', (error: NodeJS.ErrnoException) => {

@@ -16,6 +16,7 @@ import type { Logger } from '#lib/log';
 import { pemOf } from '#lib/tls/pem';
 import { chainProblem } from '#lib/tls/verify';
 import { directProtocol } from './direct/frames.ts';
+import { algorithms } from './tls-context.ts';
 
 export interface ServerTls {
   /** The roots that clients' certificates must chain to. */
@@ -36,17 +37,13 @@ const handshakeTimeoutMs = 10_000;
 /** One manager may hold the sessions of all agents. More connections are an attack or a mistake. */
 const connectionsMax = 20_000;
 /**
- * Connections that may wait to be accepted. In a longer queue they would outwait the usual timeout
- * of clients, and a busy server would shake hands only with clients that have left.
+ * Connections that may wait to be accepted. Node.js takes one in each turn of its event loop, so
+ * this queue admits returning nodes as fast as the leader serves them. It holds some seconds of
+ * work: in a longer one, clients would give up before their handshake.
  */
-const backlog = 64;
+const backlog = 512;
 /** Up to this many connections, speed matters more than the 48 KiB that each of them could save. */
 const fastConnectionsMax = 128;
-/** AEAD with forward secrecy only. The TLS 1.3 suites are always enabled. */
-export const cipherSuites =
-  'TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:' +
-  'ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:' +
-  'ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384';
 
 export class TlsListener {
   readonly #tcp: TcpServer = createTcpServer();
@@ -164,8 +161,7 @@ function contextOf(tls: ServerTls) {
     ca: tls.rootsPem,
     cert: tls.certPem,
     key: tls.keyPem,
-    minVersion: 'TLSv1.2' as const,
-    ciphers: cipherSuites,
+    ...algorithms(),
     honorCipherOrder: true,
     // A resumed session would reuse the result of an earlier certificate verification.
     secureOptions: constants.SSL_OP_NO_TICKET,

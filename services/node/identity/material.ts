@@ -119,6 +119,5 @@ export function serverTlsOf(material: Material): ServerTls {
 }
 
 export function clientTlsOf(material: Material, serverName: string): ClientTls {
-  const { certPem, keyPem } = material;
-  return { rootsPem: trustedPemOf(material), serverName, identity: { certPem, keyPem } };
+  return { rootsPem: trustedPemOf(material), serverName, identity: material };
 }
