@@ -378,7 +378,7 @@ test('session: this process stands still for ten seconds → the session stays',
     assert.equal(connections.length, 1);
   }));
 
-test('session: a large cluster loses its leader → two quick retries, then rare ones', () =>
+test('session: a large cluster loses its leader → attempts within 3 s, then ever rarer ones', () =>
   withSession(['m1'], async ({ clock, connections, last }) => {
     const refuseFor = async (durationMs: number): Promise<void> => {
       for (let passedMs = 0; passedMs < durationMs; passedMs += 250) {
@@ -389,9 +389,11 @@ test('session: a large cluster loses its leader → two quick retries, then rare
     };
     last().onHeartbeat = async () => 4_000;
     last().register();
-    await settle();
-    await refuseFor(500);
-    assert.equal(connections.length, 3);
+    await clock.advanceAsync(10_000);
+    await refuseFor(250);
+    assert.equal(connections.length, 1, 'the election goes first');
+    await refuseFor(3_000);
+    assert.ok(connections.length > 1);
     await refuseFor(60_000);
     assert.ok(connections.length > 5 && connections.length < 16, `${connections.length} attempts`);
   }));
@@ -418,7 +420,10 @@ test('session: a large cluster → waits long for the leader, but not for a mana
     await settle();
     last().sessions[0]?.fail(new ShoalError('unavailable', 'the leader is gone'));
     await settle();
-    await clock.advanceAsync(5_500);
+    while (connections.length === 1) await clock.advanceAsync(100);
+    await clock.advanceAsync(7_800);
+    assert.equal(connections.length, 2);
+    await clock.advanceAsync(500);
     assert.equal(connections.length, 3);
     const details = { leader: 'm9' };
     last().sessions[0]?.fail(new ShoalError('unavailable', 'not the leader', { details }));

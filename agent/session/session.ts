@@ -1,6 +1,6 @@
 /**
  * Keeps this node registered with the leader. It tries a known manager, follows the redirect to the
- * leader, and after a failure starts again, the first time almost at once.
+ * leader, and after a failure starts again, in a small cluster almost at once.
  */
 import { Backoff } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
@@ -24,12 +24,13 @@ const retryFirstMs = 100;
 /** How often each node retries while the cluster has no leader. */
 const retryCapMs = 3_000;
 /**
- * A leader registers 30 to 100 nodes per second, and each attempt that times out wastes a handshake.
- * So the nodes of a large cluster wait longer and spread their retries. They derive the extra time
- * from the heartbeat period, which grows with the cluster: none up to 250 nodes, 15 s with 1,000.
- * A longer period that the user has set adds nothing: such pauses would outlast the leader's wait.
+ * A leader registers about 250 nodes per second, and each attempt that times out wastes a handshake.
+ * So the nodes of a large cluster spread their attempts over the time that the leader needs for all,
+ * and wait up to `factor` times as long for their turn. They derive that time from the heartbeat
+ * period, which grows with the cluster: none up to 250 nodes, 3 s with 1,000. A longer period that
+ * the user has set adds nothing: such pauses would outlast the leader's wait.
  */
-const queue = { spreadFromFailures: 3, basePeriodMs: 1_000, factor: 5, msMax: 20_000 };
+const queue = { doublesAfterFailures: 2, basePeriodMs: 1_000, factor: 5, msMax: 20_000 };
 /** A manager that runs refuses an attempt sooner than this. */
 const silentAfterMs = 2_000;
 /** A report that takes longer is sent again, to the leader at that time. */
@@ -198,7 +199,7 @@ export class Session {
         await callLeader([first], (address) => {
           // A manager chosen at random may be dead, so only the leader is worth a long wait.
           const isLeader = address !== first || this.managers.length === 1;
-          return this.#serve(address, isLeader ? this.#queueMs : 0, signal);
+          return this.#serve(address, isLeader ? this.#queueMs : this.#crowdMs, signal);
         });
         // A closed port puts no load on the leader, which waits only seconds for this node.
         const hasOther = this.managers.some(({ address }) => !this.#closed.has(address));
@@ -321,9 +322,13 @@ export class Session {
     this.#deps.log.warn('no session with the leader', { reason });
   }
 
+  /** About how long a new leader needs to register all nodes; 0 in a small cluster. */
+  get #crowdMs(): number {
+    return Math.min(queue.msMax, Math.max(0, this.#crowdPeriodMs - queue.basePeriodMs));
+  }
+
   get #queueMs(): number {
-    const growthMs = Math.max(0, this.#crowdPeriodMs - queue.basePeriodMs);
-    return Math.min(queue.msMax, growthMs * queue.factor);
+    return Math.min(queue.msMax, this.#crowdMs * queue.factor);
   }
 
   /**
@@ -333,8 +338,13 @@ export class Session {
    */
   async #pause(startMs: number, signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#deps;
-    const isSpread = ++this.#failures >= queue.spreadFromFailures && this.#queueMs > 0;
-    const dueMs = isSpread ? startMs + this.#queueMs * random.fraction() : startMs;
+    const doublings = Math.max(0, ++this.#failures - queue.doublesAfterFailures);
+    const spreadMs = Math.min(
+      this.#queueMs,
+      this.#crowdMs * 2 ** Math.min(doublings, queue.factor),
+    );
+    const fromMs = Math.max(startMs, this.#lostAtMs);
+    const dueMs = spreadMs > 0 ? fromMs + spreadMs * random.fraction() : startMs;
     const backoffMs = this.#backoff.nextMs();
     const spentMs = this.#queueMs > 0 ? 0 : clock.monotonic() - startMs;
     const restMs = Math.max(Math.min(backoffMs, retryFirstMs), backoffMs - spentMs);
