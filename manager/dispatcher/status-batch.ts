@@ -1,6 +1,6 @@
 /**
- * Batches the status reports of all agents into few transactions: reports that arrive during a
- * write go into the next one. Of several reports about one task only the last is written.
+ * Batches the status reports of all agents into few transactions: reports that arrive during two
+ * writes go into the next one. Of several reports about one task only the last is written.
  */
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
@@ -13,6 +13,8 @@ import { statusesPerTransactionMax } from './limits.ts';
 
 /** Status updates that may wait. Beyond this, agents are asked to report again later. */
 const waitingMax = 100_000;
+/** With a second write, a report need not wait for the commit of the one before it. */
+const writesMax = 2;
 
 export interface StatusBatchDeps {
   readonly store: Store;
@@ -47,7 +49,7 @@ export class StatusBatch {
   readonly #deps: StatusBatchDeps;
   #waiting: Report[] = [];
   #count = 0;
-  #flushing = false;
+  #writes = 0;
 
   constructor(deps: StatusBatchDeps) {
     this.#deps = deps;
@@ -62,13 +64,13 @@ export class StatusBatch {
     const done = deferred<void>();
     this.#waiting.push({ statuses, done });
     this.#count += statuses.size;
-    if (!this.#flushing) void this.#flush();
+    if (this.#writes < writesMax) void this.#flush();
     return done.promise;
   }
 
   /** Never rejects: each report gets the result of its own write. */
   async #flush(): Promise<void> {
-    this.#flushing = true;
+    this.#writes++;
     // Collect the reports of this turn of the event loop first.
     await Promise.resolve();
     while (this.#waiting.length > 0) {
@@ -81,7 +83,7 @@ export class StatusBatch {
         for (const { done } of reports) done.reject(error);
       }
     }
-    this.#flushing = false;
+    this.#writes--;
   }
 
   #takeReports(): Report[] {
