@@ -1,4 +1,4 @@
-/** A process of simulated workers. It runs in the network namespace of the leader. */
+/** A process of simulated workers. It runs in the network namespace of the lab's switch. */
 
 import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
@@ -9,6 +9,7 @@ import { NodeSpecAvailability } from '#proto/gen/swarm';
 import { joinCluster } from '#services/node/identity/join';
 import { serveMethods } from '../processes/methods.ts';
 import { pause } from '../until.ts';
+import { dialedBy } from './addresses.ts';
 import { SimulatedAgent } from './simulated-agent.ts';
 import { decodeVersions } from './table-versions.ts';
 
@@ -18,14 +19,15 @@ export interface AgentCounts {
 }
 
 export interface AgentMethods {
-  /** Gets the certificate of a worker that reaches the manager at `address`. */
-  join(hostname: string, address: string, token: string): void;
+  /** Gets the certificate of the worker with this number from the manager at `address`. */
+  join(worker: number, address: string, token: string): void;
   /** Starts the workers that have joined, one after the other. */
   start(): void;
-  count(): AgentCounts;
+  /** Workers whose session is with the manager at `except` do not count as connected. */
+  count(except: string): AgentCounts;
 }
 
-const startPauseMs = 60;
+const startPauseMs = 20;
 const joined: (() => SimulatedAgent)[] = [];
 const agents: SimulatedAgent[] = [];
 const deps = {
@@ -38,16 +40,16 @@ const deps = {
 TablesMessage.decode = decodeVersions;
 
 serveMethods<AgentMethods>({
-  join: async (hostname, address, token) => {
+  join: async (worker, address, token) => {
     const { signal } = new AbortController();
     const options = {
-      addresses: [address],
+      addresses: [dialedBy(worker, address)],
       token,
       availability: NodeSpecAvailability.ACTIVE,
       signal,
     };
     const material = await joinCluster(options, deps);
-    joined.push(() => new SimulatedAgent(hostname, address, material));
+    joined.push(() => new SimulatedAgent(worker, address, material));
   },
   start: async () => {
     for (const start of joined.splice(0)) {
@@ -55,8 +57,8 @@ serveMethods<AgentMethods>({
       await pause(startPauseMs);
     }
   },
-  count: async () => ({
-    connected: agents.filter(({ isConnected }) => isConnected).length,
+  count: async (except) => ({
+    connected: agents.filter(({ leader }) => leader !== undefined && leader !== except).length,
     assigned: agents.reduce((sum, { assigned }) => sum + assigned, 0),
   }),
 });

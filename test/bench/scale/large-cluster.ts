@@ -1,4 +1,4 @@
-/** A lab with one real manager, and the simulated workers that join it. */
+/** A lab with three real managers, and the simulated workers that join them. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
@@ -6,75 +6,130 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { must } from '#lib/assert';
 import { gatewayPool } from '#manager/allocator/limits';
+import type { NodeJson } from '#services/api-types/cluster';
 import { Lab } from '../../e2e/support/lab.ts';
 import { labScript, recordedPid } from '../../e2e/support/lab-folder.ts';
 import { HttpClient } from '../http.ts';
 import { bundleOf } from '../processes/bundle.ts';
 import { Children } from '../processes/children.ts';
 import { daemonFlags, Worker } from '../processes/worker.ts';
-import { pause, until } from '../until.ts';
+import { until } from '../until.ts';
+import { blockOf, routeOf, workerBlock } from './addresses.ts';
 import type { AgentCounts, AgentMethods } from './agents-main.ts';
 
 const lastCore = availableParallelism() - 1;
-const host = 'm1';
+const hosts = ['m1', 'm2', 'm3'];
+const managerPort = 2377;
 const metricsAddress = '127.0.0.1:9323';
 /** With all workers in one process, their heartbeats would wait for each other. */
 const processes = 4;
-/**
- * The manager's host takes this /16 as its own. A worker that dials one of its addresses also sends
- * from it, so that each has its own, as real nodes do.
- */
-const workerPrefix = '10.78';
 
-/** Real workers and clients have their own machines, so the leader's main thread gets a core. */
-function keepOffFirstCore(pid: number): void {
-  if (lastCore > 0) execFileSync('taskset', ['--all-tasks', '-pc', `1-${lastCore}`, String(pid)]);
+/** Sets the cores of all threads of a process. */
+function keepOnCores(first: number, pid: number): void {
+  const cores = `${Math.min(first, lastCore)}-${lastCore}`;
+  execFileSync('taskset', ['--all-tasks', '-pc', cores, String(pid)]);
 }
 
 export class LargeCluster {
   readonly #lab = new Lab();
   readonly #children = new Children();
-  readonly #lagSocket = join(this.#children.directory, 'lag.sock');
   readonly #workers: Worker<AgentMethods>[] = [];
-  readonly socket = this.#lab.socket(host);
-  readonly api = new HttpClient(this.socket);
+  /** The IP address of each manager's host. */
+  readonly #addresses = new Map<string, string>();
+  #leader = 'm1';
+  /** The manager that was killed or frozen last. */
+  #lost: string | undefined;
+
+  get socket(): string {
+    return this.#lab.socket(this.#leader);
+  }
+
+  get api(): HttpClient {
+    return new HttpClient(this.socket);
+  }
 
   async up(): Promise<void> {
     const probe = bundleOf(join(import.meta.dirname, 'lag-probe.ts'));
     // The lab builds the daemon only without SHOALD, so the first start is without the probe.
-    await this.#lab.up('--managers', '1', '--workers', '0');
-    await this.#lab.mustDocker(host, 'node', 'update', '--availability', 'drain', host);
-    // With the second route, the kernel answers the manager's probes in place of the workers.
-    for (const block of [`${workerPrefix}.0.0/16`, gatewayPool]) {
-      await this.#lab.lab('exec', host, '--', 'ip', 'route', 'add', 'local', block, 'dev', 'lo');
-    }
+    await this.#lab.up('--managers', String(hosts.length), '--workers', '0');
     Object.assign(this.#lab.environment, {
       SHOALD: `node ${daemonFlags.join(' ')} --import ${probe} dist/services/daemon/main.js`,
-      SHOAL_LAG_SOCKET: this.#lagSocket,
+      SHOAL_LAG_SOCKETS: this.#children.directory,
       SHOALD_ARGS: `--metrics-addr ${metricsAddress}`,
     });
-    await this.restartLeader();
-    await this.#lab.leader(host);
+    for (const { host, address } of await this.#lab.status()) {
+      this.#addresses.set(host, address);
+      await this.#lab.mustDocker(host, 'node', 'update', '--availability', 'drain', host);
+      // With the second route, the kernel answers the manager's probes in place of the workers.
+      for (const block of [blockOf(address), gatewayPool]) {
+        await this.#lab.exec(host, 'ip', 'route', 'add', 'local', block, 'dev', 'lo');
+      }
+    }
+    for (const host of hosts) {
+      await this.#lab.lab('kill', host);
+      await this.#start(host);
+    }
+    await this.findLeader();
   }
 
-  async restartLeader(): Promise<void> {
-    await this.#lab.lab('kill', host);
+  async #start(host: string): Promise<void> {
     await this.#lab.lab('start', host);
     const waiting = { what: 'the daemon runs', deadlineMs: 60_000, periodMs: 50 };
-    await until(waiting, () => new HttpClient(this.#lagSocket).request('HEAD', '/ready'));
-    for (const pid of [process.pid, this.leaderPid]) keepOffFirstCore(pid);
+    await until(waiting, () => this.#probeOf(host).request('HEAD', '/ready'));
+  }
+
+  #probeOf(host: string): HttpClient {
+    return new HttpClient(join(this.#children.directory, `${host}.sock`));
+  }
+
+  #pidOf(host: string): number {
+    return must(recordedPid(this.#lab.path(host, 'shoald.proc')), `the daemon of ${host} runs`);
+  }
+
+  get #present(): string[] {
+    return hosts.filter((host) => host !== this.#lost);
+  }
+
+  /** Real nodes and clients have their own machines, so the leader's main thread gets a core. */
+  async findLeader(): Promise<void> {
+    const api = new HttpClient(this.#lab.socket(must(this.#present[0], 'a manager runs')));
+    const waiting = { what: 'a manager leads', deadlineMs: 60_000, periodMs: 50 };
+    this.#leader = await until(waiting, async () => {
+      const filters = encodeURIComponent(JSON.stringify({ role: ['manager'] }));
+      const nodes = await api.must<NodeJson[]>('GET', `/nodes?filters=${filters}`);
+      const leader = nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.ManagerStatus?.Addr;
+      return this.#present.find((host) => this.#managerAt(host) === leader);
+    });
+    for (const pid of [process.pid, ...this.#present.map((host) => this.#pidOf(host))]) {
+      keepOnCores(1, pid);
+    }
     execFileSync('taskset', ['-pc', '0', String(this.leaderPid)]);
   }
 
-  /** As when its virtual machine is paused. */
-  async stallLeader(durationMs: number): Promise<void> {
-    process.kill(this.leaderPid, 'SIGSTOP');
-    await pause(durationMs);
-    process.kill(this.leaderPid, 'SIGCONT');
+  #managerAt(host: string): string {
+    return `${this.#addresses.get(host)}:${managerPort}`;
+  }
+
+  /** With SIGSTOP, as when its virtual machine is paused: no connection is closed. */
+  async loseLeader(signal: 'SIGKILL' | 'SIGSTOP'): Promise<void> {
+    await this.findLeader();
+    for (const host of hosts) keepOnCores(0, this.#pidOf(host));
+    await Promise.all(hosts.map((host) => this.#probeOf(host).must('GET', '/')));
+    process.kill(this.leaderPid, signal);
+    this.#lost = this.#leader;
+  }
+
+  /** Starts the lost manager again, as a follower. */
+  async restoreManager(): Promise<void> {
+    const host = must(this.#lost, 'a manager was lost');
+    await this.#lab.lab('kill', host);
+    await this.#start(host);
+    await this.#lab.leader(host);
+    this.#lost = undefined;
   }
 
   get leaderPid(): number {
-    return must(recordedPid(this.#lab.path(host, 'shoald.proc')), 'the leader runs');
+    return this.#pidOf(this.#leader);
   }
 
   /** The most resident memory that the leader's process has had. */
@@ -90,22 +145,23 @@ export class LargeCluster {
 
   /** The samples since the previous call. */
   takeLagsMs(): Promise<number[]> {
-    return new HttpClient(this.#lagSocket).must('GET', '/');
+    return this.#probeOf(this.#leader).must('GET', '/');
   }
 
   async join(nodes: number): Promise<void> {
-    const token = (await this.#lab.mustDocker(host, 'swarm', 'join-token', '-q', 'worker')).trim();
+    const token = await this.#lab.mustDocker(this.#leader, 'swarm', 'join-token', '-q', 'worker');
     const script = join(import.meta.dirname, 'agents-main.ts');
-    const netns = `/proc/${this.leaderPid}/ns/net`;
+    const netns = `/proc/${recordedPid(this.#lab.path('switch', 'init.proc'))}/ns/net`;
+    const routes = [...this.#addresses.values()].flatMap((manager) =>
+      Array.from({ length: nodes }, (_, worker) => routeOf(worker, manager)),
+    );
+    const input = [`route add local ${workerBlock} dev lo`, ...routes, ''].join('\n');
+    execFileSync('nsenter', [`--net=${netns}`, 'ip', '-batch', '-'], { input });
     const joinFrom = async (first: number): Promise<void> => {
-      const worker = new Worker<AgentMethods>(
-        { title: 'workers', script, netns, isLoad: true },
-        this.#children,
-      );
+      const worker = new Worker<AgentMethods>({ title: 'workers', script, netns }, this.#children);
       this.#workers.push(worker);
       for (let at = first; at < nodes; at += processes) {
-        const address = `${workerPrefix}.${Math.floor(at / 250)}.${(at % 250) + 1}:2377`;
-        await worker.call('join', `w${at + 1}`, address, token);
+        await worker.call('join', at, this.#managerAt(this.#leader), token.trim());
       }
     };
     await Promise.all(Array.from({ length: processes }, (_, first) => joinFrom(first)));
@@ -113,14 +169,15 @@ export class LargeCluster {
   }
 
   async count(what: keyof AgentCounts): Promise<number> {
-    const counts = await Promise.all(this.#workers.map((worker) => worker.call('count')));
+    const except = this.#lost === undefined ? '' : this.#managerAt(this.#lost);
+    const counts = await Promise.all(this.#workers.map((worker) => worker.call('count', except)));
     return counts.reduce((sum, each) => sum + each[what], 0);
   }
 
   async scrape(): Promise<string> {
     const url = `http://${metricsAddress}/metrics`;
     const { code, stdout, stderr } = await this.#lab.exec(
-      host,
+      this.#leader,
       'curl',
       '-fsS',
       '--noproxy',
@@ -134,7 +191,7 @@ export class LargeCluster {
 
   /** The end of the leader's log, for a run that has failed. */
   get logTail(): string {
-    const path = this.#lab.path(host, 'shoald.log');
+    const path = this.#lab.path(this.#leader, 'shoald.log');
     return existsSync(path) ? readFileSync(path, 'utf8').slice(-4_000) : '';
   }
 

@@ -26,6 +26,7 @@ import { Connections } from '#services/node/connections';
 import { type Material, tlsInfoOf } from '#services/node/identity/material';
 import { sessionClients } from '#services/node/session-clients';
 import { pause } from '../until.ts';
+import { dialedBy } from './addresses.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 
 /** About what containerd needs to create, to start or to stop a container. */
@@ -52,11 +53,13 @@ export class SimulatedAgent {
   readonly #runs = new Map<string, Run>();
   readonly #reporter: Reporter;
   readonly #network: SimulatedNetwork;
+  readonly #session: Session;
 
-  constructor(hostname: string, address: string, material: Material) {
-    const connections = new Connections(() => material, systemTransport);
+  constructor(worker: number, address: string, material: Material) {
+    const route = (manager: string): string => dialedBy(worker, manager);
+    const connections = new Connections(() => material, systemTransport, route);
     const { connect, connectTables } = sessionClients(
-      (_, options) => connections.open(address, '', options),
+      (manager, options) => connections.open(manager, '', options),
       systemClock,
     );
     this.#network = new SimulatedNetwork(() => connectTables(session.state.manager ?? ''));
@@ -67,7 +70,7 @@ export class SimulatedAgent {
     const relay = new Relay({
       ...deps,
       leader: () => session.relay,
-      connect: () => connections.client(RelayService, address),
+      connect: (manager) => connections.client(RelayService, manager),
       service: AgentService,
       handlers: {},
     });
@@ -94,18 +97,19 @@ export class SimulatedAgent {
     );
     const abilities = { canEncrypt: false, hasMacvlan: true };
     const description = describeNode(
-      { ...machine, hostname },
+      { ...machine, hostname: `w${worker + 1}` },
       { version: '0.2.0', labels: {} },
       abilities,
     );
+    this.#session = session;
     session.start({ ...description, tlsInfo: tlsInfoOf(material) });
     relay.start();
     void this.#reporter.run(new AbortController().signal);
   }
 
-  /** Whether the node has a session and its network tables. */
-  get isConnected(): boolean {
-    return this.#network.isConnected;
+  /** The leader's address, once the node has a session and its network tables. */
+  get leader(): string | undefined {
+    return this.#network.isConnected ? this.#session.state.manager : undefined;
   }
 
   #assign({ changes }: AssignmentsMessage): void {

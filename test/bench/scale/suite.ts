@@ -1,6 +1,7 @@
 /**
- * `npm run bench -- scale`: a real leader with 1,000 simulated workers and 10,000 tasks, at rest,
- * during a rolling update that clients watch, and after it was killed. `--quick` takes a tenth.
+ * `npm run bench -- scale`: three real managers with 1,000 simulated workers and 10,000 tasks, half
+ * of them in one network: at rest, during a rolling update that clients watch, and after the leader
+ * was killed or frozen. `--quick` takes a tenth.
  */
 import { valueAtMost } from '../../measure/goal.ts';
 import type { BenchOptions } from '../../measure/options.ts';
@@ -14,12 +15,12 @@ import { Observers } from './observers.ts';
 import { deploy, tasksPerStack, updatedTasks, updateStacks } from './workload.ts';
 
 const tasksPerNode = 10;
-const lagGoal = valueAtMost(20);
+const lagGoal = valueAtMost(50);
 const answerGoal = valueAtMost(1_000);
 /** Longer than the leader waits for a silent node. */
-const restMs = 15_000;
-/** Longer than the workers wait for the answer to a heartbeat. */
-const stallMs = 15_000;
+const graceMs = 13_000;
+/** Two heartbeats of each node. */
+const restMs = 8_000;
 const settleMs = 5_000;
 
 function phaseMetrics(id: string, what: string, hasGoal = false): Metric[] {
@@ -52,9 +53,22 @@ const metrics: readonly Metric[] = [
   { id: 'tasks', what: '  list of all tasks, slowest', unit: 'ms' },
   { id: 'scrape', what: '  scrape, slowest', unit: 'ms' },
   { id: 'memory', what: 'peak memory of the leader', unit: 'MB', goal: valueAtMost(512) },
-  ...phaseMetrics('return', 'leader restarted → all workers are back'),
-  ...phaseMetrics('resume', `leader stalled for ${stallMs / 1_000} s → all workers are back`),
-  { id: 'returnMemory', what: 'peak memory since the restart', unit: 'MB', goal: valueAtMost(512) },
+  { id: 'return', what: 'leader killed → all workers are back', unit: 's', goal: valueAtMost(8) },
+  { id: 'returnLag', what: '  event-loop lag, p99', unit: 'ms' },
+  {
+    id: 'returnMemory',
+    what: '  peak memory of the new leader',
+    unit: 'MB',
+    goal: valueAtMost(512),
+  },
+  { id: 'resume', what: 'leader frozen → all workers are back', unit: 's' },
+  { id: 'resumeLag', what: '  event-loop lag, p99', unit: 'ms' },
+  {
+    id: 'resumeMemory',
+    what: '  peak memory of the new leader',
+    unit: 'MB',
+    goal: valueAtMost(512),
+  },
   { id: 'replaced', what: 'replaced without need', unit: 'tasks', goal: valueAtMost(0) },
 ];
 
@@ -63,13 +77,17 @@ function p99(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[Math.floor(values.length * 0.99)] ?? Number.NaN;
 }
 
+function announce(id: string): void {
+  process.stderr.write(`${metrics.find((metric) => metric.id === id)?.what}\n`);
+}
+
 async function measure(
   cluster: LargeCluster,
   nodes: number,
   results: SampleCollector,
 ): Promise<void> {
   const phase = async (id: string, run: () => Promise<unknown>): Promise<void> => {
-    process.stderr.write(`${metrics.find((metric) => metric.id === id)?.what}\n`);
+    announce(id);
     await cluster.takeLagsMs();
     const [startMs, startCpuMs] = [performance.now(), cpuMs([cluster.leaderPid])];
     const { waitedMs } = cluster;
@@ -103,13 +121,21 @@ async function measure(
     for (const [client, waitsMs] of await observers.stop()) results.add({ [client]: p99(waitsMs) });
   });
   results.add({ memory: cluster.peakMB });
-  await cluster.restartLeader();
-  await phase('return', allConnected);
-  await cluster.stallLeader(stallMs);
-  await phase('resume', allConnected);
-  await pause(restMs);
-  const replaced = (await cluster.count('assigned')) - tasks - updatedTasks;
-  results.add({ returnMemory: cluster.peakMB, replaced });
+  const failOver = async (id: string, signal: 'SIGKILL' | 'SIGSTOP'): Promise<void> => {
+    announce(id);
+    await cluster.loseLeader(signal);
+    const startMs = performance.now();
+    await allConnected();
+    results.add({ [id]: (performance.now() - startMs) / 1_000 });
+    await cluster.findLeader();
+    results.add({ [`${id}Lag`]: p99(await cluster.takeLagsMs()), [`${id}Memory`]: cluster.peakMB });
+  };
+  await failOver('return', 'SIGKILL');
+  await cluster.restoreManager();
+  await pause(settleMs);
+  await failOver('resume', 'SIGSTOP');
+  await pause(graceMs);
+  results.add({ replaced: (await cluster.count('assigned')) - tasks - updatedTasks });
 }
 
 export async function runScale({ quick, rounds = 1 }: BenchOptions): Promise<boolean> {

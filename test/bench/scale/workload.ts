@@ -1,6 +1,7 @@
 /**
- * The services of the benchmark. A stack has an overlay network and five services of 20 replicas.
- * In every fourth stack one service publishes a port, so its tasks concern all nodes.
+ * The services of the benchmark. A stack has five services of 20 replicas. The first half of the
+ * stacks share one overlay network, and each of the others has its own. In every fourth stack one
+ * service publishes a port, so its tasks concern all nodes.
  */
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { HttpClient } from '../http.ts';
@@ -13,7 +14,9 @@ const updatedStacks = 5;
 export const updatedTasks = updatedStacks * tasksPerStack;
 const waiting = { deadlineMs: 300_000, periodMs: 1_000 };
 
-function specOf(stack: number, name: string, version: number): object {
+const sharedNetwork = { Name: 'shared', IPAM: { Config: [{ Subnet: '10.64.0.0/18' }] } };
+
+function specOf(stack: number, name: string, version: number, network: string): object {
   const Labels = { 'com.docker.stack.namespace': `stack${stack}` };
   const isPublished = name === 'web' && stack % 4 === 0;
   return {
@@ -27,7 +30,7 @@ function specOf(stack: number, name: string, version: number): object {
         Labels,
       },
       Resources: { Reservations: { NanoCPUs: 1e8, MemoryBytes: 2 ** 28 } },
-      Networks: [{ Target: `stack${stack}_default`, Aliases: [name] }],
+      Networks: [{ Target: network, Aliases: [`${name}${stack}`] }],
     },
     UpdateConfig: { Parallelism: 2, Monitor: 1e9 },
     EndpointSpec: { Ports: isPublished ? [{ TargetPort: 80, PublishedPort: 8000 + stack }] : [] },
@@ -35,12 +38,16 @@ function specOf(stack: number, name: string, version: number): object {
 }
 
 export async function deploy(api: HttpClient, stacks: number): Promise<void> {
+  const create = (network: object): Promise<unknown> =>
+    api.must('POST', '/networks/create', { ...network, Driver: 'overlay' });
+  await create(sharedNetwork);
   for (let stack = 0; stack < stacks; stack++) {
-    await api.must('POST', '/networks/create', {
-      Name: `stack${stack}_default`,
-      Driver: 'overlay',
-    });
-    for (const name of names) await api.must('POST', '/services/create', specOf(stack, name, 1));
+    const isShared = stack < stacks / 2;
+    const network = isShared ? sharedNetwork.Name : `stack${stack}_default`;
+    if (!isShared) await create({ Name: network });
+    for (const name of names) {
+      await api.must('POST', '/services/create', specOf(stack, name, 1, network));
+    }
   }
   await until({ ...waiting, what: 'all tasks run' }, async () => {
     const services = await api.must<ServiceJson[]>('GET', '/services?status=1');
@@ -50,14 +57,15 @@ export async function deploy(api: HttpClient, stacks: number): Promise<void> {
   });
 }
 
-/** Updates all services of the first stacks together, 50 tasks at a time. */
+/** Updates all services of the first stacks, which are in the shared network, 50 tasks at a time. */
 export async function updateStacks(api: HttpClient): Promise<void> {
   const paths: string[] = [];
   for (let stack = 0; stack < updatedStacks; stack++) {
     for (const name of names) {
       const path = `/services/stack${stack}_${name}`;
       const { Version } = await api.must<ServiceJson>('GET', path);
-      await api.must('POST', `${path}/update?version=${Version.Index}`, specOf(stack, name, 2));
+      const spec = specOf(stack, name, 2, sharedNetwork.Name);
+      await api.must('POST', `${path}/update?version=${Version.Index}`, spec);
       paths.push(path);
     }
   }
