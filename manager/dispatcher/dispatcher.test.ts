@@ -189,7 +189,7 @@ describe('dispatcher', () => {
     await store.update((tx) => tx.create('node', Node.create({ id: 'w1', status })));
     dispatcher.start();
     clock.advance(orphanDelayMs);
-    await clock.advanceAsync(5_000);
+    await clock.advanceAsync(20_000);
     const states = store.view.task.all().map((task) => task.status?.state);
     assert.equal(states.filter((state) => state === TaskState.ORPHANED).length, 800);
     dispatcher.stop();

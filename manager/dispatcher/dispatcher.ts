@@ -33,7 +33,6 @@ import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import {
   heartbeatPeriodMs,
-  livenessTickMs,
   nodesPerTransactionMax,
   orphanDelayMs,
   reportUpdatesMax,
@@ -231,7 +230,7 @@ export class Dispatcher {
   }
 
   #scheduleTick(): void {
-    this.#tick = this.#deps.clock.schedule(livenessTickMs, () => {
+    this.#tick = this.#deps.clock.schedule(this.#liveness.planTick(this.#periodMs()), () => {
       if (this.#stopped) return;
       this.#checkLiveness();
       this.#scheduleTick();

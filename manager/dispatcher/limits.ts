@@ -11,8 +11,10 @@ export const heartbeatSpacingMs = 4;
 export const missesMax = 3;
 /** After a leader change, nodes have this many periods to register before they count as down. */
 export const returnPeriods = 6;
-/** How often deadlines are checked: a fifth of the shortest period. */
+/** How often deadlines are checked while one is near: a fifth of the shortest period. */
 export const livenessTickMs = 200;
+/** How often they are checked otherwise. Each wake-up costs an idle leader processor time. */
+export const quietTickMs = 1_000;
 /** Timers are this late on a quiet machine. Any longer delay means that the process did not run. */
 export const tickLateMsMax = 50;
 /** Silent periods after which a node is probed, that is, sent a message to acknowledge. */

@@ -262,3 +262,37 @@ describe('liveness of a large cluster', () => {
     assert.ok(Math.max(...down.values()) <= 10_000 + 3 * periodMs);
   });
 });
+
+describe('planned ticks', () => {
+  test('nodes are punctual → one tick per second; one falls silent → down as soon as ever', () => {
+    const liveness = new Liveness(0);
+    let nowMs = 0;
+    for (let second = 0; second < 5; second++) {
+      liveness.beat('a', 1_000, nowMs);
+      assert.equal(liveness.planTick(1_000), 1_000);
+      nowMs += 1_000;
+      assert.deepEqual(liveness.tick(nowMs).down, []);
+    }
+    do nowMs += liveness.planTick(1_000);
+    while (liveness.tick(nowMs).down.length === 0);
+    assert.equal(nowMs, 4_000 + 3_000);
+  });
+
+  test('property: the leader stalls in a long pause → the node has time left to be heard', () => {
+    const periods = fc.integer({ min: 500, max: 5_000 });
+    fc.assert(
+      fc.property(periods, fc.nat(5), fc.nat(60_000), (periodMs, ticks, stallMs) => {
+        const liveness = new Liveness(0);
+        liveness.beat('a', periodMs, 0);
+        let nowMs = 0;
+        for (let tick = 0; tick < ticks && nowMs < periodMs; tick++) {
+          nowMs += liveness.planTick(periodMs);
+          liveness.tick(nowMs);
+        }
+        nowMs += liveness.planTick(periodMs) + stallMs;
+        assert.deepEqual(liveness.tick(nowMs).down, []);
+      }),
+      { seed: 1, numRuns: 50 },
+    );
+  });
+});

@@ -20,6 +20,7 @@ import {
   missesBeforeProbe,
   missesMax,
   queuedMsMax,
+  quietTickMs,
   returnPeriods,
   silentNodesMin,
   silentShareMax,
@@ -36,6 +37,10 @@ interface Entry {
   deadlineMs: number;
   /** When to send the next probe; undefined while the node is expected to be away. */
   probeMs: number | undefined;
+}
+
+function lateAtMs({ heardMs, periodMs, probeMs, deadlineMs }: Entry): number {
+  return probeMs === undefined ? deadlineMs : heardMs + missesBeforeProbe * periodMs;
 }
 
 export interface TickResult {
@@ -55,6 +60,8 @@ export class Liveness {
   /** The last tick, on the monotonic clock and in running time. */
   #tickMs: number;
   #ranMs = 0;
+  /** The time from the last tick to the next one. */
+  #pauseMs = livenessTickMs;
   /** Until when a common silence is blamed on this manager. */
   #blameUntilMs: number | undefined;
 
@@ -133,6 +140,7 @@ export class Liveness {
   tick(nowMs: number, answers: (nodeId: string) => boolean = () => false): TickResult {
     this.#ranMs = this.#runningMs(nowMs);
     this.#tickMs = nowMs;
+    this.#pauseMs = livenessTickMs;
     const late = this.#lateNodes();
     const probes = { probe: this.#dueProbes(late), isAnyLate: late.length > 0 };
     // These nodes have probably given up their sessions and queue for new ones.
@@ -152,18 +160,30 @@ export class Liveness {
     return { down: silent.map(([nodeId]) => nodeId).sort(), ...probes };
   }
 
+  /**
+   * Returns the time from the last tick to the next one. A stall within it counts as silence, so it
+   * ends a period before the first deadline. `periodMs` is the period of nodes that come meanwhile.
+   */
+  planTick(periodMs: number): number {
+    let pauseMs = Math.min(quietTickMs, periodMs);
+    for (const entry of this.#nodes.values()) {
+      const nearMs = Math.min(lateAtMs(entry), entry.deadlineMs - entry.periodMs);
+      pauseMs = Math.min(pauseMs, nearMs - this.#ranMs);
+    }
+    this.#pauseMs = Math.max(livenessTickMs, pauseMs);
+    return this.#pauseMs;
+  }
+
   /** Running time: a clock that stops while this process does not run. */
   #runningMs(nowMs: number): number {
-    return this.#ranMs + Math.min(nowMs - this.#tickMs, livenessTickMs + tickLateMsMax);
+    return this.#ranMs + Math.min(nowMs - this.#tickMs, this.#pauseMs + tickLateMsMax);
   }
 
   /** The nodes that are silent long enough for a probe, and absent nodes whose time is up. */
   #lateNodes(): [string, Entry][] {
     const late: [string, Entry][] = [];
     this.#nodes.forEach((entry, nodeId) => {
-      const { heardMs, periodMs, probeMs, deadlineMs } = entry;
-      const lateMs = probeMs === undefined ? deadlineMs : heardMs + missesBeforeProbe * periodMs;
-      if (this.#ranMs >= lateMs) late.push([nodeId, entry]);
+      if (this.#ranMs >= lateAtMs(entry)) late.push([nodeId, entry]);
     });
     return late;
   }

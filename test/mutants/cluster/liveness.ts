@@ -51,7 +51,7 @@ export const mutants: readonly Mutant[] = [
     name: 'a leader that was paused blames its nodes for the silence',
     needs: ['pause'],
     path: 'manager/dispatcher/liveness.ts',
-    search: 'Math.min(nowMs - this.#tickMs, livenessTickMs + tickLateMsMax)',
+    search: 'Math.min(nowMs - this.#tickMs, this.#pauseMs + tickLateMsMax)',
     replace: 'nowMs - this.#tickMs',
     by: 'cluster',
   },
