@@ -50,6 +50,8 @@ export class StatusBatch {
   #waiting: Report[] = [];
   #count = 0;
   #writes = 0;
+  /** By task: the latest status that is being written. A repeated write must not undo a later one. */
+  readonly #latest = new Map<string, TaskStatus>();
 
   constructor(deps: StatusBatchDeps) {
     this.#deps = deps;
@@ -76,11 +78,15 @@ export class StatusBatch {
     while (this.#waiting.length > 0) {
       const reports = this.#takeReports();
       const merged = new Map(reports.flatMap(({ statuses }) => [...statuses]));
+      for (const [taskId, status] of merged) this.#latest.set(taskId, status);
       try {
         await this.#write([...merged]);
         for (const { done } of reports) done.resolve();
       } catch (error) {
         for (const { done } of reports) done.reject(error);
+      }
+      for (const [taskId, status] of merged) {
+        if (this.#latest.get(taskId) === status) this.#latest.delete(taskId);
       }
     }
     this.#writes--;
@@ -117,6 +123,7 @@ export class StatusBatch {
   #apply(tx: WriteTx, statuses: readonly [string, TaskStatus][]): void {
     const appliedAt = timestampOfMs(this.#deps.clock.now());
     for (const [taskId, status] of statuses) {
+      if (this.#latest.get(taskId) !== status) continue;
       const task = tx.task.get(taskId);
       if (task === undefined || !changesTask(task, status)) continue;
       // `create` gives all statuses one hidden class; a frozen spread would get its own.

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { createHeldStore } from '#manager/store/testing/test-store';
 import {
   ContainerSpec,
   Node,
@@ -10,7 +12,7 @@ import {
   UpdateTaskStatusRequest,
   UpdateTaskStatusRequestTaskStatusUpdate,
 } from '#proto/gen/swarm';
-import { changesTask } from './status-batch.ts';
+import { changesTask, StatusBatch } from './status-batch.ts';
 import { context, first, hello, setUp } from './testing/sessions.ts';
 
 describe('dispatcher', () => {
@@ -69,6 +71,25 @@ describe('dispatcher', () => {
     await updateTaskStatus(UpdateTaskStatusRequest.create({ ...value, updates }), context('w1'));
     assert.equal(store.view.task.where('state', String(TaskState.RUNNING)).length, 200);
     dispatcher.stop();
+  });
+
+  test('status: a report overtakes a batch that is being halved → its status stays', async () => {
+    const clock = new FakeClock();
+    const { store, proposer } = createHeldStore(clock, { limits: { entryBytesMax: 3_000 } });
+    const spec = TaskSpec.create({ container: ContainerSpec.create({ image: 'x'.repeat(2_000) }) });
+    const create = (id: string) =>
+      store.update((tx) => tx.create('task', Task.create({ id, spec })));
+    const running = (message: string) => TaskStatus.create({ state: TaskState.RUNNING, message });
+    const batch = new StatusBatch({ store, clock, appliedBy: 'm1' });
+    const done: Promise<unknown>[] = [create('a'), create('b')];
+    done.push(batch.report(new Map(['a', 'b'].map((id) => [id, running('first')]))));
+    await settle();
+    done.push(batch.report(new Map([['a', running('second')]])));
+    do await settle();
+    while (proposer.commit() > 0);
+    await Promise.all(done);
+    const messages = store.view.task.all().map(({ status }) => status?.message);
+    assert.deepEqual(messages, ['second', 'first']);
   });
 
   test('status: an earlier state → ignored', async () => {
