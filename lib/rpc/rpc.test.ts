@@ -406,6 +406,19 @@ suite('rpc', () => {
     }
   });
 
+  test('a client offers the session of an earlier connection → a full handshake', async (t) => {
+    const listener = new TlsListener(authority.serverTls(), nullLogger, (it) => it.end('bye'));
+    const port = await listener.listen({ host: '127.0.0.1', port: 0 });
+    t.after(() => listener.close());
+    for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
+      const options = { host: '127.0.0.1', port, rejectUnauthorized: false, maxVersion };
+      const [session] = await once(connectTls(options).resume(), 'session');
+      const second = connectTls({ ...options, session }).resume();
+      await once(second, 'secureConnect');
+      assert.equal(second.isSessionReused(), false);
+    }
+  });
+
   test('a connection that saves memory → secured, and carries more than its buffers hold', async (t) => {
     const echo = (socket: Socket): Socket => socket.pipe(socket);
     const listener = new TlsListener(authority.serverTls(), nullLogger, echo, { fastMax: 0 });
