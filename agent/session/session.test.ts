@@ -398,6 +398,21 @@ test('session: a large cluster loses its leader → attempts within 3 s, then ev
     assert.ok(connections.length > 5 && connections.length < 16, `${connections.length} attempts`);
   }));
 
+test('session: a large cluster loses its leader → the first attempt is at the next in the list', () =>
+  withSession(['m1', 'm2', 'm3', 'm4', 'm5'], async ({ clock, connections, last }) => {
+    for (let round = 0; round < 4; round++) {
+      const leader = last();
+      leader.onHeartbeat = async () => 4_000;
+      leader.register();
+      await settle();
+      leader.sessions[0]?.fail(new ShoalError('unavailable', 'the leader is gone'));
+      await settle();
+      await clock.advanceAsync(3_200);
+      assert.equal(connections.length, round + 2);
+      assert.equal(last().address, leader.address === 'm1' ? 'm2' : 'm1');
+    }
+  }));
+
 test('session: the user has set a long period in a small cluster → an attempt every 3 s', () =>
   withSession(['m1'], async ({ clock, connections, last }) => {
     last().onHeartbeat = async () => 5_000;

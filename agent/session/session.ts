@@ -84,6 +84,8 @@ export class Session {
   readonly #closed = new Set<string>();
   /** The manager at which the last attempt has failed; undefined after a registration. */
   #lastFailed: string | undefined;
+  /** The manager of the last session, until the next attempt. */
+  #formerLeader: string | undefined;
   #periodMs = queue.basePeriodMs;
   #crowdPeriodMs = queue.basePeriodMs;
   /** The leader knows that this daemon stops. Registering again would revoke that. */
@@ -216,10 +218,23 @@ export class Session {
    */
   #choose(nowMs: number): string | undefined {
     const { random } = this.#deps;
+    const successor = this.#takeSuccessor();
+    if (successor !== undefined) return successor;
     const except = new Set(this.#closed);
     if (this.#lastFailed !== undefined) except.add(this.#lastFailed);
     const other = this.#remotes.choose(random, nowMs, except);
     return other ?? this.#remotes.choose(random, nowMs, this.#closed);
+  }
+
+  /**
+   * The first attempt after a session in a large cluster, where redirects cost many handshakes. The
+   * leader lists the managers in the order in which they campaign, so the first other one likely leads.
+   */
+  #takeSuccessor(): string | undefined {
+    const former = this.#formerLeader;
+    this.#formerLeader = undefined;
+    if (former === undefined || this.#crowdMs === 0) return undefined;
+    return this.managers.find(({ address }) => address !== former)?.address;
   }
 
   /** Holds a session with the manager at `address` until it ends. Rejects only with a redirect. */
@@ -278,6 +293,7 @@ export class Session {
     this.#deps.log.info('session with the leader', { manager: address });
     this.#remotes.succeeded(address);
     this.#lastFailed = undefined;
+    this.#formerLeader = address;
     this.#backoff.reset();
     this.#failures = 0;
     this.#wasRefused = false;
@@ -339,10 +355,7 @@ export class Session {
   async #pause(startMs: number, signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#deps;
     const doublings = Math.max(0, ++this.#failures - queue.doublesAfterFailures);
-    const spreadMs = Math.min(
-      this.#queueMs,
-      this.#crowdMs * 2 ** Math.min(doublings, queue.factor),
-    );
+    const spreadMs = Math.min(queue.msMax, this.#crowdMs * Math.min(queue.factor, 2 ** doublings));
     const fromMs = Math.max(startMs, this.#lostAtMs);
     const dueMs = spreadMs > 0 ? fromMs + spreadMs * random.fraction() : startMs;
     const backoffMs = this.#backoff.nextMs();
