@@ -4,7 +4,6 @@ import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { protocolRefusal } from '#lib/rpc/protocol';
-import type { Deferred } from '#lib/signal';
 import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { AssignmentsMessage } from '#proto/gen/swarm';
@@ -12,80 +11,12 @@ import {
   AssignmentsMessageType,
   createAssignmentsMessage,
   createNode,
-  createNodeDescription,
   createPeer,
   createWeightedPeer,
 } from '#proto/gen/swarm';
-import type { ManagerAddress } from './remotes.ts';
 import { Session } from './session.ts';
-import { add, FakeManager } from './testing/fake-manager.ts';
+import { describe, withSession } from './testing/with-session.ts';
 import type { SessionListener } from './types.ts';
-
-interface Bench {
-  readonly clock: FakeClock;
-  readonly session: Session;
-  /** Connections, in the order in which they were opened. */
-  readonly connections: FakeManager[];
-  readonly heard: string[];
-  readonly applied: AssignmentsMessage[];
-  readonly last: () => FakeManager;
-  /** Delays the processing of every later message until the gate opens. */
-  readonly makeBusy: () => Deferred<void>;
-}
-
-const describe = (hostname: string) => createNodeDescription({ hostname });
-
-async function withSession(
-  addresses: readonly string[],
-  story: (bench: Bench) => Promise<void>,
-): Promise<void> {
-  const clock = new FakeClock();
-  const connections: FakeManager[] = [];
-  const heard: string[] = [];
-  const applied: AssignmentsMessage[] = [];
-  let work = deferred<void>();
-  work.resolve();
-  const makeBusy = (): Deferred<void> => {
-    work = deferred();
-    return work;
-  };
-  const managers: ManagerAddress[] = addresses.map((address) => ({ nodeId: address, address }));
-  const session = new Session(
-    { managers },
-    {
-      clock,
-      random: seededRandom(7),
-      log: nullLogger,
-      connect: (address) => add(connections, new FakeManager(address)).client(),
-      startingTasks: () => ['t1'],
-      listener: {
-        onConnected: () => heard.push('connected'),
-        onDisconnected: () => heard.push('disconnected'),
-        onNode: (node) => heard.push(`node ${node.id}`),
-        onRootCa: () => heard.push('root'),
-        onManagers: (list) => heard.push(`managers ${list.map(({ address }) => address)}`),
-        onAssignments: async (message) => {
-          applied.push(message);
-          await work.promise;
-        },
-      },
-    },
-  );
-  const last = (): FakeManager => {
-    const found = connections.at(-1);
-    assert.ok(found !== undefined, 'a connection was opened');
-    return found;
-  };
-  session.start(describe('host1'));
-  await settle();
-  try {
-    await story({ clock, session, connections, heard, applied, last, makeBusy });
-  } finally {
-    const stopped = session.stop();
-    await clock.advanceAsync(10);
-    await stopped;
-  }
-}
 
 const complete = (resultsIn: string): AssignmentsMessage =>
   createAssignmentsMessage({ type: AssignmentsMessageType.COMPLETE, resultsIn });
@@ -376,78 +307,6 @@ test('session: this process stands still for ten seconds → the session stays',
     answer.resolve(1_000);
     await settle();
     assert.equal(connections.length, 1);
-  }));
-
-test('session: a large cluster loses its leader → attempts within 3 s, then ever rarer ones', () =>
-  withSession(['m1'], async ({ clock, connections, last }) => {
-    const refuseFor = async (durationMs: number): Promise<void> => {
-      for (let passedMs = 0; passedMs < durationMs; passedMs += 250) {
-        last().sessions[0]?.fail(new ShoalError('unavailable', 'no leader'));
-        await settle();
-        await clock.advanceAsync(250);
-      }
-    };
-    last().onHeartbeat = async () => 4_000;
-    last().register();
-    await clock.advanceAsync(10_000);
-    await refuseFor(250);
-    assert.equal(connections.length, 1, 'the election goes first');
-    await refuseFor(3_000);
-    assert.ok(connections.length > 1);
-    await refuseFor(60_000);
-    assert.ok(connections.length > 5 && connections.length < 16, `${connections.length} attempts`);
-  }));
-
-test('session: a large cluster loses its leader → the first attempt is at the next in the list', () =>
-  withSession(['m1', 'm2', 'm3', 'm4', 'm5'], async ({ clock, connections, last }) => {
-    for (let round = 0; round < 4; round++) {
-      const leader = last();
-      leader.onHeartbeat = async () => 4_000;
-      leader.register();
-      await settle();
-      leader.sessions[0]?.fail(new ShoalError('unavailable', 'the leader is gone'));
-      await settle();
-      await clock.advanceAsync(3_200);
-      assert.equal(connections.length, round + 2);
-      assert.equal(last().address, leader.address === 'm1' ? 'm2' : 'm1');
-    }
-  }));
-
-test('session: the user has set a long period in a small cluster → an attempt every 3 s', () =>
-  withSession(['m1'], async ({ clock, connections, last }) => {
-    last().onHeartbeat = async () => 5_000;
-    last().defaultPeriodMs = 1_000;
-    last().register();
-    await settle();
-    for (let round = 0; round < 10; round++) {
-      const before = connections.length;
-      last().sessions[0]?.fail(new ShoalError('unavailable', 'no leader'));
-      await settle();
-      await clock.advanceAsync(3_100);
-      assert.ok(connections.length > before, `no attempt in round ${round}`);
-    }
-  }));
-
-test('session: a large cluster → waits long for the leader, but not for a manager chosen at random', () =>
-  withSession(['m1', 'm2'], async ({ clock, connections, last }) => {
-    last().onHeartbeat = async () => 4_000;
-    last().register();
-    await settle();
-    last().sessions[0]?.fail(new ShoalError('unavailable', 'the leader is gone'));
-    await settle();
-    while (connections.length === 1) await clock.advanceAsync(100);
-    await clock.advanceAsync(7_800);
-    assert.equal(connections.length, 2);
-    await clock.advanceAsync(500);
-    assert.equal(connections.length, 3);
-    const details = { leader: 'm9' };
-    last().sessions[0]?.fail(new ShoalError('unavailable', 'not the leader', { details }));
-    await settle();
-    await clock.advanceAsync(19_900);
-    assert.equal(last().address, 'm9');
-    // The time in the queue counts as the spread of the next attempt.
-    await clock.advanceAsync(600);
-    assert.notEqual(last().address, 'm9');
   }));
 
 test('session: a failure lasts for seconds → one warning with the reason, and a lasting state', async () => {
