@@ -19,7 +19,6 @@ import {
   type DispatcherService,
   type HeartbeatRequest,
   HeartbeatResponse,
-  type Node,
   NodeStatusState,
   type PlannedStop,
   type SessionMessage,
@@ -31,9 +30,10 @@ import {
 import { formerHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
 import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
+import { Handover, type HandoverDeps } from './handover.ts';
 import {
+  handoverGraceMs,
   heartbeatPeriodMs,
-  nodesPerTransactionMax,
   orphanDelayMs,
   reportUpdatesMax,
   upgradeMs,
@@ -44,10 +44,10 @@ import {
   announcesStops,
   awayMsOf,
   forgetFormerPeriod,
+  isRegistered,
   mustGetNode,
   orphanTasks,
   registerNode,
-  restartMsOf,
   runningTasksOf,
   setDaemonGone,
   setDown,
@@ -68,6 +68,8 @@ export interface DispatcherDeps extends MachinesDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly random: Random;
+  /** `readIndex` resolves when a majority has confirmed that this manager leads. */
+  readonly raft: { readIndex(signal: AbortSignal): Promise<void> };
   /** `HOST:PORT` of this manager. */
   readonly advertiseAddr?: string;
   /** The managers that agents may connect to, including the leader. */
@@ -89,6 +91,7 @@ export class Dispatcher {
   readonly #sessions = new Map<string, Session>();
   readonly #liveness: Liveness;
   readonly #registrations = new Registrations();
+  readonly #handover: Handover;
   readonly #statuses: StatusBatch;
   /** When nodes were found to be down, on the monotonic clock. */
   readonly #downSince = new Map<string, number>();
@@ -105,6 +108,8 @@ export class Dispatcher {
     this.#nodeId = options.nodeId;
     this.#machines = new Machines(deps);
     this.#liveness = new Liveness(deps.clock.monotonic());
+    const write: HandoverDeps['write'] = (body) => this.#write('nodes marked unknown', body);
+    this.#handover = new Handover({ clock: deps.clock, write });
     this.#statuses = new StatusBatch({ ...deps, appliedBy: options.nodeId });
   }
 
@@ -130,6 +135,7 @@ export class Dispatcher {
     this.#stopped = true;
     this.#unwatch();
     this.#tick?.cancel();
+    this.#handover.stop();
     const reason = new ShoalError('unavailable', 'this manager no longer leads: find the leader');
     for (const session of this.#sessions.values()) session.end(reason);
     this.#sessions.clear();
@@ -148,10 +154,7 @@ export class Dispatcher {
       }
       this.#liveness.expectReturn(node.id, periodMs, nowMs, awayMsOf(node));
     }
-    for (let at = 0; at < nodes.length; at += nodesPerTransactionMax) {
-      const part = nodes.slice(at, at + nodesPerTransactionMax);
-      this.#write('nodes marked unknown', (tx) => this.#markUnknown(tx, part));
-    }
+    this.#handover.start(store.view, handoverGraceMs(nodes.length, periodMs));
   }
 
   /**
@@ -168,15 +171,6 @@ export class Dispatcher {
       if (isUp && !this.#sessions.has(peer.nodeId)) this.#liveness.awaitDaemon(peer.nodeId);
     });
     await Promise.all(asked);
-  }
-
-  #markUnknown(tx: WriteTx, nodes: readonly Node[]): void {
-    for (const { id } of nodes) {
-      const node = tx.node.get(id);
-      if (node?.status?.state === NodeStatusState.DOWN || this.#sessions.has(id)) continue;
-      if (node !== undefined && restartMsOf(node) !== undefined) continue;
-      setNodeState(tx, id, NodeStatusState.UNKNOWN, 'the leader changed: waiting for the node');
-    }
   }
 
   /**
@@ -298,8 +292,9 @@ export class Dispatcher {
       while (!stream.isEnded) {
         const message = this.#message(session);
         // Any message serves as a probe, because the node's machine acknowledges it.
-        if (fingerprint(message) !== sent || session.takeProbe()) {
-          sent = fingerprint(message);
+        const print = fingerprint(message);
+        if (print !== sent || session.takeProbe()) {
+          sent = print;
           yield message;
         }
         await stream.wait();
@@ -311,8 +306,9 @@ export class Dispatcher {
     }
   }
 
-  async #register(request: SessionRequest, { peer }: CallContext): Promise<Session> {
+  async #register(request: SessionRequest, context: CallContext): Promise<Session> {
     const { store, clock, random } = this.#deps;
+    const { peer } = context;
     const { nodeId } = peer;
     mustGetNode(store.view, nodeId);
     this.#registrations.admit(nodeId, clock.monotonic());
@@ -321,7 +317,7 @@ export class Dispatcher {
     const isOpen = this.#sessions.get(nodeId)?.id === request.sessionId;
     const keptMs = isOpen ? this.#liveness.periodMsOf(nodeId) : 0;
     this.#liveness.beat(nodeId, Math.max(keptMs, this.#periodMs()), clock.monotonic());
-    await this.#commitRegistration(request, nodeId, this.#addressOf(peer));
+    await this.#commitRegistration(request, context);
     this.#checkLeading();
     const before = this.#sessions.get(nodeId);
     // The node only sent a new description, so its other streams go on.
@@ -337,19 +333,21 @@ export class Dispatcher {
   }
 
   /** Marks the node as ready and settles its lost tasks, before it gets any assignment. */
-  async #commitRegistration(
-    request: SessionRequest,
-    nodeId: string,
-    address: string,
-  ): Promise<void> {
-    const { store, settleLostTasks } = this.#deps;
+  async #commitRegistration(request: SessionRequest, { peer, signal }: CallContext): Promise<void> {
+    const { store, raft, settleLostTasks } = this.#deps;
+    const { nodeId } = peer;
+    const address = this.#addressOf(peer);
     const running = runningTasksOf(request, store.view.node.get(nodeId));
     const starting = new Set(request.startingTaskIds);
     const settle = (tx: WriteTx): boolean => settleLostTasks(tx, nodeId, running, starting);
     addCount(this.#registering, nodeId, 1);
     try {
+      const isKnown = this.#handover.arrives(nodeId);
+      // Without a commit, a deposed leader could give the node outdated assignments.
+      if (isKnown) await raft.readIndex(signal);
       let hasMore = await store.update((tx) => {
-        registerNode(tx, nodeId, request.description, address);
+        const isSame = isKnown && isRegistered(tx, nodeId, request.description, address);
+        if (!isSame) registerNode(tx, nodeId, request.description, address);
         return settle(tx);
       });
       while (hasMore) hasMore = await store.update(settle);

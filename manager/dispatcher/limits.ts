@@ -90,3 +90,13 @@ export function heartbeatPeriodMs(agents: number, settingMs = defaultHeartbeatMs
     Math.max(heartbeatPeriodMinMs, agents * heartbeatSpacingMs),
   );
 }
+
+/**
+ * How long workers stay ready under a new leader: not at all up to 250 nodes, 9 s with 1,000. That is
+ * less than a silent node stays ready under any leader.
+ */
+export function handoverGraceMs(nodes: number, periodMs: number): number {
+  return (
+    missesMax * Math.max(0, Math.min(periodMs, heartbeatPeriodMs(nodes)) - heartbeatPeriodMinMs)
+  );
+}

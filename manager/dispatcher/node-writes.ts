@@ -13,6 +13,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { isDockerVersion } from '#proto/model/engine-version';
+import { deepEqual } from '#proto/model/equal';
 import { restartMsMax } from '#proto/model/limits';
 import { tasksThatFit } from '#proto/model/task-batch';
 import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
@@ -37,6 +38,18 @@ function refuseReplacedEngine(node: Node, description: NodeDescription | undefin
     return;
   const message = `shoald has taken over node ${node.id}: stop and disable its Docker Engine`;
   throw new ShoalError('failed_precondition', message);
+}
+
+/** Whether the node is ready at this address, and with this description. */
+export function isRegistered(
+  tx: WriteTx,
+  nodeId: string,
+  description: NodeDescription | undefined,
+  addr: string,
+): boolean {
+  const node = mustGetNode(tx, nodeId);
+  const status = NodeStatus.create({ state: NodeStatusState.READY, addr });
+  return deepEqual(node.status, status) && deepEqual(node.description, description);
 }
 
 /** Marks the node as ready at this address and stores its description. */

@@ -9,7 +9,12 @@ import { Node, NodeDescription, NodeTLSInfo, SessionRequest } from '#proto/gen/s
 import { Dispatcher } from '../dispatcher.ts';
 
 /** A dispatcher's dependencies in a swarm without other managers and without lost tasks. */
-export const alone = { log: nullLogger, managers: () => [], settleLostTasks: () => false };
+export const alone = {
+  log: nullLogger,
+  raft: { readIndex: async (): Promise<void> => {} },
+  managers: () => [],
+  settleLostTasks: () => false,
+};
 
 export function setUp() {
   const clock = new FakeClock();
