@@ -12,6 +12,7 @@ import { labScript, recordedPid } from '../../e2e/support/lab-folder.ts';
 import { HttpClient } from '../http.ts';
 import { bundleOf } from '../processes/bundle.ts';
 import { Children } from '../processes/children.ts';
+import { cpuMs } from '../processes/process-usage.ts';
 import { daemonFlags, Worker } from '../processes/worker.ts';
 import { until } from '../until.ts';
 import { blockOf, routeOf, workerBlock } from './addresses.ts';
@@ -90,6 +91,11 @@ export class LargeCluster {
     return hosts.filter((host) => host !== this.#lost);
   }
 
+  get #pids(): number[] {
+    const managers = this.#present.map((host) => this.#pidOf(host));
+    return [...managers, ...this.#workers.map(({ pid }) => pid)];
+  }
+
   /** Real nodes and clients have their own machines, so the leader's main thread gets a core. */
   async findLeader(): Promise<void> {
     const api = new HttpClient(this.#lab.socket(must(this.#present[0], 'a manager runs')));
@@ -100,9 +106,7 @@ export class LargeCluster {
       const leader = nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.ManagerStatus?.Addr;
       return this.#present.find((host) => this.#managerAt(host) === leader);
     });
-    for (const pid of [process.pid, ...this.#present.map((host) => this.#pidOf(host))]) {
-      keepOnCores(1, pid);
-    }
+    for (const pid of [process.pid, ...this.#pids]) keepOnCores(1, pid);
     execFileSync('taskset', ['-pc', '0', String(this.leaderPid)]);
   }
 
@@ -113,7 +117,8 @@ export class LargeCluster {
   /** With SIGSTOP, as when its virtual machine is paused: no connection is closed. */
   async loseLeader(signal: 'SIGKILL' | 'SIGSTOP'): Promise<void> {
     await this.findLeader();
-    for (const host of hosts) keepOnCores(0, this.#pidOf(host));
+    // Until the next leader is known, the kernel shares the cores.
+    for (const pid of this.#pids) keepOnCores(0, pid);
     await Promise.all(hosts.map((host) => this.#probeOf(host).must('GET', '/')));
     process.kill(this.leaderPid, signal);
     this.#lost = this.#leader;
@@ -126,6 +131,23 @@ export class LargeCluster {
     await this.#start(host);
     await this.#lab.leader(host);
     this.#lost = undefined;
+  }
+
+  /** The processor time of each manager that is not lost, by host, and of all simulated workers. */
+  cpuTimesMs(): Readonly<Record<string, number>> {
+    const managers = this.#present.map((host) => [host, cpuMs([this.#pidOf(host)])]);
+    return { ...Object.fromEntries(managers), workers: cpuMs(this.#workers.map(({ pid }) => pid)) };
+  }
+
+  get leader(): string {
+    return this.#leader;
+  }
+
+  /** The version of each worker's object, by id. */
+  async workerVersions(): Promise<Map<string, number>> {
+    const nodes = await this.api.must<NodeJson[]>('GET', '/nodes');
+    const workers = nodes.filter(({ ManagerStatus }) => ManagerStatus === undefined);
+    return new Map(workers.map(({ ID, Version }) => [ID, Number(Version.Index)]));
   }
 
   get leaderPid(): number {

@@ -1,7 +1,7 @@
 /**
  * `npm run bench -- scale`: three real managers with 1,000 simulated workers and 10,000 tasks, half
  * of them in one network: at rest, during a rolling update that clients watch, and after the leader
- * was killed or frozen. `--quick` takes a tenth.
+ * was killed or frozen. All rounds use one cluster. `--quick` takes a tenth.
  */
 import { valueAtMost } from '../../measure/goal.ts';
 import type { BenchOptions } from '../../measure/options.ts';
@@ -36,6 +36,17 @@ function phaseMetrics(id: string, what: string, hasGoal = false): Metric[] {
       ...(hasGoal && { goal: lagGoal }),
     },
     { id: `${id}Stall`, what: '  event-loop lag, longest', unit: 'ms' },
+    { id: `${id}Memory`, what: '  peak memory so far', unit: 'MB' },
+  ];
+}
+
+function failoverMetrics(id: string, what: string, goal?: Metric['goal']): Metric[] {
+  return [
+    { id, what, unit: 's', ...(goal && { goal }) },
+    { id: `${id}Cpu`, what: '  CPU of the new leader', unit: 's' },
+    { id: `${id}Load`, what: '  CPU of the simulated workers', unit: 's' },
+    { id: `${id}Lag`, what: '  event-loop lag, p99', unit: 'ms' },
+    { id: `${id}Writes`, what: '  workers that cost a write', unit: 'nodes' },
   ];
 }
 
@@ -52,23 +63,9 @@ const metrics: readonly Metric[] = [
   { id: 'nodes', what: '  node ls, slowest', unit: 'ms' },
   { id: 'tasks', what: '  list of all tasks, slowest', unit: 'ms' },
   { id: 'scrape', what: '  scrape, slowest', unit: 'ms' },
-  { id: 'memory', what: 'peak memory of the leader', unit: 'MB', goal: valueAtMost(512) },
-  { id: 'return', what: 'leader killed → all workers are back', unit: 's', goal: valueAtMost(8) },
-  { id: 'returnLag', what: '  event-loop lag, p99', unit: 'ms' },
-  {
-    id: 'returnMemory',
-    what: '  peak memory of the new leader',
-    unit: 'MB',
-    goal: valueAtMost(512),
-  },
-  { id: 'resume', what: 'leader frozen → all workers are back', unit: 's' },
-  { id: 'resumeLag', what: '  event-loop lag, p99', unit: 'ms' },
-  {
-    id: 'resumeMemory',
-    what: '  peak memory of the new leader',
-    unit: 'MB',
-    goal: valueAtMost(512),
-  },
+  ...failoverMetrics('return', 'leader killed → all workers are back', valueAtMost(8)),
+  ...failoverMetrics('resume', 'leader frozen → all workers are back'),
+  { id: 'memory', what: 'peak memory of any leader', unit: 'MB', goal: valueAtMost(512) },
   { id: 'replaced', what: 'replaced without need', unit: 'tasks', goal: valueAtMost(0) },
 ];
 
@@ -81,13 +78,44 @@ function announce(id: string): void {
   process.stderr.write(`${metrics.find((metric) => metric.id === id)?.what}\n`);
 }
 
-async function measure(
-  cluster: LargeCluster,
-  nodes: number,
-  results: SampleCollector,
-): Promise<void> {
-  const phase = async (id: string, run: () => Promise<unknown>): Promise<void> => {
+class Run {
+  readonly #cluster: LargeCluster;
+  readonly #nodes: number;
+  readonly #results: SampleCollector;
+  #peakMB = 0;
+
+  constructor(cluster: LargeCluster, nodes: number, results: SampleCollector) {
+    this.#cluster = cluster;
+    this.#nodes = nodes;
+    this.#results = results;
+  }
+
+  async measure(rounds: number): Promise<void> {
+    const cluster = this.#cluster;
+    const tasks = this.#nodes * tasksPerNode;
+    await cluster.up();
+    await this.#phase('join', () => cluster.join(this.#nodes).then(() => this.#allConnected()));
+    await this.#phase('deploy', () => deploy(cluster.api, tasks / tasksPerStack));
+    await pause(settleMs);
+    for (let round = 0; round < rounds; round++) {
+      await this.#phase('rest', () => pause(restMs));
+      await this.#phase('update', () => this.#update(round + 2));
+      await this.#failOver('return', 'SIGKILL');
+      await cluster.restoreManager();
+      await pause(settleMs);
+    }
+    await this.#failOver('resume', 'SIGSTOP');
+    await pause(graceMs);
+    this.#results.add({
+      memory: Math.max(this.#peakMB, cluster.peakMB),
+      replaced: (await cluster.count('assigned')) - tasks - rounds * updatedTasks,
+    });
+  }
+
+  async #phase(id: string, run: () => Promise<unknown>): Promise<void> {
+    const cluster = this.#cluster;
     announce(id);
+    await cluster.findLeader();
     await cluster.takeLagsMs();
     const [startMs, startCpuMs] = [performance.now(), cpuMs([cluster.leaderPid])];
     const { waitedMs } = cluster;
@@ -95,47 +123,55 @@ async function measure(
     await run();
     const durationMs = performance.now() - startMs;
     const lagsMs = await cluster.takeLagsMs();
-    results.add({
+    this.#results.add({
       [id]: durationMs / 1_000,
       [`${id}Cpu`]: (100 * (cpuMs([cluster.leaderPid]) - startCpuMs)) / durationMs,
       [`${id}Wait`]: (100 * (cluster.waitedMs - waitedMs)) / durationMs,
       [`${id}Steal`]: (100 * (stolenMs() - startStolenMs)) / durationMs,
       [`${id}Lag`]: p99(lagsMs),
       [`${id}Stall`]: Math.max(...lagsMs),
+      [`${id}Memory`]: cluster.peakMB,
     });
-  };
-  const allConnected = (): Promise<boolean> =>
-    until(
-      { what: 'all workers are connected', deadlineMs: 120_000, periodMs: 200 },
-      async () => (await cluster.count('connected')) === nodes || undefined,
-    );
-  const tasks = nodes * tasksPerNode;
-  await cluster.up();
-  await phase('join', () => cluster.join(nodes).then(allConnected));
-  await phase('deploy', () => deploy(cluster.api, tasks / tasksPerStack));
-  await pause(settleMs);
-  await phase('rest', () => pause(restMs));
-  await phase('update', async () => {
-    const observers = new Observers(cluster);
-    await updateStacks(cluster.api);
-    for (const [client, waitsMs] of await observers.stop()) results.add({ [client]: p99(waitsMs) });
-  });
-  results.add({ memory: cluster.peakMB });
-  const failOver = async (id: string, signal: 'SIGKILL' | 'SIGSTOP'): Promise<void> => {
+  }
+
+  async #update(version: number): Promise<void> {
+    const observers = new Observers(this.#cluster);
+    await updateStacks(this.#cluster.api, version);
+    for (const [client, waitsMs] of await observers.stop()) {
+      this.#results.add({ [client]: p99(waitsMs) });
+    }
+  }
+
+  async #failOver(id: string, signal: 'SIGKILL' | 'SIGSTOP'): Promise<void> {
+    const cluster = this.#cluster;
     announce(id);
+    const versions = await cluster.workerVersions();
+    this.#peakMB = Math.max(this.#peakMB, cluster.peakMB);
     await cluster.loseLeader(signal);
-    const startMs = performance.now();
-    await allConnected();
-    results.add({ [id]: (performance.now() - startMs) / 1_000 });
+    const [startMs, before] = [performance.now(), cluster.cpuTimesMs()];
+    await this.#allConnected();
+    const [endMs, after] = [performance.now(), cluster.cpuTimesMs()];
     await cluster.findLeader();
-    results.add({ [`${id}Lag`]: p99(await cluster.takeLagsMs()), [`${id}Memory`]: cluster.peakMB });
-  };
-  await failOver('return', 'SIGKILL');
-  await cluster.restoreManager();
-  await pause(settleMs);
-  await failOver('resume', 'SIGSTOP');
-  await pause(graceMs);
-  results.add({ replaced: (await cluster.count('assigned')) - tasks - updatedTasks });
+    const spentMs = (by: string): number => Number(after[by]) - Number(before[by]);
+    const lagsMs = await cluster.takeLagsMs();
+    const written = [...(await cluster.workerVersions())].filter(
+      ([nodeId, version]) => versions.get(nodeId) !== version,
+    );
+    this.#results.add({
+      [id]: (endMs - startMs) / 1_000,
+      [`${id}Cpu`]: spentMs(cluster.leader) / 1_000,
+      [`${id}Load`]: spentMs('workers') / 1_000,
+      [`${id}Lag`]: p99(lagsMs),
+      [`${id}Writes`]: written.length,
+    });
+  }
+
+  #allConnected(): Promise<boolean> {
+    return until(
+      { what: 'all workers are connected', deadlineMs: 120_000, periodMs: 100 },
+      async () => (await this.#cluster.count('connected')) === this.#nodes || undefined,
+    );
+  }
 }
 
 export async function runScale({ quick, rounds = 1 }: BenchOptions): Promise<boolean> {
@@ -148,21 +184,16 @@ export async function runScale({ quick, rounds = 1 }: BenchOptions): Promise<boo
     };
     process.stdout.write(`${renderReport({ metrics, own })}\n`);
   };
+  const cluster = new LargeCluster();
+  const release = downAtExit([cluster], print);
   try {
-    for (let round = 0; round < rounds; round++) {
-      const cluster = new LargeCluster();
-      const release = downAtExit([cluster], print);
-      try {
-        await measure(cluster, nodes, results);
-      } catch (error) {
-        process.stderr.write(cluster.logTail);
-        throw error;
-      } finally {
-        release();
-        cluster.downNow();
-      }
-    }
+    await new Run(cluster, nodes, results).measure(rounds);
+  } catch (error) {
+    process.stderr.write(cluster.logTail);
+    throw error;
   } finally {
+    release();
+    cluster.downNow();
     print();
   }
   return true;

@@ -25,7 +25,7 @@ function specOf(stack: number, name: string, version: number, network: string): 
     Mode: { Replicated: { Replicas: replicas } },
     TaskTemplate: {
       ContainerSpec: {
-        Image: `${name}:${version}@sha256:${String(version).repeat(64)}`,
+        Image: `${name}:${version}@sha256:${String(version).padStart(64, '0')}`,
         Env: ['LOG_LEVEL=info', `QUEUE=stack${stack}_queue:5672`],
         Labels,
       },
@@ -58,13 +58,13 @@ export async function deploy(api: HttpClient, stacks: number): Promise<void> {
 }
 
 /** Updates all services of the first stacks, which are in the shared network, 50 tasks at a time. */
-export async function updateStacks(api: HttpClient): Promise<void> {
+export async function updateStacks(api: HttpClient, version: number): Promise<void> {
   const paths: string[] = [];
   for (let stack = 0; stack < updatedStacks; stack++) {
     for (const name of names) {
       const path = `/services/stack${stack}_${name}`;
       const { Version } = await api.must<ServiceJson>('GET', path);
-      const spec = specOf(stack, name, 2, sharedNetwork.Name);
+      const spec = specOf(stack, name, version, sharedNetwork.Name);
       await api.must('POST', `${path}/update?version=${Version.Index}`, spec);
       paths.push(path);
     }
