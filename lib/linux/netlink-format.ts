@@ -1,4 +1,5 @@
 /** Encodes and decodes netlink's messages and attributes, for little-endian machines. Pure. */
+import { isIPv4 } from 'node:net';
 import { formatIp, parseIp } from '../ip/ip-block.ts';
 
 export const inet = 2;
@@ -16,12 +17,35 @@ export const aligned = (length: number): number => (length + 3) & ~3;
 export type Bytes = Uint8Array | undefined | false;
 
 export function concat(parts: readonly Bytes[]): Buffer {
-  return Buffer.concat(parts.filter((part) => typeof part === 'object'));
+  return joined(0, parts, lengthOf(parts));
+}
+
+function lengthOf(parts: readonly Bytes[]): number {
+  let length = 0;
+  for (const part of parts) length += part ? part.length : 0;
+  return length;
+}
+
+/**
+ * Copies the parts to `start` in a buffer of `size` bytes, whose other bytes are zero. It comes
+ * from the pool: a chain with many backends has thousands of small attributes.
+ */
+function joined(start: number, parts: readonly Bytes[], size: number): Buffer {
+  const bytes = Buffer.allocUnsafe(size);
+  let at = 0;
+  while (at < start) bytes[at++] = 0;
+  for (const part of parts) {
+    if (!part) continue;
+    bytes.set(part, at);
+    at += part.length;
+  }
+  while (at < size) bytes[at++] = 0;
+  return bytes;
 }
 
 /** The socket sets the sequence number. */
 export function message(type: number, flags: number, ...parts: readonly Bytes[]): Buffer {
-  const bytes = concat([Buffer.alloc(headerBytes), ...parts]);
+  const bytes = joined(headerBytes, parts, headerBytes + lengthOf(parts));
   bytes.writeUInt32LE(bytes.length);
   bytes.writeUInt16LE(type, 4);
   bytes.writeUInt16LE(flags | requestFlag, 6);
@@ -29,12 +53,10 @@ export function message(type: number, flags: number, ...parts: readonly Bytes[])
 }
 
 export function attribute(type: number, ...parts: readonly Bytes[]): Buffer {
-  const data = concat(parts);
-  const length = attributeHeaderBytes + data.length;
-  const bytes = Buffer.alloc(aligned(length));
+  const length = attributeHeaderBytes + lengthOf(parts);
+  const bytes = joined(attributeHeaderBytes, parts, aligned(length));
   bytes.writeUInt16LE(length);
   bytes.writeUInt16LE(type, 2);
-  bytes.set(data, attributeHeaderBytes);
   return bytes;
 }
 
@@ -44,6 +66,7 @@ export function nested(type: number, ...attributes: readonly Bytes[]): Buffer {
 
 /** The 4 or 16 bytes of an IP address; undefined for other text. */
 export function addressBytes(text: string): Buffer | undefined {
+  if (isIPv4(text)) return Buffer.from(text.split('.').map(Number));
   const ip = parseIp(text);
   return ip && Buffer.from(ip.value.toString(16).padStart(ip.family === 4 ? 8 : 32, '0'), 'hex');
 }
