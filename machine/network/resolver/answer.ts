@@ -128,11 +128,8 @@ function findPlain(names: NetworkNames, name: string): NameEntry | undefined {
   return names.findTasks(name.slice(tasksPrefix.length));
 }
 
-function addressRecords(
-  question: DnsQuestion,
-  { addresses, ttl, tasks, canaryPercent }: NameEntry,
-  random: Random,
-): ResolvedRecord[] {
+function addressRecords(question: DnsQuestion, entry: NameEntry, random: Random): ResolvedRecord[] {
+  const { addresses, ttl, canaryPercent } = entry;
   const records = addresses.flatMap((data): ResolvedRecord[] => {
     const type = isIP(data) === 6 ? 'AAAA' : 'A';
     return isIP(data) !== 0 && isType(question, type) ? [{ type, ttl, data }] : [];
@@ -141,7 +138,7 @@ function addressRecords(
   if (canaryPercent === undefined) return order;
   // All addresses stay in the answer, so that a client can try another. Most take the first.
   const isCanaryFirst = random.integer(100) < canaryPercent;
-  const side = tasks.filter(({ isCanary }) => isCanary === isCanaryFirst);
+  const side = entry.tasks.filter(({ isCanary }) => isCanary === isCanaryFirst);
   const first = new Set<unknown>(side.flatMap((task) => task.addresses));
   return order.sort((one, other) => Number(first.has(other.data)) - Number(first.has(one.data)));
 }

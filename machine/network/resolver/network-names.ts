@@ -1,10 +1,17 @@
 /**
  * Indexes the names of one network: of services, tasks and containers, and from addresses back to
- * names. The index is built once per table and lives as long as the table.
+ * names. The index is built for the first question, and then follows the table's changes.
  */
 import { isIPv6 } from 'node:net';
-import { groupBy } from '#lib/collections';
-import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
+import {
+  EndpointState,
+  type NetworkTable,
+  type TableEndpoint,
+  type TableService,
+} from '#proto/gen/shoal';
+import { endpointKey, serviceKey } from '#proto/model/table-rows';
+import { inKeyOrder } from '../rows/backends.ts';
+import { Groups, type Replacement } from '../rows/groups.ts';
 import { labelBytesMax, serviceTtlSeconds, taskTtlSeconds } from './limits.ts';
 
 /** What a name stands for. The name exists even if the lists are empty. */
@@ -32,30 +39,9 @@ export interface NetworkNames {
   endpointOf(taskId: string): TableEndpoint | undefined;
 }
 
-interface MutableEntry {
-  readonly virtualIps: string[];
-  readonly tasks: TableEndpoint[];
-  /** Tasks that have started and are not healthy yet. */
-  readonly starting: TableEndpoint[];
-  canaryPercent?: number | undefined;
-}
-
-/** Entries by name. */
-class EntriesByName {
-  readonly #entries = new Map<string, MutableEntry>();
-
-  at(name: string): MutableEntry {
-    let entry = this.#entries.get(name);
-    if (entry === undefined) {
-      entry = { virtualIps: [], tasks: [], starting: [] };
-      this.#entries.set(name, entry);
-    }
-    return entry;
-  }
-
-  get(name: string): MutableEntry | undefined {
-    return this.#entries.get(name);
-  }
+export interface RowReplacements {
+  readonly endpoints: readonly Replacement<TableEndpoint>[];
+  readonly services: readonly Replacement<TableService>[];
 }
 
 export function isReady({ state }: TableEndpoint): boolean {
@@ -91,12 +77,6 @@ function addressesOf(tasks: readonly TableEndpoint[]): readonly string[] {
   return tasks.flatMap(({ addresses }) => addresses);
 }
 
-function entryOf({ virtualIps, tasks, canaryPercent }: Omit<MutableEntry, 'starting'>): NameEntry {
-  return virtualIps.length > 0
-    ? { addresses: [...new Set(virtualIps)], ttl: serviceTtlSeconds, tasks }
-    : { ...entryOfTasks(tasks), canaryPercent };
-}
-
 function entryOfTasks(tasks: readonly TableEndpoint[]): NameEntry {
   return { addresses: [...new Set(addressesOf(tasks))], ttl: taskTtlSeconds, tasks };
 }
@@ -106,66 +86,92 @@ export function addressKey(address: string): string {
   return isIPv6(address) ? new URL(`http://[${address}]`).hostname : address;
 }
 
-function makeNames(table: NetworkTable): NetworkNames {
-  const services = new EntriesByName();
-  const containers = new EntriesByName();
-  const reverse = new Map<string, string>();
-  const byTask = new Map<string, TableEndpoint>();
-  const ready = groupBy(table.endpoints.filter(isReady), ({ serviceId }) => serviceId);
-  const starting = groupBy(table.endpoints.filter(isStarting), ({ serviceId }) => serviceId);
-  for (const service of table.services) {
-    for (const name of new Set([service.name.toLowerCase(), ...service.aliases])) {
-      const entry = services.at(name);
-      entry.virtualIps.push(...service.virtualIps);
-      entry.canaryPercent ??= service.release?.canaryPercent;
-      entry.tasks.push(...(ready.get(service.serviceId) ?? []));
-      entry.starting.push(...(starting.get(service.serviceId) ?? []));
-    }
-    for (const address of service.virtualIps) reverse.set(addressKey(address), service.name);
-  }
-  for (const endpoint of table.endpoints) {
-    byTask.set(endpoint.taskId, endpoint);
-    for (const name of new Set(shortNames(endpoint))) {
-      const entry = containers.at(name);
-      if (isReady(endpoint)) entry.tasks.push(endpoint);
-      else if (isStarting(endpoint)) entry.starting.push(endpoint);
-    }
-    const name = fullName(endpoint);
-    if (name === undefined) continue;
-    for (const address of endpoint.addresses) reverse.set(addressKey(address), name);
-  }
-  return {
-    find: (name) => {
-      const [service, container] = [services.get(name), containers.get(name)];
-      if (service === undefined && container === undefined) return undefined;
-      // A task whose hostname equals its service's name is in both.
-      const tasks = [...new Set([...(service?.tasks ?? []), ...(container?.tasks ?? [])])];
-      return entryOf({
-        virtualIps: service?.virtualIps ?? [],
-        canaryPercent: service?.canaryPercent,
-        // A container that is not healthy yet counts only if no service or healthy container has
-        // the name.
-        tasks: tasks.length > 0 || service !== undefined ? tasks : (container?.starting ?? []),
-      });
-    },
-    findTasks: (name) => {
-      const entry = services.get(name);
-      if (entry === undefined) return undefined;
-      const { tasks, starting, canaryPercent } = entry;
-      return { ...entryOfTasks([...tasks, ...starting]), canaryPercent };
-    },
-    nameOf: (address) => reverse.get(addressKey(address)),
-    endpointOf: (taskId) => byTask.get(taskId),
-  };
+function canaryPercentOf(services: readonly TableService[]): number | undefined {
+  return services.find(({ release }) => release !== undefined)?.release?.canaryPercent;
 }
 
-const cache = new WeakMap<NetworkTable, NetworkNames>();
+class NameIndex implements NetworkNames {
+  readonly #services = new Groups(serviceKey, (row) => [row.name.toLowerCase(), ...row.aliases]);
+  readonly #byVirtualIp = new Groups(serviceKey, (row) => row.virtualIps.map(addressKey));
+  readonly #containers = new Groups(endpointKey, shortNames);
+  readonly #byAddress = new Groups(endpointKey, (row) => row.addresses.map(addressKey));
+  readonly #byService = new Groups(endpointKey, (row) => [row.serviceId]);
+  readonly #byTask = new Groups(endpointKey, (row) => [row.taskId]);
+
+  apply({ endpoints, services }: RowReplacements): void {
+    for (const index of [this.#services, this.#byVirtualIp]) index.apply(services);
+    for (const index of [this.#containers, this.#byAddress, this.#byService, this.#byTask])
+      index.apply(endpoints);
+  }
+
+  find(name: string): NameEntry | undefined {
+    const services = inKeyOrder(this.#services.rows(name), serviceKey);
+    const containers = this.#containers.rows(name);
+    if (services.length + containers.length === 0) return undefined;
+    // A task whose hostname equals its service's name is in both.
+    const ready = (): TableEndpoint[] =>
+      [...new Set([...this.#tasksOf(services), ...containers])].filter(isReady);
+    const addresses = [...new Set(services.flatMap(({ virtualIps }) => virtualIps))];
+    if (addresses.length > 0) {
+      // Most questions need only the virtual addresses, however many tasks there are.
+      return {
+        addresses,
+        ttl: serviceTtlSeconds,
+        get tasks() {
+          return ready();
+        },
+      };
+    }
+    const tasks = ready();
+    // A container that is not healthy yet counts only if no service or healthy container has the
+    // name.
+    const isTaken = tasks.length + services.length > 0;
+    const entry = entryOfTasks(isTaken ? tasks : containers.filter(isStarting));
+    return { ...entry, canaryPercent: canaryPercentOf(services) };
+  }
+
+  findTasks(name: string): NameEntry | undefined {
+    const services = inKeyOrder(this.#services.rows(name), serviceKey);
+    if (services.length === 0) return undefined;
+    const all = this.#tasksOf(services);
+    const entry = entryOfTasks([...all.filter(isReady), ...all.filter(isStarting)]);
+    return { ...entry, canaryPercent: canaryPercentOf(services) };
+  }
+
+  nameOf(address: string): string | undefined {
+    const key = addressKey(address);
+    const tasks = inKeyOrder(this.#byAddress.rows(key), endpointKey);
+    const name = tasks.flatMap((task) => fullName(task) ?? []).at(-1);
+    return name ?? inKeyOrder(this.#byVirtualIp.rows(key), serviceKey).at(-1)?.name;
+  }
+
+  endpointOf(taskId: string): TableEndpoint | undefined {
+    return this.#byTask.rows(taskId)[0];
+  }
+
+  #tasksOf(services: readonly TableService[]): TableEndpoint[] {
+    return services.flatMap(({ serviceId }) => this.#byService.rows(serviceId));
+  }
+}
+
+const cache = new WeakMap<NetworkTable, NameIndex>();
+
+/** Lets `now` take over the index of `before`, from which it differs by these rows. */
+export function passOnNames(before: NetworkTable, now: NetworkTable, rows: RowReplacements): void {
+  const names = cache.get(before);
+  if (names === undefined) return;
+  cache.delete(before);
+  names.apply(rows);
+  cache.set(now, names);
+}
 
 /** The names of a table, from the cache if it was indexed before. */
 export function namesOf(table: NetworkTable): NetworkNames {
   let names = cache.get(table);
   if (names === undefined) {
-    names = makeNames(table);
+    const added = <T>(now: T): Replacement<T> => ({ before: undefined, now });
+    names = new NameIndex();
+    names.apply({ endpoints: table.endpoints.map(added), services: table.services.map(added) });
     cache.set(table, names);
   }
   return names;

@@ -27,12 +27,14 @@ export interface NodeClients {
   readonly localTables: ReadonlyMap<string, NetworkTable>;
 }
 
+const noServers: readonly string[] = [];
+
 /** `nameservers` are the upstreams of containers that name none. */
 export function clientsOf(
   attachments: readonly ClientAttachment[],
   tasks: readonly Task[],
   containerIdOf: (taskId: string) => string,
-  nameservers: readonly string[] = [],
+  nameservers: readonly string[] = noServers,
 ): NodeClients {
   const byContainer = new Map(tasks.map((task) => [shortId(containerIdOf(task.id)), task]));
   const addresses = new Map(
@@ -47,9 +49,13 @@ export function clientsOf(
     const own: DnsClient =
       task === undefined
         ? { taskId: '', networkIds: [], aliases: [], upstreams: networking?.nameservers ?? [] }
-        : clientOfTask(task);
+        : knownClientOf(task, nameservers);
     const local = networking?.localNames?.((id) => addresses.get(shortId(id)));
     for (const table of local?.tables ?? []) localTables.set(table.networkId, table);
+    if (task !== undefined && local === undefined && !connected.has(shortId(containerId))) {
+      clients.set(address.v4, own);
+      continue;
+    }
     const networkIds = [
       ...own.networkIds,
       ...(connected.get(shortId(containerId)) ?? []),
@@ -66,13 +72,28 @@ export function clientsOf(
   return { addresses: [...addresses.values()], clients, localTables };
 }
 
+/** A task keeps its client, so that the start of another container compares nothing of it. */
+const known = new WeakMap<
+  Task,
+  { readonly nameservers: readonly string[]; readonly client: DnsClient }
+>();
+
+function knownClientOf(task: Task, nameservers: readonly string[]): DnsClient {
+  const earlier = known.get(task);
+  if (earlier?.nameservers === nameservers) return earlier.client;
+  const client = clientOfTask(task, nameservers);
+  known.set(task, { nameservers, client });
+  return client;
+}
+
 /**
  * The task as a client of the resolver. Its networks are in the order of the spec, without the
  * gateway network and the node's predefined networks, which have no names.
  */
-function clientOfTask(task: Task): DnsClient {
+function clientOfTask(task: Task, nameservers: readonly string[]): DnsClient {
   const container = task.spec?.container;
   const hostname = container?.hostname ?? '';
+  const own = container?.dnsConfig?.nameservers ?? [];
   return {
     taskId: task.id,
     networkIds: task.networks.flatMap(({ network }) =>
@@ -82,7 +103,7 @@ function clientOfTask(task: Task): DnsClient {
     ),
     // Hostnames with placeholders are in the network tables, expanded.
     aliases: hostname === '' || hostname.includes('{{') ? [] : [hostname],
-    upstreams: container?.dnsConfig?.nameservers ?? [],
+    upstreams: own.length > 0 ? own : nameservers,
   };
 }
 

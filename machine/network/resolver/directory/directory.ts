@@ -3,6 +3,8 @@
  * The agent sends it updates, which are plain data because they may go to another process. Pure.
  */
 import type { NetworkTable, TableEndpoint, TableService } from '#proto/gen/shoal';
+import type { Replacement } from '../../rows/groups.ts';
+import { passOnNames } from '../network-names.ts';
 import type { DnsClient, TablesView } from '../types.ts';
 
 /** The rows that differ from those of the previous table, by position. */
@@ -36,9 +38,11 @@ export function patchOf(before: NetworkTable | undefined, now: NetworkTable): Ta
 
 function rowPatchOf<T>(before: readonly T[], now: readonly T[]): RowPatch<T> {
   const rows: [number, T][] = [];
-  now.forEach((row, position) => {
+  if (now === before) return { length: now.length, rows };
+  for (let position = 0; position < now.length; position++) {
+    const row = now[position] as T;
     if (row !== before[position]) rows.push([position, row]);
-  });
+  }
   return { length: now.length, rows };
 }
 
@@ -46,6 +50,13 @@ function patched<T>(before: readonly T[] | undefined, { length, rows }: RowPatch
   const now = before?.slice(0, length) ?? [];
   for (const [position, row] of rows) now[position] = row;
   return now;
+}
+
+function replacementsOf<T>(before: readonly T[], { length, rows }: RowPatch<T>): Replacement<T>[] {
+  return [
+    ...rows.map(([position, now]) => ({ before: before[position], now })),
+    ...before.slice(length).map((row) => ({ before: row, now: undefined })),
+  ];
 }
 
 export class Directory implements TablesView {
@@ -65,10 +76,16 @@ export class Directory implements TablesView {
     for (const [address, client] of clients) this.#clients.set(address, client);
     for (const { head, endpoints, services } of tables) {
       const before = this.#tables.get(head.networkId);
-      this.#tables.set(head.networkId, {
+      const now = {
         ...head,
         endpoints: patched(before?.endpoints, endpoints),
         services: patched(before?.services, services),
+      };
+      this.#tables.set(head.networkId, now);
+      if (before === undefined) continue;
+      passOnNames(before, now, {
+        endpoints: replacementsOf(before.endpoints, endpoints),
+        services: replacementsOf(before.services, services),
       });
     }
     if (addresses === undefined) return;
