@@ -6,6 +6,7 @@ import { EndpointState } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { requestsDrainMs } from '#proto/model/edge/drain';
 import { isMesh } from '#proto/model/network';
+import { findEndpoint, findService } from '#proto/model/table-rows';
 import { type TableSource, waitForTables } from '../table-source.ts';
 
 /**
@@ -50,19 +51,18 @@ export function waitForDrain(
 }
 
 function requestsMsOf(tables: readonly NetworkTable[], taskId: string): number {
-  const { endpoints = [], services = [] } = tables.find(({ gateway }) => gateway) ?? {};
-  const endpoint = endpoints.find((each) => each.taskId === taskId);
-  const service = services.find(({ serviceId }) => serviceId === endpoint?.serviceId);
-  return endpoint === undefined ? 0 : requestsDrainMs(endpoint, service);
+  const table = tables.find(({ gateway }) => gateway);
+  const endpoint = table && findEndpoint(table, taskId);
+  return table && endpoint ? requestsDrainMs(endpoint, findService(table, endpoint.serviceId)) : 0;
 }
 
 /** Whether nodes may send connections to the task, as a backend of an address, port or route. */
 function isServing(tables: readonly NetworkTable[], taskId: string, isRunning: boolean): boolean {
-  return tables.some(({ endpoints, services }) => {
-    const endpoint = endpoints.find((each) => each.taskId === taskId);
+  return tables.some((table) => {
+    const endpoint = findEndpoint(table, taskId);
     if (endpoint === undefined) return false;
     if (endpoint.state === EndpointState.ENDPOINT_STARTING && !isRunning) return false;
-    const service = services.find(({ serviceId }) => serviceId === endpoint.serviceId);
+    const service = findService(table, endpoint.serviceId);
     if (service === undefined) return false;
     return service.virtualIps.length + service.ports.length + service.routes.length > 0;
   });

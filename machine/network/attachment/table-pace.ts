@@ -6,19 +6,22 @@
  */
 import type { Clock } from '#lib/clock';
 import { Pacer } from '#lib/pacer';
-import { EndpointState, type NetworkTable } from '#proto/gen/shoal';
+import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
 import { servedServices } from '#proto/model/mesh/served-services';
+import { EndpointGroups } from '../rows/groups.ts';
 
-/**
- * On a quiet machine, a write takes 10 to 20 ms: some changes are written at once, then three per
- * second.
- */
+/** Some changes are written at once. In a long burst, writes take a twentieth of the time. */
 const pace = { share: 0.05, burstMs: 100, pauseMsMax: 500 };
+
+function urgentIdsOf(endpoint: TableEndpoint): string[] {
+  const isDraining = endpoint.state === EndpointState.ENDPOINT_DRAINING;
+  return isDraining ? [endpoint.taskId] : [...servedServices([endpoint])];
+}
 
 export class TablePace {
   readonly #pacer: Pacer;
   /** By network id: the ids of draining tasks and of services that can be reached. */
-  readonly #known = new Map<string, ReadonlySet<string>>();
+  readonly #known = new Map<string, EndpointGroups>();
 
   constructor(clock: Clock) {
     this.#pacer = new Pacer(pace, clock);
@@ -26,13 +29,13 @@ export class TablePace {
 
   /** Call for each changed network; `table` is undefined if it is gone. */
   changed(networkId: string, table: NetworkTable | undefined): void {
-    const before = this.#known.get(networkId);
-    const endpoints = table?.endpoints ?? [];
-    const draining = endpoints.filter(({ state }) => state === EndpointState.ENDPOINT_DRAINING);
-    const now = new Set([...servedServices(endpoints), ...draining.map(({ taskId }) => taskId)]);
-    if (now.size === 0) this.#known.delete(networkId);
-    else this.#known.set(networkId, now);
-    if ([...now].some((id) => before?.has(id) !== true)) this.#pacer.hurry();
+    if (table === undefined) {
+      this.#known.delete(networkId);
+      return;
+    }
+    const known = this.#known.get(networkId) ?? new EndpointGroups(urgentIdsOf);
+    this.#known.set(networkId, known);
+    if (known.follow(table).added.length > 0) this.#pacer.hurry();
   }
 
   /** Call when a change must not wait. */

@@ -20,6 +20,8 @@ export interface EncryptedPathsDeps {
 export class EncryptedPaths {
   readonly #deps: EncryptedPathsDeps;
   readonly #prober: TunnelProber;
+  #applied: NodeWireguard['applied'];
+  #problem = '';
   #source = '';
   /** By the block of addresses that they have. */
   #peers: ReadonlyMap<string, WireguardPeer> = new Map();
@@ -35,15 +37,20 @@ export class EncryptedPaths {
     this.#prober.stop();
   }
 
-  /** Call after each write of the WireGuard interface. */
-  update(): void {
-    const { address = '', peers = [] } = this.#deps.wireguard.applied ?? {};
+  /** Call after each write of the WireGuard interface. Returns whether a path may have changed. */
+  update(): boolean {
+    const { applied, problem } = this.#deps.wireguard;
+    if (applied === this.#applied && problem === this.#problem) return false;
+    this.#applied = applied;
+    this.#problem = problem;
+    const { address = '', peers = [] } = applied ?? {};
     this.#peers = new Map(peers.flatMap((peer) => (peer.block ? [[peer.block, peer]] : [])));
     // Sockets keep their source address.
     if (address !== this.#source) this.#prober.setTargets(new Map());
     this.#source = address;
     const blocks = [...this.#peers.keys()];
     this.#prober.setTargets(new Map(blocks.map((b) => [b, ownAddress(requireIpv4Block(b))])));
+    return true;
   }
 
   /** The source address that leads to the node's tasks, or why there is none. */

@@ -195,6 +195,17 @@ test('edge paths: a firewall blocks WireGuard → no path until the node answers
   assert.deepEqual([paths.warnings, state.changes], [[], 2]);
 });
 
+test('edge paths: a write leaves the gateway table → listeners hear only of a port that is taken', async () => {
+  const { paths, gateway, state, apply } = bench();
+  await apply({});
+  await paths.follow(async () => undefined);
+  assert.equal(state.changes, 1);
+  const web: PortRequest = { protocol: 'tcp', publishedPort: 80, targetPort: 80 };
+  gateway.hostPorts.claim({ containerId: 'c', name: 'nginx' }, [web], [], seededRandom(1));
+  await paths.follow(async () => undefined);
+  assert.equal(state.changes, 2);
+});
+
 test('edge ports: a container asks for 80 or 443 → refused only while this node serves', async () => {
   const { paths, gateway, apply } = bench();
   const web: PortRequest = { protocol: 'tcp', publishedPort: 443, targetPort: 80 };

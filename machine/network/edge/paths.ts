@@ -7,6 +7,7 @@ import { ByNodes } from '../mesh/by-nodes.ts';
 import type { NodeMesh } from '../mesh/mesh.ts';
 import { shortened } from '../mesh/node-probes.ts';
 import type { NodeNetwork } from '../network.ts';
+import { isSameList } from '../sandbox/nft-table.ts';
 import type { TableSource } from '../table-source.ts';
 import { EncryptedPaths, type EncryptedPathsDeps } from './encrypted-paths.ts';
 import { refuseEdgePorts, takenEdgePorts } from './ports.ts';
@@ -46,6 +47,8 @@ export class EdgePaths implements EdgeNetworks {
   readonly #listeners = new Set<() => void>();
   readonly #encrypted: EncryptedPaths;
   #table: NetworkTable | undefined;
+  /** What the listeners' results depended on when they were last called after a write. */
+  #announced: readonly unknown[] | undefined;
 
   constructor(nodeId: string, deps: EdgePathsDeps) {
     this.#nodeId = nodeId;
@@ -119,8 +122,11 @@ export class EdgePaths implements EdgeNetworks {
       await write();
     } finally {
       this.#table = table;
-      this.#encrypted.update();
-      this.changed();
+      const inputs = [table, this.#deps.mesh.applied, ...this.takenPorts];
+      // Most writes concern overlays, which the edge does not use.
+      const isOther = this.#encrypted.update() || !isSameList(this.#announced, inputs);
+      this.#announced = inputs;
+      if (isOther) this.changed();
     }
   }
 

@@ -18,7 +18,9 @@ it('probes: 100 silent nodes → probed a few at a time, and the warnings stay s
         gatewaySubnet: `10.240.${nodeId}.0/24`,
       }),
     ),
-    endpoints: ids.map((nodeId) => TableEndpoint.create({ nodeId, serviceId: 'web' })),
+    endpoints: ids.map((nodeId) =>
+      TableEndpoint.create({ taskId: nodeId, nodeId, serviceId: 'web' }),
+    ),
   });
   const sentAt = new Map<number, number>();
   const ask = (): void => void sentAt.set(clock.now(), (sentAt.get(clock.now()) ?? 0) + 1);

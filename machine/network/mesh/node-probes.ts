@@ -10,7 +10,7 @@ import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { ByNodes } from './by-nodes.ts';
 import { PathProber, type PathTarget, pathTargets } from './path-prober.ts';
 import type { OpenProbe } from './prober.ts';
-import { describeSilentNodes, probeTargets, TunnelProber } from './prober.ts';
+import { describeSilentNodes, ProbeTargets, TunnelProber } from './prober.ts';
 
 /** Warnings are part of the node's description, and managers refuse a node whose one is too long. */
 const nodesNamedMax = 5;
@@ -38,6 +38,7 @@ export class NodeProbes {
   readonly #nodeId: string;
   readonly #deps: NodeProbesDeps;
   readonly #tunnels: TunnelProber;
+  readonly #targets: ProbeTargets;
   readonly #paths: PathProber;
   readonly #pathTargets = new ByNodes<ReadonlyMap<string, PathTarget>>();
 
@@ -46,6 +47,7 @@ export class NodeProbes {
     this.#nodeId = nodeId;
     this.#deps = deps;
     this.#tunnels = new TunnelProber({ clock, open, onChange: () => deps.onSilentChange() });
+    this.#targets = new ProbeTargets(nodeId);
     this.#paths = new PathProber({ clock, open, onChange: () => this.#pathsChanged() });
   }
 
@@ -76,7 +78,8 @@ export class NodeProbes {
 
   /** Probes the nodes that the tables name, and no others. */
   setTables(tables: readonly NetworkTable[]): void {
-    this.#tunnels.setTargets(probeTargets(tables, this.#nodeId));
+    const targets = this.#targets.next(tables);
+    if (targets !== undefined) this.#tunnels.setTargets(targets);
     const { nodes = [], mtu } = tables.find(({ gateway }) => gateway) ?? {};
     this.#paths.setTargets(
       this.#pathTargets.get(nodes, mtu, () => pathTargets(tables, this.#nodeId)),

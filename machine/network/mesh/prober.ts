@@ -6,9 +6,10 @@
 
 import type { Clock, Timer } from '#lib/clock';
 import { requireIpv4Block } from '#lib/ip/ip-block';
-import type { NetworkTable } from '#proto/gen/shoal';
+import type { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { ownAddress } from '../addresses/address-pool.ts';
+import { EndpointGroups } from '../rows/groups.ts';
 import { ByNodes } from './by-nodes.ts';
 
 export const probePeriodMs = 1_000;
@@ -43,35 +44,59 @@ export interface ProberDeps {
   onChange(): void;
 }
 
-const probedAddresses = new ByNodes<ReadonlyMap<string, string>>();
+/** The nodes that have tasks on a network of this one. Follows the tables by their changes. */
+export class ProbeTargets {
+  readonly #nodeId: string;
+  /** The tasks by their node, by network id. */
+  readonly #hosts = new Map<string, EndpointGroups>();
+  #nodes: readonly TableNode[] | undefined;
 
-/** The address to probe of each node that shares a network with this one, by node id. */
-export function probeTargets(
-  tables: readonly NetworkTable[],
-  nodeId: string,
-): ReadonlyMap<string, string> {
-  const nodes = tables.find((table) => table.gateway)?.nodes ?? [];
-  const addresses = probedAddresses.get(
-    nodes,
-    undefined,
-    () =>
-      new Map(
-        nodes
-          .filter(({ gatewaySubnet, address }) => gatewaySubnet !== '' && address !== '')
-          .map((node) => [node.nodeId, ownAddress(requireIpv4Block(node.gatewaySubnet))]),
-      ),
-  );
-  // LANs use no tunnel.
-  const ours = tables.filter(({ lan }) => !lan);
-  const sharing = ours.flatMap((table) =>
-    table.endpoints.filter(({ serviceId }) => serviceId !== '').map((each) => each.nodeId),
-  );
-  const targets = new Map<string, string>();
-  for (const id of new Set(sharing)) {
-    const address = addresses.get(id);
-    if (id !== nodeId && address !== undefined) targets.set(id, address);
+  constructor(nodeId: string) {
+    this.#nodeId = nodeId;
   }
-  return targets;
+
+  /** The address to probe by node id; undefined if the targets are those of the last call. */
+  next(tables: readonly NetworkTable[]): ReadonlyMap<string, string> | undefined {
+    const nodes = tables.find(({ gateway }) => gateway)?.nodes;
+    // LANs use no tunnel.
+    const hasOtherHosts = this.#follow(tables.filter(({ lan }) => !lan));
+    if (!hasOtherHosts && nodes === this.#nodes) return undefined;
+    this.#nodes = nodes;
+    const hosts = new Set([...this.#hosts.values()].flatMap((groups) => [...groups.names()]));
+    const targets = new Map<string, string>();
+    for (const [id, address] of probedAddresses(nodes ?? []))
+      if (id !== this.#nodeId && hosts.has(id)) targets.set(id, address);
+    return targets;
+  }
+
+  /** Returns whether a network got or lost a host. */
+  #follow(tables: readonly NetworkTable[]): boolean {
+    const gone = new Set(this.#hosts.keys());
+    let isChanged = false;
+    for (const table of tables) {
+      const hosts = this.#hosts.get(table.networkId) ?? new EndpointGroups(hostOfTask);
+      this.#hosts.set(table.networkId, hosts);
+      gone.delete(table.networkId);
+      const { added, removed } = hosts.follow(table);
+      isChanged ||= added.length + removed.length > 0;
+    }
+    for (const id of gone) this.#hosts.delete(id);
+    return isChanged || gone.size > 0;
+  }
+}
+
+function hostOfTask({ serviceId, nodeId }: TableEndpoint): string[] {
+  return serviceId === '' ? [] : [nodeId];
+}
+
+const addressLists = new ByNodes<readonly (readonly [nodeId: string, address: string])[]>();
+
+function probedAddresses(nodes: readonly TableNode[]): readonly (readonly [string, string])[] {
+  return addressLists.get(nodes, undefined, () =>
+    nodes
+      .filter(({ gatewaySubnet, address }) => gatewaySubnet !== '' && address !== '')
+      .map((node) => [node.nodeId, ownAddress(requireIpv4Block(node.gatewaySubnet))]),
+  );
 }
 
 /** Describes the silent nodes, and what to do if a firewall is the reason. */

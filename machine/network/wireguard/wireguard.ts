@@ -10,13 +10,16 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { RunCommand, StartDetached } from '../command.ts';
+import { encryptedHostOf } from '../edge/peers.ts';
 import type { NetworkExecutor } from '../executor.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Operation } from '../kernel/operations.ts';
 import type { OpenProbe } from '../mesh/prober.ts';
 import { ownNode } from '../overlay/desired.ts';
 import type { RepairSchedule, ScheduledRepair } from '../repair-schedule.ts';
+import { EndpointGroups } from '../rows/groups.ts';
 import type { Desired, Device } from '../sandbox/desired.ts';
+import { isSameList } from '../sandbox/nft-table.ts';
 import { observeNodeLink } from '../sandbox/observe.ts';
 import { describeVerification, Reconciler } from '../sandbox/reconciler.ts';
 import type { NetworkTablesView } from '../table-source.ts';
@@ -78,6 +81,12 @@ export class NodeWireguard {
   readonly #deps: NodeWireguardDeps;
   readonly #program: WireguardProgram;
   readonly #reconciler: Reconciler;
+  readonly #edgeHosts = new EndpointGroups(encryptedHostOf);
+  /** Most changes of the tables concern endpoints, and leave the peers as they are. */
+  #derived:
+    | { readonly inputs: readonly unknown[]; readonly desired: DesiredWireguard | undefined }
+    | undefined;
+  readonly #itemsByState = new WeakMap<DesiredWireguard, Desired>();
   #programCheck: ScheduledRepair | undefined;
   /** The desired state of the running write. */
   #writing: DesiredWireguard | undefined;
@@ -194,8 +203,19 @@ export class NodeWireguard {
   #desired(): DesiredWireguard | undefined {
     const { key, underlayMtuBytes } = this.#options;
     if (key === undefined) return undefined;
-    const keys = { own: key.publicKey, holders: this.#holders ?? new Map() };
-    return desiredWireguard(this.#deps.tables.tables(), this.#nodeId, underlayMtuBytes, keys);
+    const tables = this.#deps.tables.tables();
+    const { added, removed } = this.#edgeHosts.follow(tables.find(({ gateway }) => gateway));
+    // The newest table has the current row of a node, so their order is an input, too.
+    const ours = tables
+      .filter(({ encrypted, gateway }) => encrypted || gateway)
+      .sort((one, other) => one.version - other.version);
+    const inputs = [this.#holders, ...ours.flatMap(({ encrypted, nodes }) => [encrypted, nodes])];
+    if (added.length + removed.length > 0 || !isSameList(this.#derived?.inputs, inputs)) {
+      const keys = { own: key.publicKey, holders: this.#holders ?? new Map() };
+      const desired = desiredWireguard(tables, this.#nodeId, underlayMtuBytes, keys);
+      this.#derived = { inputs, desired };
+    }
+    return this.#derived?.desired;
   }
 
   /** Reads the key holders from the interface, which outlives the agent. */
@@ -224,8 +244,13 @@ export class NodeWireguard {
     const desired = this.#isCleared ? undefined : this.#desired();
     this.#writing = desired;
     if (desired !== undefined) {
-      const rules = { namespace: undefined, tables: [wireguardRules(desired, link)] };
-      return [rules, this.#device(desired), wireguardPart(desired, link)];
+      const items = this.#itemsByState.get(desired) ?? [
+        { namespace: undefined, tables: [wireguardRules(desired, link)] },
+        this.#device(desired),
+        wireguardPart(desired, link),
+      ];
+      this.#itemsByState.set(desired, items);
+      return items;
     }
     if (!this.#mayRemove && !this.#isCleared) return [];
     const removesTables = [{ family: 'inet', name: wireguardTable }];
@@ -262,10 +287,11 @@ export class NodeWireguard {
     const peers = this.#newPeers.splice(0);
     const wasUp = this.#isUp;
     this.#isUp = desired !== undefined;
+    const isNew = desired !== this.applied;
     this.applied = desired;
     this.#failure = '';
     if (desired === undefined) return;
-    this.#recordHolders(desired);
+    if (isNew) this.#recordHolders(desired);
     if (!wasUp) this.#programCheck?.wake();
     this.#startHandshakes(peers, desired.address);
   }
