@@ -19,6 +19,8 @@ import type { StoppingTask } from './attachment/draining.ts';
 import { ContainerNetworks } from './container-networks.ts';
 import { ModelKernel } from './kernel/testing/model-kernel.ts';
 import { hostTable, overlayNamespace } from './names.ts';
+import { checkPeriodMs, idleCheckPeriodMs } from './verify/change-monitor.ts';
+import { fullCheckPeriodMs } from './verify/verifier.ts';
 
 function endpoint(taskId: string, serviceId: string, state: EndpointState) {
   return createTableEndpoint({ taskId, serviceId, nodeId: 'a', addresses: ['10.0.1.2'], state });
@@ -303,4 +305,39 @@ test('connect: the container is detached meanwhile → nothing of it stays', asy
   const stopped = networks.stop();
   await clock.advanceAsync(10_000);
   await stopped;
+});
+
+test('periodic check: an idle node → reads only containers; neighbours are deleted → repaired', async () => {
+  const { networks, kernel, clock } = bench([gateway, overlay]);
+  await networks.start();
+  const back = { networkId: 'back', networkName: 'back', addresses: ['10.0.2.2'] };
+  const id = 'c'.repeat(64);
+  await networks.attach(id, { taskId: 't', kind: 'own', networks: [back], isInternal: false });
+  const readsInPeriod = async (): Promise<number> => {
+    kernel.readCount = 0;
+    for (let ms = 0; ms < idleCheckPeriodMs; ms += checkPeriodMs)
+      await clock.advanceAsync(checkPeriodMs);
+    return kernel.readCount;
+  };
+  await readsInPeriod();
+  await readsInPeriod();
+  // Once for each of the container's two networks.
+  assert.equal(await readsInPeriod(), 2);
+  const sandboxes = ['test-gw', overlayNamespace('test-', 'back')].map((name) =>
+    kernel.namespace(name),
+  );
+  const neighbours = (): string[][] =>
+    sandboxes.map(({ state }) => [...state.neighbours.keys()].sort());
+  const before = neighbours();
+  for (const each of sandboxes)
+    for (const key of each.state.neighbours.keys()) each.deleteNeighbour(key);
+  assert.notDeepEqual(neighbours(), before);
+  await readsInPeriod();
+  assert.deepEqual(neighbours(), before);
+  await readsInPeriod();
+  // Nothing reports this loss.
+  for (const each of sandboxes) each.state = { ...each.state, neighbours: new Map() };
+  for (let ms = 0; ms < fullCheckPeriodMs; ms += idleCheckPeriodMs) await readsInPeriod();
+  assert.deepEqual(neighbours(), before);
+  await networks.stop();
 });

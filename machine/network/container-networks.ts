@@ -31,7 +31,7 @@ import { IsolatedNamespaces } from './sandbox/isolated.ts';
 import { describeVerification } from './sandbox/reconciler.ts';
 import type { ContainerLink, NetworkReport } from './table-source.ts';
 import { tryEach } from './try-each.ts';
-import type { PublishedPort, Reach } from './types.ts';
+import type { NetworkStep, PublishedPort, Reach } from './types.ts';
 import { ChangeMonitor, checkPeriodMs } from './verify/change-monitor.ts';
 import { type Findings, Verifier } from './verify/verifier.ts';
 import { NodeWireguard } from './wireguard/wireguard.ts';
@@ -72,7 +72,8 @@ export class ContainerNetworks {
     this.#deps = deps;
     this.#repairs = deps.repairs ?? new RepairSchedule(deps);
     const beginWrite = (): (() => void) => this.#changeMonitor.beginWrite();
-    const executor = new NetworkExecutor({ ...deps, beginWrite });
+    const onStep = (step: NetworkStep): void => this.#changeMonitor.expect(step);
+    const executor = new NetworkExecutor({ ...deps, beginWrite, onStep });
     const silentNodes = (): ReadonlySet<string> => this.#probes.silent;
     const shared = { ...deps, executor, silentNodes, repairs: this.#repairs };
     this.#changeMonitor = new ChangeMonitor(options, {
@@ -84,6 +85,7 @@ export class ContainerNetworks {
     this.#gateway = new NodeNetwork(options, {
       ...deps,
       beginWrite,
+      onStep,
       announced: () => this.#mesh.ownAddresses(),
       checkPorts: (name, ports) => this.edge.checkPorts(name, ports),
       onBlocksChanged: () => this.#routing?.wake(),
@@ -109,21 +111,22 @@ export class ContainerNetworks {
     this.#reconcileLoop = new ReconcileLoop({ ...deps, round });
     this.#verifier = new Verifier(
       {
-        overlays: () => this.#overlays.verify(),
+        overlays: (stampOf) => this.#overlays.verify(stampOf),
         lans: () => this.#lans.verify(),
         encryption: () => this.#wireguard.verify(),
         gatewayId: () => this.#mesh.table?.networkId,
         warnings: () => [...this.#mesh.warnings, ...this.#probes.pathWarnings],
         overlayWarnings: (table) => this.#probes.pathWarningsOf(table),
         measurePaths: () => this.#probes.measurePaths(),
-        gateway: async () => [
-          ...(await this.#gateway.findings()),
-          describeVerification(await this.#mesh.reconciler.verify()),
+        gateway: async (stampOf) => [
+          ...(await this.#gateway.findings(stampOf)),
+          describeVerification(await this.#mesh.verify(stampOf)),
         ],
       },
       {
         ...deps,
         repairs: this.#repairs,
+        stampOf: this.#changeMonitor.stampOf,
         checkPeriodMs: () =>
           this.#wireguard.needsFrequentChecks ? checkPeriodMs : this.#changeMonitor.periodMs,
       },
@@ -472,7 +475,7 @@ export class ContainerNetworks {
   }
 
   async #writeChanges(): Promise<void> {
-    const isMeshDue = this.#mesh.isOutdated || (await this.#mesh.hasOtherListeners());
+    const isMeshDue = (await this.#mesh.hasOtherListeners()) || this.#mesh.isOutdated;
     // Wait for both even if one fails.
     const work = [
       this.#reconcileOverlays(),

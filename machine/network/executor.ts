@@ -7,6 +7,8 @@ export interface ExecutorDeps {
   readonly kernel: Kernel;
   /** Called before a series of changes. Its result is called after them. */
   readonly beginWrite?: () => () => void;
+  /** Called right before each step. */
+  readonly onStep?: (step: NetworkStep) => void;
 }
 
 export class NetworkExecutor {
@@ -28,11 +30,14 @@ export class NetworkExecutor {
    * of one owner run one after the other.
    */
   async submit(owner: string, steps: readonly NetworkStep[]): Promise<void> {
-    const { kernel, beginWrite } = this.#deps;
+    const { kernel, beginWrite, onStep } = this.#deps;
     if (this.#planCount++ === 0) this.#endWrite = beginWrite?.();
     try {
       await this.#owners.run(owner, async () => {
-        for (const { namespace, operations } of steps) await kernel.apply(namespace, operations);
+        for (const step of steps) {
+          onStep?.(step);
+          await kernel.apply(step.namespace, step.operations);
+        }
       });
     } finally {
       if (--this.#planCount === 0) this.#endWrite?.();

@@ -32,6 +32,7 @@ import type {
   PublishedPort,
   Reach,
 } from './types.ts';
+import type { StampOf } from './verify/kernel-watch.ts';
 
 export interface NodeNetworkOptions extends GatewayOptions {
   readonly nodeId: string;
@@ -240,11 +241,11 @@ export class NodeNetwork {
   }
 
   /** Compares everything with the kernel once. Resolves to descriptions of the repairs. */
-  reconcile(): Promise<readonly string[]> {
+  reconcile(stampOf?: StampOf): Promise<readonly string[]> {
     // Two rounds at once would repair the same thing twice.
     return this.#mutex.run('reconcile', async () => {
       if (!this.#hasBlock) return [];
-      const { repaired, remaining } = await this.#gateway.round();
+      const { repaired, remaining } = await this.#gateway.round(stampOf);
       this.#remaining = remaining;
       for (const description of repaired) this.#repaired.add(description);
       return repaired;
@@ -252,10 +253,10 @@ export class NodeNetwork {
   }
 
   /** Runs a round. Resolves to its problems, and to the repairs since the last call. */
-  async findings(): Promise<readonly string[]> {
+  async findings(stampOf?: StampOf): Promise<readonly string[]> {
     const problems: string[] = [];
     try {
-      await this.reconcile();
+      await this.reconcile(stampOf);
     } catch (error) {
       if (!isShoalError(error)) throw error;
       problems.push(explain(error));

@@ -70,7 +70,7 @@ export class DockerFirewall {
   readonly notice = (event: KernelEvent): void => {
     if ('table' in event) {
       if (!['filter', 'nat', 'docker-bridges'].includes(event.table)) return;
-    } else if (event.kind === 'changed' || event.kind === 'overflow') this.#looksAgain = true;
+    } else if (['changed', 'linkUp', 'overflow'].includes(event.kind)) this.#looksAgain = true;
     else return;
     this.#updateIn(groupMs);
   };

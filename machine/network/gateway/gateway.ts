@@ -22,6 +22,7 @@ import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.t
 import type { Known } from '../sandbox/write.ts';
 import type { AddressPair, DesiredGateway, Endpoint } from '../types.ts';
 import { UdpFlows } from '../udp-flows.ts';
+import type { StampOf } from '../verify/kernel-watch.ts';
 import { gatewayParts, gatewayRemoval, ownership } from './desired.ts';
 import {
   assumedEndpoint,
@@ -60,6 +61,8 @@ export class Gateway {
   readonly #udpFlows: UdpFlows;
   #sandboxReady: Promise<void> | undefined;
   #nextContainer = 0;
+  /** The stamp of the last round, if it found nothing. */
+  #soundStamp: number | undefined;
   #last: { readonly desired: DesiredGateway; readonly parts: Desired } | undefined;
 
   constructor(options: GatewayOptions, deps: GatewayDeps) {
@@ -119,17 +122,22 @@ export class Gateway {
     return removeOnce({ name: id, ownership }, this.#kernel, removal);
   }
 
-  /** Compares everything with the kernel once. Throws if the sandbox cannot be written. */
-  async round(): Promise<Differences> {
-    const { failure, ...faults } = await this.#reconciler.verify();
+  /**
+   * Compares everything with the kernel once. With `stampOf`, it looks only into the containers whose
+   * turn it is if nothing has happened since a sound round. Throws if the sandbox cannot be written.
+   */
+  async round(stampOf?: StampOf): Promise<Differences> {
+    const node = stampOf?.(undefined);
+    const sandbox = stampOf?.(sandboxName(this.#options.namespacePrefix));
+    const stamp = node === undefined || sandbox === undefined ? undefined : Math.max(node, sandbox);
+    const isQuiet = stamp !== undefined && stamp === this.#soundStamp;
+    this.#soundStamp = undefined;
+    const { failure, ...faults } = await this.#reconciler.verify(stamp);
     if (failure !== undefined) throw failure;
     // List the endpoints before reading the kernel, so that later ones do not look broken.
     const { endpoints } = this.#deps.desired();
-    const { kernel } = this.#deps;
-    const reader = new KernelReader(kernel, ownership);
-    const namespaces = await kernel.listNamespaces(this.#options.namespacePrefix);
-    const broken = await this.#findBroken(endpoints, namespaces, reader);
-    const leftovers = await this.#findLeftovers(endpoints, namespaces, reader);
+    const { broken, leftovers } = await this.#findFaults(endpoints, isQuiet);
+    if (broken.length + leftovers.length === 0) this.#soundStamp = stamp;
     const remaining = faults.remaining.map(({ text }) => text);
     const repairs = await Promise.all([
       ...broken.map((endpoint) => this.#repair(endpoint, remaining)),
@@ -202,18 +210,40 @@ export class Gateway {
     }
   }
 
+  async #findFaults(
+    endpoints: readonly Endpoint[],
+    isQuiet: boolean,
+  ): Promise<{ broken: Endpoint[]; leftovers: string[] }> {
+    const { kernel } = this.#deps;
+    const reader = new KernelReader(kernel, ownership);
+    const start = this.#nextContainer < endpoints.length ? this.#nextContainer : 0;
+    this.#nextContainer = start + containersPerRound;
+    const inTurn = new Set(endpoints.slice(start, this.#nextContainer));
+    if (isQuiet) {
+      const broken: Endpoint[] = [];
+      for (const endpoint of inTurn) {
+        const [, inside] = endpointParts(endpoint, this.#options, false);
+        if ((await reader.faults(inside)).length > 0) broken.push(endpoint);
+      }
+      return { broken, leftovers: [] };
+    }
+    const namespaces = await kernel.listNamespaces(this.#options.namespacePrefix);
+    return {
+      broken: await this.#findBroken(endpoints, inTurn, namespaces, reader),
+      leftovers: await this.#findLeftovers(endpoints, namespaces, reader),
+    };
+  }
+
   async #findBroken(
     endpoints: readonly Endpoint[],
+    inTurn: ReadonlySet<Endpoint>,
     namespaces: ReadonlySet<string>,
     reader: KernelReader,
   ): Promise<Endpoint[]> {
-    const start = this.#nextContainer < endpoints.length ? this.#nextContainer : 0;
-    this.#nextContainer = start + containersPerRound;
     const broken: Endpoint[] = [];
-    for (const [index, endpoint] of endpoints.entries()) {
+    for (const endpoint of endpoints) {
       const [outside, inside] = endpointParts(endpoint, this.#options, false);
-      const isInTurn = index >= start && index < start + containersPerRound;
-      const isChosen = isInTurn || !namespaces.has(inside.namespace ?? '');
+      const isChosen = inTurn.has(endpoint) || !namespaces.has(inside.namespace ?? '');
       const faults = [
         ...(await reader.faults(outside)),
         ...(isChosen ? await reader.faults(inside) : []),

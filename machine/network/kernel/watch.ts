@@ -8,8 +8,12 @@ import type { NamespaceName } from './objects.ts';
 import { addressOf, linkOf, type NameOf, routeOf, ruleOf } from './read.ts';
 
 export type KernelEvent =
-  /** A link, an address, a route or a routing rule was added or changed. */
+  /** An address, a route or a routing rule was added or changed, or went with its link. */
   | { readonly kind: 'changed' }
+  /** A link that is up was added or changed. */
+  | { readonly kind: 'linkUp'; readonly link: string }
+  /** A neighbour or a tunnel entry was added, changed or deleted. */
+  | { readonly kind: 'neighbour'; readonly link: string | undefined }
   | { readonly kind: 'linkDown' | 'linkDeleted'; readonly device: string }
   /** An address, a route or a routing rule was deleted. `addresses` are those that it named. */
   | {
@@ -35,11 +39,29 @@ export type KernelEvent =
  * Reports events until the returned function is called. Only the watch of the node's namespace
  * reports `namespace` events. A watch keeps its namespace alive. Throws if it cannot start.
  */
-export type Watch = (namespace: NamespaceName, onEvent: (event: KernelEvent) => void) => () => void;
+export type Watch = (
+  namespace: NamespaceName,
+  onEvent: (event: KernelEvent) => void,
+  options?: WatchOptions,
+) => () => void;
+
+export interface WatchOptions {
+  /** Whether to report `neighbour` events, which are frequent where the kernel learns entries. */
+  readonly hasNeighbours: boolean;
+}
 
 /** RTNLGRP_*: links, and the addresses, routes and rules of IPv4 and IPv6. */
 const routeGroups = [1, 5, 7, 8, 9, 11, 19];
-const rtm = { newLink: 16, delLink: 17, delAddress: 21, delRoute: 25, delRule: 33 } as const;
+const neighbourGroup = 3;
+const rtm = {
+  newLink: 16,
+  delLink: 17,
+  delAddress: 21,
+  delRoute: 25,
+  newNeighbour: 28,
+  delNeighbour: 29,
+  delRule: 33,
+} as const;
 const nftGroup = 7;
 /** NFT_MSG_*. The first attribute of these messages is the name of the table. */
 const nft = { newTable: 0, delTable: 2, destroyTable: 26 } as const;
@@ -50,7 +72,8 @@ const nftDeletions: readonly number[] = [
 ];
 
 export function createWatch(netnsDirectory: string): Watch {
-  return (namespace, onEvent) => {
+  return (namespace, onEvent, options) => {
+    const groups = options?.hasNeighbours ? [...routeGroups, neighbourGroup] : routeGroups;
     const path = namespace === undefined ? undefined : join(netnsDirectory, namespace);
     const listener = (decode: typeof routeEvent): Parameters<typeof subscribe>[3] => ({
       onLoss: () => onEvent({ kind: 'overflow' }),
@@ -64,7 +87,7 @@ export function createWatch(netnsDirectory: string): Watch {
       for (const each of stops) each();
     };
     try {
-      stops.push(subscribe('route', path, routeGroups, listener(routeEvent)));
+      stops.push(subscribe('route', path, groups, listener(routeEvent)));
       stops.push(subscribe('netfilter', path, [nftGroup], listener(nftEvent)));
       if (namespace === undefined) stops.push(watchNames(netnsDirectory, onEvent));
     } catch (error) {
@@ -91,16 +114,25 @@ function watchNames(directory: string, onEvent: (event: KernelEvent) => void): (
   return () => watcher.close();
 }
 
-function routeEvent({ type, body }: NetlinkMessage, nameOf: NameOf): KernelEvent | undefined {
+function routeEvent({ type, body }: NetlinkMessage, lookUp: NameOf): KernelEvent | undefined {
+  let isLinkGone = false;
+  const nameOf: NameOf = (index) => {
+    const name = lookUp(index);
+    isLinkGone ||= name === undefined && (index ?? 0) > 0;
+    return name;
+  };
   const deleted = (device?: string, ...named: readonly (string | undefined)[]): KernelEvent => {
     const addresses = named.filter((address) => address !== undefined);
-    return { kind: 'entryDeleted', device, addresses };
+    // The deletion of the link has an event of its own, which names it.
+    return isLinkGone ? { kind: 'changed' } : { kind: 'entryDeleted', device, addresses };
   };
   if (type === rtm.newLink || type === rtm.delLink) {
     const { name: device, isUp } = linkOf(body);
     if (type === rtm.delLink) return { kind: 'linkDeleted', device };
-    return isUp ? { kind: 'changed' } : { kind: 'linkDown', device };
+    return isUp ? { kind: 'linkUp', link: device } : { kind: 'linkDown', device };
   }
+  if (type === rtm.newNeighbour || type === rtm.delNeighbour)
+    return { kind: 'neighbour', link: nameOf(body.readUInt32LE(4)) };
   if (type === rtm.delAddress) {
     const entry = addressOf(body, nameOf);
     return deleted(entry?.device, entry?.address);

@@ -8,15 +8,16 @@
  * node instead. IPv6 packets take the same tunnel.
  */
 
-import { isIPv6 } from 'node:net';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { NetworkTable, TableEndpoint, TableNode, TablePort } from '#proto/gen/shoal';
 import { isRouted } from '#proto/model/edge/routes';
 import { gatewaySubnet6Of } from '#proto/model/mesh/gateway-ipv6';
+import { endpointKey, headOfTable, serviceKey } from '#proto/model/table-rows';
 import { ownAddress } from '../addresses/address-pool.ts';
 import type { Rule } from '../kernel/objects.ts';
 import { hostAddress, uplink, uplinkAddress, uplinkAddress6 } from '../names.ts';
-import { peersOf, readyByService, splitOf, tunnelLink, tunnelState } from '../overlay/desired.ts';
+import { peersOf, splitOf, tunnelLink, tunnelState } from '../overlay/desired.ts';
+import { inKeyOrder, readyByService } from '../rows/backends.ts';
 import { balanceTarget, chainOf } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
 import type { NftTable, Target } from '../sandbox/nft-table.ts';
@@ -81,23 +82,29 @@ interface Peering extends DesiredSandbox {
   readonly marks: ReadonlyMap<string, string>;
 }
 
+/** The endpoints that get new connections, by service. */
+type Ready = ReadonlyMap<string, readonly TableEndpoint[]>;
+
 const peerings = new ByNodes<Peering>();
 
+/** `members` are the endpoints of the services, if the table is a slice that lacks some. */
 export function desiredMesh(
   table: NetworkTable,
   own: TableNode,
   silentNodes: ReadonlySet<string>,
   { tunnelPort, hasEgressHook, hasIpv6 }: MeshOptions,
+  members: readonly TableEndpoint[] = table.endpoints,
 ): DesiredSandbox {
   const { nodes } = table;
-  const head = { ...table, version: 0, nodes: [], endpoints: [], services: [] };
+  const head = headOfTable(table);
   const options = { tunnelPort, hasEgressHook, hasIpv6 };
   const peering = peerings.get(nodes, [head, own, options], () =>
     peeringOf({ ...head, nodes }, own, options),
   );
   const families = hasIpv6 ? (['ip', 'ip6'] as const) : (['ip'] as const);
+  const ready = readyByService(members, silentNodes);
   const tables = families
-    .map((family) => addressTable(table, peering, silentNodes, family))
+    .map((family) => addressTable(table, peering, ready, family))
     .map((each) => (each.family === 'ip' ? withTaskPorts(each, table) : each));
   return { state: peering.state, tables: [...tables, ...peering.tables] };
 }
@@ -161,10 +168,10 @@ function withIpv6Subnet(subnet: string): string[] {
 function addressTable(
   table: NetworkTable,
   { nodeId, device, probed, marks }: Peering,
-  silentNodes: ReadonlySet<string>,
+  ready: Ready,
   family: 'ip' | 'ip6',
 ): NftTable {
-  const { published, targets } = publishedPorts(table, nodeId, silentNodes, family);
+  const { published, targets } = publishedPorts(table, nodeId, ready, family);
   // Match only packets for the sandbox's own address. Others are for a container with a port in
   // mode `host`, or for another node.
   const own = family === 'ip' ? uplinkAddress : uplinkAddress6;
@@ -218,21 +225,16 @@ function addressTable(
   };
 }
 
-function publishedPorts(
-  table: NetworkTable,
-  nodeId: string,
-  silentNodes: ReadonlySet<string>,
-  family: 'ip' | 'ip6',
-) {
-  const ready = readyByService(table, silentNodes);
+function publishedPorts(table: NetworkTable, nodeId: string, ready: Ready, family: 'ip' | 'ip6') {
   const published = new Map<string, string>();
   const targets = new Map<string, Target>();
-  for (const service of table.services) {
+  for (const service of inKeyOrder(table.services, serviceKey)) {
     const { serviceId, ports, affinity } = service;
-    const split = splitOf(service, ready.get(serviceId) ?? [], nodeId);
+    const endpoints = inKeyOrder(ready.get(serviceId) ?? [], endpointKey);
+    const split = splitOf(service, endpoints, nodeId);
     for (const port of ports) {
       const protocol = protocolOf(port);
-      const backends = backendsOf(ready.get(serviceId) ?? [], port, family);
+      const backends = backendsOf(endpoints, port, family);
       // Without backends the packet reaches the sandbox itself, which refuses it.
       if (protocol === undefined || backends.size === 0) continue;
       const key = `${protocol}_${port.published}`;
@@ -263,7 +265,7 @@ function backendsOf(
       // Older managers send no ports. A routed task has a row even if it has none.
       const target = ports.length === 0 && !isRouted(endpoint) ? port.target : own?.target;
       if (target === undefined) return [];
-      const ofFamily = addresses.filter((address) => isIPv6(address) === (family === 'ip6'));
+      const ofFamily = addresses.filter((address) => address.includes(':') === (family === 'ip6'));
       return ofFamily.map((address) => [address, target] as const);
     }),
   );

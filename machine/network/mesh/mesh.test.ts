@@ -19,8 +19,8 @@ import { desiredMesh, meshPorts } from './desired.ts';
 import {
   describeSilentNodes,
   missesMax,
+  ProbeTargets,
   probePeriodMs,
-  probeTargets,
   TunnelProber,
 } from './prober.ts';
 
@@ -63,6 +63,8 @@ const table: NetworkTable = createNetworkTable({
     }),
   ],
 });
+const probeTargets = (tables: readonly NetworkTable[], nodeId: string) =>
+  new ProbeTargets(nodeId).next(tables);
 const nothing = { state: emptyState, tables: [] };
 const settings = { tunnelPort: 4789, hasEgressHook: true, hasIpv6: false };
 const plan = (hasEgressHook: boolean): string =>

@@ -7,22 +7,30 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
+import { diffTables, findEndpoint } from '#proto/model/table-rows';
 import { keyOf, listenersOn } from '../host-ports.ts';
 import type { HostListener, ReadProcNet } from '../listeners.ts';
 import { listListeners } from '../listeners.ts';
 import { sandboxName } from '../names.ts';
 import type { NodeNetwork } from '../network.ts';
 import { ownNode } from '../overlay/desired.ts';
-import { backendsOf } from '../overlay/overlay.ts';
-import { type Desired, wholePart } from '../sandbox/desired.ts';
+import { backendsOf } from '../rows/backends.ts';
+import { type Slice, TableSlicer } from '../rows/slices.ts';
+import { type Desired, type Part, type Revision, wholePart } from '../sandbox/desired.ts';
 import type { Ownership } from '../sandbox/observe.ts';
-import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.ts';
+import {
+  type KernelDeps,
+  Reconciler,
+  removeOnce,
+  type Verification,
+} from '../sandbox/reconciler.ts';
 import type { NetworkTablesView } from '../table-source.ts';
 import type { MeshPort } from '../types.ts';
+import type { StampOf } from '../verify/kernel-watch.ts';
 import type { MeshOptions } from './desired.ts';
 import { desiredMesh, meshPorts, meshTable } from './desired.ts';
 
-/** Listing the node's sockets costs more than a change of an overlay, so not each change does it. */
+/** Listing the node's sockets costs more than a change of an endpoint, so not each change does it. */
 const listenersPeriodMs = 10_000;
 /** Each Docker Engine closes a port that moves to Shoal when it hears of the change. */
 const handover = { periodMs: 250, lengthMs: 30_000 } as const;
@@ -51,6 +59,11 @@ export class NodeMesh {
   readonly #options: NodeMeshOptions;
   readonly #deps: NodeMeshDeps;
   readonly reconciler: Reconciler;
+  readonly #slicer: TableSlicer;
+  /** The table that the gateway network follows; undefined after a failed write. */
+  #announced: NetworkTable | undefined;
+  /** Whether the gateway network must be updated even for an equal table. */
+  #mustAnnounce = false;
   #portsInUse: readonly string[] = [];
   #unreachable: readonly string[] = [];
   #nextLookMs = 0;
@@ -64,6 +77,7 @@ export class NodeMesh {
   constructor(options: NodeMeshOptions, deps: NodeMeshDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#slicer = new TableSlicer(options.nodeId);
     this.reconciler = new Reconciler(
       {
         ...options,
@@ -72,6 +86,7 @@ export class NodeMesh {
         desired: () => this.#desired(),
         written: () => {
           this.applied = this.#writing ?? this.applied;
+          this.#announced = this.#writing;
         },
       },
       deps,
@@ -85,7 +100,11 @@ export class NodeMesh {
 
   /** Whether the kernel lacks a change of the tables. */
   get isOutdated(): boolean {
-    return this.reconciler.isDirty || String(this.#writtenVnis) !== String(this.#ownVnis());
+    return this.reconciler.isDirty || this.#hasOtherVnis;
+  }
+
+  get #hasOtherVnis(): boolean {
+    return String(this.#writtenVnis) !== String(this.#ownVnis());
   }
 
   /** How soon to call `hasOtherListeners` again, if an Engine may be about to give up a port. */
@@ -101,7 +120,8 @@ export class NodeMesh {
 
   /** The address that the table has for a task, if its service publishes ports or has routes. */
   addressOf(taskId: string): string | undefined {
-    return this.table?.endpoints.find((endpoint) => endpoint.taskId === taskId)?.addresses[0];
+    const { table } = this;
+    return table && findEndpoint(table, taskId)?.addresses[0];
   }
 
   /** The addresses that the table has for tasks of this node. */
@@ -114,16 +134,24 @@ export class NodeMesh {
 
   /**
    * Whether processes of the node began or ceased to use published ports since the last change.
-   * False for a while after each look.
+   * False for a while after each look. If true, the next change updates the ports.
    */
   async hasOtherListeners(): Promise<boolean> {
     const { table } = this;
-    if (table === undefined || meshPorts(table).length === 0) return false;
     const nowMs = this.#deps.clock.monotonic();
     if (nowMs < this.#nextLookMs && this.eagerPeriodMs === undefined) return false;
+    if (table === undefined || !hasPorts(table)) return false;
     this.#nextLookMs = nowMs + listenersPeriodMs;
     const { taken } = splitPorts(table, await listListeners(this.#deps.readProcNet));
-    return taken.join('\n') !== this.#portsInUse.join('\n');
+    const isOther = taken.join('\n') !== this.#portsInUse.join('\n');
+    this.#mustAnnounce ||= isOther;
+    return isOther;
+  }
+
+  /** Also looks at the node's listeners again. See `Reconciler.verify` for the stamp. */
+  verify(stampOf?: StampOf): Promise<Verification> {
+    this.#mustAnnounce = true;
+    return this.reconciler.verify(stampOf?.(sandboxName(this.#options.namespacePrefix)));
   }
 
   /** The node leaves its cluster: removes the tunnel and the published ports from the sandbox. */
@@ -131,6 +159,7 @@ export class NodeMesh {
     await this.reconciler.settled();
     if (this.applied === undefined && !(await this.#hasTunnel())) return;
     this.reconciler.doubt();
+    this.#announced = undefined;
     const families = this.#options.hasEgressHook ? ['ip', 'ip6', 'netdev'] : ['ip', 'ip6'];
     await removeOnce({ ...this.#options, name: 'mesh', ownership }, this.#deps, [
       {
@@ -150,8 +179,10 @@ export class NodeMesh {
   }
 
   /** Updates the gateway network from the table first, because that creates the sandbox. */
-  async #desired(): Promise<Desired> {
+  async #desired(): Promise<Desired | Revision> {
     const { table } = this;
+    const announced = this.#announced;
+    this.#announced = undefined;
     this.#writing = table;
     if (table === undefined) return [];
     const own = ownNode(table, this.#options.nodeId);
@@ -161,12 +192,20 @@ export class NodeMesh {
         `node ${this.#options.nodeId} is not in the table of the gateway network yet`,
       );
     }
+    const { hasNewHead, nodes, services } = diffTables(announced, table);
+    const isOther = hasNewHead || nodes.length + services.length > 0 || this.#hasOtherVnis;
+    if (isOther || this.#mustAnnounce) await this.#announce(table, own);
+    return this.#revisionOf(table, own);
+  }
+
+  /** Tells the gateway network all that does not depend on endpoints. */
+  async #announce(table: NetworkTable, own: TableNode): Promise<void> {
     const { network } = this.#deps;
+    this.#mustAnnounce = false;
     this.#unreachable = unreachableNodes(table, own);
     if (own.gatewaySubnet !== '') network.setBlock(own.gatewaySubnet);
     // To list sockets, the kernel walks a table that all namespaces share.
-    const hasPorts = table.services.some(({ ports }) => ports.length > 0);
-    const listeners = hasPorts ? await listListeners(this.#deps.readProcNet) : [];
+    const listeners = hasPorts(table) ? await listListeners(this.#deps.readProcNet) : [];
     this.#writtenVnis = this.#ownVnis();
     await network.setMesh({
       nodeAddress: own.address,
@@ -180,11 +219,25 @@ export class NodeMesh {
       mtuBytes: table.mtu,
       wireguardLink: this.#options.encryption?.link,
     });
+  }
+
+  #revisionOf(table: NetworkTable, own: TableNode): Revision {
     const silentNodes = this.#deps.silentNodes();
-    const sandbox = desiredMesh(table, own, silentNodes, this.#options);
+    const slices = this.#slicer.next({ table, silentNodes });
+    return {
+      whole: () => this.#partOf({ table, silentNodes, members: table.endpoints }, own),
+      change: slices && {
+        before: this.#partOf(slices.before, own),
+        now: this.#partOf(slices.now, own),
+      },
+    };
+  }
+
+  #partOf({ table, silentNodes, members }: Slice, own: TableNode): Part {
+    const sandbox = desiredMesh(table, own, silentNodes, this.#options, members);
     const part = wholePart(sandboxName(this.#options.namespacePrefix), sandbox);
-    if (!this.#options.hasConntrack) return [part];
-    return [{ ...part, backends: backendsOf(table, silentNodes) }];
+    if (!this.#options.hasConntrack) return part;
+    return { ...part, backends: backendsOf(table, silentNodes) };
   }
 
   /** Undefined unless the node shares its tunnel port with a Docker Engine. */
@@ -207,6 +260,10 @@ export class NodeMesh {
     this.#portsInUse = taken;
     return free;
   }
+}
+
+function hasPorts({ services }: NetworkTable): boolean {
+  return services.some(({ ports }) => ports.length > 0);
 }
 
 /** The published ports that this node can answer, and warnings for those that a process uses. */

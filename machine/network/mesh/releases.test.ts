@@ -14,7 +14,7 @@ import {
   type TableEndpoint,
 } from '#proto/gen/shoal';
 import { desiredOverlay } from '../overlay/desired.ts';
-import { backendsOf } from '../overlay/overlay.ts';
+import { backendsOf } from '../rows/backends.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
 import { desiredMesh } from './desired.ts';
 

@@ -6,7 +6,9 @@
  */
 import { isIPv4 } from 'node:net';
 import { EndpointState, type NetworkTable } from '#proto/gen/shoal';
+import { endpointKey } from '#proto/model/table-rows';
 import { hostAddress, taskPortMark } from '../names.ts';
+import { inKeyOrder } from '../rows/backends.ts';
 import type { NftMap, NftTable } from '../sandbox/nft-table.ts';
 
 const tcp = 6;
@@ -15,7 +17,7 @@ const tcp = 6;
 export function withTaskPorts(mesh: NftTable, table: NetworkTable): NftTable {
   const redirects = new Map<string, string>();
   const open = new Map<string, string>();
-  for (const { state, addresses, ports, routePorts } of table.endpoints) {
+  for (const { state, addresses, ports, routePorts } of inKeyOrder(table.endpoints, endpointKey)) {
     const address = addresses.find((each) => isIPv4(each));
     if (address === undefined || state === EndpointState.ENDPOINT_STARTING) continue;
     for (const { protocol, hostIp, published, target } of ports) {

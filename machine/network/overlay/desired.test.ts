@@ -10,6 +10,7 @@ import {
   EndpointState,
 } from '#proto/gen/shoal';
 import { ModelNamespace } from '../kernel/testing/model-namespace.ts';
+import { backendsOf } from '../rows/backends.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
 import { keepNoLink } from '../sandbox/difference.ts';
 import { parseTable, renderTable } from '../sandbox/nft-table.ts';
@@ -19,7 +20,6 @@ import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import type { OverlayEndpoint } from './desired.ts';
 import { desiredOverlay } from './desired.ts';
 import { planContainerSide } from './inside.ts';
-import { backendsOf } from './overlay.ts';
 
 const options = { nodeId: 'a', tunnelPort: 4789 };
 const none: ReadonlySet<string> = new Set();

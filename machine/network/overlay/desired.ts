@@ -4,17 +4,17 @@
  */
 
 import { isIPv6 } from 'node:net';
-import { groupBy } from '#lib/collections';
 import { formatIp, parseIpBlock, requireIpv4Block } from '#lib/ip/ip-block';
 import type { NetworkTable, TableEndpoint, TableNode, TableService } from '#proto/gen/shoal';
-import { EndpointState } from '#proto/gen/shoal';
 import { encryptedTunnelPort } from '#proto/model/mesh/tunnel-ports';
+import { endpointKey, findNode, serviceKey } from '#proto/model/table-rows';
 import { ownAddress } from '../addresses/address-pool.ts';
 import type { Neighbour, TunnelEntry } from '../kernel/objects.ts';
 import { containerHardware, gatewayAddress, gatewayAddress6, linkName } from '../names.ts';
+import { inKeyOrder, readyByService } from '../rows/backends.ts';
 import { balanceTarget, chainOf, type Split } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
-import { isSameList, type NftMap, type NftTable, type Target } from '../sandbox/nft-table.ts';
+import type { NftMap, NftTable, Target } from '../sandbox/nft-table.ts';
 import {
   nodeNumberMax,
   tunnelAddress,
@@ -47,23 +47,38 @@ export function tunnelLink(vni: number): string {
 
 /** The node's own row; undefined while the managers have not written it or it is unusable. */
 export function ownNode(table: NetworkTable, nodeId: string): TableNode | undefined {
-  const node = table.nodes.find((each) => each.nodeId === nodeId);
+  const node = findNode(table, nodeId);
   return node === undefined || node.address === '' || node.number > nodeNumberMax
     ? undefined
     : node;
 }
 
-/** Undefined while the node's own row is missing: the tunnel needs its address. */
+/** The node's own row, if the overlay's tunnel can end here. */
+export function ownTunnelEnd(table: NetworkTable, nodeId: string): TableNode | undefined {
+  const own = ownNode(table, nodeId);
+  return own !== undefined && hasTunnelEnd(table, own) ? own : undefined;
+}
+
+/**
+ * Undefined while the node's own row is missing: the tunnel needs its address. `members` are the
+ * endpoints of the services, if the table is a slice that lacks some.
+ */
 export function desiredOverlay(
   table: NetworkTable,
   endpoints: readonly OverlayEndpoint[],
   silentNodes: ReadonlySet<string>,
   options: OverlayOptions,
+  members: readonly TableEndpoint[] = table.endpoints,
 ): DesiredSandbox | undefined {
-  const own = ownNode(table, options.nodeId);
-  if (own === undefined || !hasTunnelEnd(table, own)) return undefined;
+  const own = ownTunnelEnd(table, options.nodeId);
+  if (own === undefined) return undefined;
   const state = stateOf(table, own, endpoints, options);
-  const balancer = balancerTable(table, endpoints, silentNodes, options.nodeId);
+  const balancer = balancerTable(
+    table,
+    endpoints,
+    readyByService(members, silentNodes),
+    options.nodeId,
+  );
   return { state, tables: hasIpv6(table) ? [balancer, sourceTable6] : [balancer] };
 }
 
@@ -131,7 +146,7 @@ function stateOf(
       { 4: tunnelAddress(number), 6: tunnelAddress6(number) },
     ]),
   );
-  for (const endpoint of table.endpoints) {
+  for (const endpoint of inKeyOrder(table.endpoints, endpointKey)) {
     const nextHop = nextHops.get(endpoint.nodeId);
     if (nextHop === undefined) continue;
     for (const destination of endpoint.addresses)
@@ -202,14 +217,13 @@ export const balancerName = 'balancer';
 function balancerTable(
   table: NetworkTable,
   endpoints: readonly OverlayEndpoint[],
-  silentNodes: ReadonlySet<string>,
+  ready: ReadonlyMap<string, readonly TableEndpoint[]>,
   nodeId: string,
 ): NftTable {
-  const ready = readyByService(table, silentNodes);
   const vips = { 4: new Map<string, string>(), 6: new Map<string, string>() };
   const empty = { 4: new Map<string, string>(), 6: new Map<string, string>() };
   const targets = new Map<string, Target>();
-  for (const service of table.services) {
+  for (const service of inKeyOrder(table.services, serviceKey)) {
     for (const { vip, family, chain, verdict, target } of balancersOf(service, ready, nodeId)) {
       if (target === undefined) empty[family].set(vip, '');
       else {
@@ -249,27 +263,15 @@ interface Balancer {
   readonly target: Target | undefined;
 }
 
-/** Rows are immutable, so a change of the table renders only the services whose rows it replaced. */
-const rendered = new WeakMap<
-  TableService,
-  {
-    readonly nodeId: string;
-    readonly endpoints: readonly TableEndpoint[];
-    readonly balancers: readonly Balancer[];
-  }
->();
-
 function balancersOf(
   service: TableService,
   ready: ReadonlyMap<string, readonly TableEndpoint[]>,
   nodeId: string,
 ): readonly Balancer[] {
   const endpoints = ready.get(service.serviceId) ?? [];
-  const known = rendered.get(service);
-  if (known?.nodeId === nodeId && isSameList(known.endpoints, endpoints)) return known.balancers;
   const addresses = endpoints.flatMap((endpoint) => endpoint.addresses);
   const split = splitOf(service, endpoints, nodeId);
-  const balancers = service.virtualIps.map((vip): Balancer => {
+  return service.virtualIps.map((vip): Balancer => {
     const family = familyOf(vip);
     const backends = addresses.filter((address) => familyOf(address) === family);
     const key = `${service.serviceId}_${vip}`;
@@ -279,8 +281,6 @@ function balancersOf(
         : balanceTarget({ key, backends, affinity: service.affinity, split });
     return { vip, family, chain: chainOf(key), verdict: `goto ${chainOf(key)}`, target };
   });
-  rendered.set(service, { nodeId, endpoints, balancers });
-  return balancers;
 }
 
 /** Undefined unless a release splits the service's connections. */
@@ -296,19 +296,6 @@ export function splitOf(
 
 function familyOf(address: string): 4 | 6 {
   return address.includes(':') ? 6 : 4;
-}
-
-/** The endpoints that get new connections, by service. */
-export function readyByService(
-  table: NetworkTable,
-  silentNodes: ReadonlySet<string>,
-): ReadonlyMap<string, readonly TableEndpoint[]> {
-  const ready = table.endpoints.filter((each) => isServing(each) && !silentNodes.has(each.nodeId));
-  return groupBy(ready, ({ serviceId }) => serviceId);
-}
-
-function isServing({ state, serviceId }: TableEndpoint): boolean {
-  return state === EndpointState.ENDPOINT_READY && serviceId !== '';
 }
 
 function localAddresses(

@@ -6,21 +6,22 @@
 import { must } from '#lib/assert';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { NetworkTable } from '#proto/gen/shoal';
-import { EndpointState } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
 import { asRepaired } from '#proto/model/mesh/verification';
 import { containersPerRound } from '../gateway/gateway.ts';
 import { loopbackUp } from '../kernel/operations.ts';
-import { linkName, shortId } from '../names.ts';
-import { type Desired, wholePart, wholeRemoval } from '../sandbox/desired.ts';
+import { shortId, shortIdOfLink } from '../names.ts';
+import { type Desired, type Revision, wholeRemoval } from '../sandbox/desired.ts';
 import type { KeepLink } from '../sandbox/difference.ts';
 import type { Ownership } from '../sandbox/observe.ts';
 import { describeVerification, type KernelDeps, Reconciler } from '../sandbox/reconciler.ts';
 import { routerSysctls } from '../sandbox/sysctls.ts';
 import type { NetworkStep } from '../types.ts';
+import type { StampOf } from '../verify/kernel-watch.ts';
 import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
-import { desiredOverlay } from './desired.ts';
+import { ownTunnelEnd } from './desired.ts';
 import { lossesInside, planContainerSide } from './inside.ts';
+import { OverlayRevisions } from './revisions.ts';
 
 const sandboxSysctls = { ...routerSysctls, 'net.ipv6.conf.all.forwarding': '1' } as const;
 
@@ -49,8 +50,9 @@ export class OverlayNetwork {
   readonly #inputs: OverlayInputs;
   readonly #deps: KernelDeps;
   readonly reconciler: Reconciler;
+  readonly #revisions: OverlayRevisions;
   /** By short container id. */
-  readonly #endpoints = new Map<string, OverlayEndpoint>();
+  readonly #endpoints: ReadonlyMap<string, OverlayEndpoint>;
   /** Short ids of the containers whose end has been configured. */
   readonly #joined = new Set<string>();
   /** The table of the running write, and whether the namespace exists after it. */
@@ -72,6 +74,15 @@ export class OverlayNetwork {
     this.#inputs = inputs;
     this.#deps = deps;
     this.hasSandbox = hasSandbox;
+    const steps: NetworkStep[] = [
+      {
+        namespace: options.sandbox,
+        operations: [{ kind: 'set-sysctls', settings: sandboxSysctls }, loopbackUp],
+      },
+    ];
+    const { keepLink } = inputs;
+    this.#revisions = new OverlayRevisions({ ...options, creation: { steps }, keepLink });
+    this.#endpoints = this.#revisions.containers;
     this.reconciler = new Reconciler(
       {
         name: options.sandbox,
@@ -95,7 +106,7 @@ export class OverlayNetwork {
   async attach(endpoint: OverlayEndpoint): Promise<void> {
     const id = shortId(endpoint.containerId);
     if (this.#joined.has(id) && deepEqual(this.#endpoints.get(id), endpoint)) return;
-    this.#endpoints.set(id, endpoint);
+    this.#revisions.set(id, endpoint);
     await this.reconciler.change();
     await this.#configureContainer(endpoint);
     this.#joined.add(id);
@@ -104,12 +115,15 @@ export class OverlayNetwork {
   async detach(containerId: string): Promise<void> {
     const id = shortId(containerId);
     this.#joined.delete(id);
-    if (this.#endpoints.delete(id)) await this.reconciler.change();
+    if (!this.#endpoints.has(id)) return;
+    this.#revisions.set(id, undefined);
+    await this.reconciler.change();
   }
 
   /** Compares the network with the kernel and repairs it. Resolves to a line for each fault. */
-  async verify(): Promise<string> {
-    const lines = [describeVerification(await this.reconciler.verify())];
+  async verify(stampOf?: StampOf): Promise<string> {
+    const stamp = stampOf?.(this.#options.sandbox);
+    const lines = [describeVerification(await this.reconciler.verify(stamp))];
     for (const id of [...this.#joined].slice(0, containersPerRound)) {
       if (!this.#joined.delete(id)) continue;
       // The next round begins with the other containers.
@@ -140,18 +154,16 @@ export class OverlayNetwork {
     );
   }
 
-  #desired(): Desired {
-    const { sandbox, hasConntrack, networkId } = this.#options;
+  #desired(): Desired | Revision {
+    const { sandbox, nodeId, networkId } = this.#options;
     const table = this.#inputs.table();
-    const endpoints = [...this.#endpoints.values()];
-    const isNeeded = endpoints.length > 0 || (this.hasSandbox && this.#inputs.awaitsContainers());
+    const hasContainers = this.#endpoints.size > 0;
+    const isNeeded = hasContainers || (this.hasSandbox && this.#inputs.awaitsContainers());
     this.#writing = { version: table?.version, hasSandbox: isNeeded };
     if (!isNeeded) return this.hasSandbox ? [wholeRemoval(sandbox)] : [];
-    const silentNodes = this.#inputs.silentNodes();
-    const desired = table && desiredOverlay(table, endpoints, silentNodes, this.#options);
-    if (table === undefined || desired === undefined) {
+    if (table === undefined || ownTunnelEnd(table, nodeId) === undefined) {
       // Keep what the kernel has; new containers must wait.
-      if (endpoints.length === 0) return [];
+      if (!hasContainers) return [];
       throw new ShoalError(
         'unavailable',
         `network ${table?.name ?? networkId} is not known on this node yet: ` +
@@ -160,50 +172,16 @@ export class OverlayNetwork {
     }
     this.#subnets = table.subnets;
     this.hasSandbox = true;
-    const steps: NetworkStep[] = [
-      {
-        namespace: sandbox,
-        operations: [{ kind: 'set-sysctls', settings: sandboxSysctls }, loopbackUp],
-      },
-    ];
-    return [
-      {
-        ...wholePart(sandbox, desired),
-        creation: { steps },
-        keepLink: this.#inputs.keepLink,
-        ...(hasConntrack && { backends: backendsOf(table, silentNodes) }),
-      },
-    ];
+    return this.#revisions.next(table, this.#inputs.silentNodes());
   }
 
   async #written(newLinks: readonly string[]): Promise<void> {
     const { version, hasSandbox } = must(this.#writing, 'a write has begun');
     this.hasSandbox = hasSandbox;
     // When the kernel lost a veth pair, the container's end needs its configuration again.
-    const made = new Set(newLinks);
-    const lost = [...this.#endpoints].filter(
-      ([id, { containerId }]) => this.#joined.has(id) && made.has(linkName(containerId)),
-    );
-    await Promise.all(lost.map(([, port]) => this.#configureContainer(port)));
+    const ids = newLinks.flatMap((name) => shortIdOfLink(name) ?? []);
+    const lost = ids.flatMap((id) => (this.#joined.has(id) && this.#endpoints.get(id)) || []);
+    await Promise.all(lost.map((port) => this.#configureContainer(port)));
     this.appliedVersion = version;
   }
-}
-
-/**
- * Addresses that connections may lead to. Endpoints that drain or are on standby keep their
- * connections, unless their node does not answer: then clients must choose another backend.
- */
-export function backendsOf(
-  table: NetworkTable,
-  silentNodes: ReadonlySet<string>,
-): ReadonlySet<string> {
-  const { ENDPOINT_READY, ENDPOINT_DRAINING, ENDPOINT_STANDBY } = EndpointState;
-  const backends = new Set<string>();
-  for (const { state, serviceId, nodeId, addresses } of table.endpoints) {
-    const isResting = state === ENDPOINT_DRAINING || state === ENDPOINT_STANDBY;
-    const keepsFlows = isResting && !silentNodes.has(nodeId);
-    if (serviceId === '' || (state !== ENDPOINT_READY && !keepsFlows)) continue;
-    for (const address of addresses) backends.add(address);
-  }
-  return backends;
 }

@@ -7,6 +7,7 @@ import { overlayNamespace, shortId, shortIdOfLink } from '../names.ts';
 import { wholeRemoval } from '../sandbox/desired.ts';
 import { type KernelDeps, removeOnce } from '../sandbox/reconciler.ts';
 import { type ContainerLink, type NetworkTablesView, waitForTables } from '../table-source.ts';
+import type { StampOf } from '../verify/kernel-watch.ts';
 import type { NodeWireguard } from '../wireguard/wireguard.ts';
 import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
 import { ownNode } from './desired.ts';
@@ -224,10 +225,10 @@ export class Overlays {
   }
 
   /** Checks and repairs all networks. Resolves to what was wrong, by network id. */
-  async verify(): Promise<ReadonlyMap<string, string>> {
+  async verify(stampOf?: StampOf): Promise<ReadonlyMap<string, string>> {
     const found = new Map<string, string>();
     for (const [id, network] of [...this.#networks]) {
-      found.set(id, await network.verify());
+      found.set(id, await network.verify(stampOf));
     }
     return found;
   }

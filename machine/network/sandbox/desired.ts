@@ -65,6 +65,17 @@ export interface Removal {
 /** Written in this order. Namespaces are created first, because links may lead into them. */
 export type Desired = readonly (Part | Device | Removal)[];
 
+/** The desired state of a part that is too large to derive and compare for each write. */
+export interface Revision {
+  /** Derives the whole part, with the same result at any time. */
+  whole(): Part;
+  /**
+   * Some entries of the previous revision and of this one, which include all that differ. Undefined
+   * if these are unknown.
+   */
+  readonly change: { readonly before: Part; readonly now: Part } | undefined;
+}
+
 /** Everything in a namespace that belongs to one network. */
 export interface DesiredSandbox {
   readonly state: SandboxState;

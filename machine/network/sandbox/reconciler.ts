@@ -1,7 +1,8 @@
 /**
  * The engine of all networks: keeps the kernel in the state that a network asks for. It remembers
  * what it has written and sends only the difference. After a failure, and to verify, it reads the
- * kernel. Changes that arrive during a write are merged into the next one.
+ * kernel. Changes that arrive during a write are merged into the next one. Of a large network it
+ * compares only the entries that a change touches, and derives the rest when it reads the kernel.
  */
 import { explain, isShoalError, type ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
@@ -9,7 +10,7 @@ import { renderDifferences } from '#proto/model/mesh/verification';
 import type { NetworkExecutor } from '../executor.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { NamespaceName, NetworkStep } from '../types.ts';
-import { type Desired, isDevice, isPart, isRemoval, type Part } from './desired.ts';
+import { type Desired, isDevice, isPart, isRemoval, type Part, type Revision } from './desired.ts';
 import { KernelReader } from './kernel-reader.ts';
 import { MergedWork } from './merged-work.ts';
 import type { Ownership } from './observe.ts';
@@ -21,7 +22,7 @@ export interface ReconcilerOptions {
   /** The owner of the transactions in the executor. */
   readonly name: string;
   /** Called before each write. An empty list leaves the kernel as it is. */
-  desired(): Desired | Promise<Desired>;
+  desired(): Desired | Revision | Promise<Desired | Revision>;
   /** Called after each write, before the next one. If it throws, the write has failed. */
   written?(result: WriteResult): void | Promise<void>;
   /** What the kernel probably has, which saves the first write from reading it. */
@@ -56,6 +57,9 @@ export interface Verification {
   readonly failure: ShoalError | undefined;
 }
 
+/** By namespace: the addresses that connections may lead to. */
+type Backends = ReadonlyMap<NamespaceName, ReadonlySet<string>>;
+
 export class Reconciler {
   readonly #options: ReconcilerOptions;
   readonly #deps: KernelDeps;
@@ -63,14 +67,17 @@ export class Reconciler {
   readonly #turns = new Limiter(1);
   readonly #work = new MergedWork(() => this.#turns.run(() => this.#reconcile()));
   readonly #printed = new PrintedTables();
-  /** The desired state of the last write; empty if that write failed. */
-  #desired: Desired = [];
-  #known: Known | undefined;
+  /** The desired state of the last write that has reached the kernel. */
+  #written: Desired | Revision = [];
+  #hasFailed = false;
+  /** `revision` if the kernel has exactly the revision that was written last. */
+  #known: Known | 'revision' | undefined;
   #isInDoubt = false;
   /** The faults that the last verification could not repair. */
   #remaining: readonly Fault[] = [];
   readonly #newLinks = new Set<string>();
-  #backends: ReadonlyMap<NamespaceName, ReadonlySet<string>> = new Map();
+  /** The stamp of the last verification, if it found nothing. */
+  #soundStamp: number | undefined;
   /** Whether the desired state has changed since the last write began, or that write failed. */
   isDirty = true;
 
@@ -96,13 +103,21 @@ export class Reconciler {
     return this.#work.settled();
   }
 
-  /** Compares the kernel with the last write, repairs it, and compares again after a repair. */
-  async verify(): Promise<Verification> {
+  /**
+   * Compares the kernel with the last write, repairs it, and compares again after a repair. `stamp`
+   * must change with every change in the kernel: while it stays, a sound state is not read again.
+   */
+  async verify(stamp?: number): Promise<Verification> {
+    const isSound = stamp !== undefined && stamp === this.#soundStamp;
+    if (isSound && !this.isDirty && !this.#isInDoubt)
+      return { repaired: [], remaining: [], failure: undefined };
+    this.#soundStamp = undefined;
     const compare = (): Promise<readonly Fault[]> => this.#turns.run(() => this.#compare());
     let faults = this.#remaining;
     try {
       if (this.isDirty) await this.change();
       const found = await compare();
+      if (found.length === 0 && !this.#hasFailed) this.#soundStamp = stamp;
       faults = [...without(faults, found), ...found];
       await this.change();
       this.#remaining = found.length === 0 ? [] : await compare();
@@ -118,7 +133,7 @@ export class Reconciler {
   async #compare(): Promise<readonly Fault[]> {
     const reader = this.#newReader();
     const faults: Fault[] = [];
-    for (const item of this.#desired) {
+    for (const item of this.#hasFailed ? [] : itemsOf(this.#written)) {
       if (isRemoval(item)) continue;
       const texts = isDevice(item) ? await item.faults() : await this.#faultsOf(item, reader);
       const label = isDevice(item) ? '' : (item.label ?? '');
@@ -138,38 +153,59 @@ export class Reconciler {
     this.isDirty = false;
     try {
       const desired = await this.#options.desired();
-      const known = this.#isInDoubt ? undefined : knownOf(desired, this.#known);
+      if (this.#isInDoubt) this.#known = undefined;
       this.#isInDoubt = false;
-      const result = await this.#write(desired, known).catch((error: unknown) => {
-        // Another program may have removed what the change refers to.
-        if (known === undefined || !isShoalError(error)) throw error;
-        return this.#write(desired, undefined);
-      });
-      this.#desired = desired;
+      const result = await this.#writeDesired(desired);
+      this.#hasFailed = false;
       await this.#options.written?.(result);
       this.#newLinks.clear();
     } catch (error) {
       this.isDirty = true;
-      this.#desired = [];
+      this.#hasFailed = true;
       this.#known = undefined;
       throw error;
     }
   }
 
-  async #write(desired: Desired, known: Known | undefined): Promise<WriteResult> {
+  async #writeDesired(desired: Desired | Revision): Promise<WriteResult> {
+    const attempt = this.#attemptFromMemory(desired);
+    const afterReading = (): Promise<WriteResult> =>
+      this.#write(desired, { items: itemsOf(desired), backends: this.#backends() });
+    if (attempt === undefined) return afterReading();
+    return this.#write(desired, attempt).catch((error: unknown) => {
+      // Another program may have removed what the change refers to.
+      if (!isShoalError(error)) throw error;
+      return afterReading();
+    });
+  }
+
+  /** Undefined if the kernel must be read. */
+  #attemptFromMemory(desired: Desired | Revision): Attempt | undefined {
+    if (this.#known === undefined) return undefined;
+    if (this.#known !== 'revision') {
+      const items = itemsOf(desired);
+      const known = knownOf(items, this.#known);
+      return known && { items, known, backends: this.#backends() };
+    }
+    if (!isRevision(desired)) return undefined;
+    const { change } = desired;
+    const known = change ? [change.before] : itemsOf(this.#written);
+    return { items: [change?.now ?? desired.whole()], known, backends: backendsIn(known) };
+  }
+
+  async #write(desired: Desired | Revision, attempt: Attempt): Promise<WriteResult> {
+    const { items, known } = attempt;
     const write = new Write(known, {
       newReader: () => this.#newReader(),
       submit: (steps) => this.#deps.executor.submit(this.#options.name, steps),
     });
-    const parts = desired.filter(isPart);
     try {
-      this.#known = await write.run(desired, this.#flowSteps(parts));
+      const written = await write.run(items, flowSteps(attempt.backends, backendsIn(items)));
+      this.#known = written && isRevision(desired) ? 'revision' : written;
     } finally {
       for (const name of write.newLinks) this.#newLinks.add(name);
     }
-    this.#backends = new Map(
-      parts.flatMap(({ namespace, backends }) => (backends ? [[namespace, backends]] : [])),
-    );
+    this.#written = desired;
     const { replaced } = write;
     const reformatted = replaced.filter(({ isReformatted }) => isReformatted);
     await Promise.all(
@@ -180,21 +216,46 @@ export class Reconciler {
     return { newLinks: [...this.#newLinks], replaced, wasRead: known === undefined };
   }
 
-  /** Connections to removed backends would hang, or reach the next owner of the address. */
-  #flowSteps(parts: readonly Part[]): NetworkStep[] {
-    return parts.flatMap(({ namespace, backends }): NetworkStep[] => {
-      if (backends === undefined) return [];
-      const before = this.#backends.get(namespace) ?? [];
-      const addresses = [...before].filter((address) => !backends.has(address));
-      return addresses.length === 0
-        ? []
-        : [{ namespace, operations: [{ kind: 'delete-flows', addresses }] }];
-    });
+  #backends(): Backends {
+    return backendsIn(itemsOf(this.#written));
   }
 
   #newReader(): KernelReader {
     return new KernelReader(this.#deps.kernel, this.#options.ownership);
   }
+}
+
+/** All of a desired state or the entries that a change touches, and what the kernel has of them. */
+interface Attempt {
+  readonly items: Desired;
+  /** Absent if the kernel must be read. */
+  readonly known?: Known;
+  readonly backends: Backends;
+}
+
+function isRevision(desired: Desired | Revision): desired is Revision {
+  return 'whole' in desired;
+}
+
+function itemsOf(desired: Desired | Revision): Desired {
+  return isRevision(desired) ? [desired.whole()] : desired;
+}
+
+function backendsIn(items: Desired): Backends {
+  const parts = items.filter(isPart);
+  return new Map(
+    parts.flatMap(({ namespace, backends }) => (backends ? [[namespace, backends]] : [])),
+  );
+}
+
+/** Connections to removed backends would hang, or reach the next owner of the address. */
+function flowSteps(before: Backends, now: Backends): NetworkStep[] {
+  return [...now].flatMap(([namespace, backends]): NetworkStep[] => {
+    const addresses = [...(before.get(namespace) ?? [])].filter((each) => !backends.has(each));
+    return addresses.length === 0
+      ? []
+      : [{ namespace, operations: [{ kind: 'delete-flows', addresses }] }];
+  });
 }
 
 /** Returns `known` if it describes the same kinds of items, in the same order, as `desired`. */

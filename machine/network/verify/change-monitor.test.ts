@@ -3,6 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { type Logger, nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { NamespaceName } from '../kernel/objects.ts';
+import type { Operation } from '../kernel/operations.ts';
 import type { KernelEvent, Watch } from '../kernel/watch.ts';
 import {
   ChangeMonitor,
@@ -138,4 +139,50 @@ test('changes: events → judged by whose entry is gone', () => {
     for (const event of events) group.add(namespace, event);
     assert.equal(group.worst, expected, JSON.stringify(events));
   }
+});
+
+test('change monitor: our own endpoints come and go → no check; the same by others → a check', async (t) => {
+  const { clock, state, tell, monitor } = bench(t);
+  const [namespace, name, destination] = ['s-n-used', 'v-1', '10.0.0.7'];
+  tell({ kind: 'namespace', name: namespace, exists: true });
+  await clock.advanceAsync(checkPeriodMs + promptMs);
+  const checksAfter = async (operations: Operation[], ...events: KernelEvent[]) => {
+    state.checks = 0;
+    monitor.expect({ namespace, operations });
+    for (const event of events) tell(event, namespace);
+    await clock.advanceAsync(checkPeriodMs + promptMs);
+    return state.checks;
+  };
+  const add: Operation = { kind: 'add-link', name, type: { kind: 'veth', peer: { name: 'eth1' } } };
+  const down = { kind: 'linkDown', device: name } as const;
+  const gone = { kind: 'linkDeleted', device: name } as const;
+  const route = { kind: 'entryDeleted', device: 'vx1', addresses: [destination] } as const;
+  assert.equal(await checksAfter([add], down, { kind: 'linkUp', link: name }), 0);
+  assert.equal(await checksAfter([], down), 1);
+  assert.equal(
+    await checksAfter([{ kind: 'delete-link', name }], down, { ...route, device: name }, gone),
+    0,
+  );
+  assert.equal(await checksAfter([add], gone), 1);
+  const deletion = { kind: 'delete-route', destination } as const;
+  assert.equal(await checksAfter([deletion], route), 0);
+  assert.equal(await checksAfter([deletion, { kind: 'replace-route', destination }], route), 1);
+});
+
+test('change monitor: events in a sandbox → each changes its stamp; none while it is not watched', async (t) => {
+  const { clock, tell, monitor } = bench(t);
+  tell({ kind: 'namespace', name: 's-gw', exists: true });
+  assert.equal(monitor.stampOf('s-gw'), undefined);
+  await clock.advanceAsync(groupMs);
+  const changesStamp = (event: KernelEvent): boolean => {
+    const before = monitor.stampOf('s-gw');
+    tell(event, 's-gw');
+    return monitor.stampOf('s-gw') !== before;
+  };
+  assert.ok(changesStamp(table('mesh', true, 'tablePart')));
+  assert.ok(changesStamp({ kind: 'neighbour', link: 'vx4096' }));
+  assert.ok(changesStamp({ kind: 'overflow' }));
+  assert.ok(!changesStamp({ kind: 'neighbour', link: 'upl' }));
+  tell({ kind: 'failed', error: new Error('no memory') });
+  assert.equal(monitor.stampOf('s-gw'), undefined);
 });

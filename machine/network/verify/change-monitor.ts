@@ -6,8 +6,9 @@
 import type { Timer } from '#lib/clock';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { NamespaceOptions } from '../names.ts';
+import type { NetworkStep } from '../types.ts';
 import type { Change } from './changes.ts';
-import { KernelWatch, type KernelWatchDeps } from './kernel-watch.ts';
+import { KernelWatch, type KernelWatchDeps, type StampOf } from './kernel-watch.ts';
 
 /** How often to compare without notifications, and at most for changes that look harmless. */
 export const checkPeriodMs = 30_000;
@@ -65,6 +66,13 @@ export class ChangeMonitor {
   /** Time between two comparisons while nothing is reported. */
   get periodMs(): number {
     return this.#watch?.isComplete === true ? idleCheckPeriodMs : checkPeriodMs;
+  }
+
+  readonly stampOf: StampOf = (namespace) => this.#watch?.stampOf(namespace);
+
+  /** Call right before a step of our own runs. */
+  expect(step: NetworkStep): void {
+    this.#watch?.expect(step);
   }
 
   /** Call when a write of our own begins, and call the result when it has ended. */

@@ -15,13 +15,26 @@ const lastingLink = /^(?:vx\d+|up0|upl|shoal-wg)$/;
 const ownDevice = /^(?:up0|shoal-wg|br-[\da-f]{12})$/;
 const ownAddress = /^(?:169\.254\.|fd73:686f:616c:)/;
 
+const routineKinds: readonly KernelEvent['kind'][] = [
+  'changed',
+  'linkUp',
+  'neighbour',
+  'tablePart',
+];
+
+/** In a sandbox, we change rules and add entries all the time. */
+export function isRoutine(namespace: NamespaceName, { kind }: KernelEvent): boolean {
+  return namespace !== undefined && routineKinds.includes(kind);
+}
+
 /** Sums up the events of a short time. */
 export class ChangeGroup {
-  readonly #changes = new Set<Change | undefined>();
+  readonly #changes = new Set<Change>();
   /** We replace a table by deleting and adding it, so only its last event counts. */
   readonly #deletedTables = new Set<string>();
 
   add(namespace: NamespaceName, event: KernelEvent): void {
+    if (isRoutine(namespace, event)) return;
     const isOnNode = namespace === undefined;
     if ('table' in event && isOnNode && !event.table.startsWith('shoal')) return;
     if (event.kind !== 'table') {
@@ -39,7 +52,7 @@ export class ChangeGroup {
   }
 }
 
-function judge(event: KernelEvent, isOnNode: boolean): Change | undefined {
+function judge(event: KernelEvent, isOnNode: boolean): Change {
   if (event.kind === 'overflow') return 'deleted';
   if ('device' in event) {
     const { kind, device = '' } = event;
@@ -47,7 +60,5 @@ function judge(event: KernelEvent, isOnNode: boolean): Change | undefined {
     if (isOnNode && !ownDevice.test(device) && !hasOwnAddress) return 'other';
     return kind === 'linkDeleted' && lastingLink.test(device) ? 'broken' : 'deleted';
   }
-  // In a sandbox, we change rules and add entries all the time.
-  if (!isOnNode) return undefined;
   return event.kind === 'tablePart' && event.isDeleted ? 'deleted' : 'other';
 }

@@ -5,13 +5,33 @@ import { isErrno } from '#lib/linux/native';
 import type { Logger } from '#lib/log';
 import type { NamespaceName } from '../kernel/objects.ts';
 import type { KernelEvent, Watch } from '../kernel/watch.ts';
-import { bridgeNamespace, type NamespaceOptions, overlayNamespace, sandboxName } from '../names.ts';
-import { type Change, ChangeGroup } from './changes.ts';
+import {
+  bridgeNamespace,
+  type NamespaceOptions,
+  overlayNamespace,
+  sandboxName,
+  uplink,
+} from '../names.ts';
+import type { NetworkStep } from '../types.ts';
+import { type Change, ChangeGroup, isRoutine } from './changes.ts';
+import { OwnChanges } from './own-changes.ts';
 
 /** Changes come in groups: wait for the rest of them. */
 export const groupMs = 200;
 /** A watch that has failed is started again after this time. */
 export const retryMs = 2_000;
+
+/**
+ * A number that changes with each change in a namespace, and is then the highest of all. Undefined
+ * while the namespace is not watched.
+ */
+export type StampOf = (namespace: NamespaceName) => number | undefined;
+
+interface Running {
+  stop(): void;
+  readonly own: OwnChanges;
+  stamp: number;
+}
 
 export interface KernelWatchDeps {
   readonly watch: Watch;
@@ -27,8 +47,8 @@ export interface KernelWatchDeps {
 export class KernelWatch {
   readonly #prefix: string;
   readonly #deps: KernelWatchDeps;
-  /** The function that stops each running watch. */
-  readonly #running = new Map<NamespaceName, () => void>();
+  readonly #running = new Map<NamespaceName, Running>();
+  #lastStamp = 0;
   /** The namespaces that should be watched, and are not. */
   readonly #unwatched = new Set<NamespaceName>();
   /** Our namespaces that were deleted during the current group. */
@@ -51,6 +71,13 @@ export class KernelWatch {
     return this.#retryTimer === undefined;
   }
 
+  readonly stampOf: StampOf = (namespace) => this.#running.get(namespace)?.stamp;
+
+  /** Call right before a step of our own runs. */
+  expect({ namespace, operations }: NetworkStep): void {
+    if (namespace !== undefined) this.#running.get(namespace)?.own.expect(operations);
+  }
+
   stop(): void {
     this.#groupTimer?.cancel();
     this.#retryTimer?.cancel();
@@ -59,8 +86,10 @@ export class KernelWatch {
 
   #start(namespace: NamespaceName): boolean {
     try {
-      const stop = this.#deps.watch(namespace, (event) => this.#receive(namespace, event));
-      this.#running.set(namespace, stop);
+      const hasNeighbours = namespace !== undefined && !this.#isBridge(namespace);
+      const receive = (event: KernelEvent): void => this.#receive(namespace, event);
+      const stop = this.#deps.watch(namespace, receive, { hasNeighbours });
+      this.#running.set(namespace, { stop, own: new OwnChanges(), stamp: ++this.#lastStamp });
       this.#unwatched.delete(namespace);
       return true;
     } catch (error) {
@@ -70,7 +99,7 @@ export class KernelWatch {
   }
 
   #end(namespace: NamespaceName): void {
-    this.#running.get(namespace)?.();
+    this.#running.get(namespace)?.stop();
     this.#running.delete(namespace);
   }
 
@@ -92,6 +121,11 @@ export class KernelWatch {
 
   #receive(namespace: NamespaceName, event: KernelEvent): void {
     if (namespace === undefined) this.#deps.onNodeEvent?.(event);
+    // The kernel learns the node's hardware address by itself, again and again.
+    if (event.kind === 'neighbour' && event.link === uplink) return;
+    const running = this.#running.get(namespace);
+    if (running !== undefined) running.stamp = ++this.#lastStamp;
+    if (running?.own.explains(event) || isRoutine(namespace, event)) return;
     if (event.kind === 'failed') {
       // Without the node's watch, the end of a sandbox would go unnoticed.
       for (const each of this.#running.keys()) this.#end(each);

@@ -12,9 +12,13 @@ import { parseDifferences, renderDifferences } from '#proto/model/mesh/verificat
 import type { RepairSchedule, ScheduledRepair } from '../repair-schedule.ts';
 import type { TableSource } from '../table-source.ts';
 import { firstCheckMs } from './change-monitor.ts';
+import type { StampOf } from './kernel-watch.ts';
 
 /** A manager that asks within this time is told the repairs of other checks, too. */
 const unreportedMaxMs = 60_000;
+
+/** After this time a check reads everything, in case a change had no notification. */
+export const fullCheckPeriodMs = 60 * 60_000;
 
 /** Characters of one network's findings. Those of many networks must fit into one message. */
 const findingLengthMax = 4_000;
@@ -24,14 +28,14 @@ export type Findings = ReadonlyMap<string, string>;
 
 /** The parts to check. Each returns what was wrong, repaired or not. */
 export interface VerifiedParts {
-  overlays(): Promise<Findings>;
+  overlays(stampOf?: StampOf): Promise<Findings>;
   lans(): Promise<Findings>;
   /** Checks the WireGuard mesh that carries encrypted networks. */
   encryption(): Promise<string>;
   /** Id of the gateway network; undefined until the managers have sent it. */
   gatewayId(): string | undefined;
   /** Checks the gateway network and the mesh. */
-  gateway(): Promise<readonly string[]>;
+  gateway(stampOf?: StampOf): Promise<readonly string[]>;
   /** Problems of the gateway network that only a person can solve. */
   warnings(): readonly string[];
   /** Such problems of an overlay. */
@@ -47,6 +51,8 @@ export interface VerifierDeps {
   readonly tables: Pick<TableSource, 'table' | 'reportChanged'>;
   /** Time between two periodic checks. */
   readonly checkPeriodMs: () => number;
+  /** Lets the node's own checks skip the sandboxes in which nothing has happened. */
+  readonly stampOf?: StampOf;
 }
 
 export class Verifier {
@@ -62,6 +68,8 @@ export class Verifier {
   /** Whether the last check left nothing to repair. */
   #isRepaired = true;
   #isStopped = false;
+  /** Monotonic. */
+  #fullCheckAtMs = Number.NEGATIVE_INFINITY;
   /** Findings of other checks that no requested check has reported yet. */
   #unreported: { readonly atMs: number; readonly findings: Findings }[] = [];
 
@@ -115,13 +123,13 @@ export class Verifier {
     return new Map([...findings].map(([id, own]) => [id, joinTexts([...warningsOf(id), own])]));
   }
 
-  /** Compares and repairs all networks. */
-  async verify(): Promise<Findings> {
+  /** Compares and repairs all networks; with `stampOf`, only those that may have changed. */
+  async verify(stampOf?: StampOf): Promise<Findings> {
     const { log, tables } = this.#deps;
     const parts = this.#parts;
     // The gateway network goes first: it restores the names of the containers' namespaces.
-    const gateway = joinTexts(await parts.gateway());
-    const own = [...(await parts.overlays()), ...(await this.#lans())];
+    const gateway = joinTexts(await parts.gateway(stampOf));
+    const own = [...(await parts.overlays(stampOf)), ...(await this.#lans())];
     const found = new Map(own.map(([id, text]) => [id, joinTexts([text])]));
     const gatewayId = parts.gatewayId();
     if (gatewayId !== undefined) found.set(gatewayId, gateway);
@@ -146,7 +154,9 @@ export class Verifier {
     const [request, prompt] = [this.#requested, this.#prompted];
     this.#requested = undefined;
     this.#prompted = undefined;
-    await this.verify().catch((error: unknown) => {
+    const isFull = request !== undefined || clock.monotonic() >= this.#fullCheckAtMs;
+    if (isFull) this.#fullCheckAtMs = clock.monotonic() + fullCheckPeriodMs;
+    await this.verify(isFull ? undefined : this.#deps.stampOf).catch((error: unknown) => {
       request?.reject(error);
       prompt?.resolve(false);
       throw error;

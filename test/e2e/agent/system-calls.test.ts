@@ -111,7 +111,7 @@ test('watch: more events than its buffer holds → says so, and goes on', option
   const events: KernelEvent[] = [];
   const wakeup = new Wakeup();
   const stop = createWatch(directory)(name, (event) => {
-    if (event.kind !== 'changed') events.push(event);
+    if (event.kind !== 'changed' && event.kind !== 'linkUp') events.push(event);
     wakeup.signal();
   });
   t.after(stop);

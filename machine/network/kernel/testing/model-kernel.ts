@@ -83,7 +83,10 @@ export class ModelKernel implements Kernel {
   }
 
   /** Reports each event during the call that causes it. */
-  readonly watch: Kernel['watch'] = (namespace, onEvent) => {
+  readonly watch: Kernel['watch'] = (namespace, report, options) => {
+    const onEvent: typeof report = (event) => {
+      if (event.kind !== 'neighbour' || options?.hasNeighbours) report(event);
+    };
     const watchers = this.namespaces.get(namespace)?.watchers;
     if (watchers === undefined) {
       const errno = constants.errno.ENOENT;

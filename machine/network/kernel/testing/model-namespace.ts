@@ -212,7 +212,7 @@ export class ModelNamespace {
 
   #put(name: string, link: LinkState): void {
     this.state = { ...this.state, links: new Map(this.state.links).set(name, link) };
-    this.notify(link.isUp ? { kind: 'changed' } : { kind: 'linkDown', device: name });
+    this.notify(link.isUp ? { kind: 'linkUp', link: name } : { kind: 'linkDown', device: name });
   }
 
   #change(field: Entries, entries: ReadonlyMap<string, unknown>, isDeletion: boolean): void {
@@ -223,9 +223,9 @@ export class ModelNamespace {
       else changed.set(key, entry);
     }
     this.state = { ...this.state, [field]: changed };
-    // A watch does not subscribe to these.
-    if (field === 'neighbours' || field === 'tunnels') return;
-    if (!isDeletion) this.notify({ kind: 'changed' });
+    if (field === 'neighbours' || field === 'tunnels')
+      this.notify({ kind: 'neighbour', link: undefined });
+    else if (!isDeletion) this.notify({ kind: 'changed' });
     else this.notify(...[...entries.keys()].flatMap((k) => before.get(k) ?? []).map(deletionOf));
   }
 
