@@ -1,8 +1,8 @@
-/** Measures time and CPU to add and remove one endpoint in tables with a thousand. */
+/** Measures time and CPU to add and remove one endpoint in tables of several sizes. */
 import { summarize } from '../../measure/summary.ts';
 import { monotonicMs } from '../processes/monotonic.ts';
-import { cpuMsWithChildren } from '../processes/process-usage.ts';
-import { late, lateChange, nodeIds } from './cluster-tables.ts';
+import { cpuMsWithChildren, kernelMs } from '../processes/process-usage.ts';
+import { type Filling, late, lateChange, nodeIds } from './cluster-tables.ts';
 import type { Measurement, Values } from './measurement.ts';
 import { ports } from './methods.ts';
 import type { TestBed } from './test-bed.ts';
@@ -33,7 +33,7 @@ function median(values: readonly number[]): number {
   return summarize(values)?.median ?? 0;
 }
 
-export const changes: Measurement = {
+const amongThousand: Measurement = {
   name: 'one endpoint',
   async own({ bed, changes: count }): Promise<Values> {
     const before = cpuMsWithChildren(bed.agentPids);
@@ -53,3 +53,35 @@ export const changes: Measurement = {
     };
   },
 };
+
+/** Measures only the CPU time, and does not connect. */
+function among(id: string, name: string, filling: Filling): Measurement {
+  return {
+    name: `one endpoint ${name}`,
+    filling,
+    async own({ bed, changes: count }): Promise<Values> {
+      const [before, kernelBefore] = [cpuMsWithChildren(bed.agentPids), kernelMs(bed.agentPids)];
+      for (let at = 0; at < count; at++) {
+        await bed.tables({ changes: [lateChange(bed.overlayVersion, true)] });
+        await remove(bed);
+      }
+      const changeCount = 2 * count * nodeIds.length;
+      return {
+        [`${id}Cpu`]: (cpuMsWithChildren(bed.agentPids) - before) / changeCount,
+        [`${id}Kernel`]: (kernelMs(bed.agentPids) - kernelBefore) / changeCount,
+      };
+    },
+  };
+}
+
+export const changeMeasurements: readonly Measurement[] = [
+  amongThousand,
+  among('change10', 'among 10', { services: 10, replicas: 1 }),
+  among('change5000', 'among 5,000', { services: 500, replicas: 10 }),
+  among('changeServices', 'among 5,000 services', { services: 5_000, replicas: 1 }),
+  among('changeReplicas', 'among 1,000 replicas', {
+    services: 10,
+    replicas: 1,
+    lateReplicas: 1_000,
+  }),
+];

@@ -6,18 +6,17 @@ import {
   late,
   lateChange,
   overlayTable,
-  serviceCount,
   serviceNames,
 } from './cluster-tables.ts';
 
-test('overlay table: a thousand services → unique addresses within the subnet', () => {
-  const table = overlayTable(1);
+test('overlay table: 5,000 services → unique addresses within the subnet', () => {
+  const table = overlayTable(1, { services: 5_000, replicas: 1, lateReplicas: 10 });
   const addresses = [
     ...table.endpoints.flatMap((endpoint) => endpoint.addresses),
     ...table.services.flatMap((service) => service.virtualIps),
   ];
-  assert.equal(table.services.length, serviceCount);
-  assert.equal(new Set(serviceNames(table)).size, serviceCount);
+  assert.equal(table.services.length, 5_000);
+  assert.equal(new Set(serviceNames(table)).size, 5_000);
   assert.equal(new Set(addresses).size, addresses.length);
   for (const address of addresses) assert.match(address, /^10\.0\.(\d+)\.([1-9]\d*)$/);
 });

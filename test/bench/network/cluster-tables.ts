@@ -1,5 +1,5 @@
 /**
- * The network tables that managers would send in a cluster with a thousand services of one endpoint
+ * The network tables that managers would send, usually for a thousand services of one endpoint
  * each. Most endpoints are on a third node, which does not exist and gets no packets.
  */
 import {
@@ -19,7 +19,16 @@ import {
 import { ports } from './methods.ts';
 import { nodeAddresses, underlayMtu } from './topology.ts';
 
-export const serviceCount = 1_000;
+/** How much an overlay contains. */
+export interface Filling {
+  readonly services: number;
+  /** The tasks of each service that only fills the table. */
+  readonly replicas: number;
+  /** Further tasks of the late service. They get connections, but do not exist. */
+  readonly lateReplicas?: number;
+}
+
+export const usualFilling: Filling = { services: 1_000, replicas: 1 };
 export const overlayId = 'overlay00000bench00000000';
 export const overlayName = 'bench';
 export const gatewayId = 'gateway00000bench00000000';
@@ -108,20 +117,29 @@ function endpointOf(task: RealTask, address: string, serviceId: string): TableEn
   });
 }
 
-/** Services that only fill the tables. */
-function fillerServices(count: number): { services: TableService[]; endpoints: TableEndpoint[] } {
+/** Services and endpoints that only fill the tables. */
+function fillerRows(
+  count: number,
+  { replicas, lateReplicas = 0 }: Filling,
+): { services: TableService[]; endpoints: TableEndpoint[] } {
   const names = Array.from({ length: count }, (_, at) => `filler${at}`);
+  const slotsOf = (name: string, length: number) =>
+    Array.from({ length }, (_, at) => ({ name, slot: at + 1 }));
+  const tasks = [
+    ...names.flatMap((name) => slotsOf(name, replicas)),
+    ...slotsOf(late.name, lateReplicas),
+  ];
   return {
     services: names.map((name, at) =>
       createTableService({ serviceId: name, name, virtualIps: [addressAt(16, at)] }),
     ),
-    endpoints: names.map((name, at) =>
+    endpoints: tasks.map(({ name, slot }, at) =>
       createTableEndpoint({
-        taskId: `task-${name}`,
+        taskId: `task-${name}-${slot}`,
         serviceId: name,
         nodeId: absentNode,
-        addresses: [addressAt(32, at)],
-        names: [`${name}.1`],
+        addresses: [addressAt(64, at)],
+        names: [`${name}.${slot}`],
         state: EndpointState.ENDPOINT_READY,
       }),
     ),
@@ -129,9 +147,9 @@ function fillerServices(count: number): { services: TableService[]; endpoints: T
 }
 
 /** The overlay's table with all services, and all endpoints except that of the late service. */
-export function overlayTable(version: number): NetworkTable {
+export function overlayTable(version: number, filling: Filling = usualFilling): NetworkTable {
   const real = [near, far, late];
-  const { services, endpoints } = fillerServices(serviceCount - real.length);
+  const { services, endpoints } = fillerRows(filling.services - real.length, filling);
   const own = real.map(({ name, vip }) =>
     createTableService({ serviceId: name, name, virtualIps: [vip] }),
   );

@@ -1,5 +1,6 @@
 /** A measurement runs on the test bed and returns one value for each of its metrics. */
 
+import type { Filling } from './cluster-tables.ts';
 import type { PathMeter } from './path-cpu.ts';
 import type { TestBed } from './test-bed.ts';
 
@@ -16,6 +17,8 @@ export interface Run {
 
 export interface Measurement {
   readonly name: string;
+  /** What the overlay contains meanwhile, if not the usual. */
+  readonly filling?: Filling;
   /** Values by metric id, see metrics.ts. */
   own(run: Run): Promise<Values>;
   /**

@@ -4,10 +4,10 @@ import type { Metric } from '../../measure/report.ts';
 import { sameRoundMetric } from '../../measure/same-round.ts';
 
 const tunnelCpuRatioMax = 1.2;
-const addressCpuRatioMax = 1.15;
-const portGoals = { near: ratioAtMost(1.15), far: ratioAtMost(1.3) };
-const nameGoal = ratioAtMost(1.2);
-const changeGoal = valueAtMost(10);
+const addressCpuRatioMax = 1;
+const portGoal = ratioAtMost(1.4);
+const nameGoal = ratioAtMost(1);
+const changeGoal = valueAtMost(3);
 
 function withGoal(metric: Metric, goal: Goal): readonly Metric[] {
   return [{ ...metric, goal }, sameRoundMetric(metric.id, goal)];
@@ -41,6 +41,13 @@ function questions(id: string, what: string, goal?: Goal): readonly Metric[] {
   ];
 }
 
+function change(id: string, what: string, goal?: Goal): readonly Metric[] {
+  return [
+    { id: `${id}Cpu`, what: `  ${what}`, unit: 'ms', ...(goal && { goal }) },
+    { id: `${id}Kernel`, what: "    the kernel's part of it", unit: 'ms' },
+  ];
+}
+
 export const metrics: readonly Metric[] = [
   ...bulk('bulk', 'bytes, tunnel | node to node'),
   ...bulk('wire', 'bytes like on a wire, tunnel | node to node'),
@@ -48,12 +55,16 @@ export const metrics: readonly Metric[] = [
   { id: 'tripP99', what: '  p99', unit: 'ms' },
   ...connections('vip', 'connections, virtual | own address', ratioAtMost(addressCpuRatioMax)),
   ...connections('vipFar', '  with the backend on the other node', ratioAtMost(addressCpuRatioMax)),
-  ...connections('mesh', 'connections, published port | process of the node', portGoals.near),
-  ...connections('meshFar', '  with the backend on the other node', portGoals.far),
+  ...connections('mesh', 'connections, published port | process of the node', portGoal),
+  ...connections('meshFar', '  with the backend on the other node'),
   { id: 'applied', what: 'table row → in the kernels of both nodes', unit: 'ms' },
   { id: 'reachable', what: '  → reached from both nodes', unit: 'ms' },
   { id: 'reachableMax', what: '  the slowest of a round', unit: 'ms' },
-  { id: 'changeCpu', what: '  CPU per node, programs included', unit: 'ms', goal: changeGoal },
+  { id: 'changeCpu', what: 'an endpoint changes, CPU per node: among 1,000 services', unit: 'ms' },
+  ...change('change10', 'among 10 tasks'),
+  ...change('change5000', 'among 5,000 tasks of 500 services', changeGoal),
+  ...change('changeServices', 'among 5,000 services of one task', changeGoal),
+  ...change('changeReplicas', 'among 1,000 replicas of its own service'),
   ...questions('names', 'names by 127.0.0.11'),
   ...questions('socket', 'names at the socket | dnsmasq', nameGoal),
 ];

@@ -5,14 +5,14 @@
 
 import { isShoalError } from '#lib/errors';
 import { runCommand } from '#machine/network/command';
-import type { BenchOptions } from '../../measure/options.ts';
+import { type BenchOptions, isChosen } from '../../measure/options.ts';
 import { renderReport } from '../../measure/report.ts';
 import { sameRoundRatios } from '../../measure/same-round.ts';
 import { SampleCollector } from '../../measure/sample-collector.ts';
 import { Children } from '../processes/children.ts';
 import { downAtExit } from '../shutdown.ts';
 import { pause } from '../until.ts';
-import { changes } from './changes.ts';
+import { changeMeasurements } from './changes.ts';
 import type { Measurement, Run, Values } from './measurement.ts';
 import { metrics } from './metrics.ts';
 import { nameMeasurements, startPeer } from './names.ts';
@@ -21,9 +21,9 @@ import { pathMeasurements, wireMeasurement } from './paths.ts';
 import { TestBed } from './test-bed.ts';
 
 const roundsDefault = 7;
-const msDefault = 2_000;
+const msDefault = 1_500;
 const msQuick = 500;
-const changesDefault = 10;
+const changesDefault = 20;
 const changesQuick = 3;
 /** Warm-up before a measurement, until the code is compiled. Its results are discarded. */
 const warmUpMs = 500;
@@ -99,7 +99,7 @@ class Results {
 async function selectMeasurements(
   bed: TestBed,
   children: Children,
-  { only, alone }: BenchOptions,
+  { chosen, alone }: BenchOptions,
 ): Promise<readonly Measurement[]> {
   const hasWire = await hasProgram(
     'ethtool',
@@ -112,8 +112,8 @@ async function selectMeasurements(
   const peerPid = hasPeer ? await startPeer(bed, children) : undefined;
   const wire = hasWire ? [wireMeasurement] : [];
   // Changes come first: removing an endpoint searches the whole conntrack table, which grows later.
-  const all = [changes, ...wire, ...pathMeasurements, ...nameMeasurements(peerPid)];
-  return all.filter(({ name }) => name.includes(only));
+  const all = [...changeMeasurements, ...wire, ...pathMeasurements, ...nameMeasurements(peerPid)];
+  return all.filter(({ name }) => isChosen(chosen, name));
 }
 
 export async function runNetwork(options: BenchOptions): Promise<boolean> {
@@ -136,6 +136,7 @@ export async function runNetwork(options: BenchOptions): Promise<boolean> {
       changes: quick ? changesQuick : changesDefault,
     };
     for (const measurement of await selectMeasurements(bed, children, options)) {
+      await bed.fill(measurement.filling);
       const warmUp = { ...run, ms: warmUpMs, changes: warmUpChanges };
       await new Results(() => undefined).round(measurement, warmUp, false);
       for (let at = 0; at < rounds; at++) await results.round(measurement, run, at % 2 === 1);

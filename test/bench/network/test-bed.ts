@@ -8,8 +8,10 @@ import { join } from 'node:path';
 import type { TablesMessage } from '#proto/gen/shoal';
 import type { Children } from '../processes/children.ts';
 import { Worker } from '../processes/worker.ts';
+import { pause } from '../until.ts';
 import {
   clients,
+  type Filling,
   far,
   gatewayId,
   gatewayTable,
@@ -22,6 +24,7 @@ import {
   overlayTable,
   type RealTask,
   taskIdOf,
+  usualFilling,
   wholeTables,
 } from './cluster-tables.ts';
 import type { LoadMethods, NodeMethods, Version } from './methods.ts';
@@ -30,6 +33,8 @@ import { netnsDirectory, Topology } from './topology.ts';
 const nodeScript = join(import.meta.dirname, 'node-main.ts');
 const loadScript = join(import.meta.dirname, 'load-main.ts');
 const containerIdLength = 64;
+/** Agents save a whole table some time after it has arrived. */
+const savedMs = 3_000;
 
 export type Load = Worker<LoadMethods>;
 
@@ -53,6 +58,7 @@ export class TestBed {
   readonly #agents = new Map<NodeId, Worker<NodeMethods>>();
   readonly #versions = new Map<string, number>();
   #loads: Loads | undefined;
+  #filling = usualFilling;
 
   constructor(name: string, children: Children) {
     this.topology = new Topology(name);
@@ -100,6 +106,15 @@ export class TestBed {
     const { node1, node2, near: nearLoad, far: farLoad, late: lateLoad } = this.loads;
     const servers = [node1, node2, nearLoad, farLoad, lateLoad];
     await Promise.all(servers.map((server) => server.call('serve')));
+  }
+
+  /** Replaces the overlay's table, unless it has this filling. */
+  async fill(filling: Filling = usualFilling): Promise<void> {
+    if (filling === this.#filling) return;
+    this.#filling = filling;
+    this.#versions.set(overlayId, this.overlayVersion + 1);
+    await this.tables(wholeTables(overlayTable(this.overlayVersion, filling)));
+    await pause(savedMs);
   }
 
   /** The latest version of the overlay's table. */
@@ -150,10 +165,7 @@ export class TestBed {
   }
 
   #load(title: string, netns: string): Load {
-    return new Worker<LoadMethods>(
-      { title, script: loadScript, netns, isLoad: true },
-      this.#children,
-    );
+    return new Worker<LoadMethods>({ title, script: loadScript, netns }, this.#children);
   }
 
   async #contain(place: RealTask) {
