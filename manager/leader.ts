@@ -163,9 +163,10 @@ export class Leader {
       this.listeners,
       this.logBroker,
       this.edge,
+      // In the order in which a task passes them, so that their transactions share a log entry.
+      new Orchestrator(as('orchestrator')),
       new Allocator({}, as('allocator')),
       new Scheduler(as('scheduler')),
-      new Orchestrator(as('orchestrator')),
       new JobSchedules(as('cron')),
       new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: this.edge }),
       new Judge({ ...as('judge'), fetch, traffic: this.edge }),

@@ -1,7 +1,8 @@
 /**
  * Allocates cluster-wide unique resources (addresses, VNIs, published ports, node numbers) to
  * nodes, networks, services and tasks. Tasks that have theirs become PENDING, which hands them to
- * `manager/scheduler/scheduler.ts`. Runs on the leader, reacts to commits, and writes in batches.
+ * `manager/scheduler/scheduler.ts`. Runs on the leader and writes in batches. It serves requests
+ * when they are proposed, but a resource is free only when its release is committed.
  */
 
 import type { Clock } from '#lib/clock';
@@ -82,6 +83,14 @@ export class Allocator implements Planner {
     await this.#loop.stop();
   }
 
+  followProposal(proposal: Commit): boolean {
+    for (const { table, kind, object } of proposal.changes) {
+      if (table === 'network' && kind === 'create') this.#index?.addNetwork(object);
+    }
+    this.#worklist.followProposal(proposal, this.#deps.store.proposals.view);
+    return this.hasWork;
+  }
+
   follow(commit: Commit): boolean {
     this.#index?.follow(commit);
     const freed = this.#worklist.follow(commit, this.#deps.store.view);
@@ -98,7 +107,7 @@ export class Allocator implements Planner {
   collect(nowMs: number, isFull: boolean): void {
     if (!isFull && nowMs < this.#quarantineEndMs) return;
     this.#quarantineEndMs = Number.POSITIVE_INFINITY;
-    this.#worklist.addAll(this.#deps.store.view);
+    this.#worklist.addAll(this.#deps.store.proposals.view);
   }
 
   get hasWork(): boolean {

@@ -1,6 +1,6 @@
 /**
- * Collects from commits what the allocator has to check. An entry only means that there may be
- * something to do; the transaction decides from the objects.
+ * Collects from proposals and commits what the allocator has to check. An entry only means that
+ * there may be something to do; the transaction decides from the objects.
  */
 import type { Change, Commit, ReadTx } from '#manager/store/types';
 import { type Task, TaskState } from '#proto/gen/swarm';
@@ -27,6 +27,17 @@ export class Worklist {
     this.tasks = true;
   }
 
+  /** Notes the services and tasks that ask for resources. */
+  followProposal({ changes }: Commit, view: ReadTx): void {
+    for (const { table, kind, object, previous } of changes) {
+      if (kind === 'remove') continue;
+      if (table === 'service' && !isAllocated(view, object)) this.services.add(object.id);
+      if (table !== 'task' || observedState(object) !== TaskState.NEW) continue;
+      // Ignore updates that only tell a new task why it waits.
+      if (previous?.desiredState !== object.desiredState) this.tasks = true;
+    }
+  }
+
   /** Returns whether a resource was freed that other objects may be waiting for. */
   follow(commit: Commit, view: ReadTx): boolean {
     let isFreed = false;
@@ -42,11 +53,10 @@ export class Worklist {
       case 'task':
         return this.#followTask(change.object, change.previous, kind === 'remove', view);
       case 'service': {
-        const isUnallocated = kind !== 'remove' && !isAllocated(view, change.object);
-        const hasUnusedVips = kind !== 'remove' && hasSurplus(view, change.object);
-        if (isUnallocated || hasUnusedVips) this.services.add(change.object.id);
-        const networksMayGo = view.network.all().some(({ pendingDelete }) => pendingDelete);
-        if (kind !== 'create' && networksMayGo) this.networks = true;
+        if (kind !== 'remove' && hasSurplus(view, change.object))
+          this.services.add(change.object.id);
+        if (kind === 'create') return false;
+        if (view.network.all().some(({ pendingDelete }) => pendingDelete)) this.networks = true;
         return kind === 'remove' || change.previous?.endpoint !== undefined;
       }
       case 'network': {
@@ -65,12 +75,6 @@ export class Worklist {
   }
 
   #followTask(task: Task, previous: Task | undefined, isRemoved: boolean, view: ReadTx): boolean {
-    const isNew = !isRemoved && observedState(task) === TaskState.NEW;
-    // Ignore updates that only tell a new task why it waits.
-    if (isNew && previous === undefined) this.tasks = true;
-    if (isNew && previous !== undefined && previous.desiredState !== task.desiredState) {
-      this.tasks = true;
-    }
     if (isRemoved) this.#addAfterDetach(task, view);
     if (task.networks.length === 0) return false;
     const hasEnded = isRemoved || isTerminal(observedState(task));

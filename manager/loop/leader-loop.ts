@@ -2,11 +2,16 @@
  * The loop of the leader's planners. Commits wake it; it then lets the planner fill transactions
  * until no work is left. Transactions that exceed a log entry are made smaller, and failed ones are
  * planned again, with growing delays.
+ *
+ * A planner may also follow proposals. If its loop is idle, its first transaction then joins the
+ * log entry of the proposal that caused it. A loop that waits for a commit collects work meanwhile,
+ * so its transactions grow under load.
  */
 import type { Clock } from '#lib/clock';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { ignoreRejection } from '#lib/signal';
 import { nextTurn } from '#lib/slices';
 import { WallClock } from '#lib/wall-clock';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
@@ -29,7 +34,12 @@ export interface LeaderLoopDeps {
 /** Decides what a loop writes. Changes of services go to `manager/orchestrator/service-loop.ts`. */
 export interface Planner {
   /** Notes what a commit may have changed. Returns whether there is work. */
-  follow(commit: Commit): boolean;
+  follow?(commit: Commit): boolean;
+  /**
+   * Like `follow`, for a transaction that is only proposed; `store.proposals.view` has its result.
+   * If proposals are dropped, `failed` is called and the next round is full.
+   */
+  followProposal?(proposal: Commit): boolean;
   /**
    * Begins a round: notes what is due by now or, if `isFull`, everything. A round is full after the
    * wall clock was set, because the planner's due times are then wrong.
@@ -59,23 +69,79 @@ export class LeaderLoop extends ReconcileLoop {
   #fullAtMs = 0;
   /** Planning time since the loop last yielded. Counts across rounds, so short ones yield too. */
   #busyMs = 0;
+  /** Whether the last round has succeeded, and no write or full check is outstanding. */
+  #isIdle = false;
+  /** Whether a proposal has brought work that no round has collected yet. */
+  #hasProposedWork = false;
+  /** What was written outside of a round. The next round waits for it and takes its failure. */
+  #earlyWrite: Promise<void> | undefined;
 
   constructor(planner: Planner, deps: LeaderLoopDeps) {
     super({
       ...deps,
       round: (signal) => this.#round(signal),
-      subscribe: (wake) =>
-        deps.store.watch((commit) => {
-          if (planner.follow(commit)) wake();
-        }),
+      subscribe: () => this.#subscribe(),
     });
     this.#planner = planner;
     this.#deps = deps;
     this.#wallClock = new WallClock(deps.clock);
   }
 
+  override async stop(): Promise<void> {
+    await super.stop();
+    await this.#earlyWrite?.catch(expectShoalError);
+  }
+
+  #subscribe(): () => void {
+    const { store } = this.#deps;
+    const planner = this.#planner;
+    const unwatchCommits =
+      planner.follow &&
+      store.watch((commit) => {
+        if (planner.follow?.(commit)) this.wake();
+      });
+    const unwatchProposals =
+      planner.followProposal &&
+      store.proposals.watch({
+        onProposed: (proposal) => {
+          if (!planner.followProposal?.(proposal)) return;
+          this.#hasProposedWork = true;
+          this.wake();
+        },
+        onReset: () => this.#reset(),
+        beforeEntry: () => {
+          if (!this.#isIdle || !this.#hasProposedWork) return;
+          this.#earlyWrite = ignoreRejection(this.#writeEarly());
+        },
+      });
+    return () => {
+      unwatchCommits?.();
+      unwatchProposals?.();
+    };
+  }
+
+  #reset(): void {
+    this.#isIdle = false;
+    this.#fullAtMs = 0;
+    this.#planner.failed?.();
+    this.wake();
+  }
+
+  /** Begins a round at once. The proposal has woken the loop, which does the rest. */
+  async #writeEarly(): Promise<void> {
+    this.#isIdle = false;
+    this.#hasProposedWork = false;
+    this.#planner.collect(this.#now(), false);
+    if (this.#planner.hasWork) await this.#write();
+  }
+
   async #round(signal: AbortSignal): Promise<number> {
     const { clock } = this.#deps;
+    this.#isIdle = false;
+    const earlyWrite = this.#earlyWrite;
+    this.#earlyWrite = undefined;
+    if (earlyWrite !== undefined) await earlyWrite;
+    this.#hasProposedWork = false;
     const nowMs = this.#now();
     const isFull = clock.monotonic() >= this.#fullAtMs;
     if (isFull) this.#fullAtMs = clock.monotonic() + fullReconcilePeriodMs;
@@ -93,6 +159,7 @@ export class LeaderLoop extends ReconcileLoop {
       await written;
     }
     const fullAtMs = this.#now() + this.#fullAtMs - clock.monotonic();
+    this.#isIdle = this.#fullAtMs !== 0;
     return Math.min(fullAtMs, this.#planner.dueAtMs ?? Number.POSITIVE_INFINITY);
   }
 

@@ -1,6 +1,6 @@
 /**
  * Writes the steps of a plan into a transaction. Steps that no longer match the stored objects are
- * skipped, and the next plan replaces them. Created tasks are NEW: their commit wakes
+ * skipped, and the next plan replaces them. Created tasks are NEW: their proposal wakes
  * `manager/allocator/allocator.ts`.
  */
 import { recordChange } from '#manager/history/revisions';

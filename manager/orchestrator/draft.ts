@@ -29,6 +29,7 @@ export class Draft {
   #service: Service;
   #wakeAtMs = Number.POSITIVE_INFINITY;
   #waitReason = '';
+  #spansSlots = false;
 
   constructor(info: PlanInput, grouping: Grouping) {
     this.info = info;
@@ -73,7 +74,13 @@ export class Draft {
     this.#waitReason = reason;
   }
 
+  /** Notes a decision that depends on all slots. */
+  spanSlots(): void {
+    this.#spansSlots = true;
+  }
+
   patchService(patch: ServicePatch): void {
+    this.spanSlots();
     Object.assign(this.#patch, patch);
     this.#service = { ...this.#service, ...patch };
   }
@@ -135,7 +142,7 @@ export class Draft {
     const waitsFor = dependenciesOf(this.#service.spec)
       .filter(({ restarts }) => mayWait || restarts)
       .map(({ service }) => service);
-    return { steps, wakeAtMs: this.#wakeAtMs, waitsFor };
+    return { steps, wakeAtMs: this.#wakeAtMs, waitsFor, spansSlots: this.#spansSlots };
   }
 
   #create(key: SlotKey, task: Task): Change {

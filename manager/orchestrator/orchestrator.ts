@@ -19,8 +19,13 @@ function timeKeeper(times: StoredTimes, { store }: OrchestratorDeps): Part {
   let unwatch = (): void => {};
   return {
     start: () => {
-      times.load(store.view);
-      unwatch = store.watch((commit) => times.follow(commit));
+      const { proposals } = store;
+      times.load(proposals.view);
+      unwatch = proposals.watch({
+        onProposed: (proposal) => times.follow(proposal),
+        onReset: () => times.load(proposals.view),
+        beforeEntry: () => {},
+      });
     },
     stop: async () => unwatch(),
   };

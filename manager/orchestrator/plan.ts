@@ -11,14 +11,16 @@ import type { SpecComparer } from './update/spec-comparer.ts';
 /** The input of a plan. Apart from the ids of new tasks, equal inputs give equal plans. */
 export interface PlanInput {
   readonly service: Service;
-  /** All tasks of the service. */
+  /** All tasks of the service, except those of omitted slots. */
   readonly tasks: readonly Task[];
+  /** The number of filled slots that this plan does not see; see `quiet-slots.ts`. */
+  readonly omittedSlots: number;
   readonly nodeOf: NodeLookup;
   /** Other services, which this one may depend on. */
   readonly others: ServiceLookup;
   /** The tasks of all services on a node. */
   readonly tasksOn: (nodeId: string) => readonly Task[];
-  /** All nodes, for global services. */
+  /** All nodes. For a global service, those of omitted slots are left out. */
   readonly nodes: () => readonly Node[];
   readonly cluster: Cluster | undefined;
   readonly nowMs: number;
@@ -74,4 +76,6 @@ export interface Plan {
   readonly wakeAtMs: number;
   /** The names of services whose changes may let this one start, or restart it. */
   readonly waitsFor: readonly string[];
+  /** Whether the plan scales or changes the service. That is valid only if it saw all slots. */
+  readonly spansSlots: boolean;
 }

@@ -1,38 +1,36 @@
 /**
- * Finds the services and nodes that a commit affects. This only saves work: most commits report
+ * Finds the changes of tasks and nodes that need a plan. This only saves work: most changes report
  * progress of tasks, which does not influence orchestrators.
  */
 import { type Change, type Commit, type ReadTx, slotKey } from '#manager/store/types';
-import { type Node, type Task, TaskState } from '#proto/gen/swarm';
+import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { waitsForNode } from '#proto/model/node/conditions';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { isActive } from './task.ts';
 
-/** Returns the ids of services with a relevant change of the service or its tasks. */
-export function* affectedServices(
-  commit: Commit,
-  view: ReadTx,
-  isUpdating: (serviceId: string) => boolean,
-): Generator<string> {
-  for (const change of commit.changes) {
-    if (change.table === 'service') yield change.object.id;
-    if (change.table !== 'task' || change.object.serviceId === '') continue;
-    const { serviceId } = change.object;
-    if (taskMatters(change, view, () => isUpdating(serviceId))) yield serviceId;
-  }
-}
-
 /** Returns the nodes with a change that may affect their tasks. */
 export function* changedNodes(commit: Commit): Generator<Node> {
   for (const change of commit.changes) {
     if (change.table !== 'node') continue;
-    const { kind, object: node, previous } = change;
-    if (kind !== 'update' || previous === undefined || nodeMatters(node, previous)) yield node;
+    if (nodeChangeOf(change) === 'fitness') yield change.object;
   }
 }
 
-function taskMatters(
+/**
+ * `fitness`: the node may have become suitable or unsuitable for tasks. `session`: it only has lost
+ * or regained its session without being down, as all nodes do after a change of the leader.
+ */
+export function nodeChangeOf(change: Change & { table: 'node' }): 'fitness' | 'session' | 'none' {
+  const { kind, object: node, previous } = change;
+  if (kind !== 'update' || previous === undefined || differsInFacts(node, previous))
+    return 'fitness';
+  const states = [node.status?.state, previous.status?.state];
+  if (states[0] === states[1]) return 'none';
+  return states.includes(NodeStatusState.DOWN) ? 'fitness' : 'session';
+}
+
+export function taskMatters(
   change: Change & { table: 'task' },
   view: ReadTx,
   isUpdating: () => boolean,
@@ -71,10 +69,9 @@ function errOf(task: Task): string {
   return task.status?.err ?? '';
 }
 
-/** Ignores changes that affect neither constraints nor reservations nor liveness. */
-function nodeMatters(node: Node, previous: Node): boolean {
+/** Whether constraints or reservations may have another result on the node. */
+function differsInFacts(node: Node, previous: Node): boolean {
   return (
-    node.status?.state !== previous.status?.state ||
     node.status?.addr !== previous.status?.addr ||
     node.role !== previous.role ||
     !deepEqual(node.spec, previous.spec) ||

@@ -36,11 +36,11 @@ async function setUp(replicas: number, limits = {}): Promise<Setup> {
   const { store, proposer } = createHeldStore(clock, { limits });
   const random = seededRandom(1);
   const orchestrator = new ServiceLoop('replicated', { clock, random, store, log: nullLogger });
-  orchestrator.start();
   const created = store.update((tx) => tx.create('service', serviceOf(replicas)));
   await settle();
   proposer.commit();
   await created;
+  orchestrator.start();
   await settle();
   return { clock, store, proposer, orchestrator };
 }
@@ -108,6 +108,7 @@ test('service loop: many tasks to check → other work runs in between', async (
   const counted: Store = {
     view: store.view,
     version: store.version,
+    proposals: store.proposals,
     watch: (listener) => store.watch(listener),
     update: (body) => {
       looks++;

@@ -4,45 +4,25 @@
  */
 
 import type { Clock } from '#lib/clock';
-import { newId } from '#lib/ids';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
-import type { Commit, Store, WriteTx } from '#manager/store/types';
-import type { Timestamp } from '#proto/gen/google';
-import type { Node, Service, Task } from '#proto/gen/swarm';
+import type { Change, Commit, Store, WriteTx } from '#manager/store/types';
+import type { Service } from '#proto/gen/swarm';
+import { waitsForNode } from '#proto/model/node/conditions';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { isRebalancing } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { type ServiceMode, serviceModeOf } from '#proto/model/spec-defaults';
 import { applyStep } from './apply.ts';
 import { Dependents } from './depends-on/dependents.ts';
-import { planGlobal } from './global/plan.ts';
-import { planHeldService } from './held-service.ts';
-import { planGlobalJob } from './jobs/global-job.ts';
-import { planReplicatedJob } from './jobs/replicated-job.ts';
 import { tasksPerRoundMax } from './limits.ts';
-import type { Plan, PlanInput } from './plan.ts';
-import { affectedServices, changedNodes } from './relevance.ts';
-import { planReplicated } from './replicated/plan.ts';
+import type { Plan } from './plan.ts';
+import { nodeChangeOf, taskMatters } from './relevance.ts';
+import { ServicePlanner } from './service-planner.ts';
 import { ServiceQueue } from './service-queue.ts';
 import { StoredTimes } from './stored-times.ts';
 import { specVersionOf } from './task.ts';
-import { RunTimes } from './update/run-times.ts';
-import { SpecComparer } from './update/spec-comparer.ts';
-
-interface ModeRules {
-  readonly plan: (info: PlanInput) => Plan;
-  /** Which services to plan when a node changes. */
-  readonly nodesAffect: 'services-on-it' | 'all-services';
-}
-
-const modeRules: Readonly<Record<ServiceMode, ModeRules>> = {
-  replicated: { plan: planReplicated, nodesAffect: 'services-on-it' },
-  global: { plan: planGlobal, nodesAffect: 'all-services' },
-  'replicated-job': { plan: planReplicatedJob, nodesAffect: 'services-on-it' },
-  'global-job': { plan: planGlobalJob, nodesAffect: 'all-services' },
-};
 
 export interface OrchestratorDeps {
   readonly store: Store;
@@ -79,28 +59,25 @@ export class ServiceLoop implements Planner {
   readonly #queue = new ServiceQueue();
   readonly #dependents = new Dependents();
   readonly #times: StoredTimes;
-  readonly #runTimes: RunTimes;
-  readonly #comparer = new SpecComparer();
+  readonly #planner: ServicePlanner;
+  /** The ids of the services of this mode. */
+  readonly #own = new Set<string>();
   #pending: PendingPlan | undefined;
   /** The services of the last transaction. If it fails, they are planned again. */
   #taken: string[] = [];
   /** Number of tasks that this round may still check. */
   #tasksLeft = tasksPerRoundMax;
-  #leadsSince: Timestamp | undefined;
 
   /** The loops of one leader share `times`, so that each stored time is noted once. */
   constructor(mode: ServiceMode, deps: OrchestratorDeps, times = new StoredTimes(deps.clock)) {
     this.#times = times;
-    this.#runTimes = new RunTimes(times.timeline);
+    this.#planner = new ServicePlanner(mode, deps.random, times);
     this.#mode = mode;
     this.#deps = deps;
     this.#loop = new LeaderLoop(this, { ...deps, log: deps.log.child({ orchestrator: mode }) });
   }
 
   start(): void {
-    const { store } = this.#deps;
-    this.#leadsSince = this.#times.timeline.mark();
-    this.#runTimes.load(store.view);
     this.#loop.start();
   }
 
@@ -108,24 +85,69 @@ export class ServiceLoop implements Planner {
     await this.#loop.stop();
   }
 
-  follow(commit: Commit): boolean {
-    this.#runTimes.follow(commit);
-    const { view } = this.#deps.store;
-    const isUpdating = (serviceId: string): boolean => {
-      const service = view.service.get(serviceId);
-      return service !== undefined && (isUpdateOpen(service) || isRebalancing(service));
-    };
-    for (const id of affectedServices(commit, view, isUpdating)) this.#queue.add(id);
-    for (const serviceId of this.#dependents.affectedBy(commit)) this.#queue.add(serviceId);
-    for (const node of changedNodes(commit)) {
-      if (modeRules[this.#mode].nodesAffect === 'all-services') this.#addAll();
-      else for (const task of view.task.where('node', node.id)) this.#queue.add(task.serviceId);
+  followProposal(proposal: Commit): boolean {
+    for (const change of proposal.changes) {
+      if (change.table === 'service') this.#followService(change);
+      else if (change.table === 'task') this.#followTask(change);
+      else if (change.table === 'node') this.#followNode(change);
     }
+    for (const serviceId of this.#dependents.affectedBy(proposal)) this.#queue.add(serviceId);
     return !this.#queue.isEmpty;
   }
 
+  #followService({ kind, object: service }: Change & { table: 'service' }): void {
+    const isOwn = kind !== 'remove' && serviceModeOf(service.spec) === this.#mode;
+    if (isOwn) this.#own.add(service.id);
+    else if (!this.#own.delete(service.id)) return;
+    this.#replan(service.id);
+  }
+
+  #followTask(change: Change & { table: 'task' }): void {
+    const { serviceId } = change.object;
+    if (!this.#own.has(serviceId)) return;
+    this.#planner.touchTask(change.object);
+    const { view } = this.#deps.store.proposals;
+    if (taskMatters(change, view, () => this.#isUpdating(serviceId))) this.#queue.add(serviceId);
+  }
+
+  #followNode(change: Change & { table: 'node' }): void {
+    if (this.#own.size === 0) return;
+    const kind = nodeChangeOf(change);
+    if (kind === 'none') return;
+    const nodeId = change.object.id;
+    for (const task of this.#deps.store.proposals.view.task.where('node', nodeId)) {
+      if (!this.#own.has(task.serviceId)) continue;
+      // A session only decides whether a report counts: that a task waits, or that it still runs.
+      if (kind === 'session' && !waitsForNode(task) && !this.#isUpdating(task.serviceId)) continue;
+      this.#planner.touchTask(task);
+      this.#queue.add(task.serviceId);
+    }
+    if (kind === 'session' || !this.#planner.isByNode) return;
+    for (const serviceId of this.#own) {
+      this.#planner.touchNode(serviceId, nodeId);
+      this.#queue.add(serviceId);
+    }
+  }
+
+  #isUpdating(serviceId: string): boolean {
+    const service = this.#deps.store.proposals.view.service.get(serviceId);
+    return service !== undefined && (isUpdateOpen(service) || isRebalancing(service));
+  }
+
+  /** Plans the service again with all of its slots. */
+  #replan(serviceId: string): void {
+    this.#planner.forget(serviceId);
+    this.#queue.add(serviceId);
+  }
+
   #addAll(): void {
-    for (const service of this.#deps.store.view.service.all()) this.#queue.add(service.id);
+    this.#planner.forgetAll();
+    this.#own.clear();
+    for (const { id, spec } of this.#deps.store.proposals.view.service.all()) {
+      if (serviceModeOf(spec) !== this.#mode) continue;
+      this.#own.add(id);
+      this.#queue.add(id);
+    }
   }
 
   collect(nowMs: number, isFull: boolean): void {
@@ -149,6 +171,7 @@ export class ServiceLoop implements Planner {
 
   failed(): void {
     this.#pending = undefined;
+    this.#planner.forgetAll();
     for (const serviceId of this.#taken) this.#queue.add(serviceId);
   }
 
@@ -172,9 +195,8 @@ export class ServiceLoop implements Planner {
       const service = tx.service.get(serviceId);
       if (service?.spec === undefined || service.pendingDelete) continue;
       if (serviceModeOf(service.spec) !== this.#mode) continue;
-      const info = this.#info(tx, service);
-      this.#tasksLeft -= info.tasks.length + 1;
-      const plan = service.isHeld ? planHeldService(info) : modeRules[this.#mode].plan(info);
+      const { plan, cost } = this.#planner.plan(tx, service);
+      this.#tasksLeft -= cost + 1;
       this.#queue.setDeadline(serviceId, plan.wakeAtMs);
       this.#dependents.set(serviceId, plan.waitsFor);
       room -= this.#write(
@@ -206,42 +228,12 @@ export class ServiceLoop implements Planner {
       else hasSkipped = true;
     }
     this.#pending = next < steps.length ? { ...pending, next } : undefined;
-    if (hasSkipped) this.#queue.add(pending.serviceId);
+    if (hasSkipped) this.#replan(pending.serviceId);
     return written;
   }
 
   #dropPending({ serviceId }: PendingPlan): void {
     this.#pending = undefined;
-    this.#queue.add(serviceId);
-  }
-
-  #info(tx: WriteTx, service: Service): PlanInput {
-    const { random } = this.#deps;
-    const times = this.#times;
-    const nowMs = times.timeline.now();
-    const nodeOf = (nodeId: string): Node | undefined => {
-      const node = tx.node.get(nodeId);
-      return node && times.node(node);
-    };
-    const named = (name: string): Service | undefined => {
-      const [other] = tx.service.where('name', name.toLowerCase());
-      return other && times.service(other);
-    };
-    const tasksOf = (serviceId: string): readonly Task[] =>
-      tx.task.where('service', serviceId).map((task) => times.task(task));
-    return {
-      service: times.service(service),
-      tasks: tasksOf(service.id),
-      nodeOf,
-      others: { named, tasksOf, nodeOf },
-      tasksOn: (nodeId) => tx.task.where('node', nodeId),
-      nodes: () => tx.node.all(),
-      cluster: tx.cluster.all()[0],
-      nowMs,
-      leadsSinceMs: times.timeline.msOf(this.#leadsSince),
-      newId: () => newId(random),
-      runTimes: this.#runTimes,
-      comparer: this.#comparer,
-    };
+    this.#replan(serviceId);
   }
 }

@@ -8,18 +8,22 @@ import type { Timestamp } from '#proto/gen/google';
 import type { Node, Service, Task } from '#proto/gen/swarm';
 import { correctedCreations } from '#proto/model/clocks/creation-order';
 import { Timeline } from '#proto/model/clocks/timeline';
+import { RunTimes } from './update/run-times.ts';
 
 type WithTime<K extends string> = { readonly [key in K]: Timestamp | undefined };
 
 export class StoredTimes {
   readonly timeline: Timeline;
+  readonly runTimes: RunTimes;
 
   constructor(clock: Clock) {
     this.timeline = new Timeline(clock);
+    this.runTimes = new RunTimes(this.timeline);
   }
 
   /** Notes the times that earlier leaders stored. */
   load(view: ReadTx): void {
+    this.runTimes.load(view);
     const nowMs = this.timeline.now();
     for (const service of view.service.all()) {
       this.service(service);
@@ -33,8 +37,9 @@ export class StoredTimes {
   }
 
   /** Notes new times at once: the clock may be set before a plan reads them. */
-  follow({ changes }: Commit): void {
-    for (const { table, kind, object } of changes) {
+  follow(proposal: Commit): void {
+    this.runTimes.follow(proposal);
+    for (const { table, kind, object } of proposal.changes) {
       if (kind === 'remove') continue;
       if (table === 'task') this.task(object);
       else if (table === 'service') this.service(object);

@@ -1,6 +1,6 @@
 /**
- * The scheduler's copy of the cluster state, updated from commits: the node set, the pending tasks,
- * and whether anything has changed that could let one of them be placed.
+ * The scheduler's copy of the cluster state, updated from transactions: the node set, the pending
+ * tasks, and whether anything has changed that could let one of them be placed.
  */
 
 import type { Change, Commit, ReadTx } from '#manager/store/types';
@@ -42,7 +42,6 @@ export class Mirror {
   /** Set when a task was added or resources may have become free. The scheduler clears it. */
   hasWork = true;
 
-  /** Loads the committed state. */
   constructor(view: ReadTx) {
     for (const node of view.node.all()) this.nodes.setNode(node);
     for (const task of view.task.all()) this.#setTask(task);

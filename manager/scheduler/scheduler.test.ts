@@ -83,7 +83,7 @@ describe('scheduler', () => {
     promoted: { role: NodeRole.MANAGER },
   };
   for (const [how, change] of Object.entries(changes))
-    test(`node ${how} by a change that is not committed yet → its tasks are planned again`, async () => {
+    test(`node ${how} between a plan and its transaction → its tasks are planned again`, async () => {
       const clock = new FakeClock();
       const { store, proposer } = createHeldStore(clock);
       const scheduler = new Scheduler({ store, clock, log: nullLogger });
@@ -95,16 +95,19 @@ describe('scheduler', () => {
       const added = store.update((tx) => tx.create('node', readyNode('n')));
       await commit();
       await added;
-      scheduler.start();
       const placement = Placement.create({ constraints: ['node.role==worker'] });
       const spec = TaskSpec.create({ placement });
       const created = store.update((tx) => tx.create('task', { ...pendingTask('t'), spec }));
-      await settle();
+      scheduler.collect();
       const changed = store.update((tx) => {
         tx.update('node', { ...(tx.node.get('n') ?? Node.create()), ...change });
       });
+      const stale = store.update((tx) => scheduler.fill(tx, 1));
+      const refused = assert.rejects(stale, { code: 'aborted' });
+      scheduler.failed();
+      scheduler.start();
       for (let turn = 0; turn < 4; turn++) await commit();
-      await Promise.all([created, changed]);
+      await Promise.all([created, changed, refused]);
       const task = store.view.task.get('t');
       assert.equal(task?.nodeId, '');
       assert.match(task?.status?.err ?? '', /^no suitable node/);
@@ -191,12 +194,11 @@ describe('scheduler', () => {
   });
 });
 
-test('scheduler: a reservation grows by a change that is not committed yet → its room is not given out', async () => {
+test('scheduler: a reservation grows between a plan and its transaction → its room is not given out', async () => {
   const clock = new FakeClock();
   const { store, proposer } = createHeldStore(clock);
   const scheduler = new Scheduler({ store, clock, log: nullLogger });
   const status = TaskStatus.create({ state: TaskState.RUNNING });
-  scheduler.start();
   const writes = [
     store.update((tx) => {
       tx.create('node', readyNode('n'));
@@ -204,12 +206,16 @@ test('scheduler: a reservation grows by a change that is not committed yet → i
       tx.create('task', { ...pendingTask('b'), spec: reserving(4e9) });
     }),
   ];
-  await settle();
+  scheduler.collect();
   writes.push(
     store.update((tx) => {
       tx.update('task', { ...(tx.task.get('a') ?? Task.create()), spec: reserving(7e9) });
     }),
   );
+  const stale = store.update((tx) => scheduler.fill(tx, 1));
+  writes.push(assert.rejects(stale, { code: 'aborted' }));
+  scheduler.failed();
+  scheduler.start();
   for (let turn = 0; turn < 4; turn++) {
     await settle();
     proposer.commit(1);

@@ -1,6 +1,6 @@
 /**
  * Assigns every pending task to a node, or writes into its status why no node is suitable. Runs on
- * the leader. Commits wake the loop, which decides about all pending tasks together. The decisions
+ * the leader. Proposals wake the loop, which decides about all pending tasks together. The decisions
  * are written in batches, and each transaction checks again that they are still valid.
  * `manager/dispatcher/dispatcher.ts` sends the ASSIGNED tasks to their nodes.
  */
@@ -71,21 +71,22 @@ export class Scheduler implements Planner {
     await Promise.all([this.#loop.stop(), this.#keeper.stop()]);
   }
 
-  follow(commit: Commit): boolean {
+  followProposal(proposal: Commit): boolean {
     const mirror = this.#mirror;
-    mirror?.follow(commit, this.#deps.clock.monotonic());
-    return mirror !== undefined && (mirror.hasWork || mirror.abandoned.size > 0);
+    mirror?.follow(proposal, this.#deps.clock.monotonic());
+    if (mirror === undefined) return false;
+    return (mirror.hasWork && mirror.pending.size > 0) || mirror.abandoned.size > 0;
   }
 
   /** Plans all pending tasks together, unless that would take too long for one round. */
   collect(): void {
-    const { view } = this.#deps.store;
+    const { view } = this.#deps.store.proposals;
     const mirror = this.#mirror ?? new Mirror(view);
     this.#mirror = mirror;
     const endTiming = probes.schedulerRound.start(this.#deps.clock);
     const continues = this.#portions.isAmidPass;
     const decisions =
-      mirror.hasWork || continues
+      (mirror.hasWork && mirror.pending.size > 0) || continues
         ? planSchedule(
             this.#portions.take(mirror.pending),
             mirror.nodes,
@@ -125,6 +126,7 @@ export class Scheduler implements Planner {
   failed(): void {
     this.#portions = new Portions();
     this.#mirror = undefined;
+    this.#steps = [];
   }
 
   /** Throws `aborted` if the node can no longer take the task. */

@@ -49,6 +49,10 @@ interface Entry {
 export interface PipelineDeps {
   readonly proposer: Proposer;
   readonly log: Logger;
+  /** Called before the queue becomes log entries. It may add transactions. */
+  readonly beforeEntry: () => void;
+  /** Called after transactions were dropped. */
+  readonly onDropped: () => void;
 }
 
 export class Pipeline {
@@ -138,8 +142,13 @@ export class Pipeline {
     });
   }
 
+  get #mayPropose(): boolean {
+    return this.#queue.length > 0 && this.#inFlight.length < this.#limits.entriesInFlightMax;
+  }
+
   #flush(): void {
-    while (this.#queue.length > 0 && this.#inFlight.length < this.#limits.entriesInFlightMax) {
+    if (this.#mayPropose) this.#deps.beforeEntry();
+    while (this.#mayPropose) {
       const pending = this.#takeBatch();
       const base = pending[0]?.baseVersion ?? 0;
       const transactions = pending.map(({ bytes }) => bytes);
@@ -196,6 +205,7 @@ export class Pipeline {
     this.#subtract(queued);
     for (const pending of entries) rejectAll(pending, proposed);
     for (const pending of queued) rejectAll(pending, waiting);
+    if (entries.length + queued.length > 0) this.#deps.onDropped();
   }
 
   #subtract(pending: readonly Pending[]): void {

@@ -17,7 +17,16 @@ import { confirmRefusal, refusalWaiter } from './refusal.ts';
 import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';
 import { asChange, difference, emptyState, readers, type State, withChange } from './state.ts';
 import { type Outcome, Transaction } from './transaction.ts';
-import type { Change, Commit, Journal, ReadTx, Store, WriteTx } from './types.ts';
+import type {
+  Change,
+  Commit,
+  Journal,
+  Proposals,
+  ProposalWatcher,
+  ReadTx,
+  Store,
+  WriteTx,
+} from './types.ts';
 import { Watchers } from './watchers.ts';
 
 export type { Proposer } from './pipeline.ts';
@@ -40,10 +49,12 @@ export interface LogEntry {
 }
 
 export class MemoryStore implements Store {
+  readonly proposals: Proposals;
   readonly #options: StoreOptions;
   readonly #deps: StoreDeps;
   readonly #pipeline: Pipeline;
-  readonly #watchers: Watchers;
+  readonly #watchers: Watchers<(commit: Commit) => void>;
+  readonly #proposalWatchers: Watchers<ProposalWatcher>;
   #committed: State = emptyState();
   /** The state after the entry being applied. Transactions started by listeners build on it. */
   #applying: State | undefined;
@@ -60,8 +71,25 @@ export class MemoryStore implements Store {
     this.#options = options;
     this.#deps = deps;
     const limits = { ...defaultLimits, ...options.limits };
-    this.#pipeline = new Pipeline(limits, deps.clock.now(), deps);
+    this.#pipeline = new Pipeline(limits, deps.clock.now(), {
+      ...deps,
+      beforeEntry: () => this.#notifyProposals((watcher) => watcher.beforeEntry()),
+      onDropped: () => this.#notifyProposals((watcher) => watcher.onReset()),
+    });
     this.#watchers = new Watchers(deps.log);
+    this.#proposalWatchers = new Watchers(deps.log);
+    this.proposals = {
+      view: readers(() => this.#newest.tables),
+      watch: (watcher) => this.#proposalWatchers.add(watcher),
+    };
+  }
+
+  get #newest(): State {
+    return this.#pipeline.newest?.outcome.state ?? this.#applying ?? this.#committed;
+  }
+
+  #notifyProposals(call: (watcher: ProposalWatcher) => void): void {
+    this.#proposalWatchers.notify(this.#newest.version, call);
   }
 
   /** The current committed state. The returned view does not change when transactions commit. */
@@ -83,7 +111,7 @@ export class MemoryStore implements Store {
     return new Promise((resolve, reject) => {
       this.#requireLeader();
       this.#pipeline.refuseWhenFull();
-      const base = this.#pipeline.newest?.outcome.state ?? this.#applying ?? this.#committed;
+      const base = this.#newest;
       try {
         const { outcome, result } = this.#runBody(base, body, actor);
         this.#enqueue(base, outcome, { resolve: () => resolve(result), reject });
@@ -206,6 +234,8 @@ export class MemoryStore implements Store {
     if (changes.length > 0 || records.length > 0) {
       const bytes = encodeTransaction(outcome);
       this.#pipeline.add({ ...waiter, baseVersion: base.version, outcome, bytes, dependents: [] });
+      const proposal = { version: outcome.state.version, changes };
+      this.#notifyProposals((watcher) => watcher.onProposed(proposal));
       return;
     }
     // There is nothing to commit, but the state that the body read may not be committed yet.
@@ -232,14 +262,17 @@ export class MemoryStore implements Store {
       this.#deps.log.info('skipped a log entry that builds on another state', fields);
       return;
     }
-    const overtaken = 'another change was committed first: nothing was changed; try again';
-    const error = new ShoalError('unavailable', overtaken);
-    this.#pipeline.drop(error, error);
+    if (this.#pipeline.newest !== undefined) {
+      const overtaken = 'another change was committed first: nothing was changed; try again';
+      const error = new ShoalError('unavailable', overtaken);
+      this.#pipeline.drop(error, error);
+    }
     const outcomes: Outcome[] = [];
     for (const transaction of transactions) {
       outcomes.push(outcomeOf(transaction, outcomes.at(-1)?.state ?? this.#committed));
     }
     this.#applying = outcomes.at(-1)?.state;
+    this.#notifyProposals((watcher) => watcher.onReset());
     for (const outcome of outcomes) this.#commit(outcome);
     this.#applying = undefined;
   }
@@ -257,7 +290,7 @@ export class MemoryStore implements Store {
     this.#view = undefined;
     const commit = { version: state.version, ...rest };
     if (!this.#restoring) this.#deps.journal?.append(commit, this.view);
-    this.#watchers.notify(commit);
+    this.#watchers.notify(commit.version, (listener) => listener(commit));
   }
 }
 

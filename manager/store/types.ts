@@ -126,11 +126,31 @@ export interface Journal {
   restore(version: number, backlog: Backlog): void;
 }
 
+export interface ProposalWatcher {
+  /** Called for each transaction when it has run, in order. It may never be committed. */
+  onProposed(proposal: Commit): void;
+  /** The proposed state has changed in another way: proposals were dropped or overtaken. */
+  onReset(): void;
+  /** Called before waiting transactions become a log entry. Those made in this call join them. */
+  beforeEntry(): void;
+}
+
+/**
+ * The state with all transactions that are not committed yet. Use it only to prepare further
+ * transactions: they commit only if it does. Nothing outside the store may act on it.
+ */
+export interface Proposals {
+  readonly view: ReadTx;
+  /** Calls `watcher` synchronously, after the earlier watchers, until the result is called. */
+  watch(watcher: ProposalWatcher): () => void;
+}
+
 export interface Store {
   /** The committed state. */
   readonly view: ReadTx;
   /** The number of the newest committed transaction. */
   readonly version: number;
+  readonly proposals: Proposals;
   /**
    * Runs `body` at once on the newest proposed state and proposes its changes. Resolves with the
    * result of `body` once the changes are committed. If `body` throws, nothing is proposed; a
@@ -156,6 +176,7 @@ export function actingAs(store: Store, actor: string): Store {
     get version(): number {
       return store.version;
     },
+    proposals: store.proposals,
     update: (body, other = actor) => store.update(body, other),
     watch: (listener) => store.watch(listener),
   };

@@ -1,37 +1,34 @@
 /**
- * Calls every listener after each commit. If a listener throws, the error is logged and the other
- * listeners are still called. The leader's planners listen through `manager/loop/leader-loop.ts`.
+ * Calls the watchers of commits or of proposals. If one throws, the error is logged and the others
+ * are still called. The leader's planners watch through `manager/loop/leader-loop.ts`.
  */
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import type { Commit } from './types.ts';
 
-type Listener = (commit: Commit) => void;
-
-export class Watchers {
+export class Watchers<W> {
   readonly #log: Logger;
-  /** Replaced, never modified, because a listener may add or remove listeners when it is called. */
-  #listeners: readonly { readonly listener: Listener }[] = [];
+  /** Replaced, never modified, because a watcher may add or remove watchers when it is called. */
+  #entries: readonly { readonly watcher: W }[] = [];
 
   constructor(log: Logger) {
     this.#log = log;
   }
 
-  add(listener: Listener): () => void {
-    const entry = { listener };
-    this.#listeners = [...this.#listeners, entry];
+  add(watcher: W): () => void {
+    const entry = { watcher };
+    this.#entries = [...this.#entries, entry];
     return () => {
-      this.#listeners = this.#listeners.filter((other) => other !== entry);
+      this.#entries = this.#entries.filter((other) => other !== entry);
     };
   }
 
-  notify(commit: Commit): void {
-    for (const { listener } of this.#listeners) {
+  /** `version` is for the log. */
+  notify(version: number, call: (watcher: W) => void): void {
+    for (const { watcher } of this.#entries) {
       try {
-        listener(commit);
+        call(watcher);
       } catch (error) {
-        const fields = { error: explain(error), version: commit.version };
-        this.#log.error('a listener of the store failed', fields);
+        this.#log.error('a listener of the store failed', { error: explain(error), version });
       }
     }
   }

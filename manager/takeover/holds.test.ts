@@ -96,7 +96,6 @@ test('holds: a sync is not committed yet → the allocator does not give out its
   t.after(() => allocator.stop());
   for (let round = 0; round < 3; round++) await commit();
   void store.update((tx) => tx.create('service', Service.create({ id: 'own', spec })));
-  await commit(0);
   const endpoint = Endpoint.create({
     spec: spec.endpoint,
     ports: [{ ...port, publishedPort: 30_000 }],

@@ -52,6 +52,15 @@ export class TaskReaper implements Planner {
     this.#deps = deps;
   }
 
+  /** The tasks of a removed service are told to stop in the same log entry. */
+  followProposal({ changes }: Commit): boolean {
+    for (const { table, kind, object } of changes) {
+      if (table !== 'service') continue;
+      if (kind === 'remove' || object.pendingDelete) this.#services.add(object.id);
+    }
+    return this.#services.size > 0;
+  }
+
   follow(commit: Commit): boolean {
     for (const change of commit.changes) this.#noteChange(change);
     return this.hasWork;
@@ -73,10 +82,6 @@ export class TaskReaper implements Planner {
       const isReleased =
         previous?.desiredState === TaskState.READY && task.desiredState !== TaskState.READY;
       this.#noteTask(task, view.service, isReleased || hasFoundVolumes(task, previous));
-    }
-    if (change.table === 'service') {
-      const { object: service, kind } = change;
-      if (kind === 'remove' || service.pendingDelete) this.#services.add(service.id);
     }
     if (change.table === 'node' && change.kind === 'remove') {
       for (const task of view.task.where('node', change.object.id))
@@ -120,7 +125,7 @@ export class TaskReaper implements Planner {
     for (const [key, slot] of this.#slots) {
       if (room <= 0) return;
       this.#slots.delete(key);
-      room -= Math.max(1, this.#reapSlot(tx, slot));
+      room -= Math.max(1, this.#reapSlot(tx, slot, room));
     }
     for (const taskId of this.#withoutService) {
       if (room <= 0) return;
@@ -137,26 +142,19 @@ export class TaskReaper implements Planner {
     const service = tx.service.get(serviceId);
     if (service !== undefined && !service.pendingDelete) return { written: 0, isDone: true };
     const tasks = tx.task.where('service', serviceId);
-    const { remove, retire } = planOrphans(tasks, (id) => tx.node.get(id));
-    const removed = remove.slice(0, room);
-    for (const task of removed) tx.remove('task', task.id);
-    const retired = retire.slice(0, room - removed.length);
-    for (const task of retired) tx.update('task', { ...task, desiredState: TaskState.REMOVE });
-    let written = removed.length + retired.length;
-    const isDone = written === remove.length + retire.length;
-    if (service !== undefined && removed.length === tasks.length) {
-      tx.remove('service', serviceId);
-      written++;
-    }
-    return { written, isDone };
+    const { removed, written, isDone } = reapOrphans(tx, tasks, room);
+    if (service === undefined || removed < tasks.length) return { written, isDone };
+    tx.remove('service', serviceId);
+    return { written: written + 1, isDone };
   }
 
   /** Returns the number of changes, which is at most the length of one slot's history. */
-  #reapSlot(tx: WriteTx, slot: SlotRef): number {
+  #reapSlot(tx: WriteTx, slot: SlotRef, room: number): number {
     const service = tx.service.get(slot.serviceId);
     if (service === undefined || service.pendingDelete) {
-      this.#services.add(slot.serviceId);
-      return 0;
+      const { written, isDone } = reapOrphans(tx, tasksOfSlot(tx, slot), room);
+      if (service !== undefined || !isDone) this.#services.add(slot.serviceId);
+      return written;
     }
     const nodeOf = (id: string): ReturnType<typeof tx.node.get> => tx.node.get(id);
     const tasks = tasksOfSlot(tx, slot);
@@ -171,6 +169,21 @@ export class TaskReaper implements Planner {
     for (const task of removed) tx.remove('task', task.id);
     return removed.length;
   }
+}
+
+/** Removes or retires up to `room` of these tasks of a deleted service. */
+function reapOrphans(
+  tx: WriteTx,
+  tasks: readonly Task[],
+  room: number,
+): { removed: number; written: number; isDone: boolean } {
+  const { remove, retire } = planOrphans(tasks, (id) => tx.node.get(id));
+  const removed = remove.slice(0, room);
+  for (const task of removed) tx.remove('task', task.id);
+  const retired = retire.slice(0, room - removed.length);
+  for (const task of retired) tx.update('task', { ...task, desiredState: TaskState.REMOVE });
+  const written = removed.length + retired.length;
+  return { removed: removed.length, written, isDone: written === remove.length + retire.length };
 }
 
 /** A completed task of a job's current iteration shows that its slot must not run again. */

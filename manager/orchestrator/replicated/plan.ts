@@ -33,7 +33,7 @@ export function planReplicated(info: PlanInput): Plan {
   const before = draft.slots().map(({ key }) => key);
   if (draft.waitReason === '' && stopFailedUpdate(draft, before)) return draft.finish();
   for (const key of before) restartTasks(draft, key, true);
-  const keys = scale(draft, desiredReplicas(draft.service));
+  const keys = scale(draft, desiredReplicas(draft.service) - info.omittedSlots);
   rollOut(
     draft,
     keys.filter(({ slot }) => !moving.includes(slot)),

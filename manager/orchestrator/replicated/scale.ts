@@ -14,6 +14,7 @@ export function scale(
 ): SlotKey[] {
   const slots = draft.slots();
   const filled = slots.filter((slot) => isFilled(draft, slot));
+  if (filled.length !== replicas) draft.spanSlots();
   const kept = filled.length > replicas ? pinnedFirst(filled, isPinned).slice(0, replicas) : filled;
   const keptSlots = new Set(kept);
   for (const slot of slots) {

@@ -20,6 +20,7 @@ import {
 import { placementCheck } from '../placement.ts';
 import { isActive } from '../task.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';
+import { comparePlans } from './compare-plans.ts';
 import { TestCluster } from './test-cluster.ts';
 
 const nodeIds = ['n1', 'n2', 'n3'] as const;
@@ -270,7 +271,8 @@ const rollbackWithHeldTask: Story = {
 
 /** Defines the tests; `runs` says how many histories each of them tries. */
 export function describeConvergence(runs: { seed?: number; numRuns: number }): void {
-  test('replicated: any faults, then a quiet time → the desired number of tasks, all with the current spec', async () => {
+  test('replicated: any faults, then a quiet time → the desired number of tasks, all with the current spec', async (t) => {
+    comparePlans(t);
     await fc.assert(
       fc.asyncProperty(story, fc.nat(6), async (story, replicas) => {
         const cluster = await play(story, replicas);
@@ -280,7 +282,8 @@ export function describeConvergence(runs: { seed?: number; numRuns: number }): v
     );
   });
 
-  test('global: any faults, then a quiet time → one task with the current spec on every node', async () => {
+  test('global: any faults, then a quiet time → one task with the current spec on every node', async (t) => {
+    comparePlans(t);
     await fc.assert(
       fc.asyncProperty(story, async (story) => {
         const cluster = await play(story, undefined);

@@ -42,6 +42,12 @@ export function monitoringOf(
   return { kind: 'over' };
 }
 
+/** Whether the monitor period of this running attempt is over, and its node has confirmed that. */
+export function hasPassedMonitor(draft: Draft, task: Task, monitorMs: number): boolean {
+  if (reachedAtMs(draft, [task]) + monitorMs > draft.info.nowMs) return false;
+  return monitorMs === 0 || reportPatienceMs(draft, task) === -Infinity;
+}
+
 /** How long to wait for the node's report on the monitor period; -Infinity if none is missing. */
 function reportPatienceMs({ info }: Draft, task: Task): number {
   if (info.runTimes.runningSinceMs(task) === undefined) return -Infinity;

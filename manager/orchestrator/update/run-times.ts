@@ -20,7 +20,9 @@ export class RunTimes {
     this.#timeline = timeline;
   }
 
+  /** Forgets what was noted before. */
   load(view: ReadTx): void {
+    this.#starts.clear();
     for (const task of view.task.where('state', String(TaskState.RUNNING))) this.#noteStart(task);
   }
 

@@ -71,9 +71,10 @@ export class Rebalancer implements Planner {
   }
 
   collect(nowMs: number, isFull: boolean): void {
+    if (isFull) for (const service of this.#deps.store.view.service.all()) this.#notice(service);
     if (isFull || nowMs >= this.#checkAllAtMs) {
       this.#checkAllAtMs = Number.POSITIVE_INFINITY;
-      for (const service of this.#deps.store.view.service.all()) this.#notice(service);
+      for (const id of this.#watched.keys()) this.#queue.add(id);
     }
     for (const [id, { dueAtMs }] of this.#watched) {
       if (dueAtMs !== undefined && dueAtMs <= nowMs) this.#queue.add(id);

@@ -158,6 +158,7 @@ suite('identity', () => {
     const follower: Store = {
       view: cluster.store.view,
       version: 0,
+      proposals: cluster.store.proposals,
       watch: () => () => {},
       update: () => Promise.reject(new ShoalError('unavailable', 'does not lead')),
     };

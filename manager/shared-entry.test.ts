@@ -1,0 +1,97 @@
+/** The loops that follow proposals, together, on a store that commits when the test says so. */
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { ShoalError } from '#lib/errors';
+import { nullLogger } from '#lib/log';
+import { seededRandom } from '#lib/random';
+import { FakeClock, settle } from '#lib/testing/fake-clock';
+import {
+  Annotations,
+  EndpointSpec,
+  Node,
+  NodeDescription,
+  NodeStatus,
+  NodeStatusState,
+  PortConfig,
+  ReplicatedService,
+  Service,
+  ServiceSpec,
+  TaskState,
+} from '#proto/gen/swarm';
+import { Allocator } from './allocator/allocator.ts';
+import { Releases } from './allocator/releases.ts';
+import { Orchestrator } from './orchestrator/orchestrator.ts';
+import { Scheduler } from './scheduler/scheduler.ts';
+import { createHeldStore } from './store/testing/test-store.ts';
+
+async function setUp(t: TestContext) {
+  const clock = new FakeClock();
+  const { store, proposer } = createHeldStore(clock);
+  const releases = new Releases(() => clock.now());
+  const deps = { store, clock, releases, random: seededRandom(1), log: nullLogger };
+  const loops = [new Orchestrator(deps), new Allocator({}, deps), new Scheduler(deps)];
+  const commitAll = async (): Promise<void> => {
+    do await clock.advanceAsync(100);
+    while (proposer.commit() > 0);
+  };
+  const status = NodeStatus.create({ state: NodeStatusState.READY });
+  const description = NodeDescription.create({ networkTables: true });
+  void store.update((tx) => tx.create('node', Node.create({ id: 'n', status, description })));
+  for (const loop of loops) loop.start();
+  await commitAll();
+  t.after(async () => {
+    store.leadershipChanged(false);
+    for (const loop of loops) await loop.stop();
+  });
+  const create = (id: string): Promise<Service> => {
+    const spec = ServiceSpec.create({
+      annotations: Annotations.create({ name: id }),
+      replicated: ReplicatedService.create({ replicas: 1 }),
+      endpoint: EndpointSpec.create({ ports: [PortConfig.create({ targetPort: 80 })] }),
+    });
+    return store.update((tx) => tx.create('service', Service.create({ id, spec })));
+  };
+  const states = (): unknown[] => store.view.task.all().map(({ status }) => status?.state);
+  return { store, proposer, commitAll, create, states };
+}
+
+test('leader: a service is created and removed → one log entry each', async (t) => {
+  const { store, proposer, commitAll, create, states } = await setUp(t);
+  void create('web');
+  await settle();
+  assert.deepEqual(states(), [], 'nothing shows before the commit');
+  assert.equal(proposer.commit(), 1);
+  assert.deepEqual(states(), [TaskState.ASSIGNED]);
+  await commitAll();
+  void store.update((tx) => tx.remove('service', 'web'));
+  await settle();
+  assert.equal(proposer.commit(), 1);
+  assert.equal(store.view.task.all()[0]?.desiredState, TaskState.REMOVE);
+});
+
+test('leader: the shared entry is refused → its port and its node are not counted', async (t) => {
+  const { store, proposer, commitAll, create, states } = await setUp(t);
+  const lost = create('lost');
+  await settle();
+  proposer.refuse(new ShoalError('unavailable', 'refused'));
+  await assert.rejects(lost);
+  void create('web');
+  await commitAll();
+  assert.deepEqual(states(), [TaskState.ASSIGNED]);
+  assert.equal(store.view.service.get('web')?.endpoint?.ports[0]?.publishedPort, 30_000);
+});
+
+test('leader: many services arrive during one commit → the loops batch them', async (t) => {
+  const { store, commitAll, create, states } = await setUp(t);
+  const { version } = store;
+  let commits = 0;
+  store.watch(() => commits++);
+  for (let at = 0; at < 30; at++) {
+    void create(`web${at}`);
+    await settle();
+  }
+  assert.equal(store.version, version);
+  await commitAll();
+  assert.deepEqual(states(), Array(30).fill(TaskState.ASSIGNED));
+  assert.ok(commits <= 30 + 8, `${commits} transactions`);
+});
