@@ -30,16 +30,16 @@ export function emptyState(): State {
 /** Returns readers that call `current` on each access, so they always see the present tables. */
 export function readers(current: () => Tables): ReadTx {
   return {
-    node: new TableReader('node', () => current().node),
-    service: new TableReader('service', () => current().service),
-    task: new TableReader('task', () => current().task),
-    network: new TableReader('network', () => current().network),
-    cluster: new TableReader('cluster', () => current().cluster),
-    secret: new TableReader('secret', () => current().secret),
-    config: new TableReader('config', () => current().config),
-    resource: new TableReader('resource', () => current().resource),
-    extension: new TableReader('extension', () => current().extension),
-    volume: new TableReader('volume', () => current().volume),
+    node: new TableReader('node', current),
+    service: new TableReader('service', current),
+    task: new TableReader('task', current),
+    network: new TableReader('network', current),
+    cluster: new TableReader('cluster', current),
+    secret: new TableReader('secret', current),
+    config: new TableReader('config', current),
+    resource: new TableReader('resource', current),
+    extension: new TableReader('extension', current),
+    volume: new TableReader('volume', current),
   };
 }
 

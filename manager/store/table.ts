@@ -121,14 +121,18 @@ export function holderOfName(
   return idsWhere(name, table, 'name', key).find((id) => id !== object.id);
 }
 
-/** Calls `current` on each access, so it always reads the present table. */
+/** Calls `tables` on each access, so it always reads the present table. */
 export class TableReader<T extends TableName> implements TableView<T> {
   readonly #name: T;
-  readonly #current: () => Table;
+  readonly #tables: () => Readonly<Record<TableName, Table>>;
 
-  constructor(name: T, current: () => Table) {
+  constructor(name: T, tables: () => Readonly<Record<TableName, Table>>) {
     this.#name = name;
-    this.#current = current;
+    this.#tables = tables;
+  }
+
+  #current(): Table {
+    return this.#tables()[this.#name];
   }
 
   get size(): number {
