@@ -52,7 +52,7 @@ async function setUp(t: TestContext) {
     return store.update((tx) => tx.create('service', Service.create({ id, spec })));
   };
   const states = (): unknown[] => store.view.task.all().map(({ status }) => status?.state);
-  return { store, proposer, commitAll, create, states };
+  return { clock, store, proposer, commitAll, create, states };
 }
 
 test('leader: a service is created and removed → one log entry each', async (t) => {
@@ -79,6 +79,25 @@ test('leader: the shared entry is refused → its port and its node are not coun
   await commitAll();
   assert.deepEqual(states(), [TaskState.ASSIGNED]);
   assert.equal(store.view.service.get('web')?.endpoint?.ports[0]?.publishedPort, 30_000);
+});
+
+test('leader: the entry after a removal is refused → the tasks are stopped all the same', async (t) => {
+  const { clock, store, proposer, commitAll, create } = await setUp(t);
+  for (const id of ['first', 'second']) void create(id);
+  await commitAll();
+  for (const id of ['first', 'second']) {
+    void store.update((tx) => tx.remove('service', id));
+    await settle();
+  }
+  // The reaper was busy with the first removal, so it writes a third entry.
+  proposer.commit(1);
+  await settle();
+  assert.equal(proposer.held.length, 2);
+  proposer.held.pop()?.reject(new ShoalError('unavailable', 'refused'));
+  await clock.advanceAsync(100);
+  await commitAll();
+  const desired = store.view.task.all().map(({ desiredState }) => desiredState);
+  assert.deepEqual(desired, [TaskState.REMOVE, TaskState.REMOVE]);
 });
 
 test('leader: many services arrive during one commit → the loops batch them', async (t) => {

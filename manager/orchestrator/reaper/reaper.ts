@@ -105,8 +105,9 @@ export class TaskReaper implements Planner {
     this.#slots.set(`${serviceId}/${slot}/${nodeId ?? ''}`, { serviceId, slot, nodeId });
   }
 
+  /** Reads the proposed state, because `followProposal` does not see a removal a second time. */
   #noteAll(): void {
-    const { view } = this.#deps.store;
+    const { view } = this.#deps.store.proposals;
     const services = new Map(view.service.all().map((service) => [service.id, service]));
     for (const task of view.task.all()) this.#noteTask(task, services);
     for (const service of services.values()) {
