@@ -23,7 +23,7 @@ function timeKeeper(times: StoredTimes, { store }: OrchestratorDeps): Part {
       times.load(proposals.view);
       unwatch = proposals.watch({
         onProposed: (proposal) => times.follow(proposal),
-        onReset: () => times.load(proposals.view),
+        onReset: () => times.runTimes.load(proposals.view),
         beforeEntry: () => {},
       });
     },

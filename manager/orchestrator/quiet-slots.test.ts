@@ -36,7 +36,7 @@ const events: Readonly<Record<string, (cluster: TestCluster) => Promise<() => Pr
 
 for (const [name, prepare] of Object.entries(events)) {
   test(`quiet slots: ${name} → plans cost the same at any size`, async (t) => {
-    const costSoFar = comparePlans(t);
+    const costSoFar = comparePlans(t).cost;
     const costs: number[] = [];
     for (const nodes of [10, 30]) {
       const cluster = await clusterOf(nodes);
@@ -52,7 +52,7 @@ for (const [name, prepare] of Object.entries(events)) {
 }
 
 test('orchestrators: all nodes register with a new leader → no service is planned', async (t) => {
-  const cost = comparePlans(t);
+  const { cost } = comparePlans(t);
   const cluster = await clusterOf(5);
   await cluster.createService('job', { spec: { globalJob: {} } });
   await cluster.run(400);

@@ -122,7 +122,9 @@ export class ServiceLoop implements Planner {
       this.#planner.touchTask(task);
       this.#queue.add(task.serviceId);
     }
-    if (kind === 'session' || !this.#planner.isByNode) return;
+    if (kind === 'session') return;
+    for (const serviceId of this.#planner.watchingNodes) this.#queue.add(serviceId);
+    if (!this.#planner.isByNode) return;
     for (const serviceId of this.#own) {
       this.#planner.touchNode(serviceId, nodeId);
       this.#queue.add(serviceId);
@@ -193,8 +195,11 @@ export class ServiceLoop implements Planner {
       this.#taken.push(serviceId);
       this.#dependents.set(serviceId, []);
       const service = tx.service.get(serviceId);
-      if (service?.spec === undefined || service.pendingDelete) continue;
-      if (serviceModeOf(service.spec) !== this.#mode) continue;
+      const isOwn = service?.spec !== undefined && serviceModeOf(service.spec) === this.#mode;
+      if (!isOwn || service.pendingDelete) {
+        this.#planner.forget(serviceId);
+        continue;
+      }
       const { plan, cost } = this.#planner.plan(tx, service);
       this.#tasksLeft -= cost + 1;
       this.#queue.setDeadline(serviceId, plan.wakeAtMs);

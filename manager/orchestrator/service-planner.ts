@@ -44,6 +44,7 @@ export class ServicePlanner {
   readonly #leadsSince: Timestamp;
   /** By service id. */
   readonly #quiet = new Map<string, QuietSlots>();
+  readonly #watchingNodes = new Set<string>();
 
   constructor(mode: ServiceMode, random: Random, times: StoredTimes) {
     this.#rules = modeRules[mode];
@@ -55,6 +56,11 @@ export class ServicePlanner {
   /** Whether each node is a slot of each service. */
   get isByNode(): boolean {
     return this.#rules.grouping === 'by-node';
+  }
+
+  /** The services whose last plan has looked at nodes that have none of their tasks. */
+  get watchingNodes(): ReadonlySet<string> {
+    return this.#watchingNodes;
   }
 
   /** The task or its node has changed. */
@@ -70,13 +76,16 @@ export class ServicePlanner {
   /** The next plan of the service looks at all slots. Call this if a plan is not carried out. */
   forget(serviceId: string): void {
     this.#quiet.delete(serviceId);
+    this.#watchingNodes.delete(serviceId);
   }
 
+  /** The next plan of each service looks at all slots. */
   forgetAll(): void {
     this.#quiet.clear();
   }
 
   plan(view: ReadTx, service: Service): Planned {
+    this.#watchingNodes.delete(service.id);
     const quiet = this.#quiet.get(service.id);
     const isValid = quiet?.isValidFor(service, view.cluster.all()[0]) === true;
     return (isValid && this.#planSome(view, service, quiet)) || this.#planAll(view, service);
@@ -91,11 +100,10 @@ export class ServicePlanner {
   #planSome(view: ReadTx, service: Service, quiet: QuietSlots): Planned | undefined {
     const { keys, omitted } = quiet.select();
     const tasks = keys.flatMap((key) => this.#tasksOfSlot(view, service.id, key));
-    const nodes = (): readonly Node[] =>
-      this.isByNode
-        ? keys.toSorted(compareSlotKeys).flatMap(({ nodeId }) => view.node.get(nodeId) ?? [])
-        : view.node.all();
-    const info = { ...this.#info(view, service, tasks), omittedSlots: omitted, nodes };
+    const whole = this.#info(view, service, tasks);
+    const ofSlots = (): readonly Node[] =>
+      keys.toSorted(compareSlotKeys).flatMap(({ nodeId }) => view.node.get(nodeId) ?? []);
+    const info = { ...whole, omittedSlots: omitted, nodes: this.isByNode ? ofSlots : whole.nodes };
     const plan = this.#rules.plan(info);
     if (plan.spansSlots || !quiet.update(info)) return undefined;
     return { plan, cost: tasks.length };
@@ -133,14 +141,18 @@ export class ServicePlanner {
     };
     const tasksOf = (serviceId: string): readonly Task[] =>
       view.task.where('service', serviceId).map((task) => times.task(task));
+    const watch = <T>(result: T): T => {
+      this.#watchingNodes.add(service.id);
+      return result;
+    };
     return {
       service: times.service(service),
       tasks: tasks.map((task) => times.task(task)),
       omittedSlots: 0,
       nodeOf,
-      others: { named, tasksOf, nodeOf },
+      others: { named, tasksOf, nodeOf: (nodeId) => watch(nodeOf(nodeId)) },
       tasksOn: (nodeId) => view.task.where('node', nodeId),
-      nodes: () => view.node.all(),
+      nodes: () => watch(view.node.all()),
       cluster: view.cluster.all()[0],
       nowMs,
       leadsSinceMs: times.timeline.msOf(this.#leadsSince),

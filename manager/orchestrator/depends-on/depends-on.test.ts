@@ -6,6 +6,7 @@ import {
   Annotations,
   GlobalJob,
   NodeStatusState,
+  Placement,
   ReplicatedJob,
   ResourceRequirements,
   Resources,
@@ -214,6 +215,22 @@ test('depends on: completed global jobs and ordinary services that exit → coun
     await cluster.setNode('n2', { state: NodeStatusState.DOWN });
     cluster.behave = ({ serviceId }) => (serviceId === 'web' ? 'healthy' : 'completes');
     await cluster.run(10_000);
+    assert.equal(cluster.running('web').length, 1);
+  });
+});
+
+test('depends on: the last node on which a global job runs goes down → the wait ends at once', async () => {
+  await withCluster(async (cluster) => {
+    await cluster.createService('each', { spec: { globalJob: GlobalJob.create() } });
+    const placement = Placement.create({ constraints: ['node.hostname==n1'] });
+    const spec = dependsOn('web', 'each:completed');
+    await cluster.createService('web', { replicas: 1, spec, task: { placement } });
+    cluster.behave = ({ serviceId, nodeId }) =>
+      serviceId === 'web' || nodeId === 'n2' ? 'healthy' : 'completes';
+    await cluster.run(500);
+    assert.equal(cluster.running('web').length, 0);
+    await cluster.setNode('n2', { state: NodeStatusState.DOWN });
+    await cluster.run(200);
     assert.equal(cluster.running('web').length, 1);
   });
 });

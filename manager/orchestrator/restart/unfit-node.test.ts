@@ -2,8 +2,6 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
 import {
-  NodeCondition,
-  NodeDescription,
   RestartPolicy,
   RestartPolicyRestartCondition,
   TaskState,
@@ -20,15 +18,6 @@ async function clusterOf(t: TestContext, ...nodes: string[]): Promise<TestCluste
   return cluster;
 }
 
-async function setFull(cluster: TestCluster, id: string, isFull: boolean): Promise<void> {
-  const full = NodeCondition.create({ summary: 'disk full: /data', refusesTasks: true });
-  await cluster.store.update((tx) => {
-    const node = must(tx.node.get(id), 'the node exists');
-    const description = { ...node.description, conditions: isFull ? [full] : [] };
-    tx.update('node', { ...node, description: NodeDescription.create(description) });
-  });
-}
-
 test('full node: the report of a start is still on its way → the task stays', async (t) => {
   const cluster = await clusterOf(t, 'n1');
   await cluster.createService('web', { replicas: 1 });
@@ -36,7 +25,7 @@ test('full node: the report of a start is still on its way → the task stays', 
   const tasks = cluster.tasks('web');
   cluster.silent.add('n1');
   await cluster.addNodes('n2');
-  await setFull(cluster, 'n1', true);
+  await cluster.setFull('n1', true);
   await cluster.run(1_000);
   assert.deepEqual(cluster.tasks('web'), tasks);
 });
@@ -52,7 +41,7 @@ test('full node: it reports that a task waits → replaced, even if it must neve
   await cluster.runUntil(() => arrived() !== undefined);
   const [old, stranded] = [cluster.running('web')[0], arrived()];
   await cluster.addNodes('n2');
-  await setFull(cluster, 'n1', true);
+  await cluster.setFull('n1', true);
   await cluster.clock.advanceAsync(0);
   await cluster.store.update((tx) => {
     const task = must(arrived(), 'the task is still preparing');
@@ -81,7 +70,7 @@ for (const [mode, change] of [
     await cluster.createService('web', { ...change, image: 'web:1' });
     await cluster.runUntil(() => cluster.running('web').length === 1);
     const [old] = cluster.running('web');
-    await setFull(cluster, 'n1', true);
+    await cluster.setFull('n1', true);
     await cluster.updateService('web', { image: 'web:2' });
     await cluster.run(600_000, 20_000);
     assert.deepEqual(cluster.tasks('web'), [old]);
@@ -90,8 +79,21 @@ for (const [mode, change] of [
       status()?.message ?? '',
       /waiting for node n1, which takes no new tasks \(disk full: \/data\)/,
     );
-    await setFull(cluster, 'n1', false);
+    await cluster.setFull('n1', false);
     await cluster.runUntil(() => status()?.state === UpdateStatusUpdateState.COMPLETED);
     assert.equal(cluster.running('web')[0]?.spec?.container?.image, 'web:2');
   });
 }
+
+test('full node: another node joins while an update waits → the update goes on at once', async (t) => {
+  const cluster = await clusterOf(t, 'n1');
+  await cluster.createService('web', { replicas: 2, image: 'web:1' });
+  await cluster.runUntil(() => cluster.running('web').length === 2);
+  await cluster.setFull('n1', true);
+  await cluster.updateService('web', { image: 'web:2' });
+  await cluster.run(200);
+  assert.equal(cluster.tasks('web').length, 2);
+  await cluster.addNodes('n2');
+  await cluster.clock.advanceAsync(0);
+  assert.ok(cluster.tasks('web').length > 2);
+});

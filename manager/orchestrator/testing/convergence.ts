@@ -20,7 +20,7 @@ import {
 import { placementCheck } from '../placement.ts';
 import { isActive } from '../task.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';
-import { comparePlans } from './compare-plans.ts';
+import { comparePlans, type PlanChecks } from './compare-plans.ts';
 import { TestCluster } from './test-cluster.ts';
 
 const nodeIds = ['n1', 'n2', 'n3'] as const;
@@ -37,7 +37,8 @@ type Event =
   | { readonly kind: 'spec'; readonly name: string }
   | { readonly kind: 'rollback' }
   | { readonly kind: 'new-leader' };
-type NodeChange = 'down' | 'up' | 'drain' | 'pause' | 'active' | 'unknown';
+const nodeChanges = ['down', 'up', 'drain', 'pause', 'active', 'unknown', 'full', 'free'] as const;
+type NodeChange = (typeof nodeChanges)[number];
 
 function restartPolicy(delayS: number): RestartPolicy {
   return RestartPolicy.create({
@@ -86,7 +87,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant('node' as const),
       id: fc.constantFrom(...nodeIds),
-      to: fc.constantFrom<NodeChange>('down', 'up', 'drain', 'pause', 'active', 'unknown'),
+      to: fc.constantFrom(...nodeChanges),
     }),
   },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('scale' as const), replicas: fc.nat(7) }) },
@@ -142,6 +143,10 @@ async function setNode(cluster: TestCluster, id: string, to: NodeChange): Promis
     case 'active':
       await cluster.setNode(id, { availability: NodeSpecAvailability.ACTIVE });
       return;
+    case 'full':
+    case 'free':
+      await cluster.setFull(id, to === 'full');
+      return;
     default:
       unreachable(to);
   }
@@ -196,6 +201,7 @@ async function calmDown(cluster: TestCluster): Promise<void> {
   for (const id of nodeIds) {
     await setNode(cluster, id, 'up');
     await setNode(cluster, id, 'active');
+    await setNode(cluster, id, 'free');
   }
   await cluster.run(3_000);
   await cluster.run(180_000, 500);
@@ -234,7 +240,11 @@ const story: fc.Arbitrary<Story> = fc.record({
   seed: fc.nat(),
 });
 
-async function play(story: Story, replicas: number | undefined): Promise<TestCluster> {
+async function play(
+  story: Story,
+  replicas: number | undefined,
+  plans: PlanChecks,
+): Promise<TestCluster> {
   const cluster = new TestCluster(story.seed);
   cluster.stopMs = story.stopMs;
   await cluster.addNodes(...nodeIds);
@@ -244,7 +254,13 @@ async function play(story: Story, replicas: number | undefined): Promise<TestClu
     spec: { update: story.update },
     task: { restart: restartPolicy(story.delayS) },
   });
-  for (const event of story.events) await happen(cluster, event, replicas !== undefined);
+  for (const event of story.events) {
+    await happen(cluster, event, replicas !== undefined);
+    // In every other story, the next event does not wait for the loops.
+    if (story.seed % 2 === 0) continue;
+    await cluster.clock.advanceAsync(1);
+    plans.assertNoneMissed(cluster.store.view, 'web');
+  }
   await calmDown(cluster);
   await cluster.stop();
   return cluster;
@@ -272,10 +288,10 @@ const rollbackWithHeldTask: Story = {
 /** Defines the tests; `runs` says how many histories each of them tries. */
 export function describeConvergence(runs: { seed?: number; numRuns: number }): void {
   test('replicated: any faults, then a quiet time → the desired number of tasks, all with the current spec', async (t) => {
-    comparePlans(t);
+    const plans = comparePlans(t);
     await fc.assert(
       fc.asyncProperty(story, fc.nat(6), async (story, replicas) => {
-        const cluster = await play(story, replicas);
+        const cluster = await play(story, replicas, plans);
         assertConverged(cluster, cluster.service('web').spec?.replicated?.replicas ?? 0);
       }),
       { ...runs, examples: [[rollbackWithHeldTask, 1]] },
@@ -283,10 +299,10 @@ export function describeConvergence(runs: { seed?: number; numRuns: number }): v
   });
 
   test('global: any faults, then a quiet time → one task with the current spec on every node', async (t) => {
-    comparePlans(t);
+    const plans = comparePlans(t);
     await fc.assert(
       fc.asyncProperty(story, async (story) => {
-        const cluster = await play(story, undefined);
+        const cluster = await play(story, undefined, plans);
         const fits = placementCheck(cluster.service('web').spec?.task?.placement);
         const allowed = cluster.store.view.node.all().filter(fits);
         assertConverged(cluster, allowed.length);

@@ -15,6 +15,7 @@ import {
   ContainerSpec,
   GlobalService,
   Node,
+  NodeCondition,
   NodeDescription,
   NodeSpec,
   NodeSpecAvailability,
@@ -137,6 +138,16 @@ export class TestCluster {
         status: { ...status, state: change.state ?? status.state },
         spec: { ...spec, availability: change.availability ?? spec.availability },
       });
+    });
+  }
+
+  /** A node with a full disk takes no new tasks. */
+  async setFull(id: string, isFull: boolean): Promise<void> {
+    const full = NodeCondition.create({ summary: 'disk full: /data', refusesTasks: true });
+    await this.store.update((tx) => {
+      const node = must(tx.node.get(id), 'the node exists');
+      const description = { ...node.description, conditions: isFull ? [full] : [] };
+      tx.update('node', { ...node, description: NodeDescription.create(description) });
     });
   }
 
