@@ -32,7 +32,7 @@ import type { TagDigests } from './follow/lookups.ts';
 import { createHistorySweeper } from './history/sweeper.ts';
 import { LeaderLoop } from './loop/leader-loop.ts';
 import { RoleManager } from './membership/role-manager.ts';
-import { NetworkTables } from './network-tables/network-tables.ts';
+import { NetworkTables, type NetworkTablesDeps } from './network-tables/network-tables.ts';
 import { revisionOfTask } from './network-tables/task-revision.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import { settleLostTasks } from './orchestrator/restart/returned-node.ts';
@@ -56,7 +56,9 @@ const managerWeight = 10;
 /** How often the Raft members are compared with the list that agents have. */
 const membersPollMs = 1_000;
 
-export interface LeaderDeps extends Pick<DispatcherDeps, 'readTcpTable' | 'isMachineUp'> {
+export interface LeaderDeps
+  extends Pick<DispatcherDeps, 'readTcpTable' | 'isMachineUp'>,
+    Pick<NetworkTablesDeps, 'ownGatewayTable'> {
   /** `HOST:PORT` of this manager. */
   readonly advertiseAddr?: string;
   readonly store: Store;
