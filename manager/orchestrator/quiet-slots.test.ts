@@ -65,3 +65,17 @@ test('orchestrators: all nodes register with a new leader → no service is plan
   assert.equal(cost(), before);
   await cluster.stop();
 });
+
+test('orchestrators: a new service without replicas → it is planned when it is scaled up', async (t) => {
+  const { cost } = comparePlans(t);
+  const cluster = new TestCluster();
+  await cluster.addNodes('n1');
+  await cluster.run(50);
+  await cluster.createService('web', { replicas: 0 });
+  await cluster.run(50);
+  assert.equal(cost(), 0);
+  await cluster.updateService('web', { replicas: 1 });
+  await cluster.run(400);
+  assert.equal(cluster.running('web').length, 1);
+  await cluster.stop();
+});

@@ -99,7 +99,12 @@ export class ServiceLoop implements Planner {
     const isOwn = kind !== 'remove' && serviceModeOf(service.spec) === this.#mode;
     if (isOwn) this.#own.add(service.id);
     else if (!this.#own.delete(service.id)) return;
-    this.#replan(service.id);
+    if (kind !== 'create' || !this.#hasNoSlots(service)) this.#replan(service.id);
+  }
+
+  #hasNoSlots(service: Service): boolean {
+    if (this.#mode !== 'replicated' || desiredReplicas(service) > 0) return false;
+    return this.#deps.store.proposals.view.task.where('service', service.id).length === 0;
   }
 
   #followTask(change: Change & { table: 'task' }): void {

@@ -47,8 +47,10 @@ export function comparePlans(t: TestContext): PlanChecks {
   return {
     cost: () => cost,
     assertNoneMissed: (view, serviceId) => {
-      const planner = must(planners.get(serviceId), 'the service was planned');
-      assert.deepEqual(describeSteps(fromScratch(planner, view, serviceId)), []);
+      const planner = planners.get(serviceId);
+      if (planner === undefined)
+        assert.equal(view.service.get(serviceId)?.spec?.replicated?.replicas, 0);
+      else assert.deepEqual(describeSteps(fromScratch(planner, view, serviceId)), []);
     },
   };
 }
