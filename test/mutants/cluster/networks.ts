@@ -48,7 +48,7 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
   {
     name: 'networks: the backends of a node that does not answer stay in the balancers',
     needs: ['networks', 'power cut'],
-    path: 'machine/network/overlay/desired.ts',
+    path: 'machine/network/rows/backends.ts',
     search: 'isServing(each) && !silentNodes.has(each.nodeId)',
     replace: 'isServing(each)',
   },
