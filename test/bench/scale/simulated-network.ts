@@ -3,7 +3,6 @@
  * All workers of a process share the rows, in `table-versions.ts`.
  */
 
-import { randomBytes } from 'node:crypto';
 import { ReportSender } from '#agent/tables/report-sender';
 import type { TablesClient } from '#agent/tables/tables';
 import { assert, must } from '#lib/assert';
@@ -36,7 +35,7 @@ function startLoop(work: () => Promise<void>): ReconcileLoop {
 
 export class SimulatedNetwork {
   readonly #open: () => TablesClient;
-  readonly #wireguardKey = randomBytes(32).toString('base64');
+  readonly #wireguardKey = Buffer.from(systemRandom.bytes(32)).toString('base64');
   readonly #applied = new Map<string, number>();
   /** These two are by task id. */
   readonly #addresses = new Map<string, string>();
