@@ -18,6 +18,7 @@ export const declarations = {
   flock: 'int flock(int, int)',
   getsockopt: 'int getsockopt(int, int, int, void *, void *)',
   ioctl: 'int ioctl(int, unsigned long, void *)',
+  malloc_trim: 'int malloc_trim(size_t)',
   mkfifo: 'int mkfifo(const char *, unsigned int)',
   mount: 'int mount(const char *, const char *, const char *, unsigned long, const char *)',
   recv: 'long recv(int, void *, size_t, int)',
@@ -42,6 +43,7 @@ export type Call =
   | readonly ['flock' | 'setns', fd: number, flags: number]
   | readonly ['getsockopt', fd: number, level: number, name: number, Int32Array, Int32Array]
   | readonly ['ioctl', fd: number, request: number, data: Uint8Array]
+  | readonly ['malloc_trim', keptBytes: number]
   | readonly ['mkfifo' | 'umount2', path: string, flags: number]
   | readonly ['mount', source: string, target: string, type: string, flags: number, data: string]
   | readonly ['recv' | 'send', fd: number, data: Uint8Array, length: number, flags: number]

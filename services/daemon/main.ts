@@ -15,6 +15,7 @@ import { readVersion } from '#lib/version';
 import { recordDaemon, resolverFiles } from '#machine/network/resolver/process/files';
 import { Daemon, type DaemonDeps } from './daemon.ts';
 import { claimDataRoot } from './process/data-format.ts';
+import { returnFreeMemory } from './process/free-memory.ts';
 import { claimPidfile, releasePidfile } from './process/pidfile.ts';
 import { prepareRestart } from './process/restart.ts';
 import { askSystemd, ServiceManager, takeSockets } from './process/service-manager.ts';
@@ -102,6 +103,7 @@ async function run(commandLine: Values, { flags, path, values, notes }: Settings
   process.on('SIGINT', () => stop('SIGINT', exit));
   // dockerd reloads its file on this signal, and scripts that send it must not end the daemon.
   process.on('SIGHUP', () => log.warn('settings are not reloaded: restart shoald to apply them'));
+  returnFreeMemory(systemClock, log);
   await daemon.start();
   log.info('shoald is up', { hosts: flags.hosts, dataRoot: flags.dataRoot, pid: process.pid });
 }

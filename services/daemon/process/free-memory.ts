@@ -1,0 +1,25 @@
+/** Connects the trimming of memory to this process. */
+import type { Clock } from '#lib/clock';
+import { explain } from '#lib/errors';
+import { tryCall } from '#lib/linux/native';
+import type { Logger } from '#lib/log';
+import { trimWhenQuiet } from '#lib/memory/trim';
+
+const microsPerMs = 1_000;
+
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / microsPerMs;
+}
+
+/** Runs until the process exits. */
+export function returnFreeMemory(clock: Clock, log: Logger): void {
+  const trim = (): void => {
+    try {
+      tryCall('malloc_trim', 0);
+    } catch (error) {
+      log.debug('free memory was not returned to the kernel', { reason: explain(error) });
+    }
+  };
+  trimWhenQuiet({ clock, cpuMs, trim });
+}
