@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { endianness } from 'node:os';
 import { describe, test } from 'node:test';
-import { readPeerStates } from './tcp-table.ts';
+import { hasAcknowledgedAll, readPeerStates } from './tcp-table.ts';
 
 const head = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid\n';
 const row = (remote: string, state: string, unacknowledged: number, resent: number) =>
@@ -30,6 +30,14 @@ describe('tcp table', { skip: endianness() !== 'LE' }, () => {
     assert.equal(answers('10.77.0.21'), undefined);
     assert.equal(answers('10.77.0.22'), undefined);
     assert.equal(answers(''), undefined);
+  });
+
+  test('bytes in flight to that machine, or no connection → not all is acknowledged', async () => {
+    const table = row(w1, '01', 0, 0) + row('16004D0A', '01', 0, 0) + row('16004D0A', '01', 32, 0);
+    const readTable = async (name: string) => (name === 'tcp' ? head + table : undefined);
+    assert.equal(await hasAcknowledgedAll(readTable, '10.77.0.21'), true);
+    assert.equal(await hasAcknowledgedAll(readTable, '10.77.0.22'), false);
+    assert.equal(await hasAcknowledgedAll(readTable, '10.77.0.23'), false);
   });
 
   test('IPv6 socket → IPv4 and IPv6 peers are distinguished', async () => {

@@ -68,3 +68,16 @@ export async function readPeerStates(read: ReadTcpTable): Promise<PeerStates> {
   const peers = await readAllPeers(read);
   return (address) => peers.get(canonicalAddress(address) ?? '');
 }
+
+/**
+ * True if there are connections to `address` and none has unacknowledged bytes. One round trip after
+ * a write, this shows that the machine is up, long before the kernel would retransmit.
+ */
+export async function hasAcknowledgedAll(read: ReadTcpTable, address: string): Promise<boolean> {
+  const tables = await Promise.all([read('tcp'), read('tcp6')]);
+  const wanted = canonicalAddress(address);
+  const own = [...tables.join('\n').matchAll(established)].filter(
+    ([, remote = '']) => canonical(parseTableAddress(remote)) === wanted,
+  );
+  return own.length > 0 && own.every(([, , waiting = '']) => Number.parseInt(waiting, 16) === 0);
+}

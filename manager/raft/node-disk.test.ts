@@ -189,7 +189,7 @@ describe('raft node: failing disks', () => {
     const { disk } = cluster.get('n1');
     const rotten = '/raft/wal/0000000002.wal';
     disk.flipBit(rotten, 200, 1);
-    await cluster.run(4_300_000);
+    await cluster.run(4_400_000);
     assert.ok(!disk.paths().includes(rotten));
     cluster.crash('n1');
     const { machine } = await cluster.restart('n1');

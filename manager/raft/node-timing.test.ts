@@ -13,7 +13,7 @@ interface Formed {
 async function formed(size: number, seed: number): Promise<Formed> {
   const cluster = new TestCluster({ seed });
   await cluster.form(size);
-  await cluster.run(300 + cluster.random.integer(200));
+  await cluster.run(300 + cluster.random.integer(300));
   const { name, node } = must(cluster.leader(), 'there is a leader');
   return { cluster, leader: name, term: node.status().term };
 }
@@ -42,7 +42,7 @@ describe('raft node: timing', () => {
     });
   }
 
-  it('leader paused for 700 ms, cut off for 300 ms, or all paused → no election', async () => {
+  it('leader paused for 800 ms, cut off for 300 ms, or all paused → no election', async () => {
     for (const [size, seed] of groups) {
       const { cluster, leader, term } = await formed(size, seed);
       const assertStable = async (fault: string): Promise<void> => {
@@ -50,7 +50,7 @@ describe('raft node: timing', () => {
         for (const { node } of cluster.up()) assert.equal(node.status().term, term, fault);
         assert.equal(cluster.leader()?.name, leader, fault);
       };
-      await cluster.pause([leader], 700);
+      await cluster.pause([leader], 800);
       await assertStable('leader paused');
       await cluster.pause([...cluster.nodes.keys()], 5_000);
       await assertStable('all paused');
@@ -62,10 +62,47 @@ describe('raft node: timing', () => {
     }
   });
 
-  it('idle → a follower runs once per heartbeat, a single member once a second', async () => {
+  it('writes in a row → one follower gets each at once, the other gets them together', async () => {
+    const { cluster, leader } = await formed(3, 1);
+    const { node } = cluster.get(leader);
+    const behind = (): number[] =>
+      cluster.up().map((each) => node.status().lastIndex - each.node.status().lastIndex);
+    // The slower follower of the first write is spare.
+    const slow = must(
+      cluster.up().find(({ name }) => name !== leader),
+      'there is a follower',
+    );
+    slow.paused = [];
+    await node.propose(Buffer.from('first'));
+    for (const turn of slow.paused.splice(0)) turn();
+    slow.paused = undefined;
+    for (let at = 0; at < 10; at++) await node.propose(Buffer.from('next'));
+    await cluster.quiet();
+    assert.deepEqual(behind().sort(), [0, 0, 10]);
+    // The spare one steps in if the other is lost.
+    const fast = cluster.up().find(({ name }) => name !== leader && name !== slow.name);
+    cluster.isolate(must(fast, 'there are two followers').name);
+    await cluster.finish(node.propose(Buffer.from('last')), 10);
+    await cluster.stopAll();
+  });
+
+  it('member joins → every member reports the change', async () => {
+    const { cluster } = await formed(2, 1);
+    const seen = cluster.up().map(({ node }) => {
+      const sizes = new Set<number>();
+      node.onMembers(() => sizes.add(node.status().members.length));
+      return sizes;
+    });
+    await cluster.join('n3');
+    await cluster.converge();
+    assert.deepEqual(seen, [new Set([3]), new Set([3])]);
+    await cluster.stopAll();
+  });
+
+  it('idle → a follower runs once per heartbeat, a single member once per timeout', async () => {
     for (const [size, turnsMax] of [
-      [3, 21],
-      [1, 5],
+      [3, 15],
+      [1, 4],
     ] as const) {
       const { cluster } = await formed(size, 1);
       const last = cluster.get(`n${size}`);

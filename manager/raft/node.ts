@@ -68,6 +68,7 @@ export class RaftNode implements Raft {
   /** Ticks left in which a leader whose disk failed may transfer its leadership. */
   #handoverTicks = 0;
   readonly #listeners = new Set<(leadership: Leadership) => void>();
+  readonly #memberListeners = new Set<() => void>();
   readonly #transfers = new Set<Transfer>();
   readonly #stopped = new AbortController();
 
@@ -100,6 +101,9 @@ export class RaftNode implements Raft {
         onLate: (lateMs) => this.#onLate(lateMs),
         onRoleChange: () => this.#onRoleChange(),
         onLeadership: (leadership) => this.#notify(leadership),
+        onMembers: () => {
+          for (const listener of this.#memberListeners) listener();
+        },
       });
       const scrub = (): Promise<void> => recovered.wal.scrub();
       this.#running = { driver, changes: this.#memberChanges(driver), scrub };
@@ -163,6 +167,11 @@ export class RaftNode implements Raft {
     const { isLeader, term } = this.status();
     listener({ isLeader, term });
     return () => this.#listeners.delete(listener);
+  }
+
+  onMembers(listener: () => void): () => void {
+    this.#memberListeners.add(listener);
+    return () => this.#memberListeners.delete(listener);
   }
 
   async addMember(member: {

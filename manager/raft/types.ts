@@ -5,6 +5,7 @@
  */
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
+import type { ReadTcpTable } from '#lib/ip/tcp-table';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Client } from '#lib/rpc/types';
@@ -140,6 +141,11 @@ export interface Raft {
    */
   onLeadership(listener: (leadership: Leadership) => void): () => void;
   /**
+   * Calls `listener` after each change of the members or their addresses. Returns a function that
+   * unsubscribes.
+   */
+  onMembers(listener: () => void): () => void;
+  /**
    * Leader only. Adds a learner, which becomes a voter once it has caught up. Calling this again
    * for the same node returns the same member until that member has acknowledged an entry. After
    * that, the node gets a new raft id that replaces the old one: a member that lost its disk must
@@ -201,10 +207,10 @@ export interface RaftOptions {
   readonly tickMs?: number;
   /**
    * Election timeout in ticks; the actual timeout is random, between one and two times this.
-   * Default 10.
+   * Default 12.
    */
   readonly electionTicks?: number;
-  /** Default 2. */
+  /** Default 3. */
   readonly heartbeatTicks?: number;
   /** Applied entries after which a snapshot is made. Default 10,000. */
   readonly snapshotEntries?: number;
@@ -229,6 +235,8 @@ export interface RaftDeps {
    * is cut off is replaced only after an election timeout.
    */
   readonly isMachineUp?: (address: string) => Promise<boolean>;
+  /** Shows that a kernel is up even if it takes no new connection. */
+  readonly readTcpTable?: ReadTcpTable | undefined;
   readonly stateMachine: StateMachine;
   readonly cipher?: Cipher;
   /** The node has stopped for good, because its disk or its state machine failed. Called once. */

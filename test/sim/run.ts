@@ -16,7 +16,7 @@ const formingMsMax = 60_000;
 /** Faults go on for at least this share of the longest time. */
 const faultsShareMin = 0.3;
 const faultsMsMaxDefault = 25_000;
-/** Ten times the longest election timeout: 20 ticks of 100 ms. */
+/** About ten election timeouts. */
 const leaderMsMax = 20_000;
 /** Joining again and catching up take several steps, and each may have to wait for a retry. */
 const convergenceMsMax = 60_000;

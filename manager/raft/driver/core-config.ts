@@ -16,9 +16,9 @@ const inflightAppendsMax = 256;
 const inflightBytesMax = 8 * 1024 * 1024;
 
 export const tickMsDefault = 100;
-export const electionTicksDefault = 10;
-/** Heartbeats are most of the work of an idle manager. TCP loses none, so five per timeout suffice. */
-export const heartbeatTicksDefault = 2;
+export const electionTicksDefault = 12;
+/** Heartbeats are most of the work of an idle manager. TCP loses none, so four per timeout suffice. */
+export const heartbeatTicksDefault = 3;
 
 export interface CoreSettings {
   readonly raftId: number;

@@ -60,6 +60,7 @@ export interface DriverOwner {
   /** The known leader or this node's role changed. */
   readonly onRoleChange: () => void;
   readonly onLeadership: (leadership: Leadership) => void;
+  readonly onMembers: () => void;
 }
 
 export class Driver {
@@ -108,8 +109,9 @@ export class Driver {
     this.core = new RawNode(coreConfig(settings, random, log), storage);
     const wake = (): void => this.wake();
     const addressOf = (raftId: number): string | undefined => this.addressOf(raftId);
-    this.#earlyElection = new EarlyElection(this.core, deps, { addressOf, wake });
+    const ping = (raftId: number): void => this.transport.ping(raftId);
     const { tickMs = tickMsDefault } = options;
+    this.#earlyElection = new EarlyElection(this.core, tickMs, deps, { addressOf, ping, wake });
     this.#ticker = new Ticker(tickMs, deps, { wake, onLate: owner.onLate });
     this.proposals = new Proposals(owner.notLeaderError);
     this.reads = new Reads(identity.raftId, random);
@@ -248,7 +250,7 @@ export class Driver {
     for (const raftId of batch.unreachable) this.core.reportUnreachable(raftId);
     for (const raftId of batch.lost) this.#earlyElection.lost(raftId);
     for (let tick = 0; tick < due; tick++) this.#tick();
-    this.#earlyElection.feed();
+    this.#earlyElection.feed(batch.messages);
     this.#campaignIfAlone();
     if (this.#isDegraded) return;
     if (this.proposals.hasQueued && !this.#isBatchUnderWay()) {
@@ -277,7 +279,6 @@ export class Driver {
 
   #tick(): void {
     this.core.tick();
-    this.#earlyElection.tick();
     this.transport.tick();
     this.reads.tick();
     this.#owner.onTick();
@@ -412,6 +413,7 @@ export class Driver {
   #setMembership(membership: Membership): void {
     this.#membership = membership;
     this.transport.setMembership(membership);
+    this.#owner.onMembers();
   }
 
   /**

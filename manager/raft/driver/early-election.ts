@@ -5,104 +5,120 @@
  * because in the pre-vote the members that still hear from the leader refuse.
  */
 import type { Timer } from '#lib/clock';
+import { hasAcknowledgedAll } from '#lib/ip/tcp-table';
 import { ignoreRejection } from '#lib/signal';
-import type { Raft } from '../core/raft.ts';
 import type { RawNode } from '../core/raw-node.ts';
-import { noNode } from '../core/types.ts';
+import { type Message, noNode } from '../core/types.ts';
 import type { RaftDeps } from '../types.ts';
 
 /** Time for the leader's kernel to answer: more than a round trip between continents. */
-const probeTicks = 3;
-/**
- * Followers campaign in the order of their ids, this far apart, to avoid split votes. They notice a
- * silence up to one tick apart.
- */
+const probeMs = 300;
+/** Followers campaign in the order of their ids, this far apart, to avoid split votes. */
 const rankMs = 150;
 /** The others ignore a pre-vote until they have noticed the loss, too, so it is repeated. */
 const retryMs = 25;
 const triesMax = 20;
 
-/** Ticks of silence after which a follower probes the leader's machine. */
-export function suspicionTicks({ config }: Raft): number {
-  return Math.min(2 * config.heartbeatTick, config.electionTick);
-}
-
 export interface EarlyElectionOwner {
   readonly addressOf: (raftId: number) => string | undefined;
+  /** Sends some bytes on the open stream to that member. */
+  readonly ping: (raftId: number) => void;
   /** Schedules a turn of the driver. */
   readonly wake: () => void;
 }
 
-type Deps = Pick<RaftDeps, 'clock' | 'isMachineUp'>;
+type Deps = Pick<RaftDeps, 'clock' | 'isMachineUp' | 'readTcpTable'>;
 
 export class EarlyElection {
   readonly #core: RawNode;
   readonly #deps: Deps;
   readonly #owner: EarlyElectionOwner;
-  /** The probe of the present silence. */
-  #probe: { ticks: number; isAnswered: boolean } | undefined;
-  /** The term whose leader was lost. */
-  #term = 0;
-  #triesLeft = 0;
-  #isDue = false;
+  /** The leader is probed when its heartbeat is one tick late. */
+  readonly #silenceMs: number;
+  /** The timer of the latest step. Each step replaces the one before. */
   #timer: Timer | undefined;
+  #due: (() => void) | undefined;
 
-  constructor(core: RawNode, deps: Deps, owner: EarlyElectionOwner) {
+  constructor(core: RawNode, tickMs: number, deps: Deps, owner: EarlyElectionOwner) {
     this.#core = core;
     this.#deps = deps;
     this.#owner = owner;
+    this.#silenceMs = (core.raft.config.heartbeatTick + 1) * tickMs;
   }
 
   /** The member `raftId` cannot be reached. */
   lost(raftId: number): void {
-    const { raft } = this.#core;
-    if (raft.role !== 'follower' || raft.leader !== raftId) return;
+    if (!this.#follows(raftId)) return;
     this.#core.forgetLeader();
-    this.#term = raft.term;
-    this.#triesLeft = triesMax;
-    const rank = raft.tracker.voterIds().filter((id) => id !== raftId && id < raft.id).length;
-    this.#schedule(rank * rankMs);
+    const { tracker, id, term } = this.#core.raft;
+    const rank = tracker.voterIds().filter((each) => each !== raftId && each < id).length;
+    this.#after(rank * rankMs, () => this.#campaign(term, triesMax));
   }
 
-  /** Called after each tick of the core. */
-  tick(): void {
-    const { raft } = this.#core;
-    const isFollowing = raft.role === 'follower' && raft.leader !== noNode;
-    if (!isFollowing || raft.electionElapsed < suspicionTicks(raft)) this.#probe = undefined;
-    else if (this.#probe === undefined) this.#startProbe(raft.leader);
-    else if (++this.#probe.ticks >= probeTicks && !this.#probe.isAnswered) this.lost(raft.leader);
-  }
-
-  /** Campaigns if that is due. Called in each turn, after the messages. */
-  feed(): void {
-    if (!this.#isDue) return;
-    this.#isDue = false;
-    const { raft } = this.#core;
-    if (raft.leader !== noNode || raft.term !== this.#term || !raft.isPromotable()) return;
-    this.#core.campaign();
-    if (--this.#triesLeft > 0) this.#schedule(retryMs);
+  /**
+   * Called in each turn, after the core has taken `messages`. Steps run only here, so that a stalled
+   * process first reads what has arrived meanwhile.
+   */
+  feed(messages: readonly Message[]): void {
+    const { leader } = this.#core.raft;
+    if (this.#follows(leader) && messages.some(({ from }) => from === leader)) {
+      this.#after(this.#silenceMs, () => this.#probe(leader));
+    }
+    const due = this.#due;
+    this.#due = undefined;
+    due?.();
   }
 
   stop(): void {
     this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#due = undefined;
   }
 
-  #startProbe(leader: number): void {
+  #follows(raftId: number): boolean {
+    const { role, leader } = this.#core.raft;
+    return role === 'follower' && leader === raftId;
+  }
+
+  #probe(leader: number): void {
     const address = this.#owner.addressOf(leader);
     const { isMachineUp } = this.#deps;
-    if (address === undefined || isMachineUp === undefined) return;
-    const probe = { ticks: 0, isAnswered: false };
-    this.#probe = probe;
+    if (!this.#follows(leader) || address === undefined || isMachineUp === undefined) return;
+    let isAnswered = false;
     const answer = isMachineUp(address).then((isUp) => {
-      probe.isAnswered = isUp;
+      isAnswered = isUp;
     });
     ignoreRejection(answer);
+    this.#owner.ping(leader);
+    this.#after(probeMs, () => {
+      if (!isAnswered) ignoreRejection(this.#checkPing(leader, address));
+    });
   }
 
-  #schedule(delayMs: number): void {
-    this.#timer?.cancel();
+  /**
+   * The kernel of a busy leader ignores a new connection while too many wait to be accepted, as when
+   * all nodes return at once. It still acknowledges the ping.
+   */
+  async #checkPing(leader: number, address: string): Promise<void> {
+    const { readTcpTable = async () => undefined } = this.#deps;
+    const step = this.#timer;
+    const host = address.replace(/^\[?(.*?)\]?:\d+$/, '$1');
+    const isUp = await hasAcknowledgedAll(readTcpTable, host).catch(() => false);
+    if (!isUp && this.#timer === step) this.#after(0, () => this.lost(leader));
+  }
+
+  /** `term` is that of the lost leader. */
+  #campaign(term: number, triesLeft: number): void {
+    const { raft } = this.#core;
+    if (raft.leader !== noNode || raft.term !== term || !raft.isPromotable()) return;
+    this.#core.campaign();
+    if (triesLeft > 1) this.#after(retryMs, () => this.#campaign(term, triesLeft - 1));
+  }
+
+  #after(delayMs: number, step: () => void): void {
+    this.stop();
     this.#timer = this.#deps.clock.schedule(delayMs, () => {
-      this.#isDue = true;
+      this.#due = step;
       this.#owner.wake();
     });
   }

@@ -11,7 +11,7 @@ import type { ReadState } from '../core/types.ts';
 /** Most callers waiting at once. Each takes a few hundred bytes of memory. */
 const waitingReadsMax = 65_536;
 /**
- * Ticks after which an unanswered round is considered lost: half of the shortest election timeout.
+ * Ticks after which an unanswered round is considered lost: under half an election timeout.
  */
 const retryTicks = 5;
 /**

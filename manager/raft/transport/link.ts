@@ -132,6 +132,11 @@ export class Link {
     this.#accepted?.wake();
   }
 
+  ping(): void {
+    this.#dialled?.ping();
+    this.#accepted?.ping();
+  }
+
   tick(): void {
     this.#hasReported = false;
     this.#dialled?.tick();

@@ -7,8 +7,8 @@ import type { Message } from '../core/types.ts';
 import type { PeerQueue } from './peer-queue.ts';
 
 /** An idle stream sends an empty batch at this interval, a multiple of that of heartbeats. */
-const keepaliveTicks = 8;
-/** Ticks of silence after which the stream is closed: 2 s, less than most elections take. */
+const keepaliveTicks = 9;
+/** Ticks of silence after which the stream is closed: 2 s. */
 const silentTicksMax = 20;
 
 export class PeerStream {
@@ -76,7 +76,11 @@ export class PeerStream {
       this.close();
       return;
     }
-    if (++this.#idleTicks < keepaliveTicks) return;
+    if (++this.#idleTicks >= keepaliveTicks) this.ping();
+  }
+
+  /** Sends an empty batch. */
+  ping(): void {
     this.#keepaliveIsDue = true;
     this.wake();
   }

@@ -135,6 +135,11 @@ export class Transport {
     this.#track(this.#sendSnapshot(message, reader));
   }
 
+  /** Sends an empty batch to that member. */
+  ping(raftId: number): void {
+    this.#links.get(raftId)?.ping();
+  }
+
   isReachable(raftId: number): boolean {
     return raftId === this.#self.raftId || this.#links.get(raftId)?.isReachable === true;
   }

@@ -129,6 +129,8 @@ export class Member {
         random: world.fork(),
         log,
         connect: (to) => world.network.client(RaftPeerService, { process, peer }, to),
+        // The worst case: every silence of the leader starts an early election.
+        isMachineUp: async () => false,
         stateMachine: this.#watched(replica, life),
         onFatal: (error) => this.#failed(error),
         onRemoved: () => this.#removed(),
