@@ -20,6 +20,7 @@ import { keptSpecBytesMax, revisionsMax, scaleRevisionsMax } from './limits.ts';
 import { listRevisions } from './revisions.ts';
 import { planRollback } from './rollback.ts';
 import { isSameSpec } from './specs.ts';
+import { putRevision } from './storage.ts';
 import { createHistorySweeper } from './sweeper.ts';
 
 function spec(tag: number, replicas = 1, bytes = 0): ServiceSpec {
@@ -34,7 +35,8 @@ class World {
 
   static async create(): Promise<World> {
     const world = new World();
-    await world.fixture.control.createService({ spec: spec(0), volumeRights: undefined }, context);
+    const asBob = { ...context, actor: 'user:bob' };
+    await world.fixture.control.createService({ spec: spec(0), volumeRights: undefined }, asBob);
     return world;
   }
 
@@ -61,7 +63,8 @@ class World {
   async updateAsOlderLeader(next: ServiceSpec): Promise<void> {
     const { service } = this;
     const previous = { previousSpec: service.spec, previousSpecVersion: service.specVersion };
-    const changed = { ...service, ...previous, spec: next, specVersion: service.meta?.version };
+    const specVersion = service.meta?.version;
+    const changed = { ...service, ...previous, spec: next, specVersion, creator: '' };
     await this.store.update((tx) => tx.update('service', changed));
   }
 }
@@ -113,9 +116,20 @@ test('history: more scalings than revisions are kept → the first spec stays', 
   );
 });
 
+test('history: a new service → its first revision is stored with the first change, and stays the same', async () => {
+  const world = await World.create();
+  const [first] = world.revisions;
+  assert.deepEqual(
+    [first?.number, first?.actor, first?.createdAt, world.store.view.resource.size],
+    [1, 'user:bob', must(world.service.meta, 'it is stored').createdAt, 0],
+  );
+  world.fixture.clock.advance(5_000);
+  for (const tag of [1, 2]) await world.update(spec(tag));
+  assert.deepEqual(world.revisions[0], first);
+});
+
 test('history: a service of an older version → begins with its two specs, without an actor', async () => {
   const world = await World.create();
-  await world.store.update((tx) => tx.remove('resource', tx.resource.all()[0]?.id ?? ''));
   await world.updateAsOlderLeader(spec(1));
   await world.update(spec(2));
   assert.deepEqual(
@@ -144,17 +158,15 @@ test('history: labels in another order, a ratio that storing rounds → the same
 });
 
 test('history: services removed by this and by an older leader → only their history goes', async () => {
-  const { fixture, store, service } = await World.create();
-  const other = await fixture.control.createService(
-    { spec: serviceSpec('db'), volumeRights: undefined },
-    context,
-  );
-  await store.update((tx) => tx.remove('service', other.service?.id ?? ''));
+  const world = await World.create();
+  const { fixture, store, service } = world;
+  await world.update(spec(1));
+  await store.update((tx) => putRevision(tx, 'gone', must(world.revisions[0], 'there is one')));
   const sweeper = createHistorySweeper({ ...fixture, log: nullLogger });
   sweeper.start();
   await fixture.clock.advanceAsync(100);
   await sweeper.stop();
-  assert.equal(store.view.resource.size, 1);
+  assert.equal(store.view.resource.size, 2);
   await fixture.control.removeService({ serviceId: service.id }, context);
   assert.equal(store.view.resource.size, 0);
 });

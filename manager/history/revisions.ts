@@ -1,7 +1,8 @@
 /**
  * The history of a service. The transaction that changes a spec also records the revision, so
- * the two cannot disagree after a crash. Leaders of older versions record nothing; what the service
- * still tells about their changes is filled in.
+ * the two cannot disagree after a crash. The first revision is the service itself, and is stored only
+ * when a change replaces it. Leaders of version 0.1.0 record nothing; what the service still tells
+ * about their changes is filled in.
  */
 
 import { must } from '#lib/assert';
@@ -36,11 +37,6 @@ export function listRevisions(view: ReadTx, service: Service): readonly ServiceR
   return revisions.map((each) =>
     each.number === release?.revision ? withRelease(each, release) : each,
   );
-}
-
-/** `service` is the stored object. */
-export function recordCreation(tx: WriteTx, service: Service): void {
-  putRevision(tx, service.id, { ...revisionOf(tx, service), number: 1, cause: Cause.CREATE });
 }
 
 export interface SpecChange {
@@ -131,14 +127,15 @@ function restoredBy(view: ReadTx, { before, after, cause, restored }: SpecChange
 /** The previous and the current spec, as far as they came after the last stored revision. */
 function unrecorded(view: ReadTx, service: Service, stored?: ServiceRevision): ServiceRevision[] {
   const revisions: ServiceRevision[] = [];
+  const { creator: actor, meta } = service;
+  const creation = { cause: Cause.CREATE, createdAt: meta?.createdAt, actor };
   const add = (spec: ServiceSpec | undefined, version: Version | undefined): void => {
     const last = revisions.at(-1) ?? stored;
     const index = version?.index ?? 0;
     if (last !== undefined && (index <= last.specVersion || isSameSpec(last.spec, spec))) return;
-    const origin = index === 0 ? { cause: Cause.CREATE, createdAt: service.meta?.createdAt } : {};
     revisions.push({
       ...describe(view, spec, version),
-      ...origin,
+      ...(index === 0 ? creation : {}),
       number: (last?.number ?? 0) + 1,
     });
   };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import { recordChange, recordCreation } from '#manager/history/revisions';
+import { recordChange } from '#manager/history/revisions';
 import { EndpointState, type TableEndpoint, TableRoute, type TableService } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -60,7 +60,6 @@ test('tables: routes without a published port → rows in the gateway table unti
   await withCluster(async (bench) => {
     const agent = await openAgent(bench, 'n3');
     await bench.report('n1', { gatewayAddresses: { t1: '10.240.2.5' } });
-    await bench.store.update((tx) => recordCreation(tx, serviceOf(bench, 'web')));
     const labels = {
       'shoal.route': 'a.test/api:81',
       'shoal.route.protocol': 'h2c',

@@ -3478,6 +3478,8 @@ export interface Service {
   readonly release: ReleaseStatus | undefined;
   /** Shoal only. Set while the service follows the tag of its image. */
   readonly follow: FollowStatus | undefined;
+  /** Shoal only. The actor that created the service, for the first revision of its history. */
+  readonly creator: string;
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;

@@ -9515,7 +9515,7 @@ export function readNode(r, end) {
 export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: [], dockerTaskIds: [], release: undefined, follow: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: [], dockerTaskIds: [], release: undefined, follow: undefined, creator: '', ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -9540,6 +9540,7 @@ export function writeService(m, w) {
   for (const v of m.dockerTaskIds) w.uint32(8178).string(v);
   if (m.release !== undefined) writeReleaseStatus(m.release, w.uint32(8242).fork()).ldelim();
   if (m.follow !== undefined) writeFollowStatus(m.follow, w.uint32(8322).fork()).ldelim();
+  if (m.creator !== '') w.uint32(8402).string(m.creator);
   return w;
 }
 export function readService(r, end) {
@@ -9620,6 +9621,10 @@ export function readService(r, end) {
       }
       case 1040: {
         m.follow = readFollowStatus(r, readEnd(r));
+        break;
+      }
+      case 1050: {
+        m.creator = r.string();
         break;
       }
       default:

@@ -6,7 +6,6 @@
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import { randomName } from '#lib/text/random-name';
-import { recordCreation } from '#manager/history/revisions';
 import { removeRevisions } from '#manager/history/storage';
 import {
   Annotations,
@@ -115,12 +114,8 @@ function createService(
     // The first spec has version 0, so each update has a higher one.
     const specVersion = { index: 0 };
     const jobStatus = newJobStatus(spec, clock.now());
-    const service = tx.create(
-      'service',
-      Service.create({ id, ...withAutoscaling(attached), specVersion, jobStatus }),
-    );
-    recordCreation(tx, service);
-    return service;
+    const init = { id, specVersion, jobStatus, creator: tx.actor, ...withAutoscaling(attached) };
+    return tx.create('service', Service.create(init));
   });
 }
 
