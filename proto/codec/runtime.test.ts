@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CallFrame } from '#proto/gen/shoal';
+import { ContainerSpec } from '#proto/gen/swarm';
 
 test('bytes fields: most of a message share its memory, a small one is copied', () => {
   const chunk = Buffer.alloc(100_000, 7);
@@ -11,4 +12,15 @@ test('bytes fields: most of a message share its memory, a small one is copied', 
   const frame = CallFrame.create({ method, message: chunk.subarray(0, 10) });
   const small = CallFrame.decode(CallFrame.encode(frame));
   assert.equal(small.message?.buffer.byteLength, 10);
+});
+
+test('lists and maps: empty ones are shared, and reading a full one leaves them empty', () => {
+  const labels = JSON.parse('{"a":"1","__proto__":"2"}');
+  const full = ContainerSpec.create({ args: ['x', 'y'], labels });
+  const read = ContainerSpec.decode(ContainerSpec.encode(full));
+  assert.deepEqual(read, full);
+  const empty = ContainerSpec.create();
+  assert.deepEqual([empty.args, empty.labels], [[], {}]);
+  assert.equal(read.env, empty.args);
+  assert.equal(read.sysctls, empty.labels);
 });

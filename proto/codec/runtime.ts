@@ -70,8 +70,24 @@ export function readEnd(reader: Reader): number {
   return end;
 }
 
-/** Sets an entry of a map field, even one with the key `__proto__`. */
-export function setEntry<V>(map: Record<string, V>, key: string, value: V): void {
+/**
+ * All messages share these defaults. Most lists and maps of a spec are empty, and each of its own
+ * would have to be allocated, frozen by the store, and kept for as long as the object exists.
+ */
+export const emptyList: readonly never[] = Object.freeze([]);
+export const emptyMap: Readonly<Record<string, never>> = Object.freeze({});
+export const emptyBytes = new Uint8Array(0);
+
+/** Adds an element to a list of the message that is being read, and returns the list. */
+export function withElement<V>(list: V[], value: V): V[] {
+  if (Object.is(list, emptyList)) return [value];
+  list.push(value);
+  return list;
+}
+
+/** Like `withElement`, for a map. The key may be `__proto__`. */
+export function withEntry<V>(given: Record<string, V>, key: string, value: V): Record<string, V> {
+  const map: Record<string, V> = given === emptyMap ? {} : given;
   if (key === '__proto__') {
     Object.defineProperty(map, key, {
       value,
@@ -82,9 +98,8 @@ export function setEntry<V>(map: Record<string, V>, key: string, value: V): void
   } else {
     map[key] = value;
   }
+  return map;
 }
-
-export const emptyBytes = new Uint8Array(0);
 
 /** Combines the functions of one message into the type that the RPC library and the store use. */
 export function messageType<T>(

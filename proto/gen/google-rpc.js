@@ -1,15 +1,15 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd } from '#proto/codec/runtime';
+import { emptyList, messageType, readEnd, withElement } from '#proto/codec/runtime';
 import { Any, createAny, readAny, writeAny } from './google.js';
 
 export function createStatus(init) {
-  return { code: 0, message: '', details: [], ...init };
+  return { code: 0, message: '', details: emptyList, ...init };
 }
 export function writeStatus(m, w) {
   if (m.code !== 0) w.uint32(8).int32(m.code);
   if (m.message !== '') w.uint32(18).string(m.message);
-  for (const v of m.details) writeAny(v, w.uint32(26).fork()).ldelim();
+  if (m.details !== emptyList) for (const v of m.details) writeAny(v, w.uint32(26).fork()).ldelim();
   return w;
 }
 export function readStatus(r, end) {
@@ -26,7 +26,7 @@ export function readStatus(r, end) {
         break;
       }
       case 3: {
-        m.details.push(readAny(r, readEnd(r)));
+        m.details = withElement(m.details, readAny(r, readEnd(r)));
         break;
       }
       default:

@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { emptyBytes, messageType, readBytes, readInt64, writeInt64 } from '#proto/codec/runtime';
+import { emptyBytes, emptyList, messageType, readBytes, readInt64, withElement, writeInt64 } from '#proto/codec/runtime';
 
 export function createEmpty(init) {
   return { ...init };
@@ -80,10 +80,10 @@ export function readAny(r, end) {
 export const Any = messageType('google.protobuf.Any', createAny, writeAny, readAny);
 
 export function createFieldMask(init) {
-  return { paths: [], ...init };
+  return { paths: emptyList, ...init };
 }
 export function writeFieldMask(m, w) {
-  for (const v of m.paths) w.uint32(10).string(v);
+  if (m.paths !== emptyList) for (const v of m.paths) w.uint32(10).string(v);
   return w;
 }
 export function readFieldMask(r, end) {
@@ -92,7 +92,7 @@ export function readFieldMask(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.paths.push(r.string());
+        m.paths = withElement(m.paths, r.string());
         break;
       }
       default:

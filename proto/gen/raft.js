@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { emptyBytes, messageType, readBytes, readEnd, readUint64, writeUint64 } from '#proto/codec/runtime';
+import { emptyBytes, emptyList, messageType, readBytes, readEnd, readUint64, withElement, writeUint64 } from '#proto/codec/runtime';
 
 export const EntryType = globalThis.Object.freeze({
   EntryNormal: 0,
@@ -151,7 +151,7 @@ export function readSnapshot(r, end) {
 export const Snapshot = messageType('raftpb.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
 
 export function createMessage(init) {
-  return { type: 0, to: 0, from: 0, term: 0, logTerm: 0, index: 0, entries: [], commit: 0, snapshot: undefined, reject: false, rejectHint: 0, context: emptyBytes, vote: 0, responses: [], ...init };
+  return { type: 0, to: 0, from: 0, term: 0, logTerm: 0, index: 0, entries: emptyList, commit: 0, snapshot: undefined, reject: false, rejectHint: 0, context: emptyBytes, vote: 0, responses: emptyList, ...init };
 }
 export function writeMessage(m, w) {
   w.uint32(8).int32(m.type);
@@ -160,14 +160,14 @@ export function writeMessage(m, w) {
   writeUint64(w.uint32(32), m.term);
   writeUint64(w.uint32(40), m.logTerm);
   writeUint64(w.uint32(48), m.index);
-  for (const v of m.entries) writeEntry(v, w.uint32(58).fork()).ldelim();
+  if (m.entries !== emptyList) for (const v of m.entries) writeEntry(v, w.uint32(58).fork()).ldelim();
   writeUint64(w.uint32(64), m.commit);
   if (m.snapshot !== undefined) writeSnapshot(m.snapshot, w.uint32(74).fork()).ldelim();
   w.uint32(80).bool(m.reject);
   writeUint64(w.uint32(88), m.rejectHint);
   if (m.context.length > 0) w.uint32(98).bytes(m.context);
   writeUint64(w.uint32(104), m.vote);
-  for (const v of m.responses) writeMessage(v, w.uint32(114).fork()).ldelim();
+  if (m.responses !== emptyList) for (const v of m.responses) writeMessage(v, w.uint32(114).fork()).ldelim();
   return w;
 }
 export function readMessage(r, end) {
@@ -200,7 +200,7 @@ export function readMessage(r, end) {
         break;
       }
       case 7: {
-        m.entries.push(readEntry(r, readEnd(r)));
+        m.entries = withElement(m.entries, readEntry(r, readEnd(r)));
         break;
       }
       case 8: {
@@ -228,7 +228,7 @@ export function readMessage(r, end) {
         break;
       }
       case 14: {
-        m.responses.push(readMessage(r, readEnd(r)));
+        m.responses = withElement(m.responses, readMessage(r, readEnd(r)));
         break;
       }
       default:
@@ -274,13 +274,13 @@ export function readHardState(r, end) {
 export const HardState = messageType('raftpb.HardState', createHardState, writeHardState, readHardState);
 
 export function createConfState(init) {
-  return { voters: [], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false, ...init };
+  return { voters: emptyList, learners: emptyList, votersOutgoing: emptyList, learnersNext: emptyList, autoLeave: false, ...init };
 }
 export function writeConfState(m, w) {
-  for (const v of m.voters) writeUint64(w.uint32(8), v);
-  for (const v of m.learners) writeUint64(w.uint32(16), v);
-  for (const v of m.votersOutgoing) writeUint64(w.uint32(24), v);
-  for (const v of m.learnersNext) writeUint64(w.uint32(32), v);
+  if (m.voters !== emptyList) for (const v of m.voters) writeUint64(w.uint32(8), v);
+  if (m.learners !== emptyList) for (const v of m.learners) writeUint64(w.uint32(16), v);
+  if (m.votersOutgoing !== emptyList) for (const v of m.votersOutgoing) writeUint64(w.uint32(24), v);
+  if (m.learnersNext !== emptyList) for (const v of m.learnersNext) writeUint64(w.uint32(32), v);
   w.uint32(40).bool(m.autoLeave);
   return w;
 }
@@ -292,29 +292,29 @@ export function readConfState(r, end) {
       case 1: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.voters.push(readUint64(r));
-        } else m.voters.push(readUint64(r));
+          while (r.pos < packedEnd) m.voters = withElement(m.voters, readUint64(r));
+        } else m.voters = withElement(m.voters, readUint64(r));
         break;
       }
       case 2: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.learners.push(readUint64(r));
-        } else m.learners.push(readUint64(r));
+          while (r.pos < packedEnd) m.learners = withElement(m.learners, readUint64(r));
+        } else m.learners = withElement(m.learners, readUint64(r));
         break;
       }
       case 3: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.votersOutgoing.push(readUint64(r));
-        } else m.votersOutgoing.push(readUint64(r));
+          while (r.pos < packedEnd) m.votersOutgoing = withElement(m.votersOutgoing, readUint64(r));
+        } else m.votersOutgoing = withElement(m.votersOutgoing, readUint64(r));
         break;
       }
       case 4: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.learnersNext.push(readUint64(r));
-        } else m.learnersNext.push(readUint64(r));
+          while (r.pos < packedEnd) m.learnersNext = withElement(m.learnersNext, readUint64(r));
+        } else m.learnersNext = withElement(m.learnersNext, readUint64(r));
         break;
       }
       case 5: {
@@ -398,11 +398,11 @@ export function readConfChangeSingle(r, end) {
 export const ConfChangeSingle = messageType('raftpb.ConfChangeSingle', createConfChangeSingle, writeConfChangeSingle, readConfChangeSingle);
 
 export function createConfChangeV2(init) {
-  return { transition: 0, changes: [], context: emptyBytes, ...init };
+  return { transition: 0, changes: emptyList, context: emptyBytes, ...init };
 }
 export function writeConfChangeV2(m, w) {
   w.uint32(8).int32(m.transition);
-  for (const v of m.changes) writeConfChangeSingle(v, w.uint32(18).fork()).ldelim();
+  if (m.changes !== emptyList) for (const v of m.changes) writeConfChangeSingle(v, w.uint32(18).fork()).ldelim();
   if (m.context.length > 0) w.uint32(26).bytes(m.context);
   return w;
 }
@@ -416,7 +416,7 @@ export function readConfChangeV2(r, end) {
         break;
       }
       case 2: {
-        m.changes.push(readConfChangeSingle(r, readEnd(r)));
+        m.changes = withElement(m.changes, readConfChangeSingle(r, readEnd(r)));
         break;
       }
       case 3: {

@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { emptyBytes, messageType, readBytes, readEnd, readInt64, readUint64, setEntry, writeInt64, writeUint64 } from '#proto/codec/runtime';
+import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readInt64, readUint64, withElement, withEntry, writeInt64, writeUint64 } from '#proto/codec/runtime';
 import { ConfState, createConfState, readConfState, writeConfState, Entry, createEntry, readEntry, writeEntry, HardState, createHardState, readHardState, writeHardState, Message, createMessage, readMessage, writeMessage } from './raft.js';
 
 export const LogLineKind = globalThis.Object.freeze({
@@ -110,10 +110,10 @@ export function readRestoreVolumeRequest(r, end) {
 export const RestoreVolumeRequest = messageType('shoal.v1.RestoreVolumeRequest', createRestoreVolumeRequest, writeRestoreVolumeRequest, readRestoreVolumeRequest);
 
 export function createRestoreVolumeResponse(init) {
-  return { notes: [], ...init };
+  return { notes: emptyList, ...init };
 }
 export function writeRestoreVolumeResponse(m, w) {
-  for (const v of m.notes) w.uint32(10).string(v);
+  if (m.notes !== emptyList) for (const v of m.notes) w.uint32(10).string(v);
   return w;
 }
 export function readRestoreVolumeResponse(r, end) {
@@ -122,7 +122,7 @@ export function readRestoreVolumeResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.notes.push(r.string());
+        m.notes = withElement(m.notes, r.string());
         break;
       }
       default:
@@ -134,11 +134,11 @@ export function readRestoreVolumeResponse(r, end) {
 export const RestoreVolumeResponse = messageType('shoal.v1.RestoreVolumeResponse', createRestoreVolumeResponse, writeRestoreVolumeResponse, readRestoreVolumeResponse);
 
 export function createReadLogsRequest(init) {
-  return { selection: undefined, tasks: [], ...init };
+  return { selection: undefined, tasks: emptyList, ...init };
 }
 export function writeReadLogsRequest(m, w) {
   if (m.selection !== undefined) writeLogSelection(m.selection, w.uint32(10).fork()).ldelim();
-  for (const v of m.tasks) writeTaskLogRequest(v, w.uint32(18).fork()).ldelim();
+  if (m.tasks !== emptyList) for (const v of m.tasks) writeTaskLogRequest(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readReadLogsRequest(r, end) {
@@ -151,7 +151,7 @@ export function readReadLogsRequest(r, end) {
         break;
       }
       case 2: {
-        m.tasks.push(readTaskLogRequest(r, readEnd(r)));
+        m.tasks = withElement(m.tasks, readTaskLogRequest(r, readEnd(r)));
         break;
       }
       default:
@@ -246,10 +246,10 @@ export function readTaskLogRequest(r, end) {
 export const TaskLogRequest = messageType('shoal.v1.TaskLogRequest', createTaskLogRequest, writeTaskLogRequest, readTaskLogRequest);
 
 export function createReadLogsResponse(init) {
-  return { lines: [], ...init };
+  return { lines: emptyList, ...init };
 }
 export function writeReadLogsResponse(m, w) {
-  for (const v of m.lines) writeTaskLogLine(v, w.uint32(10).fork()).ldelim();
+  if (m.lines !== emptyList) for (const v of m.lines) writeTaskLogLine(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readReadLogsResponse(r, end) {
@@ -258,7 +258,7 @@ export function readReadLogsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.lines.push(readTaskLogLine(r, readEnd(r)));
+        m.lines = withElement(m.lines, readTaskLogLine(r, readEnd(r)));
         break;
       }
       default:
@@ -270,14 +270,14 @@ export function readReadLogsResponse(r, end) {
 export const ReadLogsResponse = messageType('shoal.v1.ReadLogsResponse', createReadLogsResponse, writeReadLogsResponse, readReadLogsResponse);
 
 export function createTaskLogLine(init) {
-  return { task: 0, time: '', kind: 0, data: emptyBytes, attributes: {}, moreLines: 0, ...init };
+  return { task: 0, time: '', kind: 0, data: emptyBytes, attributes: emptyMap, moreLines: 0, ...init };
 }
 export function writeTaskLogLine(m, w) {
   if (m.task !== 0) w.uint32(8).uint32(m.task);
   if (m.time !== '') w.uint32(18).string(m.time);
   if (m.kind !== 0) w.uint32(24).int32(m.kind);
   if (m.data.length > 0) w.uint32(34).bytes(m.data);
-  for (const k of globalThis.Object.keys(m.attributes)) {
+  if (m.attributes !== emptyMap) for (const k of globalThis.Object.keys(m.attributes)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).string(m.attributes[k]);
     w.ldelim();
@@ -316,7 +316,7 @@ export function readTaskLogLine(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.attributes, key, value);
+        m.attributes = withEntry(m.attributes, key, value);
         break;
       }
       case 6: {
@@ -376,12 +376,12 @@ export function readRunInTaskRequest(r, end) {
 export const RunInTaskRequest = messageType('shoal.v1.RunInTaskRequest', createRunInTaskRequest, writeRunInTaskRequest, readRunInTaskRequest);
 
 export function createTaskCommand(init) {
-  return { taskId: '', command: [], env: [], workingDirectory: '', user: '', isPrivileged: false, hasTerminal: false, size: undefined, stdin: false, stdout: false, stderr: false, execId: '', requester: undefined, ...init };
+  return { taskId: '', command: emptyList, env: emptyList, workingDirectory: '', user: '', isPrivileged: false, hasTerminal: false, size: undefined, stdin: false, stdout: false, stderr: false, execId: '', requester: undefined, ...init };
 }
 export function writeTaskCommand(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
-  for (const v of m.command) w.uint32(18).string(v);
-  for (const v of m.env) w.uint32(26).string(v);
+  if (m.command !== emptyList) for (const v of m.command) w.uint32(18).string(v);
+  if (m.env !== emptyList) for (const v of m.env) w.uint32(26).string(v);
   if (m.workingDirectory !== '') w.uint32(34).string(m.workingDirectory);
   if (m.user !== '') w.uint32(42).string(m.user);
   if (m.isPrivileged !== false) w.uint32(48).bool(m.isPrivileged);
@@ -404,11 +404,11 @@ export function readTaskCommand(r, end) {
         break;
       }
       case 2: {
-        m.command.push(r.string());
+        m.command = withElement(m.command, r.string());
         break;
       }
       case 3: {
-        m.env.push(r.string());
+        m.env = withElement(m.env, r.string());
         break;
       }
       case 4: {
@@ -586,11 +586,11 @@ export function readListTaskProcessesRequest(r, end) {
 export const ListTaskProcessesRequest = messageType('shoal.v1.ListTaskProcessesRequest', createListTaskProcessesRequest, writeListTaskProcessesRequest, readListTaskProcessesRequest);
 
 export function createListTaskProcessesResponse(init) {
-  return { titles: [], processes: [], ...init };
+  return { titles: emptyList, processes: emptyList, ...init };
 }
 export function writeListTaskProcessesResponse(m, w) {
-  for (const v of m.titles) w.uint32(10).string(v);
-  for (const v of m.processes) writeProcessRow(v, w.uint32(18).fork()).ldelim();
+  if (m.titles !== emptyList) for (const v of m.titles) w.uint32(10).string(v);
+  if (m.processes !== emptyList) for (const v of m.processes) writeProcessRow(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readListTaskProcessesResponse(r, end) {
@@ -599,11 +599,11 @@ export function readListTaskProcessesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.titles.push(r.string());
+        m.titles = withElement(m.titles, r.string());
         break;
       }
       case 2: {
-        m.processes.push(readProcessRow(r, readEnd(r)));
+        m.processes = withElement(m.processes, readProcessRow(r, readEnd(r)));
         break;
       }
       default:
@@ -615,10 +615,10 @@ export function readListTaskProcessesResponse(r, end) {
 export const ListTaskProcessesResponse = messageType('shoal.v1.ListTaskProcessesResponse', createListTaskProcessesResponse, writeListTaskProcessesResponse, readListTaskProcessesResponse);
 
 export function createProcessRow(init) {
-  return { fields: [], ...init };
+  return { fields: emptyList, ...init };
 }
 export function writeProcessRow(m, w) {
-  for (const v of m.fields) w.uint32(10).string(v);
+  if (m.fields !== emptyList) for (const v of m.fields) w.uint32(10).string(v);
   return w;
 }
 export function readProcessRow(r, end) {
@@ -627,7 +627,7 @@ export function readProcessRow(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.fields.push(r.string());
+        m.fields = withElement(m.fields, r.string());
         break;
       }
       default:
@@ -639,10 +639,10 @@ export function readProcessRow(r, end) {
 export const ProcessRow = messageType('shoal.v1.ProcessRow', createProcessRow, writeProcessRow, readProcessRow);
 
 export function createWatchTaskUsageRequest(init) {
-  return { taskIds: [], ...init };
+  return { taskIds: emptyList, ...init };
 }
 export function writeWatchTaskUsageRequest(m, w) {
-  for (const v of m.taskIds) w.uint32(10).string(v);
+  if (m.taskIds !== emptyList) for (const v of m.taskIds) w.uint32(10).string(v);
   return w;
 }
 export function readWatchTaskUsageRequest(r, end) {
@@ -651,7 +651,7 @@ export function readWatchTaskUsageRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.taskIds.push(r.string());
+        m.taskIds = withElement(m.taskIds, r.string());
         break;
       }
       default:
@@ -663,10 +663,10 @@ export function readWatchTaskUsageRequest(r, end) {
 export const WatchTaskUsageRequest = messageType('shoal.v1.WatchTaskUsageRequest', createWatchTaskUsageRequest, writeWatchTaskUsageRequest, readWatchTaskUsageRequest);
 
 export function createWatchTaskUsageResponse(init) {
-  return { usages: [], ...init };
+  return { usages: emptyList, ...init };
 }
 export function writeWatchTaskUsageResponse(m, w) {
-  for (const v of m.usages) writeTaskUsage(v, w.uint32(10).fork()).ldelim();
+  if (m.usages !== emptyList) for (const v of m.usages) writeTaskUsage(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readWatchTaskUsageResponse(r, end) {
@@ -675,7 +675,7 @@ export function readWatchTaskUsageResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.usages.push(readTaskUsage(r, readEnd(r)));
+        m.usages = withElement(m.usages, readTaskUsage(r, readEnd(r)));
         break;
       }
       default:
@@ -1003,10 +1003,10 @@ export function readWriteTaskFilesResponse(r, end) {
 export const WriteTaskFilesResponse = messageType('shoal.v1.WriteTaskFilesResponse', createWriteTaskFilesResponse, writeWriteTaskFilesResponse, readWriteTaskFilesResponse);
 
 export function createVerifyNetworksRequest(init) {
-  return { tableVersions: {}, ...init };
+  return { tableVersions: emptyMap, ...init };
 }
 export function writeVerifyNetworksRequest(m, w) {
-  for (const k of globalThis.Object.keys(m.tableVersions)) {
+  if (m.tableVersions !== emptyMap) for (const k of globalThis.Object.keys(m.tableVersions)) {
     w.uint32(10).fork().uint32(10).string(k);
     writeUint64(w.uint32(16), m.tableVersions[k]);
     w.ldelim();
@@ -1028,7 +1028,7 @@ export function readVerifyNetworksRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = readUint64(r);
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.tableVersions, key, value);
+        m.tableVersions = withEntry(m.tableVersions, key, value);
         break;
       }
       default:
@@ -1040,20 +1040,20 @@ export function readVerifyNetworksRequest(r, end) {
 export const VerifyNetworksRequest = messageType('shoal.v1.VerifyNetworksRequest', createVerifyNetworksRequest, writeVerifyNetworksRequest, readVerifyNetworksRequest);
 
 export function createVerifyNetworksResponse(init) {
-  return { differences: {}, applied: {}, silentNodes: [], ...init };
+  return { differences: emptyMap, applied: emptyMap, silentNodes: emptyList, ...init };
 }
 export function writeVerifyNetworksResponse(m, w) {
-  for (const k of globalThis.Object.keys(m.differences)) {
+  if (m.differences !== emptyMap) for (const k of globalThis.Object.keys(m.differences)) {
     w.uint32(10).fork().uint32(10).string(k);
     w.uint32(18).string(m.differences[k]);
     w.ldelim();
   }
-  for (const k of globalThis.Object.keys(m.applied)) {
+  if (m.applied !== emptyMap) for (const k of globalThis.Object.keys(m.applied)) {
     w.uint32(18).fork().uint32(10).string(k);
     writeUint64(w.uint32(16), m.applied[k]);
     w.ldelim();
   }
-  for (const v of m.silentNodes) w.uint32(26).string(v);
+  if (m.silentNodes !== emptyList) for (const v of m.silentNodes) w.uint32(26).string(v);
   return w;
 }
 export function readVerifyNetworksResponse(r, end) {
@@ -1071,7 +1071,7 @@ export function readVerifyNetworksResponse(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.differences, key, value);
+        m.differences = withEntry(m.differences, key, value);
         break;
       }
       case 2: {
@@ -1084,11 +1084,11 @@ export function readVerifyNetworksResponse(r, end) {
           else if (entryTag >>> 3 === 2) value = readUint64(r);
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.applied, key, value);
+        m.applied = withEntry(m.applied, key, value);
         break;
       }
       case 3: {
-        m.silentNodes.push(r.string());
+        m.silentNodes = withElement(m.silentNodes, r.string());
         break;
       }
       default:
@@ -1182,13 +1182,13 @@ export function readWatchEventsResponse(r, end) {
 export const WatchEventsResponse = messageType('shoal.v1.WatchEventsResponse', createWatchEventsResponse, writeWatchEventsResponse, readWatchEventsResponse);
 
 export function createNodeEvent(init) {
-  return { type: '', action: '', id: '', attributes: {}, timeMs: 0, ...init };
+  return { type: '', action: '', id: '', attributes: emptyMap, timeMs: 0, ...init };
 }
 export function writeNodeEvent(m, w) {
   if (m.type !== '') w.uint32(10).string(m.type);
   if (m.action !== '') w.uint32(18).string(m.action);
   if (m.id !== '') w.uint32(26).string(m.id);
-  for (const k of globalThis.Object.keys(m.attributes)) {
+  if (m.attributes !== emptyMap) for (const k of globalThis.Object.keys(m.attributes)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.attributes[k]);
     w.ldelim();
@@ -1223,7 +1223,7 @@ export function readNodeEvent(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.attributes, key, value);
+        m.attributes = withEntry(m.attributes, key, value);
         break;
       }
       case 5: {
@@ -1297,19 +1297,19 @@ export function readRunTakeoverStepResponse(r, end) {
 export const RunTakeoverStepResponse = messageType('shoal.v1.RunTakeoverStepResponse', createRunTakeoverStepResponse, writeRunTakeoverStepResponse, readRunTakeoverStepResponse);
 
 export function createEdgeUpdate(init) {
-  return { version: 0, settings: undefined, setCertificates: [], removedCertificates: [], setChallenges: {}, removedChallenges: [], isComplete: false, ...init };
+  return { version: 0, settings: undefined, setCertificates: emptyList, removedCertificates: emptyList, setChallenges: emptyMap, removedChallenges: emptyList, isComplete: false, ...init };
 }
 export function writeEdgeUpdate(m, w) {
   if (m.version !== 0) writeUint64(w.uint32(8), m.version);
   if (m.settings !== undefined) writeEdgeSettings(m.settings, w.uint32(18).fork()).ldelim();
-  for (const v of m.setCertificates) writeEdgeCertificate(v, w.uint32(26).fork()).ldelim();
-  for (const v of m.removedCertificates) w.uint32(34).string(v);
-  for (const k of globalThis.Object.keys(m.setChallenges)) {
+  if (m.setCertificates !== emptyList) for (const v of m.setCertificates) writeEdgeCertificate(v, w.uint32(26).fork()).ldelim();
+  if (m.removedCertificates !== emptyList) for (const v of m.removedCertificates) w.uint32(34).string(v);
+  if (m.setChallenges !== emptyMap) for (const k of globalThis.Object.keys(m.setChallenges)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).string(m.setChallenges[k]);
     w.ldelim();
   }
-  for (const v of m.removedChallenges) w.uint32(50).string(v);
+  if (m.removedChallenges !== emptyList) for (const v of m.removedChallenges) w.uint32(50).string(v);
   if (m.isComplete !== false) w.uint32(56).bool(m.isComplete);
   return w;
 }
@@ -1327,11 +1327,11 @@ export function readEdgeUpdate(r, end) {
         break;
       }
       case 3: {
-        m.setCertificates.push(readEdgeCertificate(r, readEnd(r)));
+        m.setCertificates = withElement(m.setCertificates, readEdgeCertificate(r, readEnd(r)));
         break;
       }
       case 4: {
-        m.removedCertificates.push(r.string());
+        m.removedCertificates = withElement(m.removedCertificates, r.string());
         break;
       }
       case 5: {
@@ -1344,11 +1344,11 @@ export function readEdgeUpdate(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.setChallenges, key, value);
+        m.setChallenges = withEntry(m.setChallenges, key, value);
         break;
       }
       case 6: {
-        m.removedChallenges.push(r.string());
+        m.removedChallenges = withElement(m.removedChallenges, r.string());
         break;
       }
       case 7: {
@@ -1364,11 +1364,11 @@ export function readEdgeUpdate(r, end) {
 export const EdgeUpdate = messageType('shoal.v1.EdgeUpdate', createEdgeUpdate, writeEdgeUpdate, readEdgeUpdate);
 
 export function createEdgeSettings(init) {
-  return { isServing: false, trustedProxies: [], ...init };
+  return { isServing: false, trustedProxies: emptyList, ...init };
 }
 export function writeEdgeSettings(m, w) {
   if (m.isServing !== false) w.uint32(8).bool(m.isServing);
-  for (const v of m.trustedProxies) w.uint32(18).string(v);
+  if (m.trustedProxies !== emptyList) for (const v of m.trustedProxies) w.uint32(18).string(v);
   return w;
 }
 export function readEdgeSettings(r, end) {
@@ -1381,7 +1381,7 @@ export function readEdgeSettings(r, end) {
         break;
       }
       case 2: {
-        m.trustedProxies.push(r.string());
+        m.trustedProxies = withElement(m.trustedProxies, r.string());
         break;
       }
       default:
@@ -1427,14 +1427,14 @@ export function readEdgeCertificate(r, end) {
 export const EdgeCertificate = messageType('shoal.v1.EdgeCertificate', createEdgeCertificate, writeEdgeCertificate, readEdgeCertificate);
 
 export function createEdgeReport(init) {
-  return { appliedVersion: 0, problem: '', traffic: [], isFailing: false, routeProblems: {}, ...init };
+  return { appliedVersion: 0, problem: '', traffic: emptyList, isFailing: false, routeProblems: emptyMap, ...init };
 }
 export function writeEdgeReport(m, w) {
   if (m.appliedVersion !== 0) writeUint64(w.uint32(8), m.appliedVersion);
   if (m.problem !== '') w.uint32(18).string(m.problem);
-  for (const v of m.traffic) writeEdgeTraffic(v, w.uint32(26).fork()).ldelim();
+  if (m.traffic !== emptyList) for (const v of m.traffic) writeEdgeTraffic(v, w.uint32(26).fork()).ldelim();
   if (m.isFailing !== false) w.uint32(32).bool(m.isFailing);
-  for (const k of globalThis.Object.keys(m.routeProblems)) {
+  if (m.routeProblems !== emptyMap) for (const k of globalThis.Object.keys(m.routeProblems)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).string(m.routeProblems[k]);
     w.ldelim();
@@ -1455,7 +1455,7 @@ export function readEdgeReport(r, end) {
         break;
       }
       case 3: {
-        m.traffic.push(readEdgeTraffic(r, readEnd(r)));
+        m.traffic = withElement(m.traffic, readEdgeTraffic(r, readEnd(r)));
         break;
       }
       case 4: {
@@ -1472,7 +1472,7 @@ export function readEdgeReport(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.routeProblems, key, value);
+        m.routeProblems = withEntry(m.routeProblems, key, value);
         break;
       }
       default:
@@ -1562,13 +1562,13 @@ export function readResolveImageRequest(r, end) {
 export const ResolveImageRequest = messageType('shoal.v1.ResolveImageRequest', createResolveImageRequest, writeResolveImageRequest, readResolveImageRequest);
 
 export function createLocateImageRequest(init) {
-  return { taskId: '', reference: '', platform: '', avoidedNodeIds: [], ...init };
+  return { taskId: '', reference: '', platform: '', avoidedNodeIds: emptyList, ...init };
 }
 export function writeLocateImageRequest(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
   if (m.reference !== '') w.uint32(18).string(m.reference);
   if (m.platform !== '') w.uint32(26).string(m.platform);
-  for (const v of m.avoidedNodeIds) w.uint32(34).string(v);
+  if (m.avoidedNodeIds !== emptyList) for (const v of m.avoidedNodeIds) w.uint32(34).string(v);
   return w;
 }
 export function readLocateImageRequest(r, end) {
@@ -1589,7 +1589,7 @@ export function readLocateImageRequest(r, end) {
         break;
       }
       case 4: {
-        m.avoidedNodeIds.push(r.string());
+        m.avoidedNodeIds = withElement(m.avoidedNodeIds, r.string());
         break;
       }
       default:
@@ -1601,10 +1601,10 @@ export function readLocateImageRequest(r, end) {
 export const LocateImageRequest = messageType('shoal.v1.LocateImageRequest', createLocateImageRequest, writeLocateImageRequest, readLocateImageRequest);
 
 export function createFindUnusedImagesRequest(init) {
-  return { images: [], ...init };
+  return { images: emptyList, ...init };
 }
 export function writeFindUnusedImagesRequest(m, w) {
-  for (const v of m.images) writeImageNames(v, w.uint32(10).fork()).ldelim();
+  if (m.images !== emptyList) for (const v of m.images) writeImageNames(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readFindUnusedImagesRequest(r, end) {
@@ -1613,7 +1613,7 @@ export function readFindUnusedImagesRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.images.push(readImageNames(r, readEnd(r)));
+        m.images = withElement(m.images, readImageNames(r, readEnd(r)));
         break;
       }
       default:
@@ -1625,12 +1625,12 @@ export function readFindUnusedImagesRequest(r, end) {
 export const FindUnusedImagesRequest = messageType('shoal.v1.FindUnusedImagesRequest', createFindUnusedImagesRequest, writeFindUnusedImagesRequest, readFindUnusedImagesRequest);
 
 export function createImageNames(init) {
-  return { id: '', names: [], digests: [], ...init };
+  return { id: '', names: emptyList, digests: emptyList, ...init };
 }
 export function writeImageNames(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
-  for (const v of m.names) w.uint32(18).string(v);
-  for (const v of m.digests) w.uint32(26).string(v);
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(18).string(v);
+  if (m.digests !== emptyList) for (const v of m.digests) w.uint32(26).string(v);
   return w;
 }
 export function readImageNames(r, end) {
@@ -1643,11 +1643,11 @@ export function readImageNames(r, end) {
         break;
       }
       case 2: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 3: {
-        m.digests.push(r.string());
+        m.digests = withElement(m.digests, r.string());
         break;
       }
       default:
@@ -1659,10 +1659,10 @@ export function readImageNames(r, end) {
 export const ImageNames = messageType('shoal.v1.ImageNames', createImageNames, writeImageNames, readImageNames);
 
 export function createUnusedImages(init) {
-  return { ids: [], ...init };
+  return { ids: emptyList, ...init };
 }
 export function writeUnusedImages(m, w) {
-  for (const v of m.ids) w.uint32(10).string(v);
+  if (m.ids !== emptyList) for (const v of m.ids) w.uint32(10).string(v);
   return w;
 }
 export function readUnusedImages(r, end) {
@@ -1671,7 +1671,7 @@ export function readUnusedImages(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.ids.push(r.string());
+        m.ids = withElement(m.ids, r.string());
         break;
       }
       default:
@@ -1683,7 +1683,7 @@ export function readUnusedImages(r, end) {
 export const UnusedImages = messageType('shoal.v1.UnusedImages', createUnusedImages, writeUnusedImages, readUnusedImages);
 
 export function createImageLocation(init) {
-  return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: [], ...init };
+  return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: emptyList, ...init };
 }
 export function writeImageLocation(m, w) {
   if (m.image !== undefined) writeNodeImage(m.image, w.uint32(10).fork()).ldelim();
@@ -1692,7 +1692,7 @@ export function writeImageLocation(m, w) {
   if (m.isTrusted !== false) w.uint32(32).bool(m.isTrusted);
   if (m.managerId !== '') w.uint32(42).string(m.managerId);
   if (m.managerAddress !== '') w.uint32(50).string(m.managerAddress);
-  for (const v of m.warnings) w.uint32(58).string(v);
+  if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(58).string(v);
   return w;
 }
 export function readImageLocation(r, end) {
@@ -1725,7 +1725,7 @@ export function readImageLocation(r, end) {
         break;
       }
       case 7: {
-        m.warnings.push(r.string());
+        m.warnings = withElement(m.warnings, r.string());
         break;
       }
       default:
@@ -1922,14 +1922,14 @@ export function readImageChunk(r, end) {
 export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
 
 export function createPullTaskImagesRequest(init) {
-  return { taskId: '', image: '', mountedImages: [], registryAuth: '', bindSources: [], ...init };
+  return { taskId: '', image: '', mountedImages: emptyList, registryAuth: '', bindSources: emptyList, ...init };
 }
 export function writePullTaskImagesRequest(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
   if (m.image !== '') w.uint32(18).string(m.image);
-  for (const v of m.mountedImages) w.uint32(26).string(v);
+  if (m.mountedImages !== emptyList) for (const v of m.mountedImages) w.uint32(26).string(v);
   if (m.registryAuth !== '') w.uint32(34).string(m.registryAuth);
-  for (const v of m.bindSources) w.uint32(42).string(v);
+  if (m.bindSources !== emptyList) for (const v of m.bindSources) w.uint32(42).string(v);
   return w;
 }
 export function readPullTaskImagesRequest(r, end) {
@@ -1946,7 +1946,7 @@ export function readPullTaskImagesRequest(r, end) {
         break;
       }
       case 3: {
-        m.mountedImages.push(r.string());
+        m.mountedImages = withElement(m.mountedImages, r.string());
         break;
       }
       case 4: {
@@ -1954,7 +1954,7 @@ export function readPullTaskImagesRequest(r, end) {
         break;
       }
       case 5: {
-        m.bindSources.push(r.string());
+        m.bindSources = withElement(m.bindSources, r.string());
         break;
       }
       default:
@@ -2179,12 +2179,12 @@ export function readTransferResponse(r, end) {
 export const TransferResponse = messageType('shoal.v1.TransferResponse', createTransferResponse, writeTransferResponse, readTransferResponse);
 
 export function createTransferResult(init) {
-  return { sentBytes: 0, changedBytes: 0, notes: [], ...init };
+  return { sentBytes: 0, changedBytes: 0, notes: emptyList, ...init };
 }
 export function writeTransferResult(m, w) {
   if (m.sentBytes !== 0) writeUint64(w.uint32(8), m.sentBytes);
   if (m.changedBytes !== 0) writeUint64(w.uint32(16), m.changedBytes);
-  for (const v of m.notes) w.uint32(26).string(v);
+  if (m.notes !== emptyList) for (const v of m.notes) w.uint32(26).string(v);
   return w;
 }
 export function readTransferResult(r, end) {
@@ -2201,7 +2201,7 @@ export function readTransferResult(r, end) {
         break;
       }
       case 3: {
-        m.notes.push(r.string());
+        m.notes = withElement(m.notes, r.string());
         break;
       }
       default:
@@ -2213,12 +2213,12 @@ export function readTransferResult(r, end) {
 export const TransferResult = messageType('shoal.v1.TransferResult', createTransferResult, writeTransferResult, readTransferResult);
 
 export function createVolumeWork(init) {
-  return { operationId: '', term: 0, volumes: [], ...init };
+  return { operationId: '', term: 0, volumes: emptyList, ...init };
 }
 export function writeVolumeWork(m, w) {
   if (m.operationId !== '') w.uint32(10).string(m.operationId);
   if (m.term !== 0) writeUint64(w.uint32(16), m.term);
-  for (const v of m.volumes) writeVolumeRef(v, w.uint32(26).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeVolumeRef(v, w.uint32(26).fork()).ldelim();
   return w;
 }
 export function readVolumeWork(r, end) {
@@ -2235,7 +2235,7 @@ export function readVolumeWork(r, end) {
         break;
       }
       case 3: {
-        m.volumes.push(readVolumeRef(r, readEnd(r)));
+        m.volumes = withElement(m.volumes, readVolumeRef(r, readEnd(r)));
         break;
       }
       default:
@@ -2344,11 +2344,11 @@ export function readVolumeProgress(r, end) {
 export const VolumeProgress = messageType('shoal.v1.VolumeProgress', createVolumeProgress, writeVolumeProgress, readVolumeProgress);
 
 export function createAdoptVolumesRequest(init) {
-  return { work: undefined, newIds: [], isExclusive: false, ...init };
+  return { work: undefined, newIds: emptyList, isExclusive: false, ...init };
 }
 export function writeAdoptVolumesRequest(m, w) {
   if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
-  for (const v of m.newIds) w.uint32(18).string(v);
+  if (m.newIds !== emptyList) for (const v of m.newIds) w.uint32(18).string(v);
   if (m.isExclusive !== false) w.uint32(24).bool(m.isExclusive);
   return w;
 }
@@ -2362,7 +2362,7 @@ export function readAdoptVolumesRequest(r, end) {
         break;
       }
       case 2: {
-        m.newIds.push(r.string());
+        m.newIds = withElement(m.newIds, r.string());
         break;
       }
       case 3: {
@@ -2378,10 +2378,10 @@ export function readAdoptVolumesRequest(r, end) {
 export const AdoptVolumesRequest = messageType('shoal.v1.AdoptVolumesRequest', createAdoptVolumesRequest, writeAdoptVolumesRequest, readAdoptVolumesRequest);
 
 export function createAdoptVolumesResponse(init) {
-  return { volumes: [], ...init };
+  return { volumes: emptyList, ...init };
 }
 export function writeAdoptVolumesResponse(m, w) {
-  for (const v of m.volumes) writeAdoptedVolume(v, w.uint32(10).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeAdoptedVolume(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readAdoptVolumesResponse(r, end) {
@@ -2390,7 +2390,7 @@ export function readAdoptVolumesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.volumes.push(readAdoptedVolume(r, readEnd(r)));
+        m.volumes = withElement(m.volumes, readAdoptedVolume(r, readEnd(r)));
         break;
       }
       default:
@@ -2402,10 +2402,10 @@ export function readAdoptVolumesResponse(r, end) {
 export const AdoptVolumesResponse = messageType('shoal.v1.AdoptVolumesResponse', createAdoptVolumesResponse, writeAdoptVolumesResponse, readAdoptVolumesResponse);
 
 export function createAdoptedVolume(init) {
-  return { labels: {}, sizeBytes: 0, ...init };
+  return { labels: emptyMap, sizeBytes: 0, ...init };
 }
 export function writeAdoptedVolume(m, w) {
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(10).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -2428,7 +2428,7 @@ export function readAdoptedVolume(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 2: {
@@ -2468,11 +2468,11 @@ export function readPublishVolumesRequest(r, end) {
 export const PublishVolumesRequest = messageType('shoal.v1.PublishVolumesRequest', createPublishVolumesRequest, writePublishVolumesRequest, readPublishVolumesRequest);
 
 export function createStageVolumesRequest(init) {
-  return { work: undefined, volumes: [], mayReplace: false, ...init };
+  return { work: undefined, volumes: emptyList, mayReplace: false, ...init };
 }
 export function writeStageVolumesRequest(m, w) {
   if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
-  for (const v of m.volumes) writeAdoptedVolume(v, w.uint32(18).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeAdoptedVolume(v, w.uint32(18).fork()).ldelim();
   if (m.mayReplace !== false) w.uint32(24).bool(m.mayReplace);
   return w;
 }
@@ -2486,7 +2486,7 @@ export function readStageVolumesRequest(r, end) {
         break;
       }
       case 2: {
-        m.volumes.push(readAdoptedVolume(r, readEnd(r)));
+        m.volumes = withElement(m.volumes, readAdoptedVolume(r, readEnd(r)));
         break;
       }
       case 3: {
@@ -2755,14 +2755,14 @@ export function readDownloadVolumeRequest(r, end) {
 export const DownloadVolumeRequest = messageType('shoal.v1.DownloadVolumeRequest', createDownloadVolumeRequest, writeDownloadVolumeRequest, readDownloadVolumeRequest);
 
 export function createWatchTablesRequest(init) {
-  return { wireguardKey: '', underlayMtu: 0, lacks: [], known: [], digests: {}, ...init };
+  return { wireguardKey: '', underlayMtu: 0, lacks: emptyList, known: emptyList, digests: emptyMap, ...init };
 }
 export function writeWatchTablesRequest(m, w) {
   if (m.wireguardKey !== '') w.uint32(10).string(m.wireguardKey);
   if (m.underlayMtu !== 0) w.uint32(16).uint32(m.underlayMtu);
-  for (const v of m.lacks) w.uint32(26).string(v);
-  for (const v of m.known) w.uint32(34).string(v);
-  for (const k of globalThis.Object.keys(m.digests)) {
+  if (m.lacks !== emptyList) for (const v of m.lacks) w.uint32(26).string(v);
+  if (m.known !== emptyList) for (const v of m.known) w.uint32(34).string(v);
+  if (m.digests !== emptyMap) for (const k of globalThis.Object.keys(m.digests)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).bytes(m.digests[k]);
     w.ldelim();
@@ -2783,11 +2783,11 @@ export function readWatchTablesRequest(r, end) {
         break;
       }
       case 3: {
-        m.lacks.push(r.string());
+        m.lacks = withElement(m.lacks, r.string());
         break;
       }
       case 4: {
-        m.known.push(r.string());
+        m.known = withElement(m.known, r.string());
         break;
       }
       case 5: {
@@ -2800,7 +2800,7 @@ export function readWatchTablesRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = readBytes(r);
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.digests, key, value);
+        m.digests = withEntry(m.digests, key, value);
         break;
       }
       default:
@@ -2812,15 +2812,15 @@ export function readWatchTablesRequest(r, end) {
 export const WatchTablesRequest = messageType('shoal.v1.WatchTablesRequest', createWatchTablesRequest, writeWatchTablesRequest, readWatchTablesRequest);
 
 export function createTablesMessage(init) {
-  return { tables: [], changes: [], gone: [], drained: [], verify: 0, patches: [], ...init };
+  return { tables: emptyList, changes: emptyList, gone: emptyList, drained: emptyList, verify: 0, patches: emptyList, ...init };
 }
 export function writeTablesMessage(m, w) {
-  for (const v of m.tables) writeNetworkTable(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.changes) writeTableChange(v, w.uint32(18).fork()).ldelim();
-  for (const v of m.gone) w.uint32(26).string(v);
-  for (const v of m.drained) w.uint32(34).string(v);
+  if (m.tables !== emptyList) for (const v of m.tables) writeNetworkTable(v, w.uint32(10).fork()).ldelim();
+  if (m.changes !== emptyList) for (const v of m.changes) writeTableChange(v, w.uint32(18).fork()).ldelim();
+  if (m.gone !== emptyList) for (const v of m.gone) w.uint32(26).string(v);
+  if (m.drained !== emptyList) for (const v of m.drained) w.uint32(34).string(v);
   if (m.verify !== 0) writeUint64(w.uint32(40), m.verify);
-  for (const v of m.patches) writeTablePatch(v, w.uint32(50).fork()).ldelim();
+  if (m.patches !== emptyList) for (const v of m.patches) writeTablePatch(v, w.uint32(50).fork()).ldelim();
   return w;
 }
 export function readTablesMessage(r, end) {
@@ -2829,19 +2829,19 @@ export function readTablesMessage(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.tables.push(readNetworkTable(r, readEnd(r)));
+        m.tables = withElement(m.tables, readNetworkTable(r, readEnd(r)));
         break;
       }
       case 2: {
-        m.changes.push(readTableChange(r, readEnd(r)));
+        m.changes = withElement(m.changes, readTableChange(r, readEnd(r)));
         break;
       }
       case 3: {
-        m.gone.push(r.string());
+        m.gone = withElement(m.gone, r.string());
         break;
       }
       case 4: {
-        m.drained.push(r.string());
+        m.drained = withElement(m.drained, r.string());
         break;
       }
       case 5: {
@@ -2849,7 +2849,7 @@ export function readTablesMessage(r, end) {
         break;
       }
       case 6: {
-        m.patches.push(readTablePatch(r, readEnd(r)));
+        m.patches = withElement(m.patches, readTablePatch(r, readEnd(r)));
         break;
       }
       default:
@@ -2861,7 +2861,7 @@ export function readTablesMessage(r, end) {
 export const TablesMessage = messageType('shoal.v1.TablesMessage', createTablesMessage, writeTablesMessage, readTablesMessage);
 
 export function createTablePatch(init) {
-  return { table: undefined, buckets: [], bucketCount: 0, ...init };
+  return { table: undefined, buckets: emptyList, bucketCount: 0, ...init };
 }
 export function writeTablePatch(m, w) {
   if (m.table !== undefined) writeNetworkTable(m.table, w.uint32(10).fork()).ldelim();
@@ -2885,8 +2885,8 @@ export function readTablePatch(r, end) {
       case 2: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.buckets.push(r.uint32());
-        } else m.buckets.push(r.uint32());
+          while (r.pos < packedEnd) m.buckets = withElement(m.buckets, r.uint32());
+        } else m.buckets = withElement(m.buckets, r.uint32());
         break;
       }
       case 3: {
@@ -2902,21 +2902,21 @@ export function readTablePatch(r, end) {
 export const TablePatch = messageType('shoal.v1.TablePatch', createTablePatch, writeTablePatch, readTablePatch);
 
 export function createNetworkTable(init) {
-  return { networkId: '', name: '', version: 0, vni: 0, subnets: [], internal: false, encrypted: false, mtu: 0, gateway: false, nodes: [], endpoints: [], services: [], tunnelPort: 0, lan: false, ...init };
+  return { networkId: '', name: '', version: 0, vni: 0, subnets: emptyList, internal: false, encrypted: false, mtu: 0, gateway: false, nodes: emptyList, endpoints: emptyList, services: emptyList, tunnelPort: 0, lan: false, ...init };
 }
 export function writeNetworkTable(m, w) {
   if (m.networkId !== '') w.uint32(10).string(m.networkId);
   if (m.name !== '') w.uint32(18).string(m.name);
   if (m.version !== 0) writeUint64(w.uint32(24), m.version);
   if (m.vni !== 0) w.uint32(32).uint32(m.vni);
-  for (const v of m.subnets) w.uint32(42).string(v);
+  if (m.subnets !== emptyList) for (const v of m.subnets) w.uint32(42).string(v);
   if (m.internal !== false) w.uint32(48).bool(m.internal);
   if (m.encrypted !== false) w.uint32(56).bool(m.encrypted);
   if (m.mtu !== 0) w.uint32(64).uint32(m.mtu);
   if (m.gateway !== false) w.uint32(72).bool(m.gateway);
-  for (const v of m.nodes) writeTableNode(v, w.uint32(82).fork()).ldelim();
-  for (const v of m.endpoints) writeTableEndpoint(v, w.uint32(90).fork()).ldelim();
-  for (const v of m.services) writeTableService(v, w.uint32(98).fork()).ldelim();
+  if (m.nodes !== emptyList) for (const v of m.nodes) writeTableNode(v, w.uint32(82).fork()).ldelim();
+  if (m.endpoints !== emptyList) for (const v of m.endpoints) writeTableEndpoint(v, w.uint32(90).fork()).ldelim();
+  if (m.services !== emptyList) for (const v of m.services) writeTableService(v, w.uint32(98).fork()).ldelim();
   if (m.tunnelPort !== 0) w.uint32(104).uint32(m.tunnelPort);
   if (m.lan !== false) w.uint32(112).bool(m.lan);
   return w;
@@ -2943,7 +2943,7 @@ export function readNetworkTable(r, end) {
         break;
       }
       case 5: {
-        m.subnets.push(r.string());
+        m.subnets = withElement(m.subnets, r.string());
         break;
       }
       case 6: {
@@ -2963,15 +2963,15 @@ export function readNetworkTable(r, end) {
         break;
       }
       case 10: {
-        m.nodes.push(readTableNode(r, readEnd(r)));
+        m.nodes = withElement(m.nodes, readTableNode(r, readEnd(r)));
         break;
       }
       case 11: {
-        m.endpoints.push(readTableEndpoint(r, readEnd(r)));
+        m.endpoints = withElement(m.endpoints, readTableEndpoint(r, readEnd(r)));
         break;
       }
       case 12: {
-        m.services.push(readTableService(r, readEnd(r)));
+        m.services = withElement(m.services, readTableService(r, readEnd(r)));
         break;
       }
       case 13: {
@@ -2991,18 +2991,18 @@ export function readNetworkTable(r, end) {
 export const NetworkTable = messageType('shoal.v1.NetworkTable', createNetworkTable, writeNetworkTable, readNetworkTable);
 
 export function createTableChange(init) {
-  return { networkId: '', fromVersion: 0, toVersion: 0, setNodes: [], removedNodes: [], setEndpoints: [], removedEndpoints: [], setServices: [], removedServices: [], ...init };
+  return { networkId: '', fromVersion: 0, toVersion: 0, setNodes: emptyList, removedNodes: emptyList, setEndpoints: emptyList, removedEndpoints: emptyList, setServices: emptyList, removedServices: emptyList, ...init };
 }
 export function writeTableChange(m, w) {
   if (m.networkId !== '') w.uint32(10).string(m.networkId);
   if (m.fromVersion !== 0) writeUint64(w.uint32(16), m.fromVersion);
   if (m.toVersion !== 0) writeUint64(w.uint32(24), m.toVersion);
-  for (const v of m.setNodes) writeTableNode(v, w.uint32(34).fork()).ldelim();
-  for (const v of m.removedNodes) w.uint32(42).string(v);
-  for (const v of m.setEndpoints) writeTableEndpoint(v, w.uint32(50).fork()).ldelim();
-  for (const v of m.removedEndpoints) w.uint32(58).string(v);
-  for (const v of m.setServices) writeTableService(v, w.uint32(66).fork()).ldelim();
-  for (const v of m.removedServices) w.uint32(74).string(v);
+  if (m.setNodes !== emptyList) for (const v of m.setNodes) writeTableNode(v, w.uint32(34).fork()).ldelim();
+  if (m.removedNodes !== emptyList) for (const v of m.removedNodes) w.uint32(42).string(v);
+  if (m.setEndpoints !== emptyList) for (const v of m.setEndpoints) writeTableEndpoint(v, w.uint32(50).fork()).ldelim();
+  if (m.removedEndpoints !== emptyList) for (const v of m.removedEndpoints) w.uint32(58).string(v);
+  if (m.setServices !== emptyList) for (const v of m.setServices) writeTableService(v, w.uint32(66).fork()).ldelim();
+  if (m.removedServices !== emptyList) for (const v of m.removedServices) w.uint32(74).string(v);
   return w;
 }
 export function readTableChange(r, end) {
@@ -3023,27 +3023,27 @@ export function readTableChange(r, end) {
         break;
       }
       case 4: {
-        m.setNodes.push(readTableNode(r, readEnd(r)));
+        m.setNodes = withElement(m.setNodes, readTableNode(r, readEnd(r)));
         break;
       }
       case 5: {
-        m.removedNodes.push(r.string());
+        m.removedNodes = withElement(m.removedNodes, r.string());
         break;
       }
       case 6: {
-        m.setEndpoints.push(readTableEndpoint(r, readEnd(r)));
+        m.setEndpoints = withElement(m.setEndpoints, readTableEndpoint(r, readEnd(r)));
         break;
       }
       case 7: {
-        m.removedEndpoints.push(r.string());
+        m.removedEndpoints = withElement(m.removedEndpoints, r.string());
         break;
       }
       case 8: {
-        m.setServices.push(readTableService(r, readEnd(r)));
+        m.setServices = withElement(m.setServices, readTableService(r, readEnd(r)));
         break;
       }
       case 9: {
-        m.removedServices.push(r.string());
+        m.removedServices = withElement(m.removedServices, r.string());
         break;
       }
       default:
@@ -3109,20 +3109,20 @@ export function readTableNode(r, end) {
 export const TableNode = messageType('shoal.v1.TableNode', createTableNode, writeTableNode, readTableNode);
 
 export function createTableEndpoint(init) {
-  return { taskId: '', serviceId: '', nodeId: '', addresses: [], names: [], state: 0, slot: 0, ports: [], started: false, isCanary: false, routePorts: {}, revision: 0, isEncrypted: false, ...init };
+  return { taskId: '', serviceId: '', nodeId: '', addresses: emptyList, names: emptyList, state: 0, slot: 0, ports: emptyList, started: false, isCanary: false, routePorts: emptyMap, revision: 0, isEncrypted: false, ...init };
 }
 export function writeTableEndpoint(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
   if (m.serviceId !== '') w.uint32(18).string(m.serviceId);
   if (m.nodeId !== '') w.uint32(26).string(m.nodeId);
-  for (const v of m.addresses) w.uint32(34).string(v);
-  for (const v of m.names) w.uint32(42).string(v);
+  if (m.addresses !== emptyList) for (const v of m.addresses) w.uint32(34).string(v);
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(42).string(v);
   if (m.state !== 0) w.uint32(48).int32(m.state);
   if (m.slot !== 0) w.uint32(56).uint32(m.slot);
-  for (const v of m.ports) writeTablePort(v, w.uint32(66).fork()).ldelim();
+  if (m.ports !== emptyList) for (const v of m.ports) writeTablePort(v, w.uint32(66).fork()).ldelim();
   if (m.started !== false) w.uint32(72).bool(m.started);
   if (m.isCanary !== false) w.uint32(80).bool(m.isCanary);
-  for (const k of globalThis.Object.keys(m.routePorts)) {
+  if (m.routePorts !== emptyMap) for (const k of globalThis.Object.keys(m.routePorts)) {
     w.uint32(90).fork().uint32(10).string(k);
     w.uint32(16).uint32(m.routePorts[k]);
     w.ldelim();
@@ -3149,11 +3149,11 @@ export function readTableEndpoint(r, end) {
         break;
       }
       case 4: {
-        m.addresses.push(r.string());
+        m.addresses = withElement(m.addresses, r.string());
         break;
       }
       case 5: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 6: {
@@ -3165,7 +3165,7 @@ export function readTableEndpoint(r, end) {
         break;
       }
       case 8: {
-        m.ports.push(readTablePort(r, readEnd(r)));
+        m.ports = withElement(m.ports, readTablePort(r, readEnd(r)));
         break;
       }
       case 9: {
@@ -3186,7 +3186,7 @@ export function readTableEndpoint(r, end) {
           else if (entryTag >>> 3 === 2) value = r.uint32();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.routePorts, key, value);
+        m.routePorts = withEntry(m.routePorts, key, value);
         break;
       }
       case 12: {
@@ -3206,16 +3206,16 @@ export function readTableEndpoint(r, end) {
 export const TableEndpoint = messageType('shoal.v1.TableEndpoint', createTableEndpoint, writeTableEndpoint, readTableEndpoint);
 
 export function createTableService(init) {
-  return { serviceId: '', name: '', virtualIps: [], aliases: [], affinity: false, ports: [], routes: [], release: undefined, drainMs: 0, ...init };
+  return { serviceId: '', name: '', virtualIps: emptyList, aliases: emptyList, affinity: false, ports: emptyList, routes: emptyList, release: undefined, drainMs: 0, ...init };
 }
 export function writeTableService(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
   if (m.name !== '') w.uint32(18).string(m.name);
-  for (const v of m.virtualIps) w.uint32(26).string(v);
-  for (const v of m.aliases) w.uint32(34).string(v);
+  if (m.virtualIps !== emptyList) for (const v of m.virtualIps) w.uint32(26).string(v);
+  if (m.aliases !== emptyList) for (const v of m.aliases) w.uint32(34).string(v);
   if (m.affinity !== false) w.uint32(40).bool(m.affinity);
-  for (const v of m.ports) writeTablePort(v, w.uint32(50).fork()).ldelim();
-  for (const v of m.routes) writeTableRoute(v, w.uint32(58).fork()).ldelim();
+  if (m.ports !== emptyList) for (const v of m.ports) writeTablePort(v, w.uint32(50).fork()).ldelim();
+  if (m.routes !== emptyList) for (const v of m.routes) writeTableRoute(v, w.uint32(58).fork()).ldelim();
   if (m.release !== undefined) writeTableRelease(m.release, w.uint32(66).fork()).ldelim();
   if (m.drainMs !== 0) w.uint32(72).uint32(m.drainMs);
   return w;
@@ -3234,11 +3234,11 @@ export function readTableService(r, end) {
         break;
       }
       case 3: {
-        m.virtualIps.push(r.string());
+        m.virtualIps = withElement(m.virtualIps, r.string());
         break;
       }
       case 4: {
-        m.aliases.push(r.string());
+        m.aliases = withElement(m.aliases, r.string());
         break;
       }
       case 5: {
@@ -3246,11 +3246,11 @@ export function readTableService(r, end) {
         break;
       }
       case 6: {
-        m.ports.push(readTablePort(r, readEnd(r)));
+        m.ports = withElement(m.ports, readTablePort(r, readEnd(r)));
         break;
       }
       case 7: {
-        m.routes.push(readTableRoute(r, readEnd(r)));
+        m.routes = withElement(m.routes, readTableRoute(r, readEnd(r)));
         break;
       }
       case 8: {
@@ -3377,29 +3377,29 @@ export function readTablePort(r, end) {
 export const TablePort = messageType('shoal.v1.TablePort', createTablePort, writeTablePort, readTablePort);
 
 export function createReportTablesRequest(init) {
-  return { applied: {}, gatewayAddresses: {}, silentNodes: [], verifications: {}, verified: 0, unhealthyTasks: [], versionsOnly: false, busyTasks: [], ...init };
+  return { applied: emptyMap, gatewayAddresses: emptyMap, silentNodes: emptyList, verifications: emptyMap, verified: 0, unhealthyTasks: emptyList, versionsOnly: false, busyTasks: emptyList, ...init };
 }
 export function writeReportTablesRequest(m, w) {
-  for (const k of globalThis.Object.keys(m.applied)) {
+  if (m.applied !== emptyMap) for (const k of globalThis.Object.keys(m.applied)) {
     w.uint32(10).fork().uint32(10).string(k);
     writeUint64(w.uint32(16), m.applied[k]);
     w.ldelim();
   }
-  for (const k of globalThis.Object.keys(m.gatewayAddresses)) {
+  if (m.gatewayAddresses !== emptyMap) for (const k of globalThis.Object.keys(m.gatewayAddresses)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.gatewayAddresses[k]);
     w.ldelim();
   }
-  for (const v of m.silentNodes) w.uint32(26).string(v);
-  for (const k of globalThis.Object.keys(m.verifications)) {
+  if (m.silentNodes !== emptyList) for (const v of m.silentNodes) w.uint32(26).string(v);
+  if (m.verifications !== emptyMap) for (const k of globalThis.Object.keys(m.verifications)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.verifications[k]);
     w.ldelim();
   }
   if (m.verified !== 0) writeUint64(w.uint32(40), m.verified);
-  for (const v of m.unhealthyTasks) w.uint32(50).string(v);
+  if (m.unhealthyTasks !== emptyList) for (const v of m.unhealthyTasks) w.uint32(50).string(v);
   if (m.versionsOnly !== false) w.uint32(56).bool(m.versionsOnly);
-  for (const v of m.busyTasks) w.uint32(66).string(v);
+  if (m.busyTasks !== emptyList) for (const v of m.busyTasks) w.uint32(66).string(v);
   return w;
 }
 export function readReportTablesRequest(r, end) {
@@ -3417,7 +3417,7 @@ export function readReportTablesRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = readUint64(r);
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.applied, key, value);
+        m.applied = withEntry(m.applied, key, value);
         break;
       }
       case 2: {
@@ -3430,11 +3430,11 @@ export function readReportTablesRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.gatewayAddresses, key, value);
+        m.gatewayAddresses = withEntry(m.gatewayAddresses, key, value);
         break;
       }
       case 3: {
-        m.silentNodes.push(r.string());
+        m.silentNodes = withElement(m.silentNodes, r.string());
         break;
       }
       case 4: {
@@ -3447,7 +3447,7 @@ export function readReportTablesRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.verifications, key, value);
+        m.verifications = withEntry(m.verifications, key, value);
         break;
       }
       case 5: {
@@ -3455,7 +3455,7 @@ export function readReportTablesRequest(r, end) {
         break;
       }
       case 6: {
-        m.unhealthyTasks.push(r.string());
+        m.unhealthyTasks = withElement(m.unhealthyTasks, r.string());
         break;
       }
       case 7: {
@@ -3463,7 +3463,7 @@ export function readReportTablesRequest(r, end) {
         break;
       }
       case 8: {
-        m.busyTasks.push(r.string());
+        m.busyTasks = withElement(m.busyTasks, r.string());
         break;
       }
       default:
@@ -3523,10 +3523,10 @@ export function readVerificationsRequest(r, end) {
 export const VerificationsRequest = messageType('shoal.v1.VerificationsRequest', createVerificationsRequest, writeVerificationsRequest, readVerificationsRequest);
 
 export function createVerificationsResponse(init) {
-  return { nodes: [], ...init };
+  return { nodes: emptyList, ...init };
 }
 export function writeVerificationsResponse(m, w) {
-  for (const v of m.nodes) writeNodeVerification(v, w.uint32(10).fork()).ldelim();
+  if (m.nodes !== emptyList) for (const v of m.nodes) writeNodeVerification(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readVerificationsResponse(r, end) {
@@ -3535,7 +3535,7 @@ export function readVerificationsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.nodes.push(readNodeVerification(r, readEnd(r)));
+        m.nodes = withElement(m.nodes, readNodeVerification(r, readEnd(r)));
         break;
       }
       default:
@@ -3547,7 +3547,7 @@ export function readVerificationsResponse(r, end) {
 export const VerificationsResponse = messageType('shoal.v1.VerificationsResponse', createVerificationsResponse, writeVerificationsResponse, readVerificationsResponse);
 
 export function createNodeVerification(init) {
-  return { nodeId: '', hostname: '', networkId: '', networkName: '', tableVersion: 0, appliedVersion: 0, differences: '', reportedAt: 0, silentNodes: [], current: false, error: '', ...init };
+  return { nodeId: '', hostname: '', networkId: '', networkName: '', tableVersion: 0, appliedVersion: 0, differences: '', reportedAt: 0, silentNodes: emptyList, current: false, error: '', ...init };
 }
 export function writeNodeVerification(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
@@ -3558,7 +3558,7 @@ export function writeNodeVerification(m, w) {
   if (m.appliedVersion !== 0) writeUint64(w.uint32(48), m.appliedVersion);
   if (m.differences !== '') w.uint32(58).string(m.differences);
   if (m.reportedAt !== 0) writeUint64(w.uint32(64), m.reportedAt);
-  for (const v of m.silentNodes) w.uint32(74).string(v);
+  if (m.silentNodes !== emptyList) for (const v of m.silentNodes) w.uint32(74).string(v);
   if (m.current !== false) w.uint32(80).bool(m.current);
   if (m.error !== '') w.uint32(90).string(m.error);
   return w;
@@ -3601,7 +3601,7 @@ export function readNodeVerification(r, end) {
         break;
       }
       case 9: {
-        m.silentNodes.push(r.string());
+        m.silentNodes = withElement(m.silentNodes, r.string());
         break;
       }
       case 10: {
@@ -3665,10 +3665,10 @@ export function readMemberRecord(r, end) {
 export const MemberRecord = messageType('shoal.v1.MemberRecord', createMemberRecord, writeMemberRecord, readMemberRecord);
 
 export function createMembership(init) {
-  return { members: [], removed: [], ...init };
+  return { members: emptyList, removed: emptyList, ...init };
 }
 export function writeMembership(m, w) {
-  for (const v of m.members) writeMemberRecord(v, w.uint32(10).fork()).ldelim();
+  if (m.members !== emptyList) for (const v of m.members) writeMemberRecord(v, w.uint32(10).fork()).ldelim();
   if (m.removed.length > 0) {
     w.uint32(18).fork();
     for (const v of m.removed) writeUint64(w, v);
@@ -3682,14 +3682,14 @@ export function readMembership(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.members.push(readMemberRecord(r, readEnd(r)));
+        m.members = withElement(m.members, readMemberRecord(r, readEnd(r)));
         break;
       }
       case 2: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.removed.push(readUint64(r));
-        } else m.removed.push(readUint64(r));
+          while (r.pos < packedEnd) m.removed = withElement(m.removed, readUint64(r));
+        } else m.removed = withElement(m.removed, readUint64(r));
         break;
       }
       default:
@@ -3701,10 +3701,10 @@ export function readMembership(r, end) {
 export const Membership = messageType('shoal.v1.Membership', createMembership, writeMembership, readMembership);
 
 export function createMembershipChange(init) {
-  return { members: [], ...init };
+  return { members: emptyList, ...init };
 }
 export function writeMembershipChange(m, w) {
-  for (const v of m.members) writeMemberRecord(v, w.uint32(10).fork()).ldelim();
+  if (m.members !== emptyList) for (const v of m.members) writeMemberRecord(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readMembershipChange(r, end) {
@@ -3713,7 +3713,7 @@ export function readMembershipChange(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.members.push(readMemberRecord(r, readEnd(r)));
+        m.members = withElement(m.members, readMemberRecord(r, readEnd(r)));
         break;
       }
       default:
@@ -3793,13 +3793,13 @@ export function readWalSnapshotMark(r, end) {
 export const WalSnapshotMark = messageType('shoal.v1.WalSnapshotMark', createWalSnapshotMark, writeWalSnapshotMark, readWalSnapshotMark);
 
 export function createWalBatch(init) {
-  return { identity: undefined, hardState: undefined, snapshot: undefined, entries: [], ...init };
+  return { identity: undefined, hardState: undefined, snapshot: undefined, entries: emptyList, ...init };
 }
 export function writeWalBatch(m, w) {
   if (m.identity !== undefined) writeWalIdentity(m.identity, w.uint32(10).fork()).ldelim();
   if (m.hardState !== undefined) writeHardState(m.hardState, w.uint32(18).fork()).ldelim();
   if (m.snapshot !== undefined) writeWalSnapshotMark(m.snapshot, w.uint32(26).fork()).ldelim();
-  for (const v of m.entries) writeEntry(v, w.uint32(34).fork()).ldelim();
+  if (m.entries !== emptyList) for (const v of m.entries) writeEntry(v, w.uint32(34).fork()).ldelim();
   return w;
 }
 export function readWalBatch(r, end) {
@@ -3820,7 +3820,7 @@ export function readWalBatch(r, end) {
         break;
       }
       case 4: {
-        m.entries.push(readEntry(r, readEnd(r)));
+        m.entries = withElement(m.entries, readEntry(r, readEnd(r)));
         break;
       }
       default:
@@ -3910,14 +3910,14 @@ export function readSnapshotFooter(r, end) {
 export const SnapshotFooter = messageType('shoal.v1.SnapshotFooter', createSnapshotFooter, writeSnapshotFooter, readSnapshotFooter);
 
 export function createPeerBatch(init) {
-  return { clusterId: '', from: 0, to: 0, address: '', messages: [], ...init };
+  return { clusterId: '', from: 0, to: 0, address: '', messages: emptyList, ...init };
 }
 export function writePeerBatch(m, w) {
   if (m.clusterId !== '') w.uint32(10).string(m.clusterId);
   if (m.from !== 0) writeUint64(w.uint32(16), m.from);
   if (m.to !== 0) writeUint64(w.uint32(24), m.to);
   if (m.address !== '') w.uint32(34).string(m.address);
-  for (const v of m.messages) writeMessage(v, w.uint32(42).fork()).ldelim();
+  if (m.messages !== emptyList) for (const v of m.messages) writeMessage(v, w.uint32(42).fork()).ldelim();
   return w;
 }
 export function readPeerBatch(r, end) {
@@ -3942,7 +3942,7 @@ export function readPeerBatch(r, end) {
         break;
       }
       case 5: {
-        m.messages.push(readMessage(r, readEnd(r)));
+        m.messages = withElement(m.messages, readMessage(r, readEnd(r)));
         break;
       }
       default:
@@ -4323,12 +4323,12 @@ export function readCallFrame(r, end) {
 export const CallFrame = messageType('shoal.v1.CallFrame', createCallFrame, writeCallFrame, readCallFrame);
 
 export function createCallStatus(init) {
-  return { code: 0, message: '', details: {}, ...init };
+  return { code: 0, message: '', details: emptyMap, ...init };
 }
 export function writeCallStatus(m, w) {
   if (m.code !== 0) w.uint32(8).uint32(m.code);
   if (m.message !== '') w.uint32(18).string(m.message);
-  for (const k of globalThis.Object.keys(m.details)) {
+  if (m.details !== emptyMap) for (const k of globalThis.Object.keys(m.details)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.details[k]);
     w.ldelim();
@@ -4358,7 +4358,7 @@ export function readCallStatus(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.details, key, value);
+        m.details = withEntry(m.details, key, value);
         break;
       }
       default:

@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { emptyBytes, messageType, readBytes, readEnd, readInt64, readUint64, setEntry, writeInt64, writeUint64 } from '#proto/codec/runtime';
+import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readInt64, readUint64, withElement, withEntry, writeInt64, writeUint64 } from '#proto/codec/runtime';
 import { Any, createAny, readAny, writeAny, BoolValue, createBoolValue, readBoolValue, writeBoolValue, Duration, createDuration, readDuration, writeDuration, Int64Value, createInt64Value, readInt64Value, writeInt64Value, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from './google.js';
 import { Message, createMessage, readMessage, writeMessage } from './raft.js';
 
@@ -313,7 +313,7 @@ export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
 });
 
 export function createBackupTarget(init) {
-  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, formerLineages: [], ...init };
+  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, formerLineages: emptyList, ...init };
 }
 export function writeBackupTarget(m, w) {
   if (m.spec !== undefined) writeBackupTargetSpec(m.spec, w.uint32(10).fork()).ldelim();
@@ -327,7 +327,7 @@ export function writeBackupTarget(m, w) {
   if (m.stateDigest !== '') w.uint32(74).string(m.stateDigest);
   if (m.ownersDigest !== '') w.uint32(82).string(m.ownersDigest);
   if (m.garbageSince !== undefined) writeTimestamp(m.garbageSince, w.uint32(90).fork()).ldelim();
-  for (const v of m.formerLineages) w.uint32(98).string(v);
+  if (m.formerLineages !== emptyList) for (const v of m.formerLineages) w.uint32(98).string(v);
   return w;
 }
 export function readBackupTarget(r, end) {
@@ -380,7 +380,7 @@ export function readBackupTarget(r, end) {
         break;
       }
       case 12: {
-        m.formerLineages.push(r.string());
+        m.formerLineages = withElement(m.formerLineages, r.string());
         break;
       }
       default:
@@ -489,12 +489,12 @@ export function readUpdateBackupTargetRequest(r, end) {
 export const UpdateBackupTargetRequest = messageType('docker.swarmkit.v1.UpdateBackupTargetRequest', createUpdateBackupTargetRequest, writeUpdateBackupTargetRequest, readUpdateBackupTargetRequest);
 
 export function createBackupTargetResponse(init) {
-  return { target: undefined, isNew: false, warnings: [], ...init };
+  return { target: undefined, isNew: false, warnings: emptyList, ...init };
 }
 export function writeBackupTargetResponse(m, w) {
   if (m.target !== undefined) writeBackupTarget(m.target, w.uint32(10).fork()).ldelim();
   if (m.isNew !== false) w.uint32(16).bool(m.isNew);
-  for (const v of m.warnings) w.uint32(26).string(v);
+  if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(26).string(v);
   return w;
 }
 export function readBackupTargetResponse(r, end) {
@@ -511,7 +511,7 @@ export function readBackupTargetResponse(r, end) {
         break;
       }
       case 3: {
-        m.warnings.push(r.string());
+        m.warnings = withElement(m.warnings, r.string());
         break;
       }
       default:
@@ -585,11 +585,11 @@ export function readGetBackupStatusRequest(r, end) {
 export const GetBackupStatusRequest = messageType('docker.swarmkit.v1.GetBackupStatusRequest', createGetBackupStatusRequest, writeGetBackupStatusRequest, readGetBackupStatusRequest);
 
 export function createBackupStatus(init) {
-  return { targets: [], volumes: [], ...init };
+  return { targets: emptyList, volumes: emptyList, ...init };
 }
 export function writeBackupStatus(m, w) {
-  for (const v of m.targets) writeBackupTargetStatus(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.volumes) writeVolumeBackupStatus(v, w.uint32(18).fork()).ldelim();
+  if (m.targets !== emptyList) for (const v of m.targets) writeBackupTargetStatus(v, w.uint32(10).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeVolumeBackupStatus(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readBackupStatus(r, end) {
@@ -598,11 +598,11 @@ export function readBackupStatus(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.targets.push(readBackupTargetStatus(r, readEnd(r)));
+        m.targets = withElement(m.targets, readBackupTargetStatus(r, readEnd(r)));
         break;
       }
       case 2: {
-        m.volumes.push(readVolumeBackupStatus(r, readEnd(r)));
+        m.volumes = withElement(m.volumes, readVolumeBackupStatus(r, readEnd(r)));
         break;
       }
       default:
@@ -721,11 +721,11 @@ export function readListBackupsRequest(r, end) {
 export const ListBackupsRequest = messageType('docker.swarmkit.v1.ListBackupsRequest', createListBackupsRequest, writeListBackupsRequest, readListBackupsRequest);
 
 export function createListBackupsResponse(init) {
-  return { backups: [], warnings: [], ...init };
+  return { backups: emptyList, warnings: emptyList, ...init };
 }
 export function writeListBackupsResponse(m, w) {
-  for (const v of m.backups) writeBackup(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.warnings) w.uint32(18).string(v);
+  if (m.backups !== emptyList) for (const v of m.backups) writeBackup(v, w.uint32(10).fork()).ldelim();
+  if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(18).string(v);
   return w;
 }
 export function readListBackupsResponse(r, end) {
@@ -734,11 +734,11 @@ export function readListBackupsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.backups.push(readBackup(r, readEnd(r)));
+        m.backups = withElement(m.backups, readBackup(r, readEnd(r)));
         break;
       }
       case 2: {
-        m.warnings.push(r.string());
+        m.warnings = withElement(m.warnings, r.string());
         break;
       }
       default:
@@ -784,12 +784,12 @@ export function readRunBackupRequest(r, end) {
 export const RunBackupRequest = messageType('docker.swarmkit.v1.RunBackupRequest', createRunBackupRequest, writeRunBackupRequest, readRunBackupRequest);
 
 export function createRunBackupResponse(init) {
-  return { operations: [], stateBackups: [], errors: [], ...init };
+  return { operations: emptyList, stateBackups: emptyList, errors: emptyList, ...init };
 }
 export function writeRunBackupResponse(m, w) {
-  for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.stateBackups) writeBackup(v, w.uint32(18).fork()).ldelim();
-  for (const v of m.errors) w.uint32(26).string(v);
+  if (m.operations !== emptyList) for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(10).fork()).ldelim();
+  if (m.stateBackups !== emptyList) for (const v of m.stateBackups) writeBackup(v, w.uint32(18).fork()).ldelim();
+  if (m.errors !== emptyList) for (const v of m.errors) w.uint32(26).string(v);
   return w;
 }
 export function readRunBackupResponse(r, end) {
@@ -798,15 +798,15 @@ export function readRunBackupResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.operations.push(readVolumeOperationStatus(r, readEnd(r)));
+        m.operations = withElement(m.operations, readVolumeOperationStatus(r, readEnd(r)));
         break;
       }
       case 2: {
-        m.stateBackups.push(readBackup(r, readEnd(r)));
+        m.stateBackups = withElement(m.stateBackups, readBackup(r, readEnd(r)));
         break;
       }
       case 3: {
-        m.errors.push(r.string());
+        m.errors = withElement(m.errors, r.string());
         break;
       }
       default:
@@ -887,7 +887,7 @@ export function readRestoreBackupRequest(r, end) {
 export const RestoreBackupRequest = messageType('docker.swarmkit.v1.RestoreBackupRequest', createRestoreBackupRequest, writeRestoreBackupRequest, readRestoreBackupRequest);
 
 export function createTrackedVolume(init) {
-  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: [], lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, ...init };
+  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, ...init };
 }
 export function writeTrackedVolume(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -897,7 +897,7 @@ export function writeTrackedVolume(m, w) {
   if (m.generation !== 0) writeUint64(w.uint32(40), m.generation);
   if (m.isAdopted !== false) w.uint32(48).bool(m.isAdopted);
   if (m.isRetired !== false) w.uint32(56).bool(m.isRetired);
-  for (const v of m.formerCopies) writeFormerCopy(v, w.uint32(66).fork()).ldelim();
+  if (m.formerCopies !== emptyList) for (const v of m.formerCopies) writeFormerCopy(v, w.uint32(66).fork()).ldelim();
   if (m.lastBackup !== undefined) writeBackup(m.lastBackup, w.uint32(74).fork()).ldelim();
   if (m.backupError !== '') w.uint32(82).string(m.backupError);
   if (m.backupDueAt !== undefined) writeTimestamp(m.backupDueAt, w.uint32(90).fork()).ldelim();
@@ -940,7 +940,7 @@ export function readTrackedVolume(r, end) {
         break;
       }
       case 8: {
-        m.formerCopies.push(readFormerCopy(r, readEnd(r)));
+        m.formerCopies = withElement(m.formerCopies, readFormerCopy(r, readEnd(r)));
         break;
       }
       case 9: {
@@ -1074,13 +1074,13 @@ export function readBackup(r, end) {
 export const Backup = messageType('docker.swarmkit.v1.Backup', createBackup, writeBackup, readBackup);
 
 export function createVolumeOperation(init) {
-  return { id: '', kind: 0, phase: 0, volumes: [], fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: [], capturedAt: undefined, stack: '', isCancelled: false, ...init };
+  return { id: '', kind: 0, phase: 0, volumes: emptyList, fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: emptyList, capturedAt: undefined, stack: '', isCancelled: false, ...init };
 }
 export function writeVolumeOperation(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.kind !== 0) w.uint32(16).int32(m.kind);
   if (m.phase !== 0) w.uint32(24).int32(m.phase);
-  for (const v of m.volumes) writeOperationVolume(v, w.uint32(34).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeOperationVolume(v, w.uint32(34).fork()).ldelim();
   if (m.fromNodeId !== '') w.uint32(42).string(m.fromNodeId);
   if (m.fromHostname !== '') w.uint32(50).string(m.fromHostname);
   if (m.toNodeId !== '') w.uint32(58).string(m.toNodeId);
@@ -1094,7 +1094,7 @@ export function writeVolumeOperation(m, w) {
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(122).fork()).ldelim();
   if (m.endedAt !== undefined) writeTimestamp(m.endedAt, w.uint32(130).fork()).ldelim();
   if (m.attempts !== 0) w.uint32(136).uint32(m.attempts);
-  for (const v of m.notes) w.uint32(146).string(v);
+  if (m.notes !== emptyList) for (const v of m.notes) w.uint32(146).string(v);
   if (m.capturedAt !== undefined) writeTimestamp(m.capturedAt, w.uint32(154).fork()).ldelim();
   if (m.stack !== '') w.uint32(162).string(m.stack);
   if (m.isCancelled !== false) w.uint32(168).bool(m.isCancelled);
@@ -1118,7 +1118,7 @@ export function readVolumeOperation(r, end) {
         break;
       }
       case 4: {
-        m.volumes.push(readOperationVolume(r, readEnd(r)));
+        m.volumes = withElement(m.volumes, readOperationVolume(r, readEnd(r)));
         break;
       }
       case 5: {
@@ -1174,7 +1174,7 @@ export function readVolumeOperation(r, end) {
         break;
       }
       case 18: {
-        m.notes.push(r.string());
+        m.notes = withElement(m.notes, r.string());
         break;
       }
       case 19: {
@@ -1363,10 +1363,10 @@ export function readListVolumeOperationsRequest(r, end) {
 export const ListVolumeOperationsRequest = messageType('docker.swarmkit.v1.ListVolumeOperationsRequest', createListVolumeOperationsRequest, writeListVolumeOperationsRequest, readListVolumeOperationsRequest);
 
 export function createListVolumeOperationsResponse(init) {
-  return { operations: [], ...init };
+  return { operations: emptyList, ...init };
 }
 export function writeListVolumeOperationsResponse(m, w) {
-  for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(10).fork()).ldelim();
+  if (m.operations !== emptyList) for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListVolumeOperationsResponse(r, end) {
@@ -1375,7 +1375,7 @@ export function readListVolumeOperationsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.operations.push(readVolumeOperationStatus(r, readEnd(r)));
+        m.operations = withElement(m.operations, readVolumeOperationStatus(r, readEnd(r)));
         break;
       }
       default:
@@ -1435,11 +1435,11 @@ export function readGetNodeDrainRequest(r, end) {
 export const GetNodeDrainRequest = messageType('docker.swarmkit.v1.GetNodeDrainRequest', createGetNodeDrainRequest, writeGetNodeDrainRequest, readGetNodeDrainRequest);
 
 export function createNodeDrain(init) {
-  return { tasksLeft: 0, volumes: [], ...init };
+  return { tasksLeft: 0, volumes: emptyList, ...init };
 }
 export function writeNodeDrain(m, w) {
   if (m.tasksLeft !== 0) w.uint32(8).uint32(m.tasksLeft);
-  for (const v of m.volumes) writeDrainedVolume(v, w.uint32(18).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeDrainedVolume(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readNodeDrain(r, end) {
@@ -1452,7 +1452,7 @@ export function readNodeDrain(r, end) {
         break;
       }
       case 2: {
-        m.volumes.push(readDrainedVolume(r, readEnd(r)));
+        m.volumes = withElement(m.volumes, readDrainedVolume(r, readEnd(r)));
         break;
       }
       default:
@@ -1754,7 +1754,7 @@ export function readNodeSpec(r, end) {
 export const NodeSpec = messageType('docker.swarmkit.v1.NodeSpec', createNodeSpec, writeNodeSpec, readNodeSpec);
 
 export function createServiceSpec(init) {
-  return { annotations: undefined, task: undefined, replicated: undefined, global: undefined, update: undefined, networks: [], endpoint: undefined, rollback: undefined, replicatedJob: undefined, globalJob: undefined, ...init };
+  return { annotations: undefined, task: undefined, replicated: undefined, global: undefined, update: undefined, networks: emptyList, endpoint: undefined, rollback: undefined, replicatedJob: undefined, globalJob: undefined, ...init };
 }
 export function writeServiceSpec(m, w) {
   if (m.annotations !== undefined) writeAnnotations(m.annotations, w.uint32(10).fork()).ldelim();
@@ -1762,7 +1762,7 @@ export function writeServiceSpec(m, w) {
   if (m.replicated !== undefined) writeReplicatedService(m.replicated, w.uint32(26).fork()).ldelim();
   if (m.global !== undefined) writeGlobalService(m.global, w.uint32(34).fork()).ldelim();
   if (m.update !== undefined) writeUpdateConfig(m.update, w.uint32(50).fork()).ldelim();
-  for (const v of m.networks) writeNetworkAttachmentConfig(v, w.uint32(58).fork()).ldelim();
+  if (m.networks !== emptyList) for (const v of m.networks) writeNetworkAttachmentConfig(v, w.uint32(58).fork()).ldelim();
   if (m.endpoint !== undefined) writeEndpointSpec(m.endpoint, w.uint32(66).fork()).ldelim();
   if (m.rollback !== undefined) writeUpdateConfig(m.rollback, w.uint32(74).fork()).ldelim();
   if (m.replicatedJob !== undefined) writeReplicatedJob(m.replicatedJob, w.uint32(82).fork()).ldelim();
@@ -1795,7 +1795,7 @@ export function readServiceSpec(r, end) {
         break;
       }
       case 7: {
-        m.networks.push(readNetworkAttachmentConfig(r, readEnd(r)));
+        m.networks = withElement(m.networks, readNetworkAttachmentConfig(r, readEnd(r)));
         break;
       }
       case 8: {
@@ -1823,7 +1823,7 @@ export function readServiceSpec(r, end) {
 export const ServiceSpec = messageType('docker.swarmkit.v1.ServiceSpec', createServiceSpec, writeServiceSpec, readServiceSpec);
 
 export function createTaskSpec(init) {
-  return { container: undefined, resources: undefined, restart: undefined, placement: undefined, logDriver: undefined, networks: [], attachment: undefined, forceUpdate: 0, generic: undefined, resourceReferences: [], ...init };
+  return { container: undefined, resources: undefined, restart: undefined, placement: undefined, logDriver: undefined, networks: emptyList, attachment: undefined, forceUpdate: 0, generic: undefined, resourceReferences: emptyList, ...init };
 }
 export function writeTaskSpec(m, w) {
   if (m.container !== undefined) writeContainerSpec(m.container, w.uint32(10).fork()).ldelim();
@@ -1831,11 +1831,11 @@ export function writeTaskSpec(m, w) {
   if (m.restart !== undefined) writeRestartPolicy(m.restart, w.uint32(34).fork()).ldelim();
   if (m.placement !== undefined) writePlacement(m.placement, w.uint32(42).fork()).ldelim();
   if (m.logDriver !== undefined) writeDriver(m.logDriver, w.uint32(50).fork()).ldelim();
-  for (const v of m.networks) writeNetworkAttachmentConfig(v, w.uint32(58).fork()).ldelim();
+  if (m.networks !== emptyList) for (const v of m.networks) writeNetworkAttachmentConfig(v, w.uint32(58).fork()).ldelim();
   if (m.attachment !== undefined) writeNetworkAttachmentSpec(m.attachment, w.uint32(66).fork()).ldelim();
   if (m.forceUpdate !== 0) writeUint64(w.uint32(72), m.forceUpdate);
   if (m.generic !== undefined) writeGenericRuntimeSpec(m.generic, w.uint32(82).fork()).ldelim();
-  for (const v of m.resourceReferences) writeResourceReference(v, w.uint32(90).fork()).ldelim();
+  if (m.resourceReferences !== emptyList) for (const v of m.resourceReferences) writeResourceReference(v, w.uint32(90).fork()).ldelim();
   return w;
 }
 export function readTaskSpec(r, end) {
@@ -1864,7 +1864,7 @@ export function readTaskSpec(r, end) {
         break;
       }
       case 7: {
-        m.networks.push(readNetworkAttachmentConfig(r, readEnd(r)));
+        m.networks = withElement(m.networks, readNetworkAttachmentConfig(r, readEnd(r)));
         break;
       }
       case 8: {
@@ -1880,7 +1880,7 @@ export function readTaskSpec(r, end) {
         break;
       }
       case 11: {
-        m.resourceReferences.push(readResourceReference(r, readEnd(r)));
+        m.resourceReferences = withElement(m.resourceReferences, readResourceReference(r, readEnd(r)));
         break;
       }
       default:
@@ -1945,46 +1945,46 @@ export function readNetworkAttachmentSpec(r, end) {
 export const NetworkAttachmentSpec = messageType('docker.swarmkit.v1.NetworkAttachmentSpec', createNetworkAttachmentSpec, writeNetworkAttachmentSpec, readNetworkAttachmentSpec);
 
 export function createContainerSpec(init) {
-  return { image: '', labels: {}, command: [], args: [], env: [], dir: '', user: '', mounts: [], stopGracePeriod: undefined, pullOptions: undefined, groups: [], secrets: [], tty: false, hostname: '', dnsConfig: undefined, healthcheck: undefined, hosts: [], openStdin: false, readOnly: false, stopSignal: '', configs: [], privileges: undefined, init: undefined, isolation: 0, pidsLimit: 0, sysctls: {}, capabilityAdd: [], capabilityDrop: [], ulimits: [], oomScoreAdj: 0, ...init };
+  return { image: '', labels: emptyMap, command: emptyList, args: emptyList, env: emptyList, dir: '', user: '', mounts: emptyList, stopGracePeriod: undefined, pullOptions: undefined, groups: emptyList, secrets: emptyList, tty: false, hostname: '', dnsConfig: undefined, healthcheck: undefined, hosts: emptyList, openStdin: false, readOnly: false, stopSignal: '', configs: emptyList, privileges: undefined, init: undefined, isolation: 0, pidsLimit: 0, sysctls: emptyMap, capabilityAdd: emptyList, capabilityDrop: emptyList, ulimits: emptyList, oomScoreAdj: 0, ...init };
 }
 export function writeContainerSpec(m, w) {
   if (m.image !== '') w.uint32(10).string(m.image);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.command) w.uint32(26).string(v);
-  for (const v of m.args) w.uint32(34).string(v);
-  for (const v of m.env) w.uint32(42).string(v);
+  if (m.command !== emptyList) for (const v of m.command) w.uint32(26).string(v);
+  if (m.args !== emptyList) for (const v of m.args) w.uint32(34).string(v);
+  if (m.env !== emptyList) for (const v of m.env) w.uint32(42).string(v);
   if (m.dir !== '') w.uint32(50).string(m.dir);
   if (m.user !== '') w.uint32(58).string(m.user);
-  for (const v of m.mounts) writeMount(v, w.uint32(66).fork()).ldelim();
+  if (m.mounts !== emptyList) for (const v of m.mounts) writeMount(v, w.uint32(66).fork()).ldelim();
   if (m.stopGracePeriod !== undefined) writeDuration(m.stopGracePeriod, w.uint32(74).fork()).ldelim();
   if (m.pullOptions !== undefined) writeContainerSpecPullOptions(m.pullOptions, w.uint32(82).fork()).ldelim();
-  for (const v of m.groups) w.uint32(90).string(v);
-  for (const v of m.secrets) writeSecretReference(v, w.uint32(98).fork()).ldelim();
+  if (m.groups !== emptyList) for (const v of m.groups) w.uint32(90).string(v);
+  if (m.secrets !== emptyList) for (const v of m.secrets) writeSecretReference(v, w.uint32(98).fork()).ldelim();
   if (m.tty !== false) w.uint32(104).bool(m.tty);
   if (m.hostname !== '') w.uint32(114).string(m.hostname);
   if (m.dnsConfig !== undefined) writeContainerSpecDNSConfig(m.dnsConfig, w.uint32(122).fork()).ldelim();
   if (m.healthcheck !== undefined) writeHealthConfig(m.healthcheck, w.uint32(130).fork()).ldelim();
-  for (const v of m.hosts) w.uint32(138).string(v);
+  if (m.hosts !== emptyList) for (const v of m.hosts) w.uint32(138).string(v);
   if (m.openStdin !== false) w.uint32(144).bool(m.openStdin);
   if (m.readOnly !== false) w.uint32(152).bool(m.readOnly);
   if (m.stopSignal !== '') w.uint32(162).string(m.stopSignal);
-  for (const v of m.configs) writeConfigReference(v, w.uint32(170).fork()).ldelim();
+  if (m.configs !== emptyList) for (const v of m.configs) writeConfigReference(v, w.uint32(170).fork()).ldelim();
   if (m.privileges !== undefined) writePrivileges(m.privileges, w.uint32(178).fork()).ldelim();
   if (m.init !== undefined) writeBoolValue(m.init, w.uint32(186).fork()).ldelim();
   if (m.isolation !== 0) w.uint32(192).int32(m.isolation);
   if (m.pidsLimit !== 0) writeInt64(w.uint32(200), m.pidsLimit);
-  for (const k of globalThis.Object.keys(m.sysctls)) {
+  if (m.sysctls !== emptyMap) for (const k of globalThis.Object.keys(m.sysctls)) {
     w.uint32(210).fork().uint32(10).string(k);
     w.uint32(18).string(m.sysctls[k]);
     w.ldelim();
   }
-  for (const v of m.capabilityAdd) w.uint32(218).string(v);
-  for (const v of m.capabilityDrop) w.uint32(226).string(v);
-  for (const v of m.ulimits) writeContainerSpecUlimit(v, w.uint32(234).fork()).ldelim();
+  if (m.capabilityAdd !== emptyList) for (const v of m.capabilityAdd) w.uint32(218).string(v);
+  if (m.capabilityDrop !== emptyList) for (const v of m.capabilityDrop) w.uint32(226).string(v);
+  if (m.ulimits !== emptyList) for (const v of m.ulimits) writeContainerSpecUlimit(v, w.uint32(234).fork()).ldelim();
   if (m.oomScoreAdj !== 0) writeInt64(w.uint32(240), m.oomScoreAdj);
   return w;
 }
@@ -2007,19 +2007,19 @@ export function readContainerSpec(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 3: {
-        m.command.push(r.string());
+        m.command = withElement(m.command, r.string());
         break;
       }
       case 4: {
-        m.args.push(r.string());
+        m.args = withElement(m.args, r.string());
         break;
       }
       case 5: {
-        m.env.push(r.string());
+        m.env = withElement(m.env, r.string());
         break;
       }
       case 6: {
@@ -2031,7 +2031,7 @@ export function readContainerSpec(r, end) {
         break;
       }
       case 8: {
-        m.mounts.push(readMount(r, readEnd(r)));
+        m.mounts = withElement(m.mounts, readMount(r, readEnd(r)));
         break;
       }
       case 9: {
@@ -2043,11 +2043,11 @@ export function readContainerSpec(r, end) {
         break;
       }
       case 11: {
-        m.groups.push(r.string());
+        m.groups = withElement(m.groups, r.string());
         break;
       }
       case 12: {
-        m.secrets.push(readSecretReference(r, readEnd(r)));
+        m.secrets = withElement(m.secrets, readSecretReference(r, readEnd(r)));
         break;
       }
       case 13: {
@@ -2067,7 +2067,7 @@ export function readContainerSpec(r, end) {
         break;
       }
       case 17: {
-        m.hosts.push(r.string());
+        m.hosts = withElement(m.hosts, r.string());
         break;
       }
       case 18: {
@@ -2083,7 +2083,7 @@ export function readContainerSpec(r, end) {
         break;
       }
       case 21: {
-        m.configs.push(readConfigReference(r, readEnd(r)));
+        m.configs = withElement(m.configs, readConfigReference(r, readEnd(r)));
         break;
       }
       case 22: {
@@ -2112,19 +2112,19 @@ export function readContainerSpec(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.sysctls, key, value);
+        m.sysctls = withEntry(m.sysctls, key, value);
         break;
       }
       case 27: {
-        m.capabilityAdd.push(r.string());
+        m.capabilityAdd = withElement(m.capabilityAdd, r.string());
         break;
       }
       case 28: {
-        m.capabilityDrop.push(r.string());
+        m.capabilityDrop = withElement(m.capabilityDrop, r.string());
         break;
       }
       case 29: {
-        m.ulimits.push(readContainerSpecUlimit(r, readEnd(r)));
+        m.ulimits = withElement(m.ulimits, readContainerSpecUlimit(r, readEnd(r)));
         break;
       }
       case 30: {
@@ -2164,12 +2164,12 @@ export function readContainerSpecPullOptions(r, end) {
 export const ContainerSpecPullOptions = messageType('docker.swarmkit.v1.ContainerSpec.PullOptions', createContainerSpecPullOptions, writeContainerSpecPullOptions, readContainerSpecPullOptions);
 
 export function createContainerSpecDNSConfig(init) {
-  return { nameservers: [], search: [], options: [], ...init };
+  return { nameservers: emptyList, search: emptyList, options: emptyList, ...init };
 }
 export function writeContainerSpecDNSConfig(m, w) {
-  for (const v of m.nameservers) w.uint32(10).string(v);
-  for (const v of m.search) w.uint32(18).string(v);
-  for (const v of m.options) w.uint32(26).string(v);
+  if (m.nameservers !== emptyList) for (const v of m.nameservers) w.uint32(10).string(v);
+  if (m.search !== emptyList) for (const v of m.search) w.uint32(18).string(v);
+  if (m.options !== emptyList) for (const v of m.options) w.uint32(26).string(v);
   return w;
 }
 export function readContainerSpecDNSConfig(r, end) {
@@ -2178,15 +2178,15 @@ export function readContainerSpecDNSConfig(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.nameservers.push(r.string());
+        m.nameservers = withElement(m.nameservers, r.string());
         break;
       }
       case 2: {
-        m.search.push(r.string());
+        m.search = withElement(m.search, r.string());
         break;
       }
       case 3: {
-        m.options.push(r.string());
+        m.options = withElement(m.options, r.string());
         break;
       }
       default:
@@ -2232,11 +2232,11 @@ export function readContainerSpecUlimit(r, end) {
 export const ContainerSpecUlimit = messageType('docker.swarmkit.v1.ContainerSpec.Ulimit', createContainerSpecUlimit, writeContainerSpecUlimit, readContainerSpecUlimit);
 
 export function createEndpointSpec(init) {
-  return { mode: 0, ports: [], ...init };
+  return { mode: 0, ports: emptyList, ...init };
 }
 export function writeEndpointSpec(m, w) {
   if (m.mode !== 0) w.uint32(8).int32(m.mode);
-  for (const v of m.ports) writePortConfig(v, w.uint32(18).fork()).ldelim();
+  if (m.ports !== emptyList) for (const v of m.ports) writePortConfig(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readEndpointSpec(r, end) {
@@ -2249,7 +2249,7 @@ export function readEndpointSpec(r, end) {
         break;
       }
       case 2: {
-        m.ports.push(readPortConfig(r, readEnd(r)));
+        m.ports = withElement(m.ports, readPortConfig(r, readEnd(r)));
         break;
       }
       default:
@@ -2393,14 +2393,14 @@ export function readConfigSpec(r, end) {
 export const ConfigSpec = messageType('docker.swarmkit.v1.ConfigSpec', createConfigSpec, writeConfigSpec, readConfigSpec);
 
 export function createVolumeSpec(init) {
-  return { annotations: undefined, group: '', driver: undefined, accessMode: undefined, secrets: [], accessibilityRequirements: undefined, capacityRange: undefined, availability: 0, ...init };
+  return { annotations: undefined, group: '', driver: undefined, accessMode: undefined, secrets: emptyList, accessibilityRequirements: undefined, capacityRange: undefined, availability: 0, ...init };
 }
 export function writeVolumeSpec(m, w) {
   if (m.annotations !== undefined) writeAnnotations(m.annotations, w.uint32(10).fork()).ldelim();
   if (m.group !== '') w.uint32(18).string(m.group);
   if (m.driver !== undefined) writeDriver(m.driver, w.uint32(26).fork()).ldelim();
   if (m.accessMode !== undefined) writeVolumeAccessMode(m.accessMode, w.uint32(34).fork()).ldelim();
-  for (const v of m.secrets) writeVolumeSecret(v, w.uint32(42).fork()).ldelim();
+  if (m.secrets !== emptyList) for (const v of m.secrets) writeVolumeSecret(v, w.uint32(42).fork()).ldelim();
   if (m.accessibilityRequirements !== undefined) writeTopologyRequirement(m.accessibilityRequirements, w.uint32(50).fork()).ldelim();
   if (m.capacityRange !== undefined) writeCapacityRange(m.capacityRange, w.uint32(58).fork()).ldelim();
   if (m.availability !== 0) w.uint32(64).int32(m.availability);
@@ -2428,7 +2428,7 @@ export function readVolumeSpec(r, end) {
         break;
       }
       case 5: {
-        m.secrets.push(readVolumeSecret(r, readEnd(r)));
+        m.secrets = withElement(m.secrets, readVolumeSecret(r, readEnd(r)));
         break;
       }
       case 6: {
@@ -2681,11 +2681,11 @@ export function readMountBindOptions(r, end) {
 export const MountBindOptions = messageType('docker.swarmkit.v1.Mount.BindOptions', createMountBindOptions, writeMountBindOptions, readMountBindOptions);
 
 export function createMountVolumeOptions(init) {
-  return { nocopy: false, labels: {}, driverConfig: undefined, subpath: '', ...init };
+  return { nocopy: false, labels: emptyMap, driverConfig: undefined, subpath: '', ...init };
 }
 export function writeMountVolumeOptions(m, w) {
   if (m.nocopy !== false) w.uint32(8).bool(m.nocopy);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -2713,7 +2713,7 @@ export function readMountVolumeOptions(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 3: {
@@ -2884,12 +2884,12 @@ export function readUpdateConfig(r, end) {
 export const UpdateConfig = messageType('docker.swarmkit.v1.UpdateConfig', createUpdateConfig, writeUpdateConfig, readUpdateConfig);
 
 export function createPlacement(init) {
-  return { constraints: [], preferences: [], platforms: [], maxReplicas: 0, ...init };
+  return { constraints: emptyList, preferences: emptyList, platforms: emptyList, maxReplicas: 0, ...init };
 }
 export function writePlacement(m, w) {
-  for (const v of m.constraints) w.uint32(10).string(v);
-  for (const v of m.preferences) writePlacementPreference(v, w.uint32(18).fork()).ldelim();
-  for (const v of m.platforms) writePlatform(v, w.uint32(26).fork()).ldelim();
+  if (m.constraints !== emptyList) for (const v of m.constraints) w.uint32(10).string(v);
+  if (m.preferences !== emptyList) for (const v of m.preferences) writePlacementPreference(v, w.uint32(18).fork()).ldelim();
+  if (m.platforms !== emptyList) for (const v of m.platforms) writePlatform(v, w.uint32(26).fork()).ldelim();
   if (m.maxReplicas !== 0) writeUint64(w.uint32(32), m.maxReplicas);
   return w;
 }
@@ -2899,15 +2899,15 @@ export function readPlacement(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.constraints.push(r.string());
+        m.constraints = withElement(m.constraints, r.string());
         break;
       }
       case 2: {
-        m.preferences.push(readPlacementPreference(r, readEnd(r)));
+        m.preferences = withElement(m.preferences, readPlacementPreference(r, readEnd(r)));
         break;
       }
       case 3: {
-        m.platforms.push(readPlatform(r, readEnd(r)));
+        m.platforms = withElement(m.platforms, readPlatform(r, readEnd(r)));
         break;
       }
       case 4: {
@@ -2996,10 +2996,10 @@ export function readConfigReference(r, end) {
 export const ConfigReference = messageType('docker.swarmkit.v1.ConfigReference', createConfigReference, writeConfigReference, readConfigReference);
 
 export function createHealthConfig(init) {
-  return { test: [], interval: undefined, timeout: undefined, retries: 0, startPeriod: undefined, startInterval: undefined, ...init };
+  return { test: emptyList, interval: undefined, timeout: undefined, retries: 0, startPeriod: undefined, startInterval: undefined, ...init };
 }
 export function writeHealthConfig(m, w) {
-  for (const v of m.test) w.uint32(10).string(v);
+  if (m.test !== emptyList) for (const v of m.test) w.uint32(10).string(v);
   if (m.interval !== undefined) writeDuration(m.interval, w.uint32(18).fork()).ldelim();
   if (m.timeout !== undefined) writeDuration(m.timeout, w.uint32(26).fork()).ldelim();
   if (m.retries !== 0) w.uint32(32).int32(m.retries);
@@ -3013,7 +3013,7 @@ export function readHealthConfig(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.test.push(r.string());
+        m.test = withElement(m.test, r.string());
         break;
       }
       case 2: {
@@ -3249,11 +3249,11 @@ export function readCapacityRange(r, end) {
 export const CapacityRange = messageType('docker.swarmkit.v1.CapacityRange', createCapacityRange, writeCapacityRange, readCapacityRange);
 
 export function createTopologyRequirement(init) {
-  return { requisite: [], preferred: [], ...init };
+  return { requisite: emptyList, preferred: emptyList, ...init };
 }
 export function writeTopologyRequirement(m, w) {
-  for (const v of m.requisite) writeTopology(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.preferred) writeTopology(v, w.uint32(18).fork()).ldelim();
+  if (m.requisite !== emptyList) for (const v of m.requisite) writeTopology(v, w.uint32(10).fork()).ldelim();
+  if (m.preferred !== emptyList) for (const v of m.preferred) writeTopology(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readTopologyRequirement(r, end) {
@@ -3262,11 +3262,11 @@ export function readTopologyRequirement(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.requisite.push(readTopology(r, readEnd(r)));
+        m.requisite = withElement(m.requisite, readTopology(r, readEnd(r)));
         break;
       }
       case 2: {
-        m.preferred.push(readTopology(r, readEnd(r)));
+        m.preferred = withElement(m.preferred, readTopology(r, readEnd(r)));
         break;
       }
       default:
@@ -3633,16 +3633,16 @@ export function readIndexEntry(r, end) {
 export const IndexEntry = messageType('docker.swarmkit.v1.IndexEntry', createIndexEntry, writeIndexEntry, readIndexEntry);
 
 export function createAnnotations(init) {
-  return { name: '', labels: {}, indices: [], ...init };
+  return { name: '', labels: emptyMap, indices: emptyList, ...init };
 }
 export function writeAnnotations(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.indices) writeIndexEntry(v, w.uint32(34).fork()).ldelim();
+  if (m.indices !== emptyList) for (const v of m.indices) writeIndexEntry(v, w.uint32(34).fork()).ldelim();
   return w;
 }
 export function readAnnotations(r, end) {
@@ -3664,11 +3664,11 @@ export function readAnnotations(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
-        m.indices.push(readIndexEntry(r, readEnd(r)));
+        m.indices = withElement(m.indices, readIndexEntry(r, readEnd(r)));
         break;
       }
       default:
@@ -3767,12 +3767,12 @@ export function readGenericResource(r, end) {
 export const GenericResource = messageType('docker.swarmkit.v1.GenericResource', createGenericResource, writeGenericResource, readGenericResource);
 
 export function createResources(init) {
-  return { nanoCpus: 0, memoryBytes: 0, generic: [], ...init };
+  return { nanoCpus: 0, memoryBytes: 0, generic: emptyList, ...init };
 }
 export function writeResources(m, w) {
   if (m.nanoCpus !== 0) writeInt64(w.uint32(8), m.nanoCpus);
   if (m.memoryBytes !== 0) writeInt64(w.uint32(16), m.memoryBytes);
-  for (const v of m.generic) writeGenericResource(v, w.uint32(26).fork()).ldelim();
+  if (m.generic !== emptyList) for (const v of m.generic) writeGenericResource(v, w.uint32(26).fork()).ldelim();
   return w;
 }
 export function readResources(r, end) {
@@ -3789,7 +3789,7 @@ export function readResources(r, end) {
         break;
       }
       case 3: {
-        m.generic.push(readGenericResource(r, readEnd(r)));
+        m.generic = withElement(m.generic, readGenericResource(r, readEnd(r)));
         break;
       }
       default:
@@ -3859,16 +3859,16 @@ export function readPluginDescription(r, end) {
 export const PluginDescription = messageType('docker.swarmkit.v1.PluginDescription', createPluginDescription, writePluginDescription, readPluginDescription);
 
 export function createEngineDescription(init) {
-  return { engineVersion: '', labels: {}, plugins: [], ...init };
+  return { engineVersion: '', labels: emptyMap, plugins: emptyList, ...init };
 }
 export function writeEngineDescription(m, w) {
   if (m.engineVersion !== '') w.uint32(10).string(m.engineVersion);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.plugins) writePluginDescription(v, w.uint32(26).fork()).ldelim();
+  if (m.plugins !== emptyList) for (const v of m.plugins) writePluginDescription(v, w.uint32(26).fork()).ldelim();
   return w;
 }
 export function readEngineDescription(r, end) {
@@ -3890,11 +3890,11 @@ export function readEngineDescription(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 3: {
-        m.plugins.push(readPluginDescription(r, readEnd(r)));
+        m.plugins = withElement(m.plugins, readPluginDescription(r, readEnd(r)));
         break;
       }
       default:
@@ -3906,7 +3906,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, removedVolumes: [], hasUnlistedVolumes: false, conditions: [], cgroupVersion: 0, edge: undefined, volumeSupport: undefined, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -3915,18 +3915,18 @@ export function writeNodeDescription(m, w) {
   if (m.engine !== undefined) writeEngineDescription(m.engine, w.uint32(34).fork()).ldelim();
   if (m.tlsInfo !== undefined) writeNodeTLSInfo(m.tlsInfo, w.uint32(42).fork()).ldelim();
   if (m.fips !== false) w.uint32(48).bool(m.fips);
-  for (const v of m.csiInfo) writeNodeCSIInfo(v, w.uint32(58).fork()).ldelim();
-  for (const v of m.lacks) w.uint32(8002).string(v);
+  if (m.csiInfo !== emptyList) for (const v of m.csiInfo) writeNodeCSIInfo(v, w.uint32(58).fork()).ldelim();
+  if (m.lacks !== emptyList) for (const v of m.lacks) w.uint32(8002).string(v);
   if (m.dataPathAddress !== '') w.uint32(8010).string(m.dataPathAddress);
   if (m.gatewayIpv6 !== false) w.uint32(8016).bool(m.gatewayIpv6);
   if (m.networkTables !== false) w.uint32(8024).bool(m.networkTables);
   if (m.imageMounts !== false) w.uint32(8032).bool(m.imageMounts);
-  for (const v of m.volumes) writeNodeVolume(v, w.uint32(8042).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeNodeVolume(v, w.uint32(8042).fork()).ldelim();
   if (m.copiesImages !== false) w.uint32(8048).bool(m.copiesImages);
   if (m.hostAccess !== false) w.uint32(8080).bool(m.hostAccess);
-  for (const v of m.removedVolumes) writeNodeVolume(v, w.uint32(8162).fork()).ldelim();
+  if (m.removedVolumes !== emptyList) for (const v of m.removedVolumes) writeNodeVolume(v, w.uint32(8162).fork()).ldelim();
   if (m.hasUnlistedVolumes !== false) w.uint32(8168).bool(m.hasUnlistedVolumes);
-  for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
+  if (m.conditions !== emptyList) for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
   if (m.cgroupVersion !== 0) w.uint32(8800).uint32(m.cgroupVersion);
   if (m.edge !== undefined) writeEdgeSupport(m.edge, w.uint32(8882).fork()).ldelim();
   if (m.volumeSupport !== undefined) writeVolumeSupport(m.volumeSupport, w.uint32(8962).fork()).ldelim();
@@ -3962,11 +3962,11 @@ export function readNodeDescription(r, end) {
         break;
       }
       case 7: {
-        m.csiInfo.push(readNodeCSIInfo(r, readEnd(r)));
+        m.csiInfo = withElement(m.csiInfo, readNodeCSIInfo(r, readEnd(r)));
         break;
       }
       case 1000: {
-        m.lacks.push(r.string());
+        m.lacks = withElement(m.lacks, r.string());
         break;
       }
       case 1001: {
@@ -3986,7 +3986,7 @@ export function readNodeDescription(r, end) {
         break;
       }
       case 1005: {
-        m.volumes.push(readNodeVolume(r, readEnd(r)));
+        m.volumes = withElement(m.volumes, readNodeVolume(r, readEnd(r)));
         break;
       }
       case 1006: {
@@ -3998,7 +3998,7 @@ export function readNodeDescription(r, end) {
         break;
       }
       case 1020: {
-        m.removedVolumes.push(readNodeVolume(r, readEnd(r)));
+        m.removedVolumes = withElement(m.removedVolumes, readNodeVolume(r, readEnd(r)));
         break;
       }
       case 1021: {
@@ -4006,7 +4006,7 @@ export function readNodeDescription(r, end) {
         break;
       }
       case 1030: {
-        m.conditions.push(readNodeCondition(r, readEnd(r)));
+        m.conditions = withElement(m.conditions, readNodeCondition(r, readEnd(r)));
         break;
       }
       case 1100: {
@@ -4030,12 +4030,12 @@ export function readNodeDescription(r, end) {
 export const NodeDescription = messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
 
 export function createVolumeSupport(init) {
-  return { rsyncVersion: '', resticVersion: '', operationIds: [], ...init };
+  return { rsyncVersion: '', resticVersion: '', operationIds: emptyList, ...init };
 }
 export function writeVolumeSupport(m, w) {
   if (m.rsyncVersion !== '') w.uint32(10).string(m.rsyncVersion);
   if (m.resticVersion !== '') w.uint32(18).string(m.resticVersion);
-  for (const v of m.operationIds) w.uint32(26).string(v);
+  if (m.operationIds !== emptyList) for (const v of m.operationIds) w.uint32(26).string(v);
   return w;
 }
 export function readVolumeSupport(r, end) {
@@ -4052,7 +4052,7 @@ export function readVolumeSupport(r, end) {
         break;
       }
       case 3: {
-        m.operationIds.push(r.string());
+        m.operationIds = withElement(m.operationIds, r.string());
         break;
       }
       default:
@@ -4361,10 +4361,10 @@ export function readContainerStatus(r, end) {
 export const ContainerStatus = messageType('docker.swarmkit.v1.ContainerStatus', createContainerStatus, writeContainerStatus, readContainerStatus);
 
 export function createPortStatus(init) {
-  return { ports: [], ...init };
+  return { ports: emptyList, ...init };
 }
 export function writePortStatus(m, w) {
-  for (const v of m.ports) writePortConfig(v, w.uint32(10).fork()).ldelim();
+  if (m.ports !== emptyList) for (const v of m.ports) writePortConfig(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readPortStatus(r, end) {
@@ -4373,7 +4373,7 @@ export function readPortStatus(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.ports.push(readPortConfig(r, readEnd(r)));
+        m.ports = withElement(m.ports, readPortConfig(r, readEnd(r)));
         break;
       }
       default:
@@ -4449,13 +4449,13 @@ export function readTaskStatus(r, end) {
 export const TaskStatus = messageType('docker.swarmkit.v1.TaskStatus', createTaskStatus, writeTaskStatus, readTaskStatus);
 
 export function createNetworkAttachmentConfig(init) {
-  return { target: '', aliases: [], addresses: [], driverAttachmentOpts: {}, ...init };
+  return { target: '', aliases: emptyList, addresses: emptyList, driverAttachmentOpts: emptyMap, ...init };
 }
 export function writeNetworkAttachmentConfig(m, w) {
   if (m.target !== '') w.uint32(10).string(m.target);
-  for (const v of m.aliases) w.uint32(18).string(v);
-  for (const v of m.addresses) w.uint32(26).string(v);
-  for (const k of globalThis.Object.keys(m.driverAttachmentOpts)) {
+  if (m.aliases !== emptyList) for (const v of m.aliases) w.uint32(18).string(v);
+  if (m.addresses !== emptyList) for (const v of m.addresses) w.uint32(26).string(v);
+  if (m.driverAttachmentOpts !== emptyMap) for (const k of globalThis.Object.keys(m.driverAttachmentOpts)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.driverAttachmentOpts[k]);
     w.ldelim();
@@ -4472,11 +4472,11 @@ export function readNetworkAttachmentConfig(r, end) {
         break;
       }
       case 2: {
-        m.aliases.push(r.string());
+        m.aliases = withElement(m.aliases, r.string());
         break;
       }
       case 3: {
-        m.addresses.push(r.string());
+        m.addresses = withElement(m.addresses, r.string());
         break;
       }
       case 4: {
@@ -4489,7 +4489,7 @@ export function readNetworkAttachmentConfig(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.driverAttachmentOpts, key, value);
+        m.driverAttachmentOpts = withEntry(m.driverAttachmentOpts, key, value);
         break;
       }
       default:
@@ -4501,14 +4501,14 @@ export function readNetworkAttachmentConfig(r, end) {
 export const NetworkAttachmentConfig = messageType('docker.swarmkit.v1.NetworkAttachmentConfig', createNetworkAttachmentConfig, writeNetworkAttachmentConfig, readNetworkAttachmentConfig);
 
 export function createIPAMConfig(init) {
-  return { family: 0, subnet: '', range: '', gateway: '', reserved: {}, ...init };
+  return { family: 0, subnet: '', range: '', gateway: '', reserved: emptyMap, ...init };
 }
 export function writeIPAMConfig(m, w) {
   if (m.family !== 0) w.uint32(8).int32(m.family);
   if (m.subnet !== '') w.uint32(18).string(m.subnet);
   if (m.range !== '') w.uint32(26).string(m.range);
   if (m.gateway !== '') w.uint32(34).string(m.gateway);
-  for (const k of globalThis.Object.keys(m.reserved)) {
+  if (m.reserved !== emptyMap) for (const k of globalThis.Object.keys(m.reserved)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).string(m.reserved[k]);
     w.ldelim();
@@ -4546,7 +4546,7 @@ export function readIPAMConfig(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.reserved, key, value);
+        m.reserved = withEntry(m.reserved, key, value);
         break;
       }
       default:
@@ -4607,11 +4607,11 @@ export function readPortConfig(r, end) {
 export const PortConfig = messageType('docker.swarmkit.v1.PortConfig', createPortConfig, writePortConfig, readPortConfig);
 
 export function createDriver(init) {
-  return { name: '', options: {}, ...init };
+  return { name: '', options: emptyMap, ...init };
 }
 export function writeDriver(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
-  for (const k of globalThis.Object.keys(m.options)) {
+  if (m.options !== emptyMap) for (const k of globalThis.Object.keys(m.options)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.options[k]);
     w.ldelim();
@@ -4637,7 +4637,7 @@ export function readDriver(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.options, key, value);
+        m.options = withEntry(m.options, key, value);
         break;
       }
       default:
@@ -4649,11 +4649,11 @@ export function readDriver(r, end) {
 export const Driver = messageType('docker.swarmkit.v1.Driver', createDriver, writeDriver, readDriver);
 
 export function createIPAMOptions(init) {
-  return { driver: undefined, configs: [], ...init };
+  return { driver: undefined, configs: emptyList, ...init };
 }
 export function writeIPAMOptions(m, w) {
   if (m.driver !== undefined) writeDriver(m.driver, w.uint32(10).fork()).ldelim();
-  for (const v of m.configs) writeIPAMConfig(v, w.uint32(26).fork()).ldelim();
+  if (m.configs !== emptyList) for (const v of m.configs) writeIPAMConfig(v, w.uint32(26).fork()).ldelim();
   return w;
 }
 export function readIPAMOptions(r, end) {
@@ -4666,7 +4666,7 @@ export function readIPAMOptions(r, end) {
         break;
       }
       case 3: {
-        m.configs.push(readIPAMConfig(r, readEnd(r)));
+        m.configs = withElement(m.configs, readIPAMConfig(r, readEnd(r)));
         break;
       }
       default:
@@ -4736,12 +4736,12 @@ export function readIssuanceStatus(r, end) {
 export const IssuanceStatus = messageType('docker.swarmkit.v1.IssuanceStatus', createIssuanceStatus, writeIssuanceStatus, readIssuanceStatus);
 
 export function createExternalCA(init) {
-  return { protocol: 0, url: '', options: {}, caCert: emptyBytes, ...init };
+  return { protocol: 0, url: '', options: emptyMap, caCert: emptyBytes, ...init };
 }
 export function writeExternalCA(m, w) {
   if (m.protocol !== 0) w.uint32(8).int32(m.protocol);
   if (m.url !== '') w.uint32(18).string(m.url);
-  for (const k of globalThis.Object.keys(m.options)) {
+  if (m.options !== emptyMap) for (const k of globalThis.Object.keys(m.options)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.options[k]);
     w.ldelim();
@@ -4772,7 +4772,7 @@ export function readExternalCA(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.options, key, value);
+        m.options = withEntry(m.options, key, value);
         break;
       }
       case 4: {
@@ -5094,11 +5094,11 @@ export function readVolumeAccessMode(r, end) {
 export const VolumeAccessMode = messageType('docker.swarmkit.v1.VolumeAccessMode', createVolumeAccessMode, writeVolumeAccessMode, readVolumeAccessMode);
 
 export function createVolumeAccessModeMountVolume(init) {
-  return { fsType: '', mountFlags: [], ...init };
+  return { fsType: '', mountFlags: emptyList, ...init };
 }
 export function writeVolumeAccessModeMountVolume(m, w) {
   if (m.fsType !== '') w.uint32(10).string(m.fsType);
-  for (const v of m.mountFlags) w.uint32(18).string(v);
+  if (m.mountFlags !== emptyList) for (const v of m.mountFlags) w.uint32(18).string(v);
   return w;
 }
 export function readVolumeAccessModeMountVolume(r, end) {
@@ -5111,7 +5111,7 @@ export function readVolumeAccessModeMountVolume(r, end) {
         break;
       }
       case 2: {
-        m.mountFlags.push(r.string());
+        m.mountFlags = withElement(m.mountFlags, r.string());
         break;
       }
       default:
@@ -5152,10 +5152,10 @@ export function readVolumeSecret(r, end) {
 export const VolumeSecret = messageType('docker.swarmkit.v1.VolumeSecret', createVolumeSecret, writeVolumeSecret, readVolumeSecret);
 
 export function createTopology(init) {
-  return { segments: {}, ...init };
+  return { segments: emptyMap, ...init };
 }
 export function writeTopology(m, w) {
-  for (const k of globalThis.Object.keys(m.segments)) {
+  if (m.segments !== emptyMap) for (const k of globalThis.Object.keys(m.segments)) {
     w.uint32(10).fork().uint32(10).string(k);
     w.uint32(18).string(m.segments[k]);
     w.ldelim();
@@ -5177,7 +5177,7 @@ export function readTopology(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.segments, key, value);
+        m.segments = withEntry(m.segments, key, value);
         break;
       }
       default:
@@ -5223,11 +5223,11 @@ export function readVolumeCapability(r, end) {
 export const VolumeCapability = messageType('docker.swarmkit.v1.VolumeCapability', createVolumeCapability, writeVolumeCapability, readVolumeCapability);
 
 export function createVolumeCapabilityMountVolume(init) {
-  return { fsType: '', mountFlags: [], ...init };
+  return { fsType: '', mountFlags: emptyList, ...init };
 }
 export function writeVolumeCapabilityMountVolume(m, w) {
   if (m.fsType !== '') w.uint32(10).string(m.fsType);
-  for (const v of m.mountFlags) w.uint32(18).string(v);
+  if (m.mountFlags !== emptyList) for (const v of m.mountFlags) w.uint32(18).string(v);
   return w;
 }
 export function readVolumeCapabilityMountVolume(r, end) {
@@ -5240,7 +5240,7 @@ export function readVolumeCapabilityMountVolume(r, end) {
         break;
       }
       case 2: {
-        m.mountFlags.push(r.string());
+        m.mountFlags = withElement(m.mountFlags, r.string());
         break;
       }
       default:
@@ -5314,10 +5314,10 @@ export function readRuntimeTarget(r, end) {
 export const RuntimeTarget = messageType('docker.swarmkit.v1.RuntimeTarget', createRuntimeTarget, writeRuntimeTarget, readRuntimeTarget);
 
 export function createRecordAuditRequest(init) {
-  return { records: [], ...init };
+  return { records: emptyList, ...init };
 }
 export function writeRecordAuditRequest(m, w) {
-  for (const v of m.records) writeStoreRecord(v, w.uint32(10).fork()).ldelim();
+  if (m.records !== emptyList) for (const v of m.records) writeStoreRecord(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readRecordAuditRequest(r, end) {
@@ -5326,7 +5326,7 @@ export function readRecordAuditRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.records.push(readStoreRecord(r, readEnd(r)));
+        m.records = withElement(m.records, readStoreRecord(r, readEnd(r)));
         break;
       }
       default:
@@ -5429,12 +5429,12 @@ export function readListNodesRequest(r, end) {
 export const ListNodesRequest = messageType('docker.swarmkit.v1.ListNodesRequest', createListNodesRequest, writeListNodesRequest, readListNodesRequest);
 
 export function createListNodesRequestFilters(init) {
-  return { names: [], idPrefixes: [], labels: {}, memberships: [], roles: [], namePrefixes: [], nodeLabels: {}, ...init };
+  return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, memberships: emptyList, roles: emptyList, namePrefixes: emptyList, nodeLabels: emptyMap, ...init };
 }
 export function writeListNodesRequestFilters(m, w) {
-  for (const v of m.names) w.uint32(10).string(v);
-  for (const v of m.idPrefixes) w.uint32(18).string(v);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  if (m.idPrefixes !== emptyList) for (const v of m.idPrefixes) w.uint32(18).string(v);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -5449,8 +5449,8 @@ export function writeListNodesRequestFilters(m, w) {
     for (const v of m.roles) w.int32(v);
     w.ldelim();
   }
-  for (const v of m.namePrefixes) w.uint32(50).string(v);
-  for (const k of globalThis.Object.keys(m.nodeLabels)) {
+  if (m.namePrefixes !== emptyList) for (const v of m.namePrefixes) w.uint32(50).string(v);
+  if (m.nodeLabels !== emptyMap) for (const k of globalThis.Object.keys(m.nodeLabels)) {
     w.uint32(58).fork().uint32(10).string(k);
     w.uint32(18).string(m.nodeLabels[k]);
     w.ldelim();
@@ -5463,11 +5463,11 @@ export function readListNodesRequestFilters(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 2: {
-        m.idPrefixes.push(r.string());
+        m.idPrefixes = withElement(m.idPrefixes, r.string());
         break;
       }
       case 3: {
@@ -5480,25 +5480,25 @@ export function readListNodesRequestFilters(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.memberships.push(r.int32());
-        } else m.memberships.push(r.int32());
+          while (r.pos < packedEnd) m.memberships = withElement(m.memberships, r.int32());
+        } else m.memberships = withElement(m.memberships, r.int32());
         break;
       }
       case 5: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.roles.push(r.int32());
-        } else m.roles.push(r.int32());
+          while (r.pos < packedEnd) m.roles = withElement(m.roles, r.int32());
+        } else m.roles = withElement(m.roles, r.int32());
         break;
       }
       case 6: {
-        m.namePrefixes.push(r.string());
+        m.namePrefixes = withElement(m.namePrefixes, r.string());
         break;
       }
       case 7: {
@@ -5511,7 +5511,7 @@ export function readListNodesRequestFilters(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.nodeLabels, key, value);
+        m.nodeLabels = withEntry(m.nodeLabels, key, value);
         break;
       }
       default:
@@ -5523,10 +5523,10 @@ export function readListNodesRequestFilters(r, end) {
 export const ListNodesRequestFilters = messageType('docker.swarmkit.v1.ListNodesRequest.Filters', createListNodesRequestFilters, writeListNodesRequestFilters, readListNodesRequestFilters);
 
 export function createListNodesResponse(init) {
-  return { nodes: [], ...init };
+  return { nodes: emptyList, ...init };
 }
 export function writeListNodesResponse(m, w) {
-  for (const v of m.nodes) writeNode(v, w.uint32(10).fork()).ldelim();
+  if (m.nodes !== emptyList) for (const v of m.nodes) writeNode(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListNodesResponse(r, end) {
@@ -5535,7 +5535,7 @@ export function readListNodesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.nodes.push(readNode(r, readEnd(r)));
+        m.nodes = withElement(m.nodes, readNode(r, readEnd(r)));
         break;
       }
       default:
@@ -5725,26 +5725,26 @@ export function readListTasksRequest(r, end) {
 export const ListTasksRequest = messageType('docker.swarmkit.v1.ListTasksRequest', createListTasksRequest, writeListTasksRequest, readListTasksRequest);
 
 export function createListTasksRequestFilters(init) {
-  return { names: [], idPrefixes: [], labels: {}, serviceIds: [], nodeIds: [], desiredStates: [], namePrefixes: [], upToDate: false, runtimes: [], removed: false, ...init };
+  return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, serviceIds: emptyList, nodeIds: emptyList, desiredStates: emptyList, namePrefixes: emptyList, upToDate: false, runtimes: emptyList, removed: false, ...init };
 }
 export function writeListTasksRequestFilters(m, w) {
-  for (const v of m.names) w.uint32(10).string(v);
-  for (const v of m.idPrefixes) w.uint32(18).string(v);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  if (m.idPrefixes !== emptyList) for (const v of m.idPrefixes) w.uint32(18).string(v);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.serviceIds) w.uint32(34).string(v);
-  for (const v of m.nodeIds) w.uint32(42).string(v);
+  if (m.serviceIds !== emptyList) for (const v of m.serviceIds) w.uint32(34).string(v);
+  if (m.nodeIds !== emptyList) for (const v of m.nodeIds) w.uint32(42).string(v);
   if (m.desiredStates.length > 0) {
     w.uint32(50).fork();
     for (const v of m.desiredStates) w.int32(v);
     w.ldelim();
   }
-  for (const v of m.namePrefixes) w.uint32(58).string(v);
+  if (m.namePrefixes !== emptyList) for (const v of m.namePrefixes) w.uint32(58).string(v);
   if (m.upToDate !== false) w.uint32(64).bool(m.upToDate);
-  for (const v of m.runtimes) w.uint32(74).string(v);
+  if (m.runtimes !== emptyList) for (const v of m.runtimes) w.uint32(74).string(v);
   if (m.removed !== false) w.uint32(8000).bool(m.removed);
   return w;
 }
@@ -5754,11 +5754,11 @@ export function readListTasksRequestFilters(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 2: {
-        m.idPrefixes.push(r.string());
+        m.idPrefixes = withElement(m.idPrefixes, r.string());
         break;
       }
       case 3: {
@@ -5771,26 +5771,26 @@ export function readListTasksRequestFilters(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
-        m.serviceIds.push(r.string());
+        m.serviceIds = withElement(m.serviceIds, r.string());
         break;
       }
       case 5: {
-        m.nodeIds.push(r.string());
+        m.nodeIds = withElement(m.nodeIds, r.string());
         break;
       }
       case 6: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.desiredStates.push(r.int32());
-        } else m.desiredStates.push(r.int32());
+          while (r.pos < packedEnd) m.desiredStates = withElement(m.desiredStates, r.int32());
+        } else m.desiredStates = withElement(m.desiredStates, r.int32());
         break;
       }
       case 7: {
-        m.namePrefixes.push(r.string());
+        m.namePrefixes = withElement(m.namePrefixes, r.string());
         break;
       }
       case 8: {
@@ -5798,7 +5798,7 @@ export function readListTasksRequestFilters(r, end) {
         break;
       }
       case 9: {
-        m.runtimes.push(r.string());
+        m.runtimes = withElement(m.runtimes, r.string());
         break;
       }
       case 1000: {
@@ -5814,10 +5814,10 @@ export function readListTasksRequestFilters(r, end) {
 export const ListTasksRequestFilters = messageType('docker.swarmkit.v1.ListTasksRequest.Filters', createListTasksRequestFilters, writeListTasksRequestFilters, readListTasksRequestFilters);
 
 export function createListTasksResponse(init) {
-  return { tasks: [], ...init };
+  return { tasks: emptyList, ...init };
 }
 export function writeListTasksResponse(m, w) {
-  for (const v of m.tasks) writeTask(v, w.uint32(10).fork()).ldelim();
+  if (m.tasks !== emptyList) for (const v of m.tasks) writeTask(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListTasksResponse(r, end) {
@@ -5826,7 +5826,7 @@ export function readListTasksResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.tasks.push(readTask(r, readEnd(r)));
+        m.tasks = withElement(m.tasks, readTask(r, readEnd(r)));
         break;
       }
       default:
@@ -5958,18 +5958,18 @@ export function readListServicesRequest(r, end) {
 export const ListServicesRequest = messageType('docker.swarmkit.v1.ListServicesRequest', createListServicesRequest, writeListServicesRequest, readListServicesRequest);
 
 export function createListServicesRequestFilters(init) {
-  return { names: [], idPrefixes: [], labels: {}, namePrefixes: [], runtimes: [], ...init };
+  return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, runtimes: emptyList, ...init };
 }
 export function writeListServicesRequestFilters(m, w) {
-  for (const v of m.names) w.uint32(10).string(v);
-  for (const v of m.idPrefixes) w.uint32(18).string(v);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  if (m.idPrefixes !== emptyList) for (const v of m.idPrefixes) w.uint32(18).string(v);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.namePrefixes) w.uint32(34).string(v);
-  for (const v of m.runtimes) w.uint32(42).string(v);
+  if (m.namePrefixes !== emptyList) for (const v of m.namePrefixes) w.uint32(34).string(v);
+  if (m.runtimes !== emptyList) for (const v of m.runtimes) w.uint32(42).string(v);
   return w;
 }
 export function readListServicesRequestFilters(r, end) {
@@ -5978,11 +5978,11 @@ export function readListServicesRequestFilters(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 2: {
-        m.idPrefixes.push(r.string());
+        m.idPrefixes = withElement(m.idPrefixes, r.string());
         break;
       }
       case 3: {
@@ -5995,15 +5995,15 @@ export function readListServicesRequestFilters(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
-        m.namePrefixes.push(r.string());
+        m.namePrefixes = withElement(m.namePrefixes, r.string());
         break;
       }
       case 5: {
-        m.runtimes.push(r.string());
+        m.runtimes = withElement(m.runtimes, r.string());
         break;
       }
       default:
@@ -6015,10 +6015,10 @@ export function readListServicesRequestFilters(r, end) {
 export const ListServicesRequestFilters = messageType('docker.swarmkit.v1.ListServicesRequest.Filters', createListServicesRequestFilters, writeListServicesRequestFilters, readListServicesRequestFilters);
 
 export function createListServicesResponse(init) {
-  return { services: [], ...init };
+  return { services: emptyList, ...init };
 }
 export function writeListServicesResponse(m, w) {
-  for (const v of m.services) writeService(v, w.uint32(10).fork()).ldelim();
+  if (m.services !== emptyList) for (const v of m.services) writeService(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListServicesResponse(r, end) {
@@ -6027,7 +6027,7 @@ export function readListServicesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.services.push(readService(r, readEnd(r)));
+        m.services = withElement(m.services, readService(r, readEnd(r)));
         break;
       }
       default:
@@ -6213,10 +6213,10 @@ export function readRemoveServiceResponse(r, end) {
 export const RemoveServiceResponse = messageType('docker.swarmkit.v1.RemoveServiceResponse', createRemoveServiceResponse, writeRemoveServiceResponse, readRemoveServiceResponse);
 
 export function createListServiceStatusesRequest(init) {
-  return { services: [], ...init };
+  return { services: emptyList, ...init };
 }
 export function writeListServiceStatusesRequest(m, w) {
-  for (const v of m.services) w.uint32(10).string(v);
+  if (m.services !== emptyList) for (const v of m.services) w.uint32(10).string(v);
   return w;
 }
 export function readListServiceStatusesRequest(r, end) {
@@ -6225,7 +6225,7 @@ export function readListServiceStatusesRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.services.push(r.string());
+        m.services = withElement(m.services, r.string());
         break;
       }
       default:
@@ -6237,10 +6237,10 @@ export function readListServiceStatusesRequest(r, end) {
 export const ListServiceStatusesRequest = messageType('docker.swarmkit.v1.ListServiceStatusesRequest', createListServiceStatusesRequest, writeListServiceStatusesRequest, readListServiceStatusesRequest);
 
 export function createListServiceStatusesResponse(init) {
-  return { statuses: [], ...init };
+  return { statuses: emptyList, ...init };
 }
 export function writeListServiceStatusesResponse(m, w) {
-  for (const v of m.statuses) writeListServiceStatusesResponseServiceStatus(v, w.uint32(10).fork()).ldelim();
+  if (m.statuses !== emptyList) for (const v of m.statuses) writeListServiceStatusesResponseServiceStatus(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListServiceStatusesResponse(r, end) {
@@ -6249,7 +6249,7 @@ export function readListServiceStatusesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.statuses.push(readListServiceStatusesResponseServiceStatus(r, readEnd(r)));
+        m.statuses = withElement(m.statuses, readListServiceStatusesResponseServiceStatus(r, readEnd(r)));
         break;
       }
       default:
@@ -6387,17 +6387,17 @@ export function readListNetworksRequest(r, end) {
 export const ListNetworksRequest = messageType('docker.swarmkit.v1.ListNetworksRequest', createListNetworksRequest, writeListNetworksRequest, readListNetworksRequest);
 
 export function createListNetworksRequestFilters(init) {
-  return { names: [], idPrefixes: [], labels: {}, namePrefixes: [], ...init };
+  return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, ...init };
 }
 export function writeListNetworksRequestFilters(m, w) {
-  for (const v of m.names) w.uint32(10).string(v);
-  for (const v of m.idPrefixes) w.uint32(18).string(v);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  if (m.idPrefixes !== emptyList) for (const v of m.idPrefixes) w.uint32(18).string(v);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.namePrefixes) w.uint32(34).string(v);
+  if (m.namePrefixes !== emptyList) for (const v of m.namePrefixes) w.uint32(34).string(v);
   return w;
 }
 export function readListNetworksRequestFilters(r, end) {
@@ -6406,11 +6406,11 @@ export function readListNetworksRequestFilters(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 2: {
-        m.idPrefixes.push(r.string());
+        m.idPrefixes = withElement(m.idPrefixes, r.string());
         break;
       }
       case 3: {
@@ -6423,11 +6423,11 @@ export function readListNetworksRequestFilters(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
-        m.namePrefixes.push(r.string());
+        m.namePrefixes = withElement(m.namePrefixes, r.string());
         break;
       }
       default:
@@ -6439,10 +6439,10 @@ export function readListNetworksRequestFilters(r, end) {
 export const ListNetworksRequestFilters = messageType('docker.swarmkit.v1.ListNetworksRequest.Filters', createListNetworksRequestFilters, writeListNetworksRequestFilters, readListNetworksRequestFilters);
 
 export function createListNetworksResponse(init) {
-  return { networks: [], ...init };
+  return { networks: emptyList, ...init };
 }
 export function writeListNetworksResponse(m, w) {
-  for (const v of m.networks) writeNetwork(v, w.uint32(10).fork()).ldelim();
+  if (m.networks !== emptyList) for (const v of m.networks) writeNetwork(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListNetworksResponse(r, end) {
@@ -6451,7 +6451,7 @@ export function readListNetworksResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.networks.push(readNetwork(r, readEnd(r)));
+        m.networks = withElement(m.networks, readNetwork(r, readEnd(r)));
         break;
       }
       default:
@@ -6631,17 +6631,17 @@ export function readListClustersRequest(r, end) {
 export const ListClustersRequest = messageType('docker.swarmkit.v1.ListClustersRequest', createListClustersRequest, writeListClustersRequest, readListClustersRequest);
 
 export function createListClustersRequestFilters(init) {
-  return { names: [], idPrefixes: [], labels: {}, namePrefixes: [], ...init };
+  return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, ...init };
 }
 export function writeListClustersRequestFilters(m, w) {
-  for (const v of m.names) w.uint32(10).string(v);
-  for (const v of m.idPrefixes) w.uint32(18).string(v);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  if (m.idPrefixes !== emptyList) for (const v of m.idPrefixes) w.uint32(18).string(v);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.namePrefixes) w.uint32(34).string(v);
+  if (m.namePrefixes !== emptyList) for (const v of m.namePrefixes) w.uint32(34).string(v);
   return w;
 }
 export function readListClustersRequestFilters(r, end) {
@@ -6650,11 +6650,11 @@ export function readListClustersRequestFilters(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 2: {
-        m.idPrefixes.push(r.string());
+        m.idPrefixes = withElement(m.idPrefixes, r.string());
         break;
       }
       case 3: {
@@ -6667,11 +6667,11 @@ export function readListClustersRequestFilters(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
-        m.namePrefixes.push(r.string());
+        m.namePrefixes = withElement(m.namePrefixes, r.string());
         break;
       }
       default:
@@ -6683,10 +6683,10 @@ export function readListClustersRequestFilters(r, end) {
 export const ListClustersRequestFilters = messageType('docker.swarmkit.v1.ListClustersRequest.Filters', createListClustersRequestFilters, writeListClustersRequestFilters, readListClustersRequestFilters);
 
 export function createListClustersResponse(init) {
-  return { clusters: [], ...init };
+  return { clusters: emptyList, ...init };
 }
 export function writeListClustersResponse(m, w) {
-  for (const v of m.clusters) writeCluster(v, w.uint32(10).fork()).ldelim();
+  if (m.clusters !== emptyList) for (const v of m.clusters) writeCluster(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListClustersResponse(r, end) {
@@ -6695,7 +6695,7 @@ export function readListClustersResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.clusters.push(readCluster(r, readEnd(r)));
+        m.clusters = withElement(m.clusters, readCluster(r, readEnd(r)));
         break;
       }
       default:
@@ -6900,17 +6900,17 @@ export function readListSecretsRequest(r, end) {
 export const ListSecretsRequest = messageType('docker.swarmkit.v1.ListSecretsRequest', createListSecretsRequest, writeListSecretsRequest, readListSecretsRequest);
 
 export function createListSecretsRequestFilters(init) {
-  return { names: [], idPrefixes: [], labels: {}, namePrefixes: [], ...init };
+  return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, ...init };
 }
 export function writeListSecretsRequestFilters(m, w) {
-  for (const v of m.names) w.uint32(10).string(v);
-  for (const v of m.idPrefixes) w.uint32(18).string(v);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  if (m.idPrefixes !== emptyList) for (const v of m.idPrefixes) w.uint32(18).string(v);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.namePrefixes) w.uint32(34).string(v);
+  if (m.namePrefixes !== emptyList) for (const v of m.namePrefixes) w.uint32(34).string(v);
   return w;
 }
 export function readListSecretsRequestFilters(r, end) {
@@ -6919,11 +6919,11 @@ export function readListSecretsRequestFilters(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 2: {
-        m.idPrefixes.push(r.string());
+        m.idPrefixes = withElement(m.idPrefixes, r.string());
         break;
       }
       case 3: {
@@ -6936,11 +6936,11 @@ export function readListSecretsRequestFilters(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
-        m.namePrefixes.push(r.string());
+        m.namePrefixes = withElement(m.namePrefixes, r.string());
         break;
       }
       default:
@@ -6952,10 +6952,10 @@ export function readListSecretsRequestFilters(r, end) {
 export const ListSecretsRequestFilters = messageType('docker.swarmkit.v1.ListSecretsRequest.Filters', createListSecretsRequestFilters, writeListSecretsRequestFilters, readListSecretsRequestFilters);
 
 export function createListSecretsResponse(init) {
-  return { secrets: [], ...init };
+  return { secrets: emptyList, ...init };
 }
 export function writeListSecretsResponse(m, w) {
-  for (const v of m.secrets) writeSecret(v, w.uint32(10).fork()).ldelim();
+  if (m.secrets !== emptyList) for (const v of m.secrets) writeSecret(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListSecretsResponse(r, end) {
@@ -6964,7 +6964,7 @@ export function readListSecretsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.secrets.push(readSecret(r, readEnd(r)));
+        m.secrets = withElement(m.secrets, readSecret(r, readEnd(r)));
         break;
       }
       default:
@@ -7202,17 +7202,17 @@ export function readListConfigsRequest(r, end) {
 export const ListConfigsRequest = messageType('docker.swarmkit.v1.ListConfigsRequest', createListConfigsRequest, writeListConfigsRequest, readListConfigsRequest);
 
 export function createListConfigsRequestFilters(init) {
-  return { names: [], idPrefixes: [], labels: {}, namePrefixes: [], ...init };
+  return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, ...init };
 }
 export function writeListConfigsRequestFilters(m, w) {
-  for (const v of m.names) w.uint32(10).string(v);
-  for (const v of m.idPrefixes) w.uint32(18).string(v);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  if (m.idPrefixes !== emptyList) for (const v of m.idPrefixes) w.uint32(18).string(v);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.namePrefixes) w.uint32(34).string(v);
+  if (m.namePrefixes !== emptyList) for (const v of m.namePrefixes) w.uint32(34).string(v);
   return w;
 }
 export function readListConfigsRequestFilters(r, end) {
@@ -7221,11 +7221,11 @@ export function readListConfigsRequestFilters(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 2: {
-        m.idPrefixes.push(r.string());
+        m.idPrefixes = withElement(m.idPrefixes, r.string());
         break;
       }
       case 3: {
@@ -7238,11 +7238,11 @@ export function readListConfigsRequestFilters(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
-        m.namePrefixes.push(r.string());
+        m.namePrefixes = withElement(m.namePrefixes, r.string());
         break;
       }
       default:
@@ -7254,10 +7254,10 @@ export function readListConfigsRequestFilters(r, end) {
 export const ListConfigsRequestFilters = messageType('docker.swarmkit.v1.ListConfigsRequest.Filters', createListConfigsRequestFilters, writeListConfigsRequestFilters, readListConfigsRequestFilters);
 
 export function createListConfigsResponse(init) {
-  return { configs: [], ...init };
+  return { configs: emptyList, ...init };
 }
 export function writeListConfigsResponse(m, w) {
-  for (const v of m.configs) writeConfig(v, w.uint32(10).fork()).ldelim();
+  if (m.configs !== emptyList) for (const v of m.configs) writeConfig(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListConfigsResponse(r, end) {
@@ -7266,7 +7266,7 @@ export function readListConfigsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.configs.push(readConfig(r, readEnd(r)));
+        m.configs = withElement(m.configs, readConfig(r, readEnd(r)));
         break;
       }
       default:
@@ -7653,17 +7653,17 @@ export function readListResourcesRequest(r, end) {
 export const ListResourcesRequest = messageType('docker.swarmkit.v1.ListResourcesRequest', createListResourcesRequest, writeListResourcesRequest, readListResourcesRequest);
 
 export function createListResourcesRequestFilters(init) {
-  return { names: [], idPrefixes: [], labels: {}, namePrefixes: [], kind: '', ...init };
+  return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, kind: '', ...init };
 }
 export function writeListResourcesRequestFilters(m, w) {
-  for (const v of m.names) w.uint32(10).string(v);
-  for (const v of m.idPrefixes) w.uint32(18).string(v);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  if (m.idPrefixes !== emptyList) for (const v of m.idPrefixes) w.uint32(18).string(v);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.namePrefixes) w.uint32(34).string(v);
+  if (m.namePrefixes !== emptyList) for (const v of m.namePrefixes) w.uint32(34).string(v);
   if (m.kind !== '') w.uint32(42).string(m.kind);
   return w;
 }
@@ -7673,11 +7673,11 @@ export function readListResourcesRequestFilters(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 2: {
-        m.idPrefixes.push(r.string());
+        m.idPrefixes = withElement(m.idPrefixes, r.string());
         break;
       }
       case 3: {
@@ -7690,11 +7690,11 @@ export function readListResourcesRequestFilters(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
-        m.namePrefixes.push(r.string());
+        m.namePrefixes = withElement(m.namePrefixes, r.string());
         break;
       }
       case 5: {
@@ -7710,10 +7710,10 @@ export function readListResourcesRequestFilters(r, end) {
 export const ListResourcesRequestFilters = messageType('docker.swarmkit.v1.ListResourcesRequest.Filters', createListResourcesRequestFilters, writeListResourcesRequestFilters, readListResourcesRequestFilters);
 
 export function createListResourcesResponse(init) {
-  return { resources: [], ...init };
+  return { resources: emptyList, ...init };
 }
 export function writeListResourcesResponse(m, w) {
-  for (const v of m.resources) writeResource(v, w.uint32(10).fork()).ldelim();
+  if (m.resources !== emptyList) for (const v of m.resources) writeResource(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListResourcesResponse(r, end) {
@@ -7722,7 +7722,7 @@ export function readListResourcesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.resources.push(readResource(r, readEnd(r)));
+        m.resources = withElement(m.resources, readResource(r, readEnd(r)));
         break;
       }
       default:
@@ -8013,19 +8013,19 @@ export function readListVolumesRequest(r, end) {
 export const ListVolumesRequest = messageType('docker.swarmkit.v1.ListVolumesRequest', createListVolumesRequest, writeListVolumesRequest, readListVolumesRequest);
 
 export function createListVolumesRequestFilters(init) {
-  return { names: [], idPrefixes: [], labels: {}, namePrefixes: [], groups: [], drivers: [], ...init };
+  return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, groups: emptyList, drivers: emptyList, ...init };
 }
 export function writeListVolumesRequestFilters(m, w) {
-  for (const v of m.names) w.uint32(10).string(v);
-  for (const v of m.idPrefixes) w.uint32(18).string(v);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  if (m.idPrefixes !== emptyList) for (const v of m.idPrefixes) w.uint32(18).string(v);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.namePrefixes) w.uint32(34).string(v);
-  for (const v of m.groups) w.uint32(42).string(v);
-  for (const v of m.drivers) w.uint32(50).string(v);
+  if (m.namePrefixes !== emptyList) for (const v of m.namePrefixes) w.uint32(34).string(v);
+  if (m.groups !== emptyList) for (const v of m.groups) w.uint32(42).string(v);
+  if (m.drivers !== emptyList) for (const v of m.drivers) w.uint32(50).string(v);
   return w;
 }
 export function readListVolumesRequestFilters(r, end) {
@@ -8034,11 +8034,11 @@ export function readListVolumesRequestFilters(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.names.push(r.string());
+        m.names = withElement(m.names, r.string());
         break;
       }
       case 2: {
-        m.idPrefixes.push(r.string());
+        m.idPrefixes = withElement(m.idPrefixes, r.string());
         break;
       }
       case 3: {
@@ -8051,19 +8051,19 @@ export function readListVolumesRequestFilters(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
-        m.namePrefixes.push(r.string());
+        m.namePrefixes = withElement(m.namePrefixes, r.string());
         break;
       }
       case 5: {
-        m.groups.push(r.string());
+        m.groups = withElement(m.groups, r.string());
         break;
       }
       case 6: {
-        m.drivers.push(r.string());
+        m.drivers = withElement(m.drivers, r.string());
         break;
       }
       default:
@@ -8075,10 +8075,10 @@ export function readListVolumesRequestFilters(r, end) {
 export const ListVolumesRequestFilters = messageType('docker.swarmkit.v1.ListVolumesRequest.Filters', createListVolumesRequestFilters, writeListVolumesRequestFilters, readListVolumesRequestFilters);
 
 export function createListVolumesResponse(init) {
-  return { volumes: [], ...init };
+  return { volumes: emptyList, ...init };
 }
 export function writeListVolumesResponse(m, w) {
-  for (const v of m.volumes) writeVolume(v, w.uint32(10).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeVolume(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListVolumesResponse(r, end) {
@@ -8087,7 +8087,7 @@ export function readListVolumesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.volumes.push(readVolume(r, readEnd(r)));
+        m.volumes = withElement(m.volumes, readVolume(r, readEnd(r)));
         break;
       }
       default:
@@ -8522,11 +8522,11 @@ export function readListRoutesRequest(r, end) {
 export const ListRoutesRequest = messageType('docker.swarmkit.v1.ListRoutesRequest', createListRoutesRequest, writeListRoutesRequest, readListRoutesRequest);
 
 export function createListRoutesResponse(init) {
-  return { routes: [], nodes: [], ...init };
+  return { routes: emptyList, nodes: emptyList, ...init };
 }
 export function writeListRoutesResponse(m, w) {
-  for (const v of m.routes) writeRouteStatus(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.nodes) writeEdgeNodeStatus(v, w.uint32(18).fork()).ldelim();
+  if (m.routes !== emptyList) for (const v of m.routes) writeRouteStatus(v, w.uint32(10).fork()).ldelim();
+  if (m.nodes !== emptyList) for (const v of m.nodes) writeEdgeNodeStatus(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readListRoutesResponse(r, end) {
@@ -8535,11 +8535,11 @@ export function readListRoutesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.routes.push(readRouteStatus(r, readEnd(r)));
+        m.routes = withElement(m.routes, readRouteStatus(r, readEnd(r)));
         break;
       }
       case 2: {
-        m.nodes.push(readEdgeNodeStatus(r, readEnd(r)));
+        m.nodes = withElement(m.nodes, readEdgeNodeStatus(r, readEnd(r)));
         break;
       }
       default:
@@ -8551,7 +8551,7 @@ export function readListRoutesResponse(r, end) {
 export const ListRoutesResponse = messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
 
 export function createRouteStatus(init) {
-  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: [], ...init };
+  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, ...init };
 }
 export function writeRouteStatus(m, w) {
   if (m.host !== '') w.uint32(10).string(m.host);
@@ -8564,7 +8564,7 @@ export function writeRouteStatus(m, w) {
   if (m.desiredBackends !== 0) w.uint32(64).uint32(m.desiredBackends);
   if (m.certificate !== undefined) writeCertificateStatus(m.certificate, w.uint32(74).fork()).ldelim();
   if (m.error !== '') w.uint32(82).string(m.error);
-  for (const v of m.traffic) writeRouteTraffic(v, w.uint32(90).fork()).ldelim();
+  if (m.traffic !== emptyList) for (const v of m.traffic) writeRouteTraffic(v, w.uint32(90).fork()).ldelim();
   return w;
 }
 export function readRouteStatus(r, end) {
@@ -8613,7 +8613,7 @@ export function readRouteStatus(r, end) {
         break;
       }
       case 11: {
-        m.traffic.push(readRouteTraffic(r, readEnd(r)));
+        m.traffic = withElement(m.traffic, readRouteTraffic(r, readEnd(r)));
         break;
       }
       default:
@@ -8780,7 +8780,7 @@ export function readGetRouteAuthorityResponse(r, end) {
 export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
 
 export function createServiceRevision(init) {
-  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: {}, rollout: undefined, hasFailed: false, release: undefined, ...init };
+  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: emptyMap, rollout: undefined, hasFailed: false, release: undefined, ...init };
 }
 export function writeServiceRevision(m, w) {
   if (m.number !== 0) writeUint64(w.uint32(8), m.number);
@@ -8791,7 +8791,7 @@ export function writeServiceRevision(m, w) {
   if (m.specVersion !== 0) writeUint64(w.uint32(48), m.specVersion);
   if (m.restored !== 0) writeUint64(w.uint32(56), m.restored);
   if (m.previousReplicas !== undefined) writeReplicatedService(m.previousReplicas, w.uint32(66).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.networkNames)) {
+  if (m.networkNames !== emptyMap) for (const k of globalThis.Object.keys(m.networkNames)) {
     w.uint32(74).fork().uint32(10).string(k);
     w.uint32(18).string(m.networkNames[k]);
     w.ldelim();
@@ -8848,7 +8848,7 @@ export function readServiceRevision(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.networkNames, key, value);
+        m.networkNames = withEntry(m.networkNames, key, value);
         break;
       }
       case 10: {
@@ -8896,10 +8896,10 @@ export function readListServiceRevisionsRequest(r, end) {
 export const ListServiceRevisionsRequest = messageType('docker.swarmkit.v1.ListServiceRevisionsRequest', createListServiceRevisionsRequest, writeListServiceRevisionsRequest, readListServiceRevisionsRequest);
 
 export function createListServiceRevisionsResponse(init) {
-  return { revisions: [], ...init };
+  return { revisions: emptyList, ...init };
 }
 export function writeListServiceRevisionsResponse(m, w) {
-  for (const v of m.revisions) writeServiceRevision(v, w.uint32(10).fork()).ldelim();
+  if (m.revisions !== emptyList) for (const v of m.revisions) writeServiceRevision(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListServiceRevisionsResponse(r, end) {
@@ -8908,7 +8908,7 @@ export function readListServiceRevisionsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.revisions.push(readServiceRevision(r, readEnd(r)));
+        m.revisions = withElement(m.revisions, readServiceRevision(r, readEnd(r)));
         break;
       }
       default:
@@ -8959,12 +8959,12 @@ export function readGetRollbackSpecRequest(r, end) {
 export const GetRollbackSpecRequest = messageType('docker.swarmkit.v1.GetRollbackSpecRequest', createGetRollbackSpecRequest, writeGetRollbackSpecRequest, readGetRollbackSpecRequest);
 
 export function createGetRollbackSpecResponse(init) {
-  return { spec: undefined, isCurrent: false, networkNames: {}, ...init };
+  return { spec: undefined, isCurrent: false, networkNames: emptyMap, ...init };
 }
 export function writeGetRollbackSpecResponse(m, w) {
   if (m.spec !== undefined) writeServiceSpec(m.spec, w.uint32(10).fork()).ldelim();
   if (m.isCurrent !== false) w.uint32(16).bool(m.isCurrent);
-  for (const k of globalThis.Object.keys(m.networkNames)) {
+  if (m.networkNames !== emptyMap) for (const k of globalThis.Object.keys(m.networkNames)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.networkNames[k]);
     w.ldelim();
@@ -8994,7 +8994,7 @@ export function readGetRollbackSpecResponse(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.networkNames, key, value);
+        m.networkNames = withEntry(m.networkNames, key, value);
         break;
       }
       default:
@@ -9030,11 +9030,11 @@ export function readGetServiceExplanationRequest(r, end) {
 export const GetServiceExplanationRequest = messageType('docker.swarmkit.v1.GetServiceExplanationRequest', createGetServiceExplanationRequest, writeGetServiceExplanationRequest, readGetServiceExplanationRequest);
 
 export function createGetServiceExplanationResponse(init) {
-  return { summary: '', problems: [], ...init };
+  return { summary: '', problems: emptyList, ...init };
 }
 export function writeGetServiceExplanationResponse(m, w) {
   if (m.summary !== '') w.uint32(10).string(m.summary);
-  for (const v of m.problems) writeServiceProblem(v, w.uint32(18).fork()).ldelim();
+  if (m.problems !== emptyList) for (const v of m.problems) writeServiceProblem(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readGetServiceExplanationResponse(r, end) {
@@ -9047,7 +9047,7 @@ export function readGetServiceExplanationResponse(r, end) {
         break;
       }
       case 2: {
-        m.problems.push(readServiceProblem(r, readEnd(r)));
+        m.problems = withElement(m.problems, readServiceProblem(r, readEnd(r)));
         break;
       }
       default:
@@ -9059,16 +9059,16 @@ export function readGetServiceExplanationResponse(r, end) {
 export const GetServiceExplanationResponse = messageType('docker.swarmkit.v1.GetServiceExplanationResponse', createGetServiceExplanationResponse, writeGetServiceExplanationResponse, readGetServiceExplanationResponse);
 
 export function createServiceProblem(init) {
-  return { kind: '', needsAction: false, reason: '', taskCount: 0, tasks: [], refusals: [], hints: [], ...init };
+  return { kind: '', needsAction: false, reason: '', taskCount: 0, tasks: emptyList, refusals: emptyList, hints: emptyList, ...init };
 }
 export function writeServiceProblem(m, w) {
   if (m.kind !== '') w.uint32(10).string(m.kind);
   if (m.needsAction !== false) w.uint32(16).bool(m.needsAction);
   if (m.reason !== '') w.uint32(26).string(m.reason);
   if (m.taskCount !== 0) w.uint32(32).uint32(m.taskCount);
-  for (const v of m.tasks) writeServiceProblemSubject(v, w.uint32(42).fork()).ldelim();
-  for (const v of m.refusals) writeServiceProblemRefusal(v, w.uint32(50).fork()).ldelim();
-  for (const v of m.hints) writeServiceProblemHint(v, w.uint32(58).fork()).ldelim();
+  if (m.tasks !== emptyList) for (const v of m.tasks) writeServiceProblemSubject(v, w.uint32(42).fork()).ldelim();
+  if (m.refusals !== emptyList) for (const v of m.refusals) writeServiceProblemRefusal(v, w.uint32(50).fork()).ldelim();
+  if (m.hints !== emptyList) for (const v of m.hints) writeServiceProblemHint(v, w.uint32(58).fork()).ldelim();
   return w;
 }
 export function readServiceProblem(r, end) {
@@ -9093,15 +9093,15 @@ export function readServiceProblem(r, end) {
         break;
       }
       case 5: {
-        m.tasks.push(readServiceProblemSubject(r, readEnd(r)));
+        m.tasks = withElement(m.tasks, readServiceProblemSubject(r, readEnd(r)));
         break;
       }
       case 6: {
-        m.refusals.push(readServiceProblemRefusal(r, readEnd(r)));
+        m.refusals = withElement(m.refusals, readServiceProblemRefusal(r, readEnd(r)));
         break;
       }
       case 7: {
-        m.hints.push(readServiceProblemHint(r, readEnd(r)));
+        m.hints = withElement(m.hints, readServiceProblemHint(r, readEnd(r)));
         break;
       }
       default:
@@ -9147,14 +9147,14 @@ export function readServiceProblemSubject(r, end) {
 export const ServiceProblemSubject = messageType('docker.swarmkit.v1.ServiceProblem.Subject', createServiceProblemSubject, writeServiceProblemSubject, readServiceProblemSubject);
 
 export function createServiceProblemRefusal(init) {
-  return { condition: '', reason: '', nodeCount: 0, onlyCount: 0, nodes: [], ...init };
+  return { condition: '', reason: '', nodeCount: 0, onlyCount: 0, nodes: emptyList, ...init };
 }
 export function writeServiceProblemRefusal(m, w) {
   if (m.condition !== '') w.uint32(10).string(m.condition);
   if (m.reason !== '') w.uint32(18).string(m.reason);
   if (m.nodeCount !== 0) w.uint32(24).uint32(m.nodeCount);
   if (m.onlyCount !== 0) w.uint32(32).uint32(m.onlyCount);
-  for (const v of m.nodes) writeServiceProblemSubject(v, w.uint32(42).fork()).ldelim();
+  if (m.nodes !== emptyList) for (const v of m.nodes) writeServiceProblemSubject(v, w.uint32(42).fork()).ldelim();
   return w;
 }
 export function readServiceProblemRefusal(r, end) {
@@ -9179,7 +9179,7 @@ export function readServiceProblemRefusal(r, end) {
         break;
       }
       case 5: {
-        m.nodes.push(readServiceProblemSubject(r, readEnd(r)));
+        m.nodes = withElement(m.nodes, readServiceProblemSubject(r, readEnd(r)));
         break;
       }
       default:
@@ -9431,7 +9431,7 @@ export function readMeta(r, end) {
 export const Meta = messageType('docker.swarmkit.v1.Meta', createMeta, writeMeta, readMeta);
 
 export function createNode(init) {
-  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: [], vxlanudpport: 0, gatewaySubnet: '', number: 0, ...init };
+  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, ...init };
 }
 export function writeNode(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -9443,7 +9443,7 @@ export function writeNode(m, w) {
   if (m.attachment !== undefined) writeNetworkAttachment(m.attachment, w.uint32(58).fork()).ldelim();
   if (m.certificate !== undefined) writeCertificate(m.certificate, w.uint32(66).fork()).ldelim();
   if (m.role !== 0) w.uint32(72).int32(m.role);
-  for (const v of m.attachments) writeNetworkAttachment(v, w.uint32(82).fork()).ldelim();
+  if (m.attachments !== emptyList) for (const v of m.attachments) writeNetworkAttachment(v, w.uint32(82).fork()).ldelim();
   if (m.vxlanudpport !== 0) w.uint32(88).uint32(m.vxlanudpport);
   if (m.gatewaySubnet !== '') w.uint32(8002).string(m.gatewaySubnet);
   if (m.number !== 0) w.uint32(8008).uint32(m.number);
@@ -9491,7 +9491,7 @@ export function readNode(r, end) {
         break;
       }
       case 10: {
-        m.attachments.push(readNetworkAttachment(r, readEnd(r)));
+        m.attachments = withElement(m.attachments, readNetworkAttachment(r, readEnd(r)));
         break;
       }
       case 11: {
@@ -9515,7 +9515,7 @@ export function readNode(r, end) {
 export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: [], dockerTaskIds: [], release: undefined, follow: undefined, creator: '', ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -9537,7 +9537,7 @@ export function writeService(m, w) {
     for (const v of m.dockerSlots) writeUint64(w, v);
     w.ldelim();
   }
-  for (const v of m.dockerTaskIds) w.uint32(8178).string(v);
+  if (m.dockerTaskIds !== emptyList) for (const v of m.dockerTaskIds) w.uint32(8178).string(v);
   if (m.release !== undefined) writeReleaseStatus(m.release, w.uint32(8242).fork()).ldelim();
   if (m.follow !== undefined) writeFollowStatus(m.follow, w.uint32(8322).fork()).ldelim();
   if (m.creator !== '') w.uint32(8402).string(m.creator);
@@ -9607,12 +9607,12 @@ export function readService(r, end) {
       case 1021: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.dockerSlots.push(readUint64(r));
-        } else m.dockerSlots.push(readUint64(r));
+          while (r.pos < packedEnd) m.dockerSlots = withElement(m.dockerSlots, readUint64(r));
+        } else m.dockerSlots = withElement(m.dockerSlots, readUint64(r));
         break;
       }
       case 1022: {
-        m.dockerTaskIds.push(r.string());
+        m.dockerTaskIds = withElement(m.dockerTaskIds, r.string());
         break;
       }
       case 1030: {
@@ -9665,12 +9665,12 @@ export function readDependenciesMet(r, end) {
 export const DependenciesMet = messageType('docker.swarmkit.v1.DependenciesMet', createDependenciesMet, writeDependenciesMet, readDependenciesMet);
 
 export function createEndpoint(init) {
-  return { spec: undefined, ports: [], virtualIps: [], ...init };
+  return { spec: undefined, ports: emptyList, virtualIps: emptyList, ...init };
 }
 export function writeEndpoint(m, w) {
   if (m.spec !== undefined) writeEndpointSpec(m.spec, w.uint32(10).fork()).ldelim();
-  for (const v of m.ports) writePortConfig(v, w.uint32(18).fork()).ldelim();
-  for (const v of m.virtualIps) writeEndpointVirtualIP(v, w.uint32(26).fork()).ldelim();
+  if (m.ports !== emptyList) for (const v of m.ports) writePortConfig(v, w.uint32(18).fork()).ldelim();
+  if (m.virtualIps !== emptyList) for (const v of m.virtualIps) writeEndpointVirtualIP(v, w.uint32(26).fork()).ldelim();
   return w;
 }
 export function readEndpoint(r, end) {
@@ -9683,11 +9683,11 @@ export function readEndpoint(r, end) {
         break;
       }
       case 2: {
-        m.ports.push(readPortConfig(r, readEnd(r)));
+        m.ports = withElement(m.ports, readPortConfig(r, readEnd(r)));
         break;
       }
       case 3: {
-        m.virtualIps.push(readEndpointVirtualIP(r, readEnd(r)));
+        m.virtualIps = withElement(m.virtualIps, readEndpointVirtualIP(r, readEnd(r)));
         break;
       }
       default:
@@ -9728,7 +9728,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', routePorts: {}, stoppedFor: '', ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', routePorts: emptyMap, stoppedFor: '', ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -9741,19 +9741,19 @@ export function writeTask(m, w) {
   if (m.serviceAnnotations !== undefined) writeAnnotations(m.serviceAnnotations, w.uint32(66).fork()).ldelim();
   if (m.status !== undefined) writeTaskStatus(m.status, w.uint32(74).fork()).ldelim();
   if (m.desiredState !== 0) w.uint32(80).int32(m.desiredState);
-  for (const v of m.networks) writeNetworkAttachment(v, w.uint32(90).fork()).ldelim();
+  if (m.networks !== emptyList) for (const v of m.networks) writeNetworkAttachment(v, w.uint32(90).fork()).ldelim();
   if (m.endpoint !== undefined) writeEndpoint(m.endpoint, w.uint32(98).fork()).ldelim();
   if (m.logDriver !== undefined) writeDriver(m.logDriver, w.uint32(106).fork()).ldelim();
   if (m.specVersion !== undefined) writeVersion(m.specVersion, w.uint32(114).fork()).ldelim();
-  for (const v of m.assignedGenericResources) writeGenericResource(v, w.uint32(122).fork()).ldelim();
+  if (m.assignedGenericResources !== emptyList) for (const v of m.assignedGenericResources) writeGenericResource(v, w.uint32(122).fork()).ldelim();
   if (m.jobIteration !== undefined) writeVersion(m.jobIteration, w.uint32(130).fork()).ldelim();
-  for (const v of m.volumes) writeVolumeAttachment(v, w.uint32(138).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeVolumeAttachment(v, w.uint32(138).fork()).ldelim();
   if (m.hostAccessAllowed !== false) w.uint32(8080).bool(m.hostAccessAllowed);
   if (m.isLost !== false) w.uint32(8088).bool(m.isLost);
   if (m.localVolumes !== undefined) writeTaskVolumes(m.localVolumes, w.uint32(8162).fork()).ldelim();
   if (m.monitor !== undefined) writeDuration(m.monitor, w.uint32(8642).fork()).ldelim();
   if (m.eviction !== '') w.uint32(8722).string(m.eviction);
-  for (const k of globalThis.Object.keys(m.routePorts)) {
+  if (m.routePorts !== emptyMap) for (const k of globalThis.Object.keys(m.routePorts)) {
     w.uint32(8802).fork().uint32(10).string(k);
     w.uint32(16).uint32(m.routePorts[k]);
     w.ldelim();
@@ -9807,7 +9807,7 @@ export function readTask(r, end) {
         break;
       }
       case 11: {
-        m.networks.push(readNetworkAttachment(r, readEnd(r)));
+        m.networks = withElement(m.networks, readNetworkAttachment(r, readEnd(r)));
         break;
       }
       case 12: {
@@ -9823,7 +9823,7 @@ export function readTask(r, end) {
         break;
       }
       case 15: {
-        m.assignedGenericResources.push(readGenericResource(r, readEnd(r)));
+        m.assignedGenericResources = withElement(m.assignedGenericResources, readGenericResource(r, readEnd(r)));
         break;
       }
       case 16: {
@@ -9831,7 +9831,7 @@ export function readTask(r, end) {
         break;
       }
       case 17: {
-        m.volumes.push(readVolumeAttachment(r, readEnd(r)));
+        m.volumes = withElement(m.volumes, readVolumeAttachment(r, readEnd(r)));
         break;
       }
       case 1010: {
@@ -9864,7 +9864,7 @@ export function readTask(r, end) {
           else if (entryTag >>> 3 === 2) value = r.uint32();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.routePorts, key, value);
+        m.routePorts = withEntry(m.routePorts, key, value);
         break;
       }
       case 1120: {
@@ -9880,13 +9880,13 @@ export function readTask(r, end) {
 export const Task = messageType('docker.swarmkit.v1.Task', createTask, writeTask, readTask);
 
 export function createNetworkAttachment(init) {
-  return { network: undefined, addresses: [], aliases: [], driverAttachmentOpts: {}, ...init };
+  return { network: undefined, addresses: emptyList, aliases: emptyList, driverAttachmentOpts: emptyMap, ...init };
 }
 export function writeNetworkAttachment(m, w) {
   if (m.network !== undefined) writeNetwork(m.network, w.uint32(10).fork()).ldelim();
-  for (const v of m.addresses) w.uint32(18).string(v);
-  for (const v of m.aliases) w.uint32(26).string(v);
-  for (const k of globalThis.Object.keys(m.driverAttachmentOpts)) {
+  if (m.addresses !== emptyList) for (const v of m.addresses) w.uint32(18).string(v);
+  if (m.aliases !== emptyList) for (const v of m.aliases) w.uint32(26).string(v);
+  if (m.driverAttachmentOpts !== emptyMap) for (const k of globalThis.Object.keys(m.driverAttachmentOpts)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.driverAttachmentOpts[k]);
     w.ldelim();
@@ -9903,11 +9903,11 @@ export function readNetworkAttachment(r, end) {
         break;
       }
       case 2: {
-        m.addresses.push(r.string());
+        m.addresses = withElement(m.addresses, r.string());
         break;
       }
       case 3: {
-        m.aliases.push(r.string());
+        m.aliases = withElement(m.aliases, r.string());
         break;
       }
       case 4: {
@@ -9920,7 +9920,7 @@ export function readNetworkAttachment(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.driverAttachmentOpts, key, value);
+        m.driverAttachmentOpts = withEntry(m.driverAttachmentOpts, key, value);
         break;
       }
       default:
@@ -9986,23 +9986,23 @@ export function readNetwork(r, end) {
 export const Network = messageType('docker.swarmkit.v1.Network', createNetwork, writeNetwork, readNetwork);
 
 export function createCluster(init) {
-  return { id: '', meta: undefined, spec: undefined, rootCa: undefined, networkBootstrapKeys: [], encryptionKeyLamportClock: 0, blacklistedCertificates: {}, unlockKeys: [], fips: false, defaultAddressPool: [], subnetSize: 0, vxlanudpport: 0, formerHeartbeatPeriod: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, rootCa: undefined, networkBootstrapKeys: emptyList, encryptionKeyLamportClock: 0, blacklistedCertificates: emptyMap, unlockKeys: emptyList, fips: false, defaultAddressPool: emptyList, subnetSize: 0, vxlanudpport: 0, formerHeartbeatPeriod: undefined, ...init };
 }
 export function writeCluster(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.meta !== undefined) writeMeta(m.meta, w.uint32(18).fork()).ldelim();
   if (m.spec !== undefined) writeClusterSpec(m.spec, w.uint32(26).fork()).ldelim();
   if (m.rootCa !== undefined) writeRootCA(m.rootCa, w.uint32(34).fork()).ldelim();
-  for (const v of m.networkBootstrapKeys) writeEncryptionKey(v, w.uint32(42).fork()).ldelim();
+  if (m.networkBootstrapKeys !== emptyList) for (const v of m.networkBootstrapKeys) writeEncryptionKey(v, w.uint32(42).fork()).ldelim();
   if (m.encryptionKeyLamportClock !== 0) writeUint64(w.uint32(48), m.encryptionKeyLamportClock);
-  for (const k of globalThis.Object.keys(m.blacklistedCertificates)) {
+  if (m.blacklistedCertificates !== emptyMap) for (const k of globalThis.Object.keys(m.blacklistedCertificates)) {
     w.uint32(66).fork().uint32(10).string(k);
     writeBlacklistedCertificate(m.blacklistedCertificates[k], w.uint32(18).fork()).ldelim();
     w.ldelim();
   }
-  for (const v of m.unlockKeys) writeEncryptionKey(v, w.uint32(74).fork()).ldelim();
+  if (m.unlockKeys !== emptyList) for (const v of m.unlockKeys) writeEncryptionKey(v, w.uint32(74).fork()).ldelim();
   if (m.fips !== false) w.uint32(80).bool(m.fips);
-  for (const v of m.defaultAddressPool) w.uint32(90).string(v);
+  if (m.defaultAddressPool !== emptyList) for (const v of m.defaultAddressPool) w.uint32(90).string(v);
   if (m.subnetSize !== 0) w.uint32(96).uint32(m.subnetSize);
   if (m.vxlanudpport !== 0) w.uint32(104).uint32(m.vxlanudpport);
   if (m.formerHeartbeatPeriod !== undefined) writeDuration(m.formerHeartbeatPeriod, w.uint32(8722).fork()).ldelim();
@@ -10030,7 +10030,7 @@ export function readCluster(r, end) {
         break;
       }
       case 5: {
-        m.networkBootstrapKeys.push(readEncryptionKey(r, readEnd(r)));
+        m.networkBootstrapKeys = withElement(m.networkBootstrapKeys, readEncryptionKey(r, readEnd(r)));
         break;
       }
       case 6: {
@@ -10047,11 +10047,11 @@ export function readCluster(r, end) {
           else if (entryTag >>> 3 === 2) value = readBlacklistedCertificate(r, readEnd(r));
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.blacklistedCertificates, key, value);
+        m.blacklistedCertificates = withEntry(m.blacklistedCertificates, key, value);
         break;
       }
       case 9: {
-        m.unlockKeys.push(readEncryptionKey(r, readEnd(r)));
+        m.unlockKeys = withElement(m.unlockKeys, readEncryptionKey(r, readEnd(r)));
         break;
       }
       case 10: {
@@ -10059,7 +10059,7 @@ export function readCluster(r, end) {
         break;
       }
       case 11: {
-        m.defaultAddressPool.push(r.string());
+        m.defaultAddressPool = withElement(m.defaultAddressPool, r.string());
         break;
       }
       case 12: {
@@ -10239,13 +10239,13 @@ export function readExtension(r, end) {
 export const Extension = messageType('docker.swarmkit.v1.Extension', createExtension, writeExtension, readExtension);
 
 export function createVolume(init) {
-  return { id: '', meta: undefined, spec: undefined, publishStatus: [], volumeInfo: undefined, pendingDelete: false, ...init };
+  return { id: '', meta: undefined, spec: undefined, publishStatus: emptyList, volumeInfo: undefined, pendingDelete: false, ...init };
 }
 export function writeVolume(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.meta !== undefined) writeMeta(m.meta, w.uint32(18).fork()).ldelim();
   if (m.spec !== undefined) writeVolumeSpec(m.spec, w.uint32(26).fork()).ldelim();
-  for (const v of m.publishStatus) writeVolumePublishStatus(v, w.uint32(34).fork()).ldelim();
+  if (m.publishStatus !== emptyList) for (const v of m.publishStatus) writeVolumePublishStatus(v, w.uint32(34).fork()).ldelim();
   if (m.volumeInfo !== undefined) writeVolumeInfo(m.volumeInfo, w.uint32(42).fork()).ldelim();
   if (m.pendingDelete !== false) w.uint32(48).bool(m.pendingDelete);
   return w;
@@ -10268,7 +10268,7 @@ export function readVolume(r, end) {
         break;
       }
       case 4: {
-        m.publishStatus.push(readVolumePublishStatus(r, readEnd(r)));
+        m.publishStatus = withElement(m.publishStatus, readVolumePublishStatus(r, readEnd(r)));
         break;
       }
       case 5: {
@@ -10503,10 +10503,10 @@ export function readUpdateStatus(r, end) {
 export const UpdateStatus = messageType('docker.swarmkit.v1.UpdateStatus', createUpdateStatus, writeUpdateStatus, readUpdateStatus);
 
 export function createAcceptancePolicy(init) {
-  return { policies: [], ...init };
+  return { policies: emptyList, ...init };
 }
 export function writeAcceptancePolicy(m, w) {
-  for (const v of m.policies) writeAcceptancePolicyRoleAdmissionPolicy(v, w.uint32(10).fork()).ldelim();
+  if (m.policies !== emptyList) for (const v of m.policies) writeAcceptancePolicyRoleAdmissionPolicy(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readAcceptancePolicy(r, end) {
@@ -10515,7 +10515,7 @@ export function readAcceptancePolicy(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.policies.push(readAcceptancePolicyRoleAdmissionPolicy(r, readEnd(r)));
+        m.policies = withElement(m.policies, readAcceptancePolicyRoleAdmissionPolicy(r, readEnd(r)));
         break;
       }
       default:
@@ -10590,11 +10590,11 @@ export function readAcceptancePolicyRoleAdmissionPolicySecret(r, end) {
 export const AcceptancePolicyRoleAdmissionPolicySecret = messageType('docker.swarmkit.v1.AcceptancePolicy.RoleAdmissionPolicy.Secret', createAcceptancePolicyRoleAdmissionPolicySecret, writeAcceptancePolicyRoleAdmissionPolicySecret, readAcceptancePolicyRoleAdmissionPolicySecret);
 
 export function createCAConfig(init) {
-  return { nodeCertExpiry: undefined, externalCas: [], signingCaCert: emptyBytes, signingCaKey: emptyBytes, forceRotate: 0, ...init };
+  return { nodeCertExpiry: undefined, externalCas: emptyList, signingCaCert: emptyBytes, signingCaKey: emptyBytes, forceRotate: 0, ...init };
 }
 export function writeCAConfig(m, w) {
   if (m.nodeCertExpiry !== undefined) writeDuration(m.nodeCertExpiry, w.uint32(10).fork()).ldelim();
-  for (const v of m.externalCas) writeExternalCA(v, w.uint32(18).fork()).ldelim();
+  if (m.externalCas !== emptyList) for (const v of m.externalCas) writeExternalCA(v, w.uint32(18).fork()).ldelim();
   if (m.signingCaCert.length > 0) w.uint32(26).bytes(m.signingCaCert);
   if (m.signingCaKey.length > 0) w.uint32(34).bytes(m.signingCaKey);
   if (m.forceRotate !== 0) writeUint64(w.uint32(40), m.forceRotate);
@@ -10610,7 +10610,7 @@ export function readCAConfig(r, end) {
         break;
       }
       case 2: {
-        m.externalCas.push(readExternalCA(r, readEnd(r)));
+        m.externalCas = withElement(m.externalCas, readExternalCA(r, readEnd(r)));
         break;
       }
       case 3: {
@@ -10974,12 +10974,12 @@ export function readJobSchedule(r, end) {
 export const JobSchedule = messageType('docker.swarmkit.v1.JobSchedule', createJobSchedule, writeJobSchedule, readJobSchedule);
 
 export function createVolumePublishStatus(init) {
-  return { nodeId: '', state: 0, publishContext: {}, message: '', ...init };
+  return { nodeId: '', state: 0, publishContext: emptyMap, message: '', ...init };
 }
 export function writeVolumePublishStatus(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
   if (m.state !== 0) w.uint32(16).int32(m.state);
-  for (const k of globalThis.Object.keys(m.publishContext)) {
+  if (m.publishContext !== emptyMap) for (const k of globalThis.Object.keys(m.publishContext)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.publishContext[k]);
     w.ldelim();
@@ -11010,7 +11010,7 @@ export function readVolumePublishStatus(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.publishContext, key, value);
+        m.publishContext = withEntry(m.publishContext, key, value);
         break;
       }
       case 5: {
@@ -11026,17 +11026,17 @@ export function readVolumePublishStatus(r, end) {
 export const VolumePublishStatus = messageType('docker.swarmkit.v1.VolumePublishStatus', createVolumePublishStatus, writeVolumePublishStatus, readVolumePublishStatus);
 
 export function createVolumeInfo(init) {
-  return { capacityBytes: 0, volumeContext: {}, volumeId: '', accessibleTopology: [], ...init };
+  return { capacityBytes: 0, volumeContext: emptyMap, volumeId: '', accessibleTopology: emptyList, ...init };
 }
 export function writeVolumeInfo(m, w) {
   if (m.capacityBytes !== 0) writeInt64(w.uint32(8), m.capacityBytes);
-  for (const k of globalThis.Object.keys(m.volumeContext)) {
+  if (m.volumeContext !== emptyMap) for (const k of globalThis.Object.keys(m.volumeContext)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.volumeContext[k]);
     w.ldelim();
   }
   if (m.volumeId !== '') w.uint32(26).string(m.volumeId);
-  for (const v of m.accessibleTopology) writeTopology(v, w.uint32(34).fork()).ldelim();
+  if (m.accessibleTopology !== emptyList) for (const v of m.accessibleTopology) writeTopology(v, w.uint32(34).fork()).ldelim();
   return w;
 }
 export function readVolumeInfo(r, end) {
@@ -11058,7 +11058,7 @@ export function readVolumeInfo(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.volumeContext, key, value);
+        m.volumeContext = withEntry(m.volumeContext, key, value);
         break;
       }
       case 3: {
@@ -11066,7 +11066,7 @@ export function readVolumeInfo(r, end) {
         break;
       }
       case 4: {
-        m.accessibleTopology.push(readTopology(r, readEnd(r)));
+        m.accessibleTopology = withElement(m.accessibleTopology, readTopology(r, readEnd(r)));
         break;
       }
       default:
@@ -11078,24 +11078,24 @@ export function readVolumeInfo(r, end) {
 export const VolumeInfo = messageType('docker.swarmkit.v1.VolumeInfo', createVolumeInfo, writeVolumeInfo, readVolumeInfo);
 
 export function createVolumeAssignment(init) {
-  return { id: '', volumeId: '', driver: undefined, volumeContext: {}, publishContext: {}, accessMode: undefined, secrets: [], ...init };
+  return { id: '', volumeId: '', driver: undefined, volumeContext: emptyMap, publishContext: emptyMap, accessMode: undefined, secrets: emptyList, ...init };
 }
 export function writeVolumeAssignment(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.volumeId !== '') w.uint32(18).string(m.volumeId);
   if (m.driver !== undefined) writeDriver(m.driver, w.uint32(26).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.volumeContext)) {
+  if (m.volumeContext !== emptyMap) for (const k of globalThis.Object.keys(m.volumeContext)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.volumeContext[k]);
     w.ldelim();
   }
-  for (const k of globalThis.Object.keys(m.publishContext)) {
+  if (m.publishContext !== emptyMap) for (const k of globalThis.Object.keys(m.publishContext)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).string(m.publishContext[k]);
     w.ldelim();
   }
   if (m.accessMode !== undefined) writeVolumeAccessMode(m.accessMode, w.uint32(50).fork()).ldelim();
-  for (const v of m.secrets) writeVolumeSecret(v, w.uint32(58).fork()).ldelim();
+  if (m.secrets !== emptyList) for (const v of m.secrets) writeVolumeSecret(v, w.uint32(58).fork()).ldelim();
   return w;
 }
 export function readVolumeAssignment(r, end) {
@@ -11125,7 +11125,7 @@ export function readVolumeAssignment(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.volumeContext, key, value);
+        m.volumeContext = withEntry(m.volumeContext, key, value);
         break;
       }
       case 5: {
@@ -11138,7 +11138,7 @@ export function readVolumeAssignment(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.publishContext, key, value);
+        m.publishContext = withEntry(m.publishContext, key, value);
         break;
       }
       case 6: {
@@ -11146,7 +11146,7 @@ export function readVolumeAssignment(r, end) {
         break;
       }
       case 7: {
-        m.secrets.push(readVolumeSecret(r, readEnd(r)));
+        m.secrets = withElement(m.secrets, readVolumeSecret(r, readEnd(r)));
         break;
       }
       default:
@@ -11261,13 +11261,13 @@ export function readObject(r, end) {
 export const Object = messageType('docker.swarmkit.v1.Object', createObject, writeObject, readObject);
 
 export function createFollowStatus(init) {
-  return { image: '', digest: '', foundAt: undefined, failedDigests: [], problem: '', retryAt: undefined, ...init };
+  return { image: '', digest: '', foundAt: undefined, failedDigests: emptyList, problem: '', retryAt: undefined, ...init };
 }
 export function writeFollowStatus(m, w) {
   if (m.image !== '') w.uint32(10).string(m.image);
   if (m.digest !== '') w.uint32(18).string(m.digest);
   if (m.foundAt !== undefined) writeTimestamp(m.foundAt, w.uint32(26).fork()).ldelim();
-  for (const v of m.failedDigests) w.uint32(34).string(v);
+  if (m.failedDigests !== emptyList) for (const v of m.failedDigests) w.uint32(34).string(v);
   if (m.problem !== '') w.uint32(42).string(m.problem);
   if (m.retryAt !== undefined) writeTimestamp(m.retryAt, w.uint32(50).fork()).ldelim();
   return w;
@@ -11290,7 +11290,7 @@ export function readFollowStatus(r, end) {
         break;
       }
       case 4: {
-        m.failedDigests.push(r.string());
+        m.failedDigests = withElement(m.failedDigests, r.string());
         break;
       }
       case 5: {
@@ -11349,7 +11349,7 @@ export function readAutoscaleStatus(r, end) {
 export const AutoscaleStatus = messageType('docker.swarmkit.v1.AutoscaleStatus', createAutoscaleStatus, writeAutoscaleStatus, readAutoscaleStatus);
 
 export function createRebalanceStatus(init) {
-  return { state: 0, automatic: false, parallelism: 0, startedAt: undefined, finishedAt: undefined, moves: [], moved: 0, movedAt: undefined, failures: [], message: '', ...init };
+  return { state: 0, automatic: false, parallelism: 0, startedAt: undefined, finishedAt: undefined, moves: emptyList, moved: 0, movedAt: undefined, failures: emptyList, message: '', ...init };
 }
 export function writeRebalanceStatus(m, w) {
   if (m.state !== 0) w.uint32(8).int32(m.state);
@@ -11357,10 +11357,10 @@ export function writeRebalanceStatus(m, w) {
   if (m.parallelism !== 0) w.uint32(24).uint32(m.parallelism);
   if (m.startedAt !== undefined) writeTimestamp(m.startedAt, w.uint32(34).fork()).ldelim();
   if (m.finishedAt !== undefined) writeTimestamp(m.finishedAt, w.uint32(42).fork()).ldelim();
-  for (const v of m.moves) writeTaskMove(v, w.uint32(50).fork()).ldelim();
+  if (m.moves !== emptyList) for (const v of m.moves) writeTaskMove(v, w.uint32(50).fork()).ldelim();
   if (m.moved !== 0) w.uint32(56).uint32(m.moved);
   if (m.movedAt !== undefined) writeTimestamp(m.movedAt, w.uint32(66).fork()).ldelim();
-  for (const v of m.failures) writeTaskMove(v, w.uint32(74).fork()).ldelim();
+  if (m.failures !== emptyList) for (const v of m.failures) writeTaskMove(v, w.uint32(74).fork()).ldelim();
   if (m.message !== '') w.uint32(82).string(m.message);
   return w;
 }
@@ -11390,7 +11390,7 @@ export function readRebalanceStatus(r, end) {
         break;
       }
       case 6: {
-        m.moves.push(readTaskMove(r, readEnd(r)));
+        m.moves = withElement(m.moves, readTaskMove(r, readEnd(r)));
         break;
       }
       case 7: {
@@ -11402,7 +11402,7 @@ export function readRebalanceStatus(r, end) {
         break;
       }
       case 9: {
-        m.failures.push(readTaskMove(r, readEnd(r)));
+        m.failures = withElement(m.failures, readTaskMove(r, readEnd(r)));
         break;
       }
       case 10: {
@@ -11544,10 +11544,10 @@ export function readGetRebalancePlanRequest(r, end) {
 export const GetRebalancePlanRequest = messageType('docker.swarmkit.v1.GetRebalancePlanRequest', createGetRebalancePlanRequest, writeGetRebalancePlanRequest, readGetRebalancePlanRequest);
 
 export function createGetRebalancePlanResponse(init) {
-  return { moves: [], truncated: false, ...init };
+  return { moves: emptyList, truncated: false, ...init };
 }
 export function writeGetRebalancePlanResponse(m, w) {
-  for (const v of m.moves) writeTaskMove(v, w.uint32(10).fork()).ldelim();
+  if (m.moves !== emptyList) for (const v of m.moves) writeTaskMove(v, w.uint32(10).fork()).ldelim();
   if (m.truncated !== false) w.uint32(16).bool(m.truncated);
   return w;
 }
@@ -11557,7 +11557,7 @@ export function readGetRebalancePlanResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.moves.push(readTaskMove(r, readEnd(r)));
+        m.moves = withElement(m.moves, readTaskMove(r, readEnd(r)));
         break;
       }
       case 2: {
@@ -11573,15 +11573,15 @@ export function readGetRebalancePlanResponse(r, end) {
 export const GetRebalancePlanResponse = messageType('docker.swarmkit.v1.GetRebalancePlanResponse', createGetRebalancePlanResponse, writeGetRebalancePlanResponse, readGetRebalancePlanResponse);
 
 export function createReplicaVolumes(init) {
-  return { serviceName: '', replica: '', places: [], constraints: [], maxReplicas: 0, formerTaskIds: [], lastReset: undefined, ...init };
+  return { serviceName: '', replica: '', places: emptyList, constraints: emptyList, maxReplicas: 0, formerTaskIds: emptyList, lastReset: undefined, ...init };
 }
 export function writeReplicaVolumes(m, w) {
   if (m.serviceName !== '') w.uint32(10).string(m.serviceName);
   if (m.replica !== '') w.uint32(18).string(m.replica);
-  for (const v of m.places) writeVolumePlace(v, w.uint32(26).fork()).ldelim();
-  for (const v of m.constraints) w.uint32(34).string(v);
+  if (m.places !== emptyList) for (const v of m.places) writeVolumePlace(v, w.uint32(26).fork()).ldelim();
+  if (m.constraints !== emptyList) for (const v of m.constraints) w.uint32(34).string(v);
   if (m.maxReplicas !== 0) writeUint64(w.uint32(40), m.maxReplicas);
-  for (const v of m.formerTaskIds) w.uint32(50).string(v);
+  if (m.formerTaskIds !== emptyList) for (const v of m.formerTaskIds) w.uint32(50).string(v);
   if (m.lastReset !== undefined) writeVolumeReset(m.lastReset, w.uint32(58).fork()).ldelim();
   return w;
 }
@@ -11599,11 +11599,11 @@ export function readReplicaVolumes(r, end) {
         break;
       }
       case 3: {
-        m.places.push(readVolumePlace(r, readEnd(r)));
+        m.places = withElement(m.places, readVolumePlace(r, readEnd(r)));
         break;
       }
       case 4: {
-        m.constraints.push(r.string());
+        m.constraints = withElement(m.constraints, r.string());
         break;
       }
       case 5: {
@@ -11611,7 +11611,7 @@ export function readReplicaVolumes(r, end) {
         break;
       }
       case 6: {
-        m.formerTaskIds.push(r.string());
+        m.formerTaskIds = withElement(m.formerTaskIds, r.string());
         break;
       }
       case 7: {
@@ -11715,11 +11715,11 @@ export function readVolumeReset(r, end) {
 export const VolumeReset = messageType('docker.swarmkit.v1.VolumeReset', createVolumeReset, writeVolumeReset, readVolumeReset);
 
 export function createTaskVolumes(init) {
-  return { expected: [], unapproved: [], note: '', ...init };
+  return { expected: emptyList, unapproved: emptyList, note: '', ...init };
 }
 export function writeTaskVolumes(m, w) {
-  for (const v of m.expected) w.uint32(10).string(v);
-  for (const v of m.unapproved) w.uint32(18).string(v);
+  if (m.expected !== emptyList) for (const v of m.expected) w.uint32(10).string(v);
+  if (m.unapproved !== emptyList) for (const v of m.unapproved) w.uint32(18).string(v);
   if (m.note !== '') w.uint32(26).string(m.note);
   return w;
 }
@@ -11729,11 +11729,11 @@ export function readTaskVolumes(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.expected.push(r.string());
+        m.expected = withElement(m.expected, r.string());
         break;
       }
       case 2: {
-        m.unapproved.push(r.string());
+        m.unapproved = withElement(m.unapproved, r.string());
         break;
       }
       case 3: {
@@ -11749,10 +11749,10 @@ export function readTaskVolumes(r, end) {
 export const TaskVolumes = messageType('docker.swarmkit.v1.TaskVolumes', createTaskVolumes, writeTaskVolumes, readTaskVolumes);
 
 export function createUnapprovedVolumes(init) {
-  return { sources: [], ...init };
+  return { sources: emptyList, ...init };
 }
 export function writeUnapprovedVolumes(m, w) {
-  for (const v of m.sources) w.uint32(10).string(v);
+  if (m.sources !== emptyList) for (const v of m.sources) w.uint32(10).string(v);
   return w;
 }
 export function readUnapprovedVolumes(r, end) {
@@ -11761,7 +11761,7 @@ export function readUnapprovedVolumes(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.sources.push(r.string());
+        m.sources = withElement(m.sources, r.string());
         break;
       }
       default:
@@ -11773,10 +11773,10 @@ export function readUnapprovedVolumes(r, end) {
 export const UnapprovedVolumes = messageType('docker.swarmkit.v1.UnapprovedVolumes', createUnapprovedVolumes, writeUnapprovedVolumes, readUnapprovedVolumes);
 
 export function createVolumeRights(init) {
-  return { shared: [], keepsSpec: false, ...init };
+  return { shared: emptyList, keepsSpec: false, ...init };
 }
 export function writeVolumeRights(m, w) {
-  for (const v of m.shared) w.uint32(10).string(v);
+  if (m.shared !== emptyList) for (const v of m.shared) w.uint32(10).string(v);
   if (m.keepsSpec !== false) w.uint32(16).bool(m.keepsSpec);
   return w;
 }
@@ -11786,7 +11786,7 @@ export function readVolumeRights(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.shared.push(r.string());
+        m.shared = withElement(m.shared, r.string());
         break;
       }
       case 2: {
@@ -11802,13 +11802,13 @@ export function readVolumeRights(r, end) {
 export const VolumeRights = messageType('docker.swarmkit.v1.VolumeRights', createVolumeRights, writeVolumeRights, readVolumeRights);
 
 export function createInternalRaftRequest(init) {
-  return { id: 0, action: [], baseVersion: 0, transactions: [], ...init };
+  return { id: 0, action: emptyList, baseVersion: 0, transactions: emptyList, ...init };
 }
 export function writeInternalRaftRequest(m, w) {
   if (m.id !== 0) writeUint64(w.uint32(8), m.id);
-  for (const v of m.action) writeStoreAction(v, w.uint32(18).fork()).ldelim();
+  if (m.action !== emptyList) for (const v of m.action) writeStoreAction(v, w.uint32(18).fork()).ldelim();
   if (m.baseVersion !== 0) writeUint64(w.uint32(8000), m.baseVersion);
-  for (const v of m.transactions) writeStoreTransaction(v, w.uint32(8010).fork()).ldelim();
+  if (m.transactions !== emptyList) for (const v of m.transactions) writeStoreTransaction(v, w.uint32(8010).fork()).ldelim();
   return w;
 }
 export function readInternalRaftRequest(r, end) {
@@ -11821,7 +11821,7 @@ export function readInternalRaftRequest(r, end) {
         break;
       }
       case 2: {
-        m.action.push(readStoreAction(r, readEnd(r)));
+        m.action = withElement(m.action, readStoreAction(r, readEnd(r)));
         break;
       }
       case 1000: {
@@ -11829,7 +11829,7 @@ export function readInternalRaftRequest(r, end) {
         break;
       }
       case 1001: {
-        m.transactions.push(readStoreTransaction(r, readEnd(r)));
+        m.transactions = withElement(m.transactions, readStoreTransaction(r, readEnd(r)));
         break;
       }
       default:
@@ -11841,14 +11841,14 @@ export function readInternalRaftRequest(r, end) {
 export const InternalRaftRequest = messageType('docker.swarmkit.v1.InternalRaftRequest', createInternalRaftRequest, writeInternalRaftRequest, readInternalRaftRequest);
 
 export function createStoreTransaction(init) {
-  return { version: 0, actions: [], actor: '', timeMs: 0, records: [], ...init };
+  return { version: 0, actions: emptyList, actor: '', timeMs: 0, records: emptyList, ...init };
 }
 export function writeStoreTransaction(m, w) {
   if (m.version !== 0) writeUint64(w.uint32(8), m.version);
-  for (const v of m.actions) writeStoreAction(v, w.uint32(18).fork()).ldelim();
+  if (m.actions !== emptyList) for (const v of m.actions) writeStoreAction(v, w.uint32(18).fork()).ldelim();
   if (m.actor !== '') w.uint32(26).string(m.actor);
   if (m.timeMs !== 0) writeUint64(w.uint32(32), m.timeMs);
-  for (const v of m.records) writeStoreRecord(v, w.uint32(42).fork()).ldelim();
+  if (m.records !== emptyList) for (const v of m.records) writeStoreRecord(v, w.uint32(42).fork()).ldelim();
   return w;
 }
 export function readStoreTransaction(r, end) {
@@ -11861,7 +11861,7 @@ export function readStoreTransaction(r, end) {
         break;
       }
       case 2: {
-        m.actions.push(readStoreAction(r, readEnd(r)));
+        m.actions = withElement(m.actions, readStoreAction(r, readEnd(r)));
         break;
       }
       case 3: {
@@ -11873,7 +11873,7 @@ export function readStoreTransaction(r, end) {
         break;
       }
       case 5: {
-        m.records.push(readStoreRecord(r, readEnd(r)));
+        m.records = withElement(m.records, readStoreRecord(r, readEnd(r)));
         break;
       }
       default:
@@ -11885,13 +11885,13 @@ export function readStoreTransaction(r, end) {
 export const StoreTransaction = messageType('docker.swarmkit.v1.StoreTransaction', createStoreTransaction, writeStoreTransaction, readStoreTransaction);
 
 export function createStoreRecord(init) {
-  return { type: '', action: '', id: '', attributes: {}, stack: '', ...init };
+  return { type: '', action: '', id: '', attributes: emptyMap, stack: '', ...init };
 }
 export function writeStoreRecord(m, w) {
   if (m.type !== '') w.uint32(10).string(m.type);
   if (m.action !== '') w.uint32(18).string(m.action);
   if (m.id !== '') w.uint32(26).string(m.id);
-  for (const k of globalThis.Object.keys(m.attributes)) {
+  if (m.attributes !== emptyMap) for (const k of globalThis.Object.keys(m.attributes)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.attributes[k]);
     w.ldelim();
@@ -11926,7 +11926,7 @@ export function readStoreRecord(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.attributes, key, value);
+        m.attributes = withEntry(m.attributes, key, value);
         break;
       }
       case 5: {
@@ -11942,13 +11942,13 @@ export function readStoreRecord(r, end) {
 export const StoreRecord = messageType('docker.swarmkit.v1.StoreRecord', createStoreRecord, writeStoreRecord, readStoreRecord);
 
 export function createStoreEvent(init) {
-  return { type: '', action: '', id: '', attributes: {}, stack: '', version: 0, index: 0, actor: '', timeMs: 0, isTimeEstimated: false, isRecord: false, ...init };
+  return { type: '', action: '', id: '', attributes: emptyMap, stack: '', version: 0, index: 0, actor: '', timeMs: 0, isTimeEstimated: false, isRecord: false, ...init };
 }
 export function writeStoreEvent(m, w) {
   if (m.type !== '') w.uint32(10).string(m.type);
   if (m.action !== '') w.uint32(18).string(m.action);
   if (m.id !== '') w.uint32(26).string(m.id);
-  for (const k of globalThis.Object.keys(m.attributes)) {
+  if (m.attributes !== emptyMap) for (const k of globalThis.Object.keys(m.attributes)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.attributes[k]);
     w.ldelim();
@@ -11989,7 +11989,7 @@ export function readStoreEvent(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.attributes, key, value);
+        m.attributes = withEntry(m.attributes, key, value);
         break;
       }
       case 5: {
@@ -12137,22 +12137,22 @@ export function readStoreAction(r, end) {
 export const StoreAction = messageType('docker.swarmkit.v1.StoreAction', createStoreAction, writeStoreAction, readStoreAction);
 
 export function createStoreSnapshot(init) {
-  return { nodes: [], services: [], networks: [], tasks: [], clusters: [], secrets: [], resources: [], extensions: [], configs: [], volumes: [], version: 0, events: [], eventFloors: [], ...init };
+  return { nodes: emptyList, services: emptyList, networks: emptyList, tasks: emptyList, clusters: emptyList, secrets: emptyList, resources: emptyList, extensions: emptyList, configs: emptyList, volumes: emptyList, version: 0, events: emptyList, eventFloors: emptyList, ...init };
 }
 export function writeStoreSnapshot(m, w) {
-  for (const v of m.nodes) writeNode(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.services) writeService(v, w.uint32(18).fork()).ldelim();
-  for (const v of m.networks) writeNetwork(v, w.uint32(26).fork()).ldelim();
-  for (const v of m.tasks) writeTask(v, w.uint32(34).fork()).ldelim();
-  for (const v of m.clusters) writeCluster(v, w.uint32(42).fork()).ldelim();
-  for (const v of m.secrets) writeSecret(v, w.uint32(50).fork()).ldelim();
-  for (const v of m.resources) writeResource(v, w.uint32(58).fork()).ldelim();
-  for (const v of m.extensions) writeExtension(v, w.uint32(66).fork()).ldelim();
-  for (const v of m.configs) writeConfig(v, w.uint32(74).fork()).ldelim();
-  for (const v of m.volumes) writeVolume(v, w.uint32(82).fork()).ldelim();
+  if (m.nodes !== emptyList) for (const v of m.nodes) writeNode(v, w.uint32(10).fork()).ldelim();
+  if (m.services !== emptyList) for (const v of m.services) writeService(v, w.uint32(18).fork()).ldelim();
+  if (m.networks !== emptyList) for (const v of m.networks) writeNetwork(v, w.uint32(26).fork()).ldelim();
+  if (m.tasks !== emptyList) for (const v of m.tasks) writeTask(v, w.uint32(34).fork()).ldelim();
+  if (m.clusters !== emptyList) for (const v of m.clusters) writeCluster(v, w.uint32(42).fork()).ldelim();
+  if (m.secrets !== emptyList) for (const v of m.secrets) writeSecret(v, w.uint32(50).fork()).ldelim();
+  if (m.resources !== emptyList) for (const v of m.resources) writeResource(v, w.uint32(58).fork()).ldelim();
+  if (m.extensions !== emptyList) for (const v of m.extensions) writeExtension(v, w.uint32(66).fork()).ldelim();
+  if (m.configs !== emptyList) for (const v of m.configs) writeConfig(v, w.uint32(74).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeVolume(v, w.uint32(82).fork()).ldelim();
   if (m.version !== 0) writeUint64(w.uint32(8000), m.version);
-  for (const v of m.events) writeStoreEvent(v, w.uint32(8082).fork()).ldelim();
-  for (const v of m.eventFloors) writeStoreEventFloor(v, w.uint32(8090).fork()).ldelim();
+  if (m.events !== emptyList) for (const v of m.events) writeStoreEvent(v, w.uint32(8082).fork()).ldelim();
+  if (m.eventFloors !== emptyList) for (const v of m.eventFloors) writeStoreEventFloor(v, w.uint32(8090).fork()).ldelim();
   return w;
 }
 export function readStoreSnapshot(r, end) {
@@ -12161,43 +12161,43 @@ export function readStoreSnapshot(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.nodes.push(readNode(r, readEnd(r)));
+        m.nodes = withElement(m.nodes, readNode(r, readEnd(r)));
         break;
       }
       case 2: {
-        m.services.push(readService(r, readEnd(r)));
+        m.services = withElement(m.services, readService(r, readEnd(r)));
         break;
       }
       case 3: {
-        m.networks.push(readNetwork(r, readEnd(r)));
+        m.networks = withElement(m.networks, readNetwork(r, readEnd(r)));
         break;
       }
       case 4: {
-        m.tasks.push(readTask(r, readEnd(r)));
+        m.tasks = withElement(m.tasks, readTask(r, readEnd(r)));
         break;
       }
       case 5: {
-        m.clusters.push(readCluster(r, readEnd(r)));
+        m.clusters = withElement(m.clusters, readCluster(r, readEnd(r)));
         break;
       }
       case 6: {
-        m.secrets.push(readSecret(r, readEnd(r)));
+        m.secrets = withElement(m.secrets, readSecret(r, readEnd(r)));
         break;
       }
       case 7: {
-        m.resources.push(readResource(r, readEnd(r)));
+        m.resources = withElement(m.resources, readResource(r, readEnd(r)));
         break;
       }
       case 8: {
-        m.extensions.push(readExtension(r, readEnd(r)));
+        m.extensions = withElement(m.extensions, readExtension(r, readEnd(r)));
         break;
       }
       case 9: {
-        m.configs.push(readConfig(r, readEnd(r)));
+        m.configs = withElement(m.configs, readConfig(r, readEnd(r)));
         break;
       }
       case 10: {
-        m.volumes.push(readVolume(r, readEnd(r)));
+        m.volumes = withElement(m.volumes, readVolume(r, readEnd(r)));
         break;
       }
       case 1000: {
@@ -12205,11 +12205,11 @@ export function readStoreSnapshot(r, end) {
         break;
       }
       case 1010: {
-        m.events.push(readStoreEvent(r, readEnd(r)));
+        m.events = withElement(m.events, readStoreEvent(r, readEnd(r)));
         break;
       }
       case 1011: {
-        m.eventFloors.push(readStoreEventFloor(r, readEnd(r)));
+        m.eventFloors = withElement(m.eventFloors, readStoreEventFloor(r, readEnd(r)));
         break;
       }
       default:
@@ -12221,10 +12221,10 @@ export function readStoreSnapshot(r, end) {
 export const StoreSnapshot = messageType('docker.swarmkit.v1.StoreSnapshot', createStoreSnapshot, writeStoreSnapshot, readStoreSnapshot);
 
 export function createClusterSnapshot(init) {
-  return { members: [], removed: [], ...init };
+  return { members: emptyList, removed: emptyList, ...init };
 }
 export function writeClusterSnapshot(m, w) {
-  for (const v of m.members) writeRaftMember(v, w.uint32(10).fork()).ldelim();
+  if (m.members !== emptyList) for (const v of m.members) writeRaftMember(v, w.uint32(10).fork()).ldelim();
   if (m.removed.length > 0) {
     w.uint32(18).fork();
     for (const v of m.removed) writeUint64(w, v);
@@ -12238,14 +12238,14 @@ export function readClusterSnapshot(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.members.push(readRaftMember(r, readEnd(r)));
+        m.members = withElement(m.members, readRaftMember(r, readEnd(r)));
         break;
       }
       case 2: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.removed.push(readUint64(r));
-        } else m.removed.push(readUint64(r));
+          while (r.pos < packedEnd) m.removed = withElement(m.removed, readUint64(r));
+        } else m.removed = withElement(m.removed, readUint64(r));
         break;
       }
       default:
@@ -12325,17 +12325,17 @@ export function readTakeover(r, end) {
 export const Takeover = messageType('docker.swarmkit.v1.Takeover', createTakeover, writeTakeover, readTakeover);
 
 export function createTakeoverGroup(init) {
-  return { name: '', phase: '', serviceIds: [], networks: [], details: emptyBytes, detailsDigest: '', version: 0, places: [], ...init };
+  return { name: '', phase: '', serviceIds: emptyList, networks: emptyList, details: emptyBytes, detailsDigest: '', version: 0, places: emptyList, ...init };
 }
 export function writeTakeoverGroup(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
   if (m.phase !== '') w.uint32(18).string(m.phase);
-  for (const v of m.serviceIds) w.uint32(26).string(v);
-  for (const v of m.networks) w.uint32(34).string(v);
+  if (m.serviceIds !== emptyList) for (const v of m.serviceIds) w.uint32(26).string(v);
+  if (m.networks !== emptyList) for (const v of m.networks) w.uint32(34).string(v);
   if (m.details.length > 0) w.uint32(42).bytes(m.details);
   if (m.detailsDigest !== '') w.uint32(50).string(m.detailsDigest);
   if (m.version !== 0) writeUint64(w.uint32(56), m.version);
-  for (const v of m.places) writeTakeoverPlace(v, w.uint32(66).fork()).ldelim();
+  if (m.places !== emptyList) for (const v of m.places) writeTakeoverPlace(v, w.uint32(66).fork()).ldelim();
   return w;
 }
 export function readTakeoverGroup(r, end) {
@@ -12352,11 +12352,11 @@ export function readTakeoverGroup(r, end) {
         break;
       }
       case 3: {
-        m.serviceIds.push(r.string());
+        m.serviceIds = withElement(m.serviceIds, r.string());
         break;
       }
       case 4: {
-        m.networks.push(r.string());
+        m.networks = withElement(m.networks, r.string());
         break;
       }
       case 5: {
@@ -12372,7 +12372,7 @@ export function readTakeoverGroup(r, end) {
         break;
       }
       case 8: {
-        m.places.push(readTakeoverPlace(r, readEnd(r)));
+        m.places = withElement(m.places, readTakeoverPlace(r, readEnd(r)));
         break;
       }
       default:
@@ -12481,12 +12481,12 @@ export function readGetTakeoverRequest(r, end) {
 export const GetTakeoverRequest = messageType('docker.swarmkit.v1.GetTakeoverRequest', createGetTakeoverRequest, writeGetTakeoverRequest, readGetTakeoverRequest);
 
 export function createGetTakeoverResponse(init) {
-  return { takeover: undefined, groups: [], heldServiceIds: [], ...init };
+  return { takeover: undefined, groups: emptyList, heldServiceIds: emptyList, ...init };
 }
 export function writeGetTakeoverResponse(m, w) {
   if (m.takeover !== undefined) writeTakeover(m.takeover, w.uint32(10).fork()).ldelim();
-  for (const v of m.groups) writeTakeoverGroup(v, w.uint32(18).fork()).ldelim();
-  for (const v of m.heldServiceIds) w.uint32(26).string(v);
+  if (m.groups !== emptyList) for (const v of m.groups) writeTakeoverGroup(v, w.uint32(18).fork()).ldelim();
+  if (m.heldServiceIds !== emptyList) for (const v of m.heldServiceIds) w.uint32(26).string(v);
   return w;
 }
 export function readGetTakeoverResponse(r, end) {
@@ -12499,11 +12499,11 @@ export function readGetTakeoverResponse(r, end) {
         break;
       }
       case 2: {
-        m.groups.push(readTakeoverGroup(r, readEnd(r)));
+        m.groups = withElement(m.groups, readTakeoverGroup(r, readEnd(r)));
         break;
       }
       case 3: {
-        m.heldServiceIds.push(r.string());
+        m.heldServiceIds = withElement(m.heldServiceIds, r.string());
         break;
       }
       default:
@@ -12635,14 +12635,14 @@ export function readRemoveTakeoverGroupResponse(r, end) {
 export const RemoveTakeoverGroupResponse = messageType('docker.swarmkit.v1.RemoveTakeoverGroupResponse', createRemoveTakeoverGroupResponse, writeRemoveTakeoverGroupResponse, readRemoveTakeoverGroupResponse);
 
 export function createTakeoverPart(init) {
-  return { clusterId: '', objects: undefined, allIds: [], isFirst: false, neededIds: [], ...init };
+  return { clusterId: '', objects: undefined, allIds: emptyList, isFirst: false, neededIds: emptyList, ...init };
 }
 export function writeTakeoverPart(m, w) {
   if (m.clusterId !== '') w.uint32(10).string(m.clusterId);
   if (m.objects !== undefined) writeStoreSnapshot(m.objects, w.uint32(18).fork()).ldelim();
-  for (const v of m.allIds) w.uint32(26).string(v);
+  if (m.allIds !== emptyList) for (const v of m.allIds) w.uint32(26).string(v);
   if (m.isFirst !== false) w.uint32(32).bool(m.isFirst);
-  for (const v of m.neededIds) w.uint32(42).string(v);
+  if (m.neededIds !== emptyList) for (const v of m.neededIds) w.uint32(42).string(v);
   return w;
 }
 export function readTakeoverPart(r, end) {
@@ -12659,7 +12659,7 @@ export function readTakeoverPart(r, end) {
         break;
       }
       case 3: {
-        m.allIds.push(r.string());
+        m.allIds = withElement(m.allIds, r.string());
         break;
       }
       case 4: {
@@ -12667,7 +12667,7 @@ export function readTakeoverPart(r, end) {
         break;
       }
       case 5: {
-        m.neededIds.push(r.string());
+        m.neededIds = withElement(m.neededIds, r.string());
         break;
       }
       default:
@@ -12708,10 +12708,10 @@ export function readTakeoverResult(r, end) {
 export const TakeoverResult = messageType('docker.swarmkit.v1.TakeoverResult', createTakeoverResult, writeTakeoverResult, readTakeoverResult);
 
 export function createTakeoverResults(init) {
-  return { results: [], ...init };
+  return { results: emptyList, ...init };
 }
 export function writeTakeoverResults(m, w) {
-  for (const v of m.results) writeTakeoverResult(v, w.uint32(10).fork()).ldelim();
+  if (m.results !== emptyList) for (const v of m.results) writeTakeoverResult(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readTakeoverResults(r, end) {
@@ -12720,7 +12720,7 @@ export function readTakeoverResults(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.results.push(readTakeoverResult(r, readEnd(r)));
+        m.results = withElement(m.results, readTakeoverResult(r, readEnd(r)));
         break;
       }
       default:
@@ -12732,13 +12732,13 @@ export function readTakeoverResults(r, end) {
 export const TakeoverResults = messageType('docker.swarmkit.v1.TakeoverResults', createTakeoverResults, writeTakeoverResults, readTakeoverResults);
 
 export function createUserSpec(init) {
-  return { name: '', role: '', stacks: [], shared: [], ...init };
+  return { name: '', role: '', stacks: emptyList, shared: emptyList, ...init };
 }
 export function writeUserSpec(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
   if (m.role !== '') w.uint32(18).string(m.role);
-  for (const v of m.stacks) w.uint32(26).string(v);
-  for (const v of m.shared) w.uint32(34).string(v);
+  if (m.stacks !== emptyList) for (const v of m.stacks) w.uint32(26).string(v);
+  if (m.shared !== emptyList) for (const v of m.shared) w.uint32(34).string(v);
   return w;
 }
 export function readUserSpec(r, end) {
@@ -12755,11 +12755,11 @@ export function readUserSpec(r, end) {
         break;
       }
       case 3: {
-        m.stacks.push(r.string());
+        m.stacks = withElement(m.stacks, r.string());
         break;
       }
       case 4: {
-        m.shared.push(r.string());
+        m.shared = withElement(m.shared, r.string());
         break;
       }
       default:
@@ -12805,11 +12805,11 @@ export function readUserCertificate(r, end) {
 export const UserCertificate = messageType('docker.swarmkit.v1.UserCertificate', createUserCertificate, writeUserCertificate, readUserCertificate);
 
 export function createUser(init) {
-  return { spec: undefined, certificates: [], id: '', version: 0, createdAtMs: 0, ...init };
+  return { spec: undefined, certificates: emptyList, id: '', version: 0, createdAtMs: 0, ...init };
 }
 export function writeUser(m, w) {
   if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
-  for (const v of m.certificates) writeUserCertificate(v, w.uint32(18).fork()).ldelim();
+  if (m.certificates !== emptyList) for (const v of m.certificates) writeUserCertificate(v, w.uint32(18).fork()).ldelim();
   if (m.id !== '') w.uint32(26).string(m.id);
   if (m.version !== 0) writeUint64(w.uint32(32), m.version);
   if (m.createdAtMs !== 0) writeUint64(w.uint32(40), m.createdAtMs);
@@ -12825,7 +12825,7 @@ export function readUser(r, end) {
         break;
       }
       case 2: {
-        m.certificates.push(readUserCertificate(r, readEnd(r)));
+        m.certificates = withElement(m.certificates, readUserCertificate(r, readEnd(r)));
         break;
       }
       case 3: {
@@ -12897,10 +12897,10 @@ export function readListUsersRequest(r, end) {
 export const ListUsersRequest = messageType('docker.swarmkit.v1.ListUsersRequest', createListUsersRequest, writeListUsersRequest, readListUsersRequest);
 
 export function createListUsersResponse(init) {
-  return { users: [], ...init };
+  return { users: emptyList, ...init };
 }
 export function writeListUsersResponse(m, w) {
-  for (const v of m.users) writeUser(v, w.uint32(10).fork()).ldelim();
+  if (m.users !== emptyList) for (const v of m.users) writeUser(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListUsersResponse(r, end) {
@@ -12909,7 +12909,7 @@ export function readListUsersResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.users.push(readUser(r, readEnd(r)));
+        m.users = withElement(m.users, readUser(r, readEnd(r)));
         break;
       }
       default:
@@ -13157,13 +13157,13 @@ export function readRotateUserAuthorityResponse(r, end) {
 export const RotateUserAuthorityResponse = messageType('docker.swarmkit.v1.RotateUserAuthorityResponse', createRotateUserAuthorityResponse, writeRotateUserAuthorityResponse, readRotateUserAuthorityResponse);
 
 export function createSessionRequest(init) {
-  return { description: undefined, sessionId: '', running: undefined, startingTaskIds: [], ...init };
+  return { description: undefined, sessionId: '', running: undefined, startingTaskIds: emptyList, ...init };
 }
 export function writeSessionRequest(m, w) {
   if (m.description !== undefined) writeNodeDescription(m.description, w.uint32(10).fork()).ldelim();
   if (m.sessionId !== '') w.uint32(18).string(m.sessionId);
   if (m.running !== undefined) writeRunningTasks(m.running, w.uint32(8002).fork()).ldelim();
-  for (const v of m.startingTaskIds) w.uint32(8010).string(v);
+  if (m.startingTaskIds !== emptyList) for (const v of m.startingTaskIds) w.uint32(8010).string(v);
   return w;
 }
 export function readSessionRequest(r, end) {
@@ -13184,7 +13184,7 @@ export function readSessionRequest(r, end) {
         break;
       }
       case 1001: {
-        m.startingTaskIds.push(r.string());
+        m.startingTaskIds = withElement(m.startingTaskIds, r.string());
         break;
       }
       default:
@@ -13196,10 +13196,10 @@ export function readSessionRequest(r, end) {
 export const SessionRequest = messageType('docker.swarmkit.v1.SessionRequest', createSessionRequest, writeSessionRequest, readSessionRequest);
 
 export function createRunningTasks(init) {
-  return { ids: [], ...init };
+  return { ids: emptyList, ...init };
 }
 export function writeRunningTasks(m, w) {
-  for (const v of m.ids) w.uint32(10).string(v);
+  if (m.ids !== emptyList) for (const v of m.ids) w.uint32(10).string(v);
   return w;
 }
 export function readRunningTasks(r, end) {
@@ -13208,7 +13208,7 @@ export function readRunningTasks(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.ids.push(r.string());
+        m.ids = withElement(m.ids, r.string());
         break;
       }
       default:
@@ -13220,13 +13220,13 @@ export function readRunningTasks(r, end) {
 export const RunningTasks = messageType('docker.swarmkit.v1.RunningTasks', createRunningTasks, writeRunningTasks, readRunningTasks);
 
 export function createSessionMessage(init) {
-  return { sessionId: '', node: undefined, managers: [], networkBootstrapKeys: [], rootCa: emptyBytes, policy: undefined, ...init };
+  return { sessionId: '', node: undefined, managers: emptyList, networkBootstrapKeys: emptyList, rootCa: emptyBytes, policy: undefined, ...init };
 }
 export function writeSessionMessage(m, w) {
   if (m.sessionId !== '') w.uint32(10).string(m.sessionId);
   if (m.node !== undefined) writeNode(m.node, w.uint32(18).fork()).ldelim();
-  for (const v of m.managers) writeWeightedPeer(v, w.uint32(26).fork()).ldelim();
-  for (const v of m.networkBootstrapKeys) writeEncryptionKey(v, w.uint32(34).fork()).ldelim();
+  if (m.managers !== emptyList) for (const v of m.managers) writeWeightedPeer(v, w.uint32(26).fork()).ldelim();
+  if (m.networkBootstrapKeys !== emptyList) for (const v of m.networkBootstrapKeys) writeEncryptionKey(v, w.uint32(34).fork()).ldelim();
   if (m.rootCa.length > 0) w.uint32(42).bytes(m.rootCa);
   if (m.policy !== undefined) writeHostAccessPolicy(m.policy, w.uint32(8002).fork()).ldelim();
   return w;
@@ -13245,11 +13245,11 @@ export function readSessionMessage(r, end) {
         break;
       }
       case 3: {
-        m.managers.push(readWeightedPeer(r, readEnd(r)));
+        m.managers = withElement(m.managers, readWeightedPeer(r, readEnd(r)));
         break;
       }
       case 4: {
-        m.networkBootstrapKeys.push(readEncryptionKey(r, readEnd(r)));
+        m.networkBootstrapKeys = withElement(m.networkBootstrapKeys, readEncryptionKey(r, readEnd(r)));
         break;
       }
       case 5: {
@@ -13269,10 +13269,10 @@ export function readSessionMessage(r, end) {
 export const SessionMessage = messageType('docker.swarmkit.v1.SessionMessage', createSessionMessage, writeSessionMessage, readSessionMessage);
 
 export function createHostAccessPolicy(init) {
-  return { allowed: [], ...init };
+  return { allowed: emptyList, ...init };
 }
 export function writeHostAccessPolicy(m, w) {
-  for (const v of m.allowed) w.uint32(10).string(v);
+  if (m.allowed !== emptyList) for (const v of m.allowed) w.uint32(10).string(v);
   return w;
 }
 export function readHostAccessPolicy(r, end) {
@@ -13281,7 +13281,7 @@ export function readHostAccessPolicy(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.allowed.push(r.string());
+        m.allowed = withElement(m.allowed, r.string());
         break;
       }
       default:
@@ -13375,11 +13375,11 @@ export function readHeartbeatResponse(r, end) {
 export const HeartbeatResponse = messageType('docker.swarmkit.v1.HeartbeatResponse', createHeartbeatResponse, writeHeartbeatResponse, readHeartbeatResponse);
 
 export function createUpdateTaskStatusRequest(init) {
-  return { sessionId: '', updates: [], ...init };
+  return { sessionId: '', updates: emptyList, ...init };
 }
 export function writeUpdateTaskStatusRequest(m, w) {
   if (m.sessionId !== '') w.uint32(10).string(m.sessionId);
-  for (const v of m.updates) writeUpdateTaskStatusRequestTaskStatusUpdate(v, w.uint32(26).fork()).ldelim();
+  if (m.updates !== emptyList) for (const v of m.updates) writeUpdateTaskStatusRequestTaskStatusUpdate(v, w.uint32(26).fork()).ldelim();
   return w;
 }
 export function readUpdateTaskStatusRequest(r, end) {
@@ -13392,7 +13392,7 @@ export function readUpdateTaskStatusRequest(r, end) {
         break;
       }
       case 3: {
-        m.updates.push(readUpdateTaskStatusRequestTaskStatusUpdate(r, readEnd(r)));
+        m.updates = withElement(m.updates, readUpdateTaskStatusRequestTaskStatusUpdate(r, readEnd(r)));
         break;
       }
       default:
@@ -13452,11 +13452,11 @@ export function readUpdateTaskStatusResponse(r, end) {
 export const UpdateTaskStatusResponse = messageType('docker.swarmkit.v1.UpdateTaskStatusResponse', createUpdateTaskStatusResponse, writeUpdateTaskStatusResponse, readUpdateTaskStatusResponse);
 
 export function createUpdateVolumeStatusRequest(init) {
-  return { sessionId: '', updates: [], ...init };
+  return { sessionId: '', updates: emptyList, ...init };
 }
 export function writeUpdateVolumeStatusRequest(m, w) {
   if (m.sessionId !== '') w.uint32(10).string(m.sessionId);
-  for (const v of m.updates) writeUpdateVolumeStatusRequestVolumeStatusUpdate(v, w.uint32(18).fork()).ldelim();
+  if (m.updates !== emptyList) for (const v of m.updates) writeUpdateVolumeStatusRequestVolumeStatusUpdate(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readUpdateVolumeStatusRequest(r, end) {
@@ -13469,7 +13469,7 @@ export function readUpdateVolumeStatusRequest(r, end) {
         break;
       }
       case 2: {
-        m.updates.push(readUpdateVolumeStatusRequestVolumeStatusUpdate(r, readEnd(r)));
+        m.updates = withElement(m.updates, readUpdateVolumeStatusRequestVolumeStatusUpdate(r, readEnd(r)));
         break;
       }
       default:
@@ -13553,10 +13553,10 @@ export function readTasksRequest(r, end) {
 export const TasksRequest = messageType('docker.swarmkit.v1.TasksRequest', createTasksRequest, writeTasksRequest, readTasksRequest);
 
 export function createTasksMessage(init) {
-  return { tasks: [], ...init };
+  return { tasks: emptyList, ...init };
 }
 export function writeTasksMessage(m, w) {
-  for (const v of m.tasks) writeTask(v, w.uint32(10).fork()).ldelim();
+  if (m.tasks !== emptyList) for (const v of m.tasks) writeTask(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readTasksMessage(r, end) {
@@ -13565,7 +13565,7 @@ export function readTasksMessage(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.tasks.push(readTask(r, readEnd(r)));
+        m.tasks = withElement(m.tasks, readTask(r, readEnd(r)));
         break;
       }
       default:
@@ -13601,13 +13601,13 @@ export function readAssignmentsRequest(r, end) {
 export const AssignmentsRequest = messageType('docker.swarmkit.v1.AssignmentsRequest', createAssignmentsRequest, writeAssignmentsRequest, readAssignmentsRequest);
 
 export function createAssignmentsMessage(init) {
-  return { type: 0, appliesTo: '', resultsIn: '', changes: [], ...init };
+  return { type: 0, appliesTo: '', resultsIn: '', changes: emptyList, ...init };
 }
 export function writeAssignmentsMessage(m, w) {
   if (m.type !== 0) w.uint32(8).int32(m.type);
   if (m.appliesTo !== '') w.uint32(18).string(m.appliesTo);
   if (m.resultsIn !== '') w.uint32(26).string(m.resultsIn);
-  for (const v of m.changes) writeAssignmentChange(v, w.uint32(34).fork()).ldelim();
+  if (m.changes !== emptyList) for (const v of m.changes) writeAssignmentChange(v, w.uint32(34).fork()).ldelim();
   return w;
 }
 export function readAssignmentsMessage(r, end) {
@@ -13628,7 +13628,7 @@ export function readAssignmentsMessage(r, end) {
         break;
       }
       case 4: {
-        m.changes.push(readAssignmentChange(r, readEnd(r)));
+        m.changes = withElement(m.changes, readAssignmentChange(r, readEnd(r)));
         break;
       }
       default:
@@ -13746,10 +13746,10 @@ export function readSubscribeLogsRequest(r, end) {
 export const SubscribeLogsRequest = messageType('docker.swarmkit.v1.SubscribeLogsRequest', createSubscribeLogsRequest, writeSubscribeLogsRequest, readSubscribeLogsRequest);
 
 export function createSubscribeLogsMessage(init) {
-  return { messages: [], ...init };
+  return { messages: emptyList, ...init };
 }
 export function writeSubscribeLogsMessage(m, w) {
-  for (const v of m.messages) writeLogMessage(v, w.uint32(10).fork()).ldelim();
+  if (m.messages !== emptyList) for (const v of m.messages) writeLogMessage(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readSubscribeLogsMessage(r, end) {
@@ -13758,7 +13758,7 @@ export function readSubscribeLogsMessage(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.messages.push(readLogMessage(r, readEnd(r)));
+        m.messages = withElement(m.messages, readLogMessage(r, readEnd(r)));
         break;
       }
       default:
@@ -13828,11 +13828,11 @@ export function readSubscriptionMessage(r, end) {
 export const SubscriptionMessage = messageType('docker.swarmkit.v1.SubscriptionMessage', createSubscriptionMessage, writeSubscriptionMessage, readSubscriptionMessage);
 
 export function createPublishLogsMessage(init) {
-  return { subscriptionId: '', messages: [], close: false, ...init };
+  return { subscriptionId: '', messages: emptyList, close: false, ...init };
 }
 export function writePublishLogsMessage(m, w) {
   if (m.subscriptionId !== '') w.uint32(10).string(m.subscriptionId);
-  for (const v of m.messages) writeLogMessage(v, w.uint32(18).fork()).ldelim();
+  if (m.messages !== emptyList) for (const v of m.messages) writeLogMessage(v, w.uint32(18).fork()).ldelim();
   if (m.close !== false) w.uint32(24).bool(m.close);
   return w;
 }
@@ -13846,7 +13846,7 @@ export function readPublishLogsMessage(r, end) {
         break;
       }
       case 2: {
-        m.messages.push(readLogMessage(r, readEnd(r)));
+        m.messages = withElement(m.messages, readLogMessage(r, readEnd(r)));
         break;
       }
       case 3: {
@@ -13881,7 +13881,7 @@ export function readPublishLogsResponse(r, end) {
 export const PublishLogsResponse = messageType('docker.swarmkit.v1.PublishLogsResponse', createPublishLogsResponse, writePublishLogsResponse, readPublishLogsResponse);
 
 export function createLogSubscriptionOptions(init) {
-  return { streams: [], follow: false, tail: 0, since: undefined, ...init };
+  return { streams: emptyList, follow: false, tail: 0, since: undefined, ...init };
 }
 export function writeLogSubscriptionOptions(m, w) {
   if (m.streams.length > 0) {
@@ -13902,8 +13902,8 @@ export function readLogSubscriptionOptions(r, end) {
       case 1: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.streams.push(r.int32());
-        } else m.streams.push(r.int32());
+          while (r.pos < packedEnd) m.streams = withElement(m.streams, r.int32());
+        } else m.streams = withElement(m.streams, r.int32());
         break;
       }
       case 2: {
@@ -13927,12 +13927,12 @@ export function readLogSubscriptionOptions(r, end) {
 export const LogSubscriptionOptions = messageType('docker.swarmkit.v1.LogSubscriptionOptions', createLogSubscriptionOptions, writeLogSubscriptionOptions, readLogSubscriptionOptions);
 
 export function createLogSelector(init) {
-  return { serviceIds: [], nodeIds: [], taskIds: [], ...init };
+  return { serviceIds: emptyList, nodeIds: emptyList, taskIds: emptyList, ...init };
 }
 export function writeLogSelector(m, w) {
-  for (const v of m.serviceIds) w.uint32(10).string(v);
-  for (const v of m.nodeIds) w.uint32(18).string(v);
-  for (const v of m.taskIds) w.uint32(26).string(v);
+  if (m.serviceIds !== emptyList) for (const v of m.serviceIds) w.uint32(10).string(v);
+  if (m.nodeIds !== emptyList) for (const v of m.nodeIds) w.uint32(18).string(v);
+  if (m.taskIds !== emptyList) for (const v of m.taskIds) w.uint32(26).string(v);
   return w;
 }
 export function readLogSelector(r, end) {
@@ -13941,15 +13941,15 @@ export function readLogSelector(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.serviceIds.push(r.string());
+        m.serviceIds = withElement(m.serviceIds, r.string());
         break;
       }
       case 2: {
-        m.nodeIds.push(r.string());
+        m.nodeIds = withElement(m.nodeIds, r.string());
         break;
       }
       case 3: {
-        m.taskIds.push(r.string());
+        m.taskIds = withElement(m.taskIds, r.string());
         break;
       }
       default:
@@ -13961,14 +13961,14 @@ export function readLogSelector(r, end) {
 export const LogSelector = messageType('docker.swarmkit.v1.LogSelector', createLogSelector, writeLogSelector, readLogSelector);
 
 export function createLogMessage(init) {
-  return { context: undefined, timestamp: undefined, stream: 0, data: emptyBytes, attrs: [], ...init };
+  return { context: undefined, timestamp: undefined, stream: 0, data: emptyBytes, attrs: emptyList, ...init };
 }
 export function writeLogMessage(m, w) {
   if (m.context !== undefined) writeLogContext(m.context, w.uint32(10).fork()).ldelim();
   if (m.timestamp !== undefined) writeTimestamp(m.timestamp, w.uint32(18).fork()).ldelim();
   if (m.stream !== 0) w.uint32(24).int32(m.stream);
   if (m.data.length > 0) w.uint32(34).bytes(m.data);
-  for (const v of m.attrs) writeLogAttr(v, w.uint32(42).fork()).ldelim();
+  if (m.attrs !== emptyList) for (const v of m.attrs) writeLogAttr(v, w.uint32(42).fork()).ldelim();
   return w;
 }
 export function readLogMessage(r, end) {
@@ -13993,7 +13993,7 @@ export function readLogMessage(r, end) {
         break;
       }
       case 5: {
-        m.attrs.push(readLogAttr(r, readEnd(r)));
+        m.attrs = withElement(m.attrs, readLogAttr(r, readEnd(r)));
         break;
       }
       default:
@@ -14173,11 +14173,11 @@ export function readJoinRequest(r, end) {
 export const JoinRequest = messageType('docker.swarmkit.v1.JoinRequest', createJoinRequest, writeJoinRequest, readJoinRequest);
 
 export function createJoinResponse(init) {
-  return { raftId: 0, members: [], removedMembers: [], ...init };
+  return { raftId: 0, members: emptyList, removedMembers: emptyList, ...init };
 }
 export function writeJoinResponse(m, w) {
   if (m.raftId !== 0) writeUint64(w.uint32(8), m.raftId);
-  for (const v of m.members) writeRaftMember(v, w.uint32(18).fork()).ldelim();
+  if (m.members !== emptyList) for (const v of m.members) writeRaftMember(v, w.uint32(18).fork()).ldelim();
   if (m.removedMembers.length > 0) {
     w.uint32(26).fork();
     for (const v of m.removedMembers) writeUint64(w, v);
@@ -14195,14 +14195,14 @@ export function readJoinResponse(r, end) {
         break;
       }
       case 2: {
-        m.members.push(readRaftMember(r, readEnd(r)));
+        m.members = withElement(m.members, readRaftMember(r, readEnd(r)));
         break;
       }
       case 3: {
         if ((tag & 7) === 2) {
           const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.removedMembers.push(readUint64(r));
-        } else m.removedMembers.push(readUint64(r));
+          while (r.pos < packedEnd) m.removedMembers = withElement(m.removedMembers, readUint64(r));
+        } else m.removedMembers = withElement(m.removedMembers, readUint64(r));
         break;
       }
       default:
@@ -14358,10 +14358,10 @@ export function readDetachNetworkResponse(r, end) {
 export const DetachNetworkResponse = messageType('docker.swarmkit.v1.DetachNetworkResponse', createDetachNetworkResponse, writeDetachNetworkResponse, readDetachNetworkResponse);
 
 export function createWatchRequest(init) {
-  return { entries: [], resumeFrom: undefined, includeOldObject: false, ...init };
+  return { entries: emptyList, resumeFrom: undefined, includeOldObject: false, ...init };
 }
 export function writeWatchRequest(m, w) {
-  for (const v of m.entries) writeWatchRequestWatchEntry(v, w.uint32(10).fork()).ldelim();
+  if (m.entries !== emptyList) for (const v of m.entries) writeWatchRequestWatchEntry(v, w.uint32(10).fork()).ldelim();
   if (m.resumeFrom !== undefined) writeVersion(m.resumeFrom, w.uint32(18).fork()).ldelim();
   if (m.includeOldObject !== false) w.uint32(24).bool(m.includeOldObject);
   return w;
@@ -14372,7 +14372,7 @@ export function readWatchRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.entries.push(readWatchRequestWatchEntry(r, readEnd(r)));
+        m.entries = withElement(m.entries, readWatchRequestWatchEntry(r, readEnd(r)));
         break;
       }
       case 2: {
@@ -14392,12 +14392,12 @@ export function readWatchRequest(r, end) {
 export const WatchRequest = messageType('docker.swarmkit.v1.WatchRequest', createWatchRequest, writeWatchRequest, readWatchRequest);
 
 export function createWatchRequestWatchEntry(init) {
-  return { kind: '', action: 0, filters: [], ...init };
+  return { kind: '', action: 0, filters: emptyList, ...init };
 }
 export function writeWatchRequestWatchEntry(m, w) {
   if (m.kind !== '') w.uint32(10).string(m.kind);
   if (m.action !== 0) w.uint32(16).int32(m.action);
-  for (const v of m.filters) writeSelectBy(v, w.uint32(26).fork()).ldelim();
+  if (m.filters !== emptyList) for (const v of m.filters) writeSelectBy(v, w.uint32(26).fork()).ldelim();
   return w;
 }
 export function readWatchRequestWatchEntry(r, end) {
@@ -14414,7 +14414,7 @@ export function readWatchRequestWatchEntry(r, end) {
         break;
       }
       case 3: {
-        m.filters.push(readSelectBy(r, readEnd(r)));
+        m.filters = withElement(m.filters, readSelectBy(r, readEnd(r)));
         break;
       }
       default:
@@ -14426,10 +14426,10 @@ export function readWatchRequestWatchEntry(r, end) {
 export const WatchRequestWatchEntry = messageType('docker.swarmkit.v1.WatchRequest.WatchEntry', createWatchRequestWatchEntry, writeWatchRequestWatchEntry, readWatchRequestWatchEntry);
 
 export function createWatchMessage(init) {
-  return { events: [], version: undefined, ...init };
+  return { events: emptyList, version: undefined, ...init };
 }
 export function writeWatchMessage(m, w) {
-  for (const v of m.events) writeWatchMessageEvent(v, w.uint32(10).fork()).ldelim();
+  if (m.events !== emptyList) for (const v of m.events) writeWatchMessageEvent(v, w.uint32(10).fork()).ldelim();
   if (m.version !== undefined) writeVersion(m.version, w.uint32(18).fork()).ldelim();
   return w;
 }
@@ -14439,7 +14439,7 @@ export function readWatchMessage(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.events.push(readWatchMessageEvent(r, readEnd(r)));
+        m.events = withElement(m.events, readWatchMessageEvent(r, readEnd(r)));
         break;
       }
       case 2: {

@@ -132,12 +132,15 @@ export function emitCode(module: Module): string {
   ];
   const runtime = [
     'emptyBytes',
+    'emptyList',
+    'emptyMap',
     'messageType',
     'readBytes',
     'readEnd',
     'readInt64',
     'readUint64',
-    'setEntry',
+    'withElement',
+    'withEntry',
     'writeInt64',
     'writeUint64',
   ].filter((name) => body.some((line) => line.includes(name)));

@@ -75,8 +75,8 @@ export function tsType(field: protobuf.Field, refer: Refer): string {
 }
 
 export function defaultText(field: protobuf.Field): string {
-  if (field instanceof protobuf.MapField) return '{}';
-  if (field.repeated) return '[]';
+  if (field instanceof protobuf.MapField) return 'emptyMap';
+  if (field.repeated) return 'emptyList';
   if (hasPresence(field)) return 'undefined';
   return zeroText(field);
 }
@@ -106,7 +106,7 @@ function writeElement(field: protobuf.FieldBase, value: string, id: number, refe
 
 function writeMap(field: protobuf.MapField, value: string, refer: Refer): string[] {
   return [
-    `for (const k of globalThis.Object.keys(${value})) {`,
+    `if (${value} !== emptyMap) for (const k of globalThis.Object.keys(${value})) {`,
     `  w.uint32(${tag(field.id, 2)}).fork().uint32(10).string(k);`,
     `  ${writeElement(field, `${value}[k]`, 2, refer)}`,
     '  w.ldelim();',
@@ -133,7 +133,8 @@ function writeRepeated(
 ): string[] {
   const packable = !isMessage(field) && wireType(scalarOf(field)) !== 2;
   if (!packable || always) {
-    return [`for (const v of ${value}) ${writeElement(field, 'v', field.id, refer)}`];
+    const write = writeElement(field, 'v', field.id, refer);
+    return [`if (${value} !== emptyList) for (const v of ${value}) ${write}`];
   }
   return [
     `if (${value}.length > 0) {`,
@@ -159,14 +160,14 @@ function readElement(field: protobuf.FieldBase, refer: Refer): string {
 export function readLines(field: protobuf.Field, refer: Refer): string[] {
   if (field instanceof protobuf.MapField) return readMap(field, refer);
   if (!field.repeated) return [`m.${field.name} = ${readElement(field, refer)};`];
-  if (isMessage(field) || wireType(scalarOf(field)) === 2) {
-    return [`m.${field.name}.push(${readElement(field, refer)});`];
-  }
+  const list = `m.${field.name}`;
+  const add = `${list} = withElement(${list}, ${readElement(field, refer)});`;
+  if (isMessage(field) || wireType(scalarOf(field)) === 2) return [add];
   return [
     'if ((tag & 7) === 2) {',
     '  const packedEnd = readEnd(r);',
-    `  while (r.pos < packedEnd) m.${field.name}.push(${readElement(field, refer)});`,
-    `} else m.${field.name}.push(${readElement(field, refer)});`,
+    `  while (r.pos < packedEnd) ${add}`,
+    `} else ${add}`,
   ];
 }
 
@@ -185,7 +186,7 @@ function readMap(field: protobuf.MapField, refer: Refer): string[] {
     `  else if (entryTag >>> 3 === 2) value = ${readElement(field, refer)};`,
     '  else r.skipType(entryTag & 7);',
     '}',
-    `setEntry(m.${field.name}, key, value);`,
+    `m.${field.name} = withEntry(m.${field.name}, key, value);`,
   ];
 }
 

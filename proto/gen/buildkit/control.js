@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { emptyBytes, messageType, readBytes, readEnd, readInt64, setEntry, writeInt64 } from '#proto/codec/runtime';
+import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readInt64, withElement, withEntry, writeInt64 } from '#proto/codec/runtime';
 import { BytesMessage, createBytesMessage, readBytesMessage, writeBytesMessage } from './filesync.js';
 import { Definition, createDefinition, readDefinition, writeDefinition, Platform, createPlatform, readPlatform, writePlatform } from './llb.js';
 import { Empty, createEmpty, readEmpty, writeEmpty, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
@@ -59,10 +59,10 @@ export function readVersion(r, end) {
 export const Version = messageType('moby.buildkit.v1.Version', createVersion, writeVersion, readVersion);
 
 export function createListWorkersResponse(init) {
-  return { workers: [], ...init };
+  return { workers: emptyList, ...init };
 }
 export function writeListWorkersResponse(m, w) {
-  for (const v of m.workers) writeWorker(v, w.uint32(10).fork()).ldelim();
+  if (m.workers !== emptyList) for (const v of m.workers) writeWorker(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListWorkersResponse(r, end) {
@@ -71,7 +71,7 @@ export function readListWorkersResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.workers.push(readWorker(r, readEnd(r)));
+        m.workers = withElement(m.workers, readWorker(r, readEnd(r)));
         break;
       }
       default:
@@ -83,16 +83,16 @@ export function readListWorkersResponse(r, end) {
 export const ListWorkersResponse = messageType('moby.buildkit.v1.ListWorkersResponse', createListWorkersResponse, writeListWorkersResponse, readListWorkersResponse);
 
 export function createWorker(init) {
-  return { id: '', labels: {}, platforms: [], version: undefined, ...init };
+  return { id: '', labels: emptyMap, platforms: emptyList, version: undefined, ...init };
 }
 export function writeWorker(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
-  for (const v of m.platforms) writePlatform(v, w.uint32(26).fork()).ldelim();
+  if (m.platforms !== emptyList) for (const v of m.platforms) writePlatform(v, w.uint32(26).fork()).ldelim();
   if (m.version !== undefined) writeVersion(m.version, w.uint32(42).fork()).ldelim();
   return w;
 }
@@ -115,11 +115,11 @@ export function readWorker(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 3: {
-        m.platforms.push(readPlatform(r, readEnd(r)));
+        m.platforms = withElement(m.platforms, readPlatform(r, readEnd(r)));
         break;
       }
       case 5: {
@@ -135,33 +135,33 @@ export function readWorker(r, end) {
 export const Worker = messageType('moby.buildkit.v1.Worker', createWorker, writeWorker, readWorker);
 
 export function createSolveRequest(init) {
-  return { ref: '', definition: undefined, exporter: '', exporterOptions: {}, session: '', frontend: '', frontendOptions: {}, cache: undefined, entitlements: [], frontendInputs: {}, sourcePolicy: undefined, exporters: [], hasSessionExporter: false, policySession: '', proxiesNetwork: false, ...init };
+  return { ref: '', definition: undefined, exporter: '', exporterOptions: emptyMap, session: '', frontend: '', frontendOptions: emptyMap, cache: undefined, entitlements: emptyList, frontendInputs: emptyMap, sourcePolicy: undefined, exporters: emptyList, hasSessionExporter: false, policySession: '', proxiesNetwork: false, ...init };
 }
 export function writeSolveRequest(m, w) {
   if (m.ref !== '') w.uint32(10).string(m.ref);
   if (m.definition !== undefined) writeDefinition(m.definition, w.uint32(18).fork()).ldelim();
   if (m.exporter !== '') w.uint32(26).string(m.exporter);
-  for (const k of globalThis.Object.keys(m.exporterOptions)) {
+  if (m.exporterOptions !== emptyMap) for (const k of globalThis.Object.keys(m.exporterOptions)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.exporterOptions[k]);
     w.ldelim();
   }
   if (m.session !== '') w.uint32(42).string(m.session);
   if (m.frontend !== '') w.uint32(50).string(m.frontend);
-  for (const k of globalThis.Object.keys(m.frontendOptions)) {
+  if (m.frontendOptions !== emptyMap) for (const k of globalThis.Object.keys(m.frontendOptions)) {
     w.uint32(58).fork().uint32(10).string(k);
     w.uint32(18).string(m.frontendOptions[k]);
     w.ldelim();
   }
   if (m.cache !== undefined) writeCacheOptions(m.cache, w.uint32(66).fork()).ldelim();
-  for (const v of m.entitlements) w.uint32(74).string(v);
-  for (const k of globalThis.Object.keys(m.frontendInputs)) {
+  if (m.entitlements !== emptyList) for (const v of m.entitlements) w.uint32(74).string(v);
+  if (m.frontendInputs !== emptyMap) for (const k of globalThis.Object.keys(m.frontendInputs)) {
     w.uint32(82).fork().uint32(10).string(k);
     writeDefinition(m.frontendInputs[k], w.uint32(18).fork()).ldelim();
     w.ldelim();
   }
   if (m.sourcePolicy !== undefined) writeSourcePolicy(m.sourcePolicy, w.uint32(98).fork()).ldelim();
-  for (const v of m.exporters) writeExporter(v, w.uint32(106).fork()).ldelim();
+  if (m.exporters !== emptyList) for (const v of m.exporters) writeExporter(v, w.uint32(106).fork()).ldelim();
   if (m.hasSessionExporter !== false) w.uint32(112).bool(m.hasSessionExporter);
   if (m.policySession !== '') w.uint32(122).string(m.policySession);
   if (m.proxiesNetwork !== false) w.uint32(136).bool(m.proxiesNetwork);
@@ -194,7 +194,7 @@ export function readSolveRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.exporterOptions, key, value);
+        m.exporterOptions = withEntry(m.exporterOptions, key, value);
         break;
       }
       case 5: {
@@ -215,7 +215,7 @@ export function readSolveRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.frontendOptions, key, value);
+        m.frontendOptions = withEntry(m.frontendOptions, key, value);
         break;
       }
       case 8: {
@@ -223,7 +223,7 @@ export function readSolveRequest(r, end) {
         break;
       }
       case 9: {
-        m.entitlements.push(r.string());
+        m.entitlements = withElement(m.entitlements, r.string());
         break;
       }
       case 10: {
@@ -236,7 +236,7 @@ export function readSolveRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = readDefinition(r, readEnd(r));
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.frontendInputs, key, value);
+        m.frontendInputs = withEntry(m.frontendInputs, key, value);
         break;
       }
       case 12: {
@@ -244,7 +244,7 @@ export function readSolveRequest(r, end) {
         break;
       }
       case 13: {
-        m.exporters.push(readExporter(r, readEnd(r)));
+        m.exporters = withElement(m.exporters, readExporter(r, readEnd(r)));
         break;
       }
       case 14: {
@@ -268,10 +268,10 @@ export function readSolveRequest(r, end) {
 export const SolveRequest = messageType('moby.buildkit.v1.SolveRequest', createSolveRequest, writeSolveRequest, readSolveRequest);
 
 export function createSourcePolicy(init) {
-  return { rules: [], ...init };
+  return { rules: emptyList, ...init };
 }
 export function writeSourcePolicy(m, w) {
-  for (const v of m.rules) writeEmpty(v, w.uint32(18).fork()).ldelim();
+  if (m.rules !== emptyList) for (const v of m.rules) writeEmpty(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readSourcePolicy(r, end) {
@@ -280,7 +280,7 @@ export function readSourcePolicy(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 2: {
-        m.rules.push(readEmpty(r, readEnd(r)));
+        m.rules = withElement(m.rules, readEmpty(r, readEnd(r)));
         break;
       }
       default:
@@ -292,10 +292,10 @@ export function readSourcePolicy(r, end) {
 export const SourcePolicy = messageType('moby.buildkit.v1.SourcePolicy', createSourcePolicy, writeSourcePolicy, readSourcePolicy);
 
 export function createCacheOptions(init) {
-  return { exports: [], ...init };
+  return { exports: emptyList, ...init };
 }
 export function writeCacheOptions(m, w) {
-  for (const v of m.exports) writeExporter(v, w.uint32(34).fork()).ldelim();
+  if (m.exports !== emptyList) for (const v of m.exports) writeExporter(v, w.uint32(34).fork()).ldelim();
   return w;
 }
 export function readCacheOptions(r, end) {
@@ -304,7 +304,7 @@ export function readCacheOptions(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 4: {
-        m.exports.push(readExporter(r, readEnd(r)));
+        m.exports = withElement(m.exports, readExporter(r, readEnd(r)));
         break;
       }
       default:
@@ -316,11 +316,11 @@ export function readCacheOptions(r, end) {
 export const CacheOptions = messageType('moby.buildkit.v1.CacheOptions', createCacheOptions, writeCacheOptions, readCacheOptions);
 
 export function createExporter(init) {
-  return { type: '', options: {}, ...init };
+  return { type: '', options: emptyMap, ...init };
 }
 export function writeExporter(m, w) {
   if (m.type !== '') w.uint32(10).string(m.type);
-  for (const k of globalThis.Object.keys(m.options)) {
+  if (m.options !== emptyMap) for (const k of globalThis.Object.keys(m.options)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.options[k]);
     w.ldelim();
@@ -346,7 +346,7 @@ export function readExporter(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.options, key, value);
+        m.options = withEntry(m.options, key, value);
         break;
       }
       default:
@@ -358,10 +358,10 @@ export function readExporter(r, end) {
 export const Exporter = messageType('moby.buildkit.v1.Exporter', createExporter, writeExporter, readExporter);
 
 export function createSolveResponse(init) {
-  return { exported: {}, ...init };
+  return { exported: emptyMap, ...init };
 }
 export function writeSolveResponse(m, w) {
-  for (const k of globalThis.Object.keys(m.exported)) {
+  if (m.exported !== emptyMap) for (const k of globalThis.Object.keys(m.exported)) {
     w.uint32(10).fork().uint32(10).string(k);
     w.uint32(18).string(m.exported[k]);
     w.ldelim();
@@ -383,7 +383,7 @@ export function readSolveResponse(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.exported, key, value);
+        m.exported = withEntry(m.exported, key, value);
         break;
       }
       default:
@@ -419,13 +419,13 @@ export function readStatusRequest(r, end) {
 export const StatusRequest = messageType('moby.buildkit.v1.StatusRequest', createStatusRequest, writeStatusRequest, readStatusRequest);
 
 export function createStatusResponse(init) {
-  return { vertexes: [], statuses: [], logs: [], warnings: [], ...init };
+  return { vertexes: emptyList, statuses: emptyList, logs: emptyList, warnings: emptyList, ...init };
 }
 export function writeStatusResponse(m, w) {
-  for (const v of m.vertexes) writeVertex(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.statuses) writeVertexStatus(v, w.uint32(18).fork()).ldelim();
-  for (const v of m.logs) writeVertexLog(v, w.uint32(26).fork()).ldelim();
-  for (const v of m.warnings) writeVertexWarning(v, w.uint32(34).fork()).ldelim();
+  if (m.vertexes !== emptyList) for (const v of m.vertexes) writeVertex(v, w.uint32(10).fork()).ldelim();
+  if (m.statuses !== emptyList) for (const v of m.statuses) writeVertexStatus(v, w.uint32(18).fork()).ldelim();
+  if (m.logs !== emptyList) for (const v of m.logs) writeVertexLog(v, w.uint32(26).fork()).ldelim();
+  if (m.warnings !== emptyList) for (const v of m.warnings) writeVertexWarning(v, w.uint32(34).fork()).ldelim();
   return w;
 }
 export function readStatusResponse(r, end) {
@@ -434,19 +434,19 @@ export function readStatusResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.vertexes.push(readVertex(r, readEnd(r)));
+        m.vertexes = withElement(m.vertexes, readVertex(r, readEnd(r)));
         break;
       }
       case 2: {
-        m.statuses.push(readVertexStatus(r, readEnd(r)));
+        m.statuses = withElement(m.statuses, readVertexStatus(r, readEnd(r)));
         break;
       }
       case 3: {
-        m.logs.push(readVertexLog(r, readEnd(r)));
+        m.logs = withElement(m.logs, readVertexLog(r, readEnd(r)));
         break;
       }
       case 4: {
-        m.warnings.push(readVertexWarning(r, readEnd(r)));
+        m.warnings = withElement(m.warnings, readVertexWarning(r, readEnd(r)));
         break;
       }
       default:
@@ -634,10 +634,10 @@ export function readVertexWarning(r, end) {
 export const VertexWarning = messageType('moby.buildkit.v1.VertexWarning', createVertexWarning, writeVertexWarning, readVertexWarning);
 
 export function createDiskUsageRequest(init) {
-  return { filters: [], ageNs: 0, ...init };
+  return { filters: emptyList, ageNs: 0, ...init };
 }
 export function writeDiskUsageRequest(m, w) {
-  for (const v of m.filters) w.uint32(10).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(10).string(v);
   if (m.ageNs !== 0) writeInt64(w.uint32(16), m.ageNs);
   return w;
 }
@@ -647,7 +647,7 @@ export function readDiskUsageRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       case 2: {
@@ -663,10 +663,10 @@ export function readDiskUsageRequest(r, end) {
 export const DiskUsageRequest = messageType('moby.buildkit.v1.DiskUsageRequest', createDiskUsageRequest, writeDiskUsageRequest, readDiskUsageRequest);
 
 export function createDiskUsageResponse(init) {
-  return { records: [], ...init };
+  return { records: emptyList, ...init };
 }
 export function writeDiskUsageResponse(m, w) {
-  for (const v of m.records) writeUsageRecord(v, w.uint32(10).fork()).ldelim();
+  if (m.records !== emptyList) for (const v of m.records) writeUsageRecord(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readDiskUsageResponse(r, end) {
@@ -675,7 +675,7 @@ export function readDiskUsageResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.records.push(readUsageRecord(r, readEnd(r)));
+        m.records = withElement(m.records, readUsageRecord(r, readEnd(r)));
         break;
       }
       default:
@@ -687,10 +687,10 @@ export function readDiskUsageResponse(r, end) {
 export const DiskUsageResponse = messageType('moby.buildkit.v1.DiskUsageResponse', createDiskUsageResponse, writeDiskUsageResponse, readDiskUsageResponse);
 
 export function createPruneRequest(init) {
-  return { filters: [], all: false, ageNs: 0, reservedBytes: 0, usedBytesMax: 0, freeBytesMin: 0, ...init };
+  return { filters: emptyList, all: false, ageNs: 0, reservedBytes: 0, usedBytesMax: 0, freeBytesMin: 0, ...init };
 }
 export function writePruneRequest(m, w) {
-  for (const v of m.filters) w.uint32(10).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(10).string(v);
   if (m.all !== false) w.uint32(16).bool(m.all);
   if (m.ageNs !== 0) writeInt64(w.uint32(24), m.ageNs);
   if (m.reservedBytes !== 0) writeInt64(w.uint32(32), m.reservedBytes);
@@ -704,7 +704,7 @@ export function readPruneRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       case 2: {

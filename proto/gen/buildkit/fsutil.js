@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { emptyBytes, messageType, readBytes, readEnd, readInt64, setEntry, writeInt64 } from '#proto/codec/runtime';
+import { emptyBytes, emptyMap, messageType, readBytes, readEnd, readInt64, withEntry, writeInt64 } from '#proto/codec/runtime';
 
 export const PacketType = globalThis.Object.freeze({
   STAT: 0,
@@ -11,7 +11,7 @@ export const PacketType = globalThis.Object.freeze({
 });
 
 export function createStat(init) {
-  return { path: emptyBytes, mode: 0, uid: 0, gid: 0, size: 0, modTime: 0, linkname: emptyBytes, devmajor: 0, devminor: 0, xattrs: {}, ...init };
+  return { path: emptyBytes, mode: 0, uid: 0, gid: 0, size: 0, modTime: 0, linkname: emptyBytes, devmajor: 0, devminor: 0, xattrs: emptyMap, ...init };
 }
 export function writeStat(m, w) {
   if (m.path.length > 0) w.uint32(10).bytes(m.path);
@@ -23,7 +23,7 @@ export function writeStat(m, w) {
   if (m.linkname.length > 0) w.uint32(58).bytes(m.linkname);
   if (m.devmajor !== 0) writeInt64(w.uint32(64), m.devmajor);
   if (m.devminor !== 0) writeInt64(w.uint32(72), m.devminor);
-  for (const k of globalThis.Object.keys(m.xattrs)) {
+  if (m.xattrs !== emptyMap) for (const k of globalThis.Object.keys(m.xattrs)) {
     w.uint32(82).fork().uint32(10).string(k);
     w.uint32(18).bytes(m.xattrs[k]);
     w.ldelim();
@@ -81,7 +81,7 @@ export function readStat(r, end) {
           else if (entryTag >>> 3 === 2) value = readBytes(r);
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.xattrs, key, value);
+        m.xattrs = withEntry(m.xattrs, key, value);
         break;
       }
       default:

@@ -1,16 +1,16 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { emptyBytes, messageType, readBytes, readEnd, setEntry } from '#proto/codec/runtime';
+import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, withElement, withEntry } from '#proto/codec/runtime';
 import { Definition, createDefinition, readDefinition, writeDefinition } from './llb.js';
 import { Empty, createEmpty, readEmpty, writeEmpty } from '../google.js';
 import { Status, createStatus, readStatus, writeStatus } from '../google-rpc.js';
 
 export function createCapabilities(init) {
-  return { gateway: [], llb: [], ...init };
+  return { gateway: emptyList, llb: emptyList, ...init };
 }
 export function writeCapabilities(m, w) {
-  for (const v of m.gateway) writeCapability(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.llb) writeCapability(v, w.uint32(18).fork()).ldelim();
+  if (m.gateway !== emptyList) for (const v of m.gateway) writeCapability(v, w.uint32(10).fork()).ldelim();
+  if (m.llb !== emptyList) for (const v of m.llb) writeCapability(v, w.uint32(18).fork()).ldelim();
   return w;
 }
 export function readCapabilities(r, end) {
@@ -19,11 +19,11 @@ export function readCapabilities(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.gateway.push(readCapability(r, readEnd(r)));
+        m.gateway = withElement(m.gateway, readCapability(r, readEnd(r)));
         break;
       }
       case 2: {
-        m.llb.push(readCapability(r, readEnd(r)));
+        m.llb = withElement(m.llb, readCapability(r, readEnd(r)));
         break;
       }
       default:
@@ -69,17 +69,17 @@ export function readCapability(r, end) {
 export const Capability = messageType('moby.buildkit.v1.frontend.Capability', createCapability, writeCapability, readCapability);
 
 export function createBridgeSolveRequest(init) {
-  return { definition: undefined, frontend: '', frontendOptions: {}, frontendInputs: {}, ...init };
+  return { definition: undefined, frontend: '', frontendOptions: emptyMap, frontendInputs: emptyMap, ...init };
 }
 export function writeBridgeSolveRequest(m, w) {
   if (m.definition !== undefined) writeDefinition(m.definition, w.uint32(10).fork()).ldelim();
   if (m.frontend !== '') w.uint32(18).string(m.frontend);
-  for (const k of globalThis.Object.keys(m.frontendOptions)) {
+  if (m.frontendOptions !== emptyMap) for (const k of globalThis.Object.keys(m.frontendOptions)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.frontendOptions[k]);
     w.ldelim();
   }
-  for (const k of globalThis.Object.keys(m.frontendInputs)) {
+  if (m.frontendInputs !== emptyMap) for (const k of globalThis.Object.keys(m.frontendInputs)) {
     w.uint32(106).fork().uint32(10).string(k);
     writeDefinition(m.frontendInputs[k], w.uint32(18).fork()).ldelim();
     w.ldelim();
@@ -109,7 +109,7 @@ export function readBridgeSolveRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.frontendOptions, key, value);
+        m.frontendOptions = withEntry(m.frontendOptions, key, value);
         break;
       }
       case 13: {
@@ -122,7 +122,7 @@ export function readBridgeSolveRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = readDefinition(r, readEnd(r));
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.frontendInputs, key, value);
+        m.frontendInputs = withEntry(m.frontendInputs, key, value);
         break;
       }
       default:
@@ -158,11 +158,11 @@ export function readBridgeSolveResponse(r, end) {
 export const BridgeSolveResponse = messageType('moby.buildkit.v1.frontend.BridgeSolveResponse', createBridgeSolveResponse, writeBridgeSolveResponse, readBridgeSolveResponse);
 
 export function createResult(init) {
-  return { ref: undefined, metadata: {}, ...init };
+  return { ref: undefined, metadata: emptyMap, ...init };
 }
 export function writeResult(m, w) {
   if (m.ref !== undefined) writeRef(m.ref, w.uint32(26).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.metadata)) {
+  if (m.metadata !== emptyMap) for (const k of globalThis.Object.keys(m.metadata)) {
     w.uint32(82).fork().uint32(10).string(k);
     w.uint32(18).bytes(m.metadata[k]);
     w.ldelim();
@@ -188,7 +188,7 @@ export function readResult(r, end) {
           else if (entryTag >>> 3 === 2) value = readBytes(r);
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.metadata, key, value);
+        m.metadata = withEntry(m.metadata, key, value);
         break;
       }
       default:

@@ -1,14 +1,14 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readBytes, readEnd, setEntry } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readBytes, readEnd, withElement, withEntry } from '#proto/codec/runtime';
 import { Empty, createEmpty, readEmpty, writeEmpty } from '../google.js';
 
 export function createDefinition(init) {
-  return { operations: [], metadata: {}, ...init };
+  return { operations: emptyList, metadata: emptyMap, ...init };
 }
 export function writeDefinition(m, w) {
-  for (const v of m.operations) w.uint32(10).bytes(v);
-  for (const k of globalThis.Object.keys(m.metadata)) {
+  if (m.operations !== emptyList) for (const v of m.operations) w.uint32(10).bytes(v);
+  if (m.metadata !== emptyMap) for (const k of globalThis.Object.keys(m.metadata)) {
     w.uint32(18).fork().uint32(10).string(k);
     writeEmpty(m.metadata[k], w.uint32(18).fork()).ldelim();
     w.ldelim();
@@ -21,7 +21,7 @@ export function readDefinition(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.operations.push(readBytes(r));
+        m.operations = withElement(m.operations, readBytes(r));
         break;
       }
       case 2: {
@@ -34,7 +34,7 @@ export function readDefinition(r, end) {
           else if (entryTag >>> 3 === 2) value = readEmpty(r, readEnd(r));
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.metadata, key, value);
+        m.metadata = withEntry(m.metadata, key, value);
         break;
       }
       default:
@@ -46,10 +46,10 @@ export function readDefinition(r, end) {
 export const Definition = messageType('pb.Definition', createDefinition, writeDefinition, readDefinition);
 
 export function createOp(init) {
-  return { inputs: [], source: undefined, ...init };
+  return { inputs: emptyList, source: undefined, ...init };
 }
 export function writeOp(m, w) {
-  for (const v of m.inputs) writeInput(v, w.uint32(10).fork()).ldelim();
+  if (m.inputs !== emptyList) for (const v of m.inputs) writeInput(v, w.uint32(10).fork()).ldelim();
   if (m.source !== undefined) writeSourceOp(m.source, w.uint32(26).fork()).ldelim();
   return w;
 }
@@ -59,7 +59,7 @@ export function readOp(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.inputs.push(readInput(r, readEnd(r)));
+        m.inputs = withElement(m.inputs, readInput(r, readEnd(r)));
         break;
       }
       case 3: {

@@ -1,14 +1,14 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd, setEntry } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readEnd, withElement, withEntry } from '#proto/codec/runtime';
 import { Any, createAny, readAny, writeAny, Empty, createEmpty, readEmpty, writeEmpty, FieldMask, createFieldMask, readFieldMask, writeFieldMask, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
 export function createContainer(init) {
-  return { id: '', labels: {}, image: '', runtime: undefined, spec: undefined, snapshotter: '', snapshotKey: '', createdAt: undefined, updatedAt: undefined, extensions: {}, sandbox: '', ...init };
+  return { id: '', labels: emptyMap, image: '', runtime: undefined, spec: undefined, snapshotter: '', snapshotKey: '', createdAt: undefined, updatedAt: undefined, extensions: emptyMap, sandbox: '', ...init };
 }
 export function writeContainer(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -20,7 +20,7 @@ export function writeContainer(m, w) {
   if (m.snapshotKey !== '') w.uint32(58).string(m.snapshotKey);
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(66).fork()).ldelim();
   if (m.updatedAt !== undefined) writeTimestamp(m.updatedAt, w.uint32(74).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.extensions)) {
+  if (m.extensions !== emptyMap) for (const k of globalThis.Object.keys(m.extensions)) {
     w.uint32(82).fork().uint32(10).string(k);
     writeAny(m.extensions[k], w.uint32(18).fork()).ldelim();
     w.ldelim();
@@ -47,7 +47,7 @@ export function readContainer(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 3: {
@@ -88,7 +88,7 @@ export function readContainer(r, end) {
           else if (entryTag >>> 3 === 2) value = readAny(r, readEnd(r));
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.extensions, key, value);
+        m.extensions = withEntry(m.extensions, key, value);
         break;
       }
       case 11: {
@@ -181,10 +181,10 @@ export function readGetContainerResponse(r, end) {
 export const GetContainerResponse = messageType('containerd.services.containers.v1.GetContainerResponse', createGetContainerResponse, writeGetContainerResponse, readGetContainerResponse);
 
 export function createListContainersRequest(init) {
-  return { filters: [], ...init };
+  return { filters: emptyList, ...init };
 }
 export function writeListContainersRequest(m, w) {
-  for (const v of m.filters) w.uint32(10).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(10).string(v);
   return w;
 }
 export function readListContainersRequest(r, end) {
@@ -193,7 +193,7 @@ export function readListContainersRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       default:
@@ -205,10 +205,10 @@ export function readListContainersRequest(r, end) {
 export const ListContainersRequest = messageType('containerd.services.containers.v1.ListContainersRequest', createListContainersRequest, writeListContainersRequest, readListContainersRequest);
 
 export function createListContainersResponse(init) {
-  return { containers: [], ...init };
+  return { containers: emptyList, ...init };
 }
 export function writeListContainersResponse(m, w) {
-  for (const v of m.containers) writeContainer(v, w.uint32(10).fork()).ldelim();
+  if (m.containers !== emptyList) for (const v of m.containers) writeContainer(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListContainersResponse(r, end) {
@@ -217,7 +217,7 @@ export function readListContainersResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.containers.push(readContainer(r, readEnd(r)));
+        m.containers = withElement(m.containers, readContainer(r, readEnd(r)));
         break;
       }
       default:

@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { emptyBytes, messageType, readBytes, readEnd, readInt64, setEntry, writeInt64 } from '#proto/codec/runtime';
+import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readInt64, withElement, withEntry, writeInt64 } from '#proto/codec/runtime';
 import { Empty, createEmpty, readEmpty, writeEmpty, FieldMask, createFieldMask, readFieldMask, writeFieldMask, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
 export const WriteAction = globalThis.Object.freeze({
@@ -10,14 +10,14 @@ export const WriteAction = globalThis.Object.freeze({
 });
 
 export function createInfo(init) {
-  return { digest: '', size: 0, createdAt: undefined, updatedAt: undefined, labels: {}, ...init };
+  return { digest: '', size: 0, createdAt: undefined, updatedAt: undefined, labels: emptyMap, ...init };
 }
 export function writeInfo(m, w) {
   if (m.digest !== '') w.uint32(10).string(m.digest);
   if (m.size !== 0) writeInt64(w.uint32(16), m.size);
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(26).fork()).ldelim();
   if (m.updatedAt !== undefined) writeTimestamp(m.updatedAt, w.uint32(34).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -55,7 +55,7 @@ export function readInfo(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -168,10 +168,10 @@ export function readUpdateResponse(r, end) {
 export const UpdateResponse = messageType('containerd.services.content.v1.UpdateResponse', createUpdateResponse, writeUpdateResponse, readUpdateResponse);
 
 export function createListContentRequest(init) {
-  return { filters: [], ...init };
+  return { filters: emptyList, ...init };
 }
 export function writeListContentRequest(m, w) {
-  for (const v of m.filters) w.uint32(10).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(10).string(v);
   return w;
 }
 export function readListContentRequest(r, end) {
@@ -180,7 +180,7 @@ export function readListContentRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       default:
@@ -192,10 +192,10 @@ export function readListContentRequest(r, end) {
 export const ListContentRequest = messageType('containerd.services.content.v1.ListContentRequest', createListContentRequest, writeListContentRequest, readListContentRequest);
 
 export function createListContentResponse(init) {
-  return { info: [], ...init };
+  return { info: emptyList, ...init };
 }
 export function writeListContentResponse(m, w) {
-  for (const v of m.info) writeInfo(v, w.uint32(10).fork()).ldelim();
+  if (m.info !== emptyList) for (const v of m.info) writeInfo(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListContentResponse(r, end) {
@@ -204,7 +204,7 @@ export function readListContentResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.info.push(readInfo(r, readEnd(r)));
+        m.info = withElement(m.info, readInfo(r, readEnd(r)));
         break;
       }
       default:
@@ -400,10 +400,10 @@ export function readStatusResponse(r, end) {
 export const StatusResponse = messageType('containerd.services.content.v1.StatusResponse', createStatusResponse, writeStatusResponse, readStatusResponse);
 
 export function createListStatusesRequest(init) {
-  return { filters: [], ...init };
+  return { filters: emptyList, ...init };
 }
 export function writeListStatusesRequest(m, w) {
-  for (const v of m.filters) w.uint32(10).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(10).string(v);
   return w;
 }
 export function readListStatusesRequest(r, end) {
@@ -412,7 +412,7 @@ export function readListStatusesRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       default:
@@ -424,10 +424,10 @@ export function readListStatusesRequest(r, end) {
 export const ListStatusesRequest = messageType('containerd.services.content.v1.ListStatusesRequest', createListStatusesRequest, writeListStatusesRequest, readListStatusesRequest);
 
 export function createListStatusesResponse(init) {
-  return { statuses: [], ...init };
+  return { statuses: emptyList, ...init };
 }
 export function writeListStatusesResponse(m, w) {
-  for (const v of m.statuses) writeStatus(v, w.uint32(10).fork()).ldelim();
+  if (m.statuses !== emptyList) for (const v of m.statuses) writeStatus(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListStatusesResponse(r, end) {
@@ -436,7 +436,7 @@ export function readListStatusesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.statuses.push(readStatus(r, readEnd(r)));
+        m.statuses = withElement(m.statuses, readStatus(r, readEnd(r)));
         break;
       }
       default:
@@ -448,7 +448,7 @@ export function readListStatusesResponse(r, end) {
 export const ListStatusesResponse = messageType('containerd.services.content.v1.ListStatusesResponse', createListStatusesResponse, writeListStatusesResponse, readListStatusesResponse);
 
 export function createWriteContentRequest(init) {
-  return { action: 0, ref: '', total: 0, expected: '', offset: 0, data: emptyBytes, labels: {}, ...init };
+  return { action: 0, ref: '', total: 0, expected: '', offset: 0, data: emptyBytes, labels: emptyMap, ...init };
 }
 export function writeWriteContentRequest(m, w) {
   if (m.action !== 0) w.uint32(8).int32(m.action);
@@ -457,7 +457,7 @@ export function writeWriteContentRequest(m, w) {
   if (m.expected !== '') w.uint32(34).string(m.expected);
   if (m.offset !== 0) writeInt64(w.uint32(40), m.offset);
   if (m.data.length > 0) w.uint32(50).bytes(m.data);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(58).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -503,7 +503,7 @@ export function readWriteContentRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:

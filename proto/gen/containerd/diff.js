@@ -1,16 +1,16 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd, setEntry } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readEnd, withElement, withEntry } from '#proto/codec/runtime';
 import { Descriptor, createDescriptor, readDescriptor, writeDescriptor, Mount, createMount, readMount, writeMount } from './types.js';
 import { Any, createAny, readAny, writeAny, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
 export function createApplyRequest(init) {
-  return { diff: undefined, mounts: [], payloads: {}, syncFs: false, ...init };
+  return { diff: undefined, mounts: emptyList, payloads: emptyMap, syncFs: false, ...init };
 }
 export function writeApplyRequest(m, w) {
   if (m.diff !== undefined) writeDescriptor(m.diff, w.uint32(10).fork()).ldelim();
-  for (const v of m.mounts) writeMount(v, w.uint32(18).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.payloads)) {
+  if (m.mounts !== emptyList) for (const v of m.mounts) writeMount(v, w.uint32(18).fork()).ldelim();
+  if (m.payloads !== emptyMap) for (const k of globalThis.Object.keys(m.payloads)) {
     w.uint32(26).fork().uint32(10).string(k);
     writeAny(m.payloads[k], w.uint32(18).fork()).ldelim();
     w.ldelim();
@@ -28,7 +28,7 @@ export function readApplyRequest(r, end) {
         break;
       }
       case 2: {
-        m.mounts.push(readMount(r, readEnd(r)));
+        m.mounts = withElement(m.mounts, readMount(r, readEnd(r)));
         break;
       }
       case 3: {
@@ -41,7 +41,7 @@ export function readApplyRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = readAny(r, readEnd(r));
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.payloads, key, value);
+        m.payloads = withEntry(m.payloads, key, value);
         break;
       }
       case 4: {
@@ -81,14 +81,14 @@ export function readApplyResponse(r, end) {
 export const ApplyResponse = messageType('containerd.services.diff.v1.ApplyResponse', createApplyResponse, writeApplyResponse, readApplyResponse);
 
 export function createDiffRequest(init) {
-  return { left: [], right: [], mediaType: '', ref: '', labels: {}, sourceDateEpoch: undefined, ...init };
+  return { left: emptyList, right: emptyList, mediaType: '', ref: '', labels: emptyMap, sourceDateEpoch: undefined, ...init };
 }
 export function writeDiffRequest(m, w) {
-  for (const v of m.left) writeMount(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.right) writeMount(v, w.uint32(18).fork()).ldelim();
+  if (m.left !== emptyList) for (const v of m.left) writeMount(v, w.uint32(10).fork()).ldelim();
+  if (m.right !== emptyList) for (const v of m.right) writeMount(v, w.uint32(18).fork()).ldelim();
   if (m.mediaType !== '') w.uint32(26).string(m.mediaType);
   if (m.ref !== '') w.uint32(34).string(m.ref);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -102,11 +102,11 @@ export function readDiffRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.left.push(readMount(r, readEnd(r)));
+        m.left = withElement(m.left, readMount(r, readEnd(r)));
         break;
       }
       case 2: {
-        m.right.push(readMount(r, readEnd(r)));
+        m.right = withElement(m.right, readMount(r, readEnd(r)));
         break;
       }
       case 3: {
@@ -127,7 +127,7 @@ export function readDiffRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 6: {

@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd } from '#proto/codec/runtime';
+import { emptyList, messageType, readEnd, withElement } from '#proto/codec/runtime';
 import { Envelope, createEnvelope, readEnvelope, writeEnvelope } from './types.js';
 import { Any, createAny, readAny, writeAny, Empty, createEmpty, readEmpty, writeEmpty } from '../google.js';
 
@@ -58,10 +58,10 @@ export function readForwardRequest(r, end) {
 export const ForwardRequest = messageType('containerd.services.events.v1.ForwardRequest', createForwardRequest, writeForwardRequest, readForwardRequest);
 
 export function createSubscribeRequest(init) {
-  return { filters: [], ...init };
+  return { filters: emptyList, ...init };
 }
 export function writeSubscribeRequest(m, w) {
-  for (const v of m.filters) w.uint32(10).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(10).string(v);
   return w;
 }
 export function readSubscribeRequest(r, end) {
@@ -70,7 +70,7 @@ export function readSubscribeRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       default:

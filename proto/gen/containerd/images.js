@@ -1,15 +1,15 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd, setEntry } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readEnd, withElement, withEntry } from '#proto/codec/runtime';
 import { Descriptor, createDescriptor, readDescriptor, writeDescriptor } from './types.js';
 import { Empty, createEmpty, readEmpty, writeEmpty, FieldMask, createFieldMask, readFieldMask, writeFieldMask, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
 export function createImage(init) {
-  return { name: '', labels: {}, target: undefined, createdAt: undefined, updatedAt: undefined, ...init };
+  return { name: '', labels: emptyMap, target: undefined, createdAt: undefined, updatedAt: undefined, ...init };
 }
 export function writeImage(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -38,7 +38,7 @@ export function readImage(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 3: {
@@ -221,10 +221,10 @@ export function readUpdateImageResponse(r, end) {
 export const UpdateImageResponse = messageType('containerd.services.images.v1.UpdateImageResponse', createUpdateImageResponse, writeUpdateImageResponse, readUpdateImageResponse);
 
 export function createListImagesRequest(init) {
-  return { filters: [], ...init };
+  return { filters: emptyList, ...init };
 }
 export function writeListImagesRequest(m, w) {
-  for (const v of m.filters) w.uint32(10).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(10).string(v);
   return w;
 }
 export function readListImagesRequest(r, end) {
@@ -233,7 +233,7 @@ export function readListImagesRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       default:
@@ -245,10 +245,10 @@ export function readListImagesRequest(r, end) {
 export const ListImagesRequest = messageType('containerd.services.images.v1.ListImagesRequest', createListImagesRequest, writeListImagesRequest, readListImagesRequest);
 
 export function createListImagesResponse(init) {
-  return { images: [], ...init };
+  return { images: emptyList, ...init };
 }
 export function writeListImagesResponse(m, w) {
-  for (const v of m.images) writeImage(v, w.uint32(10).fork()).ldelim();
+  if (m.images !== emptyList) for (const v of m.images) writeImage(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListImagesResponse(r, end) {
@@ -257,7 +257,7 @@ export function readListImagesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.images.push(readImage(r, readEnd(r)));
+        m.images = withElement(m.images, readImage(r, readEnd(r)));
         break;
       }
       default:
@@ -303,11 +303,11 @@ export function readDeleteImageRequest(r, end) {
 export const DeleteImageRequest = messageType('containerd.services.images.v1.DeleteImageRequest', createDeleteImageRequest, writeDeleteImageRequest, readDeleteImageRequest);
 
 export function createImageCreate(init) {
-  return { name: '', labels: {}, ...init };
+  return { name: '', labels: emptyMap, ...init };
 }
 export function writeImageCreate(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -333,7 +333,7 @@ export function readImageCreate(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -345,11 +345,11 @@ export function readImageCreate(r, end) {
 export const ImageCreate = messageType('containerd.services.images.v1.ImageCreate', createImageCreate, writeImageCreate, readImageCreate);
 
 export function createImageUpdate(init) {
-  return { name: '', labels: {}, ...init };
+  return { name: '', labels: emptyMap, ...init };
 }
 export function writeImageUpdate(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -375,7 +375,7 @@ export function readImageUpdate(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:

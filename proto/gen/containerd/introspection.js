@@ -1,24 +1,24 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd, readUint64, setEntry, writeUint64 } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readEnd, readUint64, withElement, withEntry, writeUint64 } from '#proto/codec/runtime';
 import { Platform, createPlatform, readPlatform, writePlatform } from './types.js';
 import { Any, createAny, readAny, writeAny, Empty, createEmpty, readEmpty, writeEmpty, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 import { Status, createStatus, readStatus, writeStatus } from '../google-rpc.js';
 
 export function createPlugin(init) {
-  return { type: '', id: '', requires: [], platforms: [], exports: {}, capabilities: [], initErr: undefined, ...init };
+  return { type: '', id: '', requires: emptyList, platforms: emptyList, exports: emptyMap, capabilities: emptyList, initErr: undefined, ...init };
 }
 export function writePlugin(m, w) {
   if (m.type !== '') w.uint32(10).string(m.type);
   if (m.id !== '') w.uint32(18).string(m.id);
-  for (const v of m.requires) w.uint32(26).string(v);
-  for (const v of m.platforms) writePlatform(v, w.uint32(34).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.exports)) {
+  if (m.requires !== emptyList) for (const v of m.requires) w.uint32(26).string(v);
+  if (m.platforms !== emptyList) for (const v of m.platforms) writePlatform(v, w.uint32(34).fork()).ldelim();
+  if (m.exports !== emptyMap) for (const k of globalThis.Object.keys(m.exports)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).string(m.exports[k]);
     w.ldelim();
   }
-  for (const v of m.capabilities) w.uint32(50).string(v);
+  if (m.capabilities !== emptyList) for (const v of m.capabilities) w.uint32(50).string(v);
   if (m.initErr !== undefined) writeStatus(m.initErr, w.uint32(58).fork()).ldelim();
   return w;
 }
@@ -36,11 +36,11 @@ export function readPlugin(r, end) {
         break;
       }
       case 3: {
-        m.requires.push(r.string());
+        m.requires = withElement(m.requires, r.string());
         break;
       }
       case 4: {
-        m.platforms.push(readPlatform(r, readEnd(r)));
+        m.platforms = withElement(m.platforms, readPlatform(r, readEnd(r)));
         break;
       }
       case 5: {
@@ -53,11 +53,11 @@ export function readPlugin(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.exports, key, value);
+        m.exports = withEntry(m.exports, key, value);
         break;
       }
       case 6: {
-        m.capabilities.push(r.string());
+        m.capabilities = withElement(m.capabilities, r.string());
         break;
       }
       case 7: {
@@ -73,10 +73,10 @@ export function readPlugin(r, end) {
 export const Plugin = messageType('containerd.services.introspection.v1.Plugin', createPlugin, writePlugin, readPlugin);
 
 export function createPluginsRequest(init) {
-  return { filters: [], ...init };
+  return { filters: emptyList, ...init };
 }
 export function writePluginsRequest(m, w) {
-  for (const v of m.filters) w.uint32(10).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(10).string(v);
   return w;
 }
 export function readPluginsRequest(r, end) {
@@ -85,7 +85,7 @@ export function readPluginsRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       default:
@@ -97,10 +97,10 @@ export function readPluginsRequest(r, end) {
 export const PluginsRequest = messageType('containerd.services.introspection.v1.PluginsRequest', createPluginsRequest, writePluginsRequest, readPluginsRequest);
 
 export function createPluginsResponse(init) {
-  return { plugins: [], ...init };
+  return { plugins: emptyList, ...init };
 }
 export function writePluginsResponse(m, w) {
-  for (const v of m.plugins) writePlugin(v, w.uint32(10).fork()).ldelim();
+  if (m.plugins !== emptyList) for (const v of m.plugins) writePlugin(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readPluginsResponse(r, end) {
@@ -109,7 +109,7 @@ export function readPluginsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.plugins.push(readPlugin(r, readEnd(r)));
+        m.plugins = withElement(m.plugins, readPlugin(r, readEnd(r)));
         break;
       }
       default:
@@ -121,13 +121,13 @@ export function readPluginsResponse(r, end) {
 export const PluginsResponse = messageType('containerd.services.introspection.v1.PluginsResponse', createPluginsResponse, writePluginsResponse, readPluginsResponse);
 
 export function createServerResponse(init) {
-  return { uuid: '', pid: 0, pidns: 0, deprecations: [], ...init };
+  return { uuid: '', pid: 0, pidns: 0, deprecations: emptyList, ...init };
 }
 export function writeServerResponse(m, w) {
   if (m.uuid !== '') w.uint32(10).string(m.uuid);
   if (m.pid !== 0) writeUint64(w.uint32(16), m.pid);
   if (m.pidns !== 0) writeUint64(w.uint32(24), m.pidns);
-  for (const v of m.deprecations) writeDeprecationWarning(v, w.uint32(34).fork()).ldelim();
+  if (m.deprecations !== emptyList) for (const v of m.deprecations) writeDeprecationWarning(v, w.uint32(34).fork()).ldelim();
   return w;
 }
 export function readServerResponse(r, end) {
@@ -148,7 +148,7 @@ export function readServerResponse(r, end) {
         break;
       }
       case 4: {
-        m.deprecations.push(readDeprecationWarning(r, readEnd(r)));
+        m.deprecations = withElement(m.deprecations, readDeprecationWarning(r, readEnd(r)));
         break;
       }
       default:

@@ -1,15 +1,15 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd, setEntry } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readEnd, withElement, withEntry } from '#proto/codec/runtime';
 import { Empty, createEmpty, readEmpty, writeEmpty, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
 export function createLease(init) {
-  return { id: '', createdAt: undefined, labels: {}, ...init };
+  return { id: '', createdAt: undefined, labels: emptyMap, ...init };
 }
 export function writeLease(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(18).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -39,7 +39,7 @@ export function readLease(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -51,11 +51,11 @@ export function readLease(r, end) {
 export const Lease = messageType('containerd.services.leases.v1.Lease', createLease, writeLease, readLease);
 
 export function createCreateRequest(init) {
-  return { id: '', labels: {}, ...init };
+  return { id: '', labels: emptyMap, ...init };
 }
 export function writeCreateRequest(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -81,7 +81,7 @@ export function readCreateRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -146,10 +146,10 @@ export function readDeleteRequest(r, end) {
 export const DeleteRequest = messageType('containerd.services.leases.v1.DeleteRequest', createDeleteRequest, writeDeleteRequest, readDeleteRequest);
 
 export function createListRequest(init) {
-  return { filters: [], ...init };
+  return { filters: emptyList, ...init };
 }
 export function writeListRequest(m, w) {
-  for (const v of m.filters) w.uint32(10).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(10).string(v);
   return w;
 }
 export function readListRequest(r, end) {
@@ -158,7 +158,7 @@ export function readListRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       default:
@@ -170,10 +170,10 @@ export function readListRequest(r, end) {
 export const ListRequest = messageType('containerd.services.leases.v1.ListRequest', createListRequest, writeListRequest, readListRequest);
 
 export function createListResponse(init) {
-  return { leases: [], ...init };
+  return { leases: emptyList, ...init };
 }
 export function writeListResponse(m, w) {
-  for (const v of m.leases) writeLease(v, w.uint32(10).fork()).ldelim();
+  if (m.leases !== emptyList) for (const v of m.leases) writeLease(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListResponse(r, end) {
@@ -182,7 +182,7 @@ export function readListResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.leases.push(readLease(r, readEnd(r)));
+        m.leases = withElement(m.leases, readLease(r, readEnd(r)));
         break;
       }
       default:
@@ -305,10 +305,10 @@ export function readListResourcesRequest(r, end) {
 export const ListResourcesRequest = messageType('containerd.services.leases.v1.ListResourcesRequest', createListResourcesRequest, writeListResourcesRequest, readListResourcesRequest);
 
 export function createListResourcesResponse(init) {
-  return { resources: [], ...init };
+  return { resources: emptyList, ...init };
 }
 export function writeListResourcesResponse(m, w) {
-  for (const v of m.resources) writeResource(v, w.uint32(10).fork()).ldelim();
+  if (m.resources !== emptyList) for (const v of m.resources) writeResource(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListResourcesResponse(r, end) {
@@ -317,7 +317,7 @@ export function readListResourcesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.resources.push(readResource(r, readEnd(r)));
+        m.resources = withElement(m.resources, readResource(r, readEnd(r)));
         break;
       }
       default:

@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd, readInt64, setEntry, writeInt64 } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readEnd, readInt64, withElement, withEntry, writeInt64 } from '#proto/codec/runtime';
 import { Mount, createMount, readMount, writeMount } from './types.js';
 import { Any, createAny, readAny, writeAny, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
@@ -68,12 +68,12 @@ export function readContainerCreateRuntime(r, end) {
 export const ContainerCreateRuntime = messageType('containerd.events.ContainerCreate.Runtime', createContainerCreateRuntime, writeContainerCreateRuntime, readContainerCreateRuntime);
 
 export function createContainerUpdate(init) {
-  return { id: '', image: '', labels: {}, snapshotKey: '', ...init };
+  return { id: '', image: '', labels: emptyMap, snapshotKey: '', ...init };
 }
 export function writeContainerUpdate(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.image !== '') w.uint32(18).string(m.image);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -104,7 +104,7 @@ export function readContainerUpdate(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 4: {
@@ -202,11 +202,11 @@ export function readContentDelete(r, end) {
 export const ContentDelete = messageType('containerd.events.ContentDelete', createContentDelete, writeContentDelete, readContentDelete);
 
 export function createNamespaceCreate(init) {
-  return { name: '', labels: {}, ...init };
+  return { name: '', labels: emptyMap, ...init };
 }
 export function writeNamespaceCreate(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -232,7 +232,7 @@ export function readNamespaceCreate(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -244,11 +244,11 @@ export function readNamespaceCreate(r, end) {
 export const NamespaceCreate = messageType('containerd.events.NamespaceCreate', createNamespaceCreate, writeNamespaceCreate, readNamespaceCreate);
 
 export function createNamespaceUpdate(init) {
-  return { name: '', labels: {}, ...init };
+  return { name: '', labels: emptyMap, ...init };
 }
 export function writeNamespaceUpdate(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -274,7 +274,7 @@ export function readNamespaceUpdate(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -489,12 +489,12 @@ export function readSnapshotRemove(r, end) {
 export const SnapshotRemove = messageType('containerd.events.SnapshotRemove', createSnapshotRemove, writeSnapshotRemove, readSnapshotRemove);
 
 export function createTaskCreate(init) {
-  return { containerId: '', bundle: '', rootfs: [], io: undefined, checkpoint: '', pid: 0, ...init };
+  return { containerId: '', bundle: '', rootfs: emptyList, io: undefined, checkpoint: '', pid: 0, ...init };
 }
 export function writeTaskCreate(m, w) {
   if (m.containerId !== '') w.uint32(10).string(m.containerId);
   if (m.bundle !== '') w.uint32(18).string(m.bundle);
-  for (const v of m.rootfs) writeMount(v, w.uint32(26).fork()).ldelim();
+  if (m.rootfs !== emptyList) for (const v of m.rootfs) writeMount(v, w.uint32(26).fork()).ldelim();
   if (m.io !== undefined) writeTaskIO(m.io, w.uint32(34).fork()).ldelim();
   if (m.checkpoint !== '') w.uint32(42).string(m.checkpoint);
   if (m.pid !== 0) w.uint32(48).uint32(m.pid);
@@ -514,7 +514,7 @@ export function readTaskCreate(r, end) {
         break;
       }
       case 3: {
-        m.rootfs.push(readMount(r, readEnd(r)));
+        m.rootfs = withElement(m.rootfs, readMount(r, readEnd(r)));
         break;
       }
       case 4: {

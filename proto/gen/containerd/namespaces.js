@@ -1,14 +1,14 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd, setEntry } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readEnd, withElement, withEntry } from '#proto/codec/runtime';
 import { Empty, createEmpty, readEmpty, writeEmpty, FieldMask, createFieldMask, readFieldMask, writeFieldMask } from '../google.js';
 
 export function createNamespace(init) {
-  return { name: '', labels: {}, ...init };
+  return { name: '', labels: emptyMap, ...init };
 }
 export function writeNamespace(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(18).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -34,7 +34,7 @@ export function readNamespace(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -118,10 +118,10 @@ export function readListNamespacesRequest(r, end) {
 export const ListNamespacesRequest = messageType('containerd.services.namespaces.v1.ListNamespacesRequest', createListNamespacesRequest, writeListNamespacesRequest, readListNamespacesRequest);
 
 export function createListNamespacesResponse(init) {
-  return { namespaces: [], ...init };
+  return { namespaces: emptyList, ...init };
 }
 export function writeListNamespacesResponse(m, w) {
-  for (const v of m.namespaces) writeNamespace(v, w.uint32(10).fork()).ldelim();
+  if (m.namespaces !== emptyList) for (const v of m.namespaces) writeNamespace(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListNamespacesResponse(r, end) {
@@ -130,7 +130,7 @@ export function readListNamespacesResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.namespaces.push(readNamespace(r, readEnd(r)));
+        m.namespaces = withElement(m.namespaces, readNamespace(r, readEnd(r)));
         break;
       }
       default:

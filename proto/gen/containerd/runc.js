@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType } from '#proto/codec/runtime';
+import { emptyList, messageType, withElement } from '#proto/codec/runtime';
 
 export function createOptions(init) {
   return { noPivotRoot: false, noNewKeyring: false, shimCgroup: '', ioUid: 0, ioGid: 0, binaryName: '', root: '', systemdCgroup: false, criuImagePath: '', criuWorkPath: '', taskApiAddress: '', taskApiVersion: 0, ...init };
@@ -82,7 +82,7 @@ export function readOptions(r, end) {
 export const Options = messageType('containerd.runc.v1.Options', createOptions, writeOptions, readOptions);
 
 export function createCheckpointOptions(init) {
-  return { exit: false, openTcp: false, externalUnixSockets: false, terminal: false, fileLocks: false, emptyNamespaces: [], cgroupsMode: '', imagePath: '', workPath: '', parentPath: '', ...init };
+  return { exit: false, openTcp: false, externalUnixSockets: false, terminal: false, fileLocks: false, emptyNamespaces: emptyList, cgroupsMode: '', imagePath: '', workPath: '', parentPath: '', ...init };
 }
 export function writeCheckpointOptions(m, w) {
   if (m.exit !== false) w.uint32(8).bool(m.exit);
@@ -90,7 +90,7 @@ export function writeCheckpointOptions(m, w) {
   if (m.externalUnixSockets !== false) w.uint32(24).bool(m.externalUnixSockets);
   if (m.terminal !== false) w.uint32(32).bool(m.terminal);
   if (m.fileLocks !== false) w.uint32(40).bool(m.fileLocks);
-  for (const v of m.emptyNamespaces) w.uint32(50).string(v);
+  if (m.emptyNamespaces !== emptyList) for (const v of m.emptyNamespaces) w.uint32(50).string(v);
   if (m.cgroupsMode !== '') w.uint32(58).string(m.cgroupsMode);
   if (m.imagePath !== '') w.uint32(66).string(m.imagePath);
   if (m.workPath !== '') w.uint32(74).string(m.workPath);
@@ -123,7 +123,7 @@ export function readCheckpointOptions(r, end) {
         break;
       }
       case 6: {
-        m.emptyNamespaces.push(r.string());
+        m.emptyNamespaces = withElement(m.emptyNamespaces, r.string());
         break;
       }
       case 7: {

@@ -1,6 +1,6 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd, readInt64, setEntry, writeInt64 } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readEnd, readInt64, withElement, withEntry, writeInt64 } from '#proto/codec/runtime';
 import { Mount, createMount, readMount, writeMount } from './types.js';
 import { Empty, createEmpty, readEmpty, writeEmpty, FieldMask, createFieldMask, readFieldMask, writeFieldMask, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
@@ -12,13 +12,13 @@ export const Kind = globalThis.Object.freeze({
 });
 
 export function createPrepareSnapshotRequest(init) {
-  return { snapshotter: '', key: '', parent: '', labels: {}, ...init };
+  return { snapshotter: '', key: '', parent: '', labels: emptyMap, ...init };
 }
 export function writePrepareSnapshotRequest(m, w) {
   if (m.snapshotter !== '') w.uint32(10).string(m.snapshotter);
   if (m.key !== '') w.uint32(18).string(m.key);
   if (m.parent !== '') w.uint32(26).string(m.parent);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -52,7 +52,7 @@ export function readPrepareSnapshotRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -64,10 +64,10 @@ export function readPrepareSnapshotRequest(r, end) {
 export const PrepareSnapshotRequest = messageType('containerd.services.snapshots.v1.PrepareSnapshotRequest', createPrepareSnapshotRequest, writePrepareSnapshotRequest, readPrepareSnapshotRequest);
 
 export function createPrepareSnapshotResponse(init) {
-  return { mounts: [], ...init };
+  return { mounts: emptyList, ...init };
 }
 export function writePrepareSnapshotResponse(m, w) {
-  for (const v of m.mounts) writeMount(v, w.uint32(10).fork()).ldelim();
+  if (m.mounts !== emptyList) for (const v of m.mounts) writeMount(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readPrepareSnapshotResponse(r, end) {
@@ -76,7 +76,7 @@ export function readPrepareSnapshotResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.mounts.push(readMount(r, readEnd(r)));
+        m.mounts = withElement(m.mounts, readMount(r, readEnd(r)));
         break;
       }
       default:
@@ -88,13 +88,13 @@ export function readPrepareSnapshotResponse(r, end) {
 export const PrepareSnapshotResponse = messageType('containerd.services.snapshots.v1.PrepareSnapshotResponse', createPrepareSnapshotResponse, writePrepareSnapshotResponse, readPrepareSnapshotResponse);
 
 export function createViewSnapshotRequest(init) {
-  return { snapshotter: '', key: '', parent: '', labels: {}, ...init };
+  return { snapshotter: '', key: '', parent: '', labels: emptyMap, ...init };
 }
 export function writeViewSnapshotRequest(m, w) {
   if (m.snapshotter !== '') w.uint32(10).string(m.snapshotter);
   if (m.key !== '') w.uint32(18).string(m.key);
   if (m.parent !== '') w.uint32(26).string(m.parent);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -128,7 +128,7 @@ export function readViewSnapshotRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -140,10 +140,10 @@ export function readViewSnapshotRequest(r, end) {
 export const ViewSnapshotRequest = messageType('containerd.services.snapshots.v1.ViewSnapshotRequest', createViewSnapshotRequest, writeViewSnapshotRequest, readViewSnapshotRequest);
 
 export function createViewSnapshotResponse(init) {
-  return { mounts: [], ...init };
+  return { mounts: emptyList, ...init };
 }
 export function writeViewSnapshotResponse(m, w) {
-  for (const v of m.mounts) writeMount(v, w.uint32(10).fork()).ldelim();
+  if (m.mounts !== emptyList) for (const v of m.mounts) writeMount(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readViewSnapshotResponse(r, end) {
@@ -152,7 +152,7 @@ export function readViewSnapshotResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.mounts.push(readMount(r, readEnd(r)));
+        m.mounts = withElement(m.mounts, readMount(r, readEnd(r)));
         break;
       }
       default:
@@ -193,10 +193,10 @@ export function readMountsRequest(r, end) {
 export const MountsRequest = messageType('containerd.services.snapshots.v1.MountsRequest', createMountsRequest, writeMountsRequest, readMountsRequest);
 
 export function createMountsResponse(init) {
-  return { mounts: [], ...init };
+  return { mounts: emptyList, ...init };
 }
 export function writeMountsResponse(m, w) {
-  for (const v of m.mounts) writeMount(v, w.uint32(10).fork()).ldelim();
+  if (m.mounts !== emptyList) for (const v of m.mounts) writeMount(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readMountsResponse(r, end) {
@@ -205,7 +205,7 @@ export function readMountsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.mounts.push(readMount(r, readEnd(r)));
+        m.mounts = withElement(m.mounts, readMount(r, readEnd(r)));
         break;
       }
       default:
@@ -246,13 +246,13 @@ export function readRemoveSnapshotRequest(r, end) {
 export const RemoveSnapshotRequest = messageType('containerd.services.snapshots.v1.RemoveSnapshotRequest', createRemoveSnapshotRequest, writeRemoveSnapshotRequest, readRemoveSnapshotRequest);
 
 export function createCommitSnapshotRequest(init) {
-  return { snapshotter: '', name: '', key: '', labels: {}, parent: '', ...init };
+  return { snapshotter: '', name: '', key: '', labels: emptyMap, parent: '', ...init };
 }
 export function writeCommitSnapshotRequest(m, w) {
   if (m.snapshotter !== '') w.uint32(10).string(m.snapshotter);
   if (m.name !== '') w.uint32(18).string(m.name);
   if (m.key !== '') w.uint32(26).string(m.key);
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -287,7 +287,7 @@ export function readCommitSnapshotRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 5: {
@@ -332,7 +332,7 @@ export function readStatSnapshotRequest(r, end) {
 export const StatSnapshotRequest = messageType('containerd.services.snapshots.v1.StatSnapshotRequest', createStatSnapshotRequest, writeStatSnapshotRequest, readStatSnapshotRequest);
 
 export function createInfo(init) {
-  return { name: '', parent: '', kind: 0, createdAt: undefined, updatedAt: undefined, labels: {}, ...init };
+  return { name: '', parent: '', kind: 0, createdAt: undefined, updatedAt: undefined, labels: emptyMap, ...init };
 }
 export function writeInfo(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -340,7 +340,7 @@ export function writeInfo(m, w) {
   if (m.kind !== 0) w.uint32(24).int32(m.kind);
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(34).fork()).ldelim();
   if (m.updatedAt !== undefined) writeTimestamp(m.updatedAt, w.uint32(42).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(50).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -382,7 +382,7 @@ export function readInfo(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -476,11 +476,11 @@ export function readUpdateSnapshotResponse(r, end) {
 export const UpdateSnapshotResponse = messageType('containerd.services.snapshots.v1.UpdateSnapshotResponse', createUpdateSnapshotResponse, writeUpdateSnapshotResponse, readUpdateSnapshotResponse);
 
 export function createListSnapshotsRequest(init) {
-  return { snapshotter: '', filters: [], ...init };
+  return { snapshotter: '', filters: emptyList, ...init };
 }
 export function writeListSnapshotsRequest(m, w) {
   if (m.snapshotter !== '') w.uint32(10).string(m.snapshotter);
-  for (const v of m.filters) w.uint32(18).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(18).string(v);
   return w;
 }
 export function readListSnapshotsRequest(r, end) {
@@ -493,7 +493,7 @@ export function readListSnapshotsRequest(r, end) {
         break;
       }
       case 2: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       default:
@@ -505,10 +505,10 @@ export function readListSnapshotsRequest(r, end) {
 export const ListSnapshotsRequest = messageType('containerd.services.snapshots.v1.ListSnapshotsRequest', createListSnapshotsRequest, writeListSnapshotsRequest, readListSnapshotsRequest);
 
 export function createListSnapshotsResponse(init) {
-  return { info: [], ...init };
+  return { info: emptyList, ...init };
 }
 export function writeListSnapshotsResponse(m, w) {
-  for (const v of m.info) writeInfo(v, w.uint32(10).fork()).ldelim();
+  if (m.info !== emptyList) for (const v of m.info) writeInfo(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListSnapshotsResponse(r, end) {
@@ -517,7 +517,7 @@ export function readListSnapshotsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.info.push(readInfo(r, readEnd(r)));
+        m.info = withElement(m.info, readInfo(r, readEnd(r)));
         break;
       }
       default:

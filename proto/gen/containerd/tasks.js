@@ -1,16 +1,16 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd, setEntry } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readEnd, withElement, withEntry } from '#proto/codec/runtime';
 import { Process, createProcess, readProcess, writeProcess, ProcessInfo, createProcessInfo, readProcessInfo, writeProcessInfo } from './task-types.js';
 import { Descriptor, createDescriptor, readDescriptor, writeDescriptor, Metric, createMetric, readMetric, writeMetric, Mount, createMount, readMount, writeMount } from './types.js';
 import { Any, createAny, readAny, writeAny, Empty, createEmpty, readEmpty, writeEmpty, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
 export function createCreateTaskRequest(init) {
-  return { containerId: '', rootfs: [], stdin: '', stdout: '', stderr: '', terminal: false, checkpoint: undefined, options: undefined, runtimePath: '', taskApiAddress: '', taskApiVersion: 0, ...init };
+  return { containerId: '', rootfs: emptyList, stdin: '', stdout: '', stderr: '', terminal: false, checkpoint: undefined, options: undefined, runtimePath: '', taskApiAddress: '', taskApiVersion: 0, ...init };
 }
 export function writeCreateTaskRequest(m, w) {
   if (m.containerId !== '') w.uint32(10).string(m.containerId);
-  for (const v of m.rootfs) writeMount(v, w.uint32(26).fork()).ldelim();
+  if (m.rootfs !== emptyList) for (const v of m.rootfs) writeMount(v, w.uint32(26).fork()).ldelim();
   if (m.stdin !== '') w.uint32(34).string(m.stdin);
   if (m.stdout !== '') w.uint32(42).string(m.stdout);
   if (m.stderr !== '') w.uint32(50).string(m.stderr);
@@ -32,7 +32,7 @@ export function readCreateTaskRequest(r, end) {
         break;
       }
       case 3: {
-        m.rootfs.push(readMount(r, readEnd(r)));
+        m.rootfs = withElement(m.rootfs, readMount(r, readEnd(r)));
         break;
       }
       case 4: {
@@ -331,10 +331,10 @@ export function readListTasksRequest(r, end) {
 export const ListTasksRequest = messageType('containerd.services.tasks.v1.ListTasksRequest', createListTasksRequest, writeListTasksRequest, readListTasksRequest);
 
 export function createListTasksResponse(init) {
-  return { tasks: [], ...init };
+  return { tasks: emptyList, ...init };
 }
 export function writeListTasksResponse(m, w) {
-  for (const v of m.tasks) writeProcess(v, w.uint32(10).fork()).ldelim();
+  if (m.tasks !== emptyList) for (const v of m.tasks) writeProcess(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListTasksResponse(r, end) {
@@ -343,7 +343,7 @@ export function readListTasksResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.tasks.push(readProcess(r, readEnd(r)));
+        m.tasks = withElement(m.tasks, readProcess(r, readEnd(r)));
         break;
       }
       default:
@@ -593,10 +593,10 @@ export function readListPidsRequest(r, end) {
 export const ListPidsRequest = messageType('containerd.services.tasks.v1.ListPidsRequest', createListPidsRequest, writeListPidsRequest, readListPidsRequest);
 
 export function createListPidsResponse(init) {
-  return { processes: [], ...init };
+  return { processes: emptyList, ...init };
 }
 export function writeListPidsResponse(m, w) {
-  for (const v of m.processes) writeProcessInfo(v, w.uint32(10).fork()).ldelim();
+  if (m.processes !== emptyList) for (const v of m.processes) writeProcessInfo(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readListPidsResponse(r, end) {
@@ -605,7 +605,7 @@ export function readListPidsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.processes.push(readProcessInfo(r, readEnd(r)));
+        m.processes = withElement(m.processes, readProcessInfo(r, readEnd(r)));
         break;
       }
       default:
@@ -651,10 +651,10 @@ export function readCheckpointTaskRequest(r, end) {
 export const CheckpointTaskRequest = messageType('containerd.services.tasks.v1.CheckpointTaskRequest', createCheckpointTaskRequest, writeCheckpointTaskRequest, readCheckpointTaskRequest);
 
 export function createCheckpointTaskResponse(init) {
-  return { descriptors: [], ...init };
+  return { descriptors: emptyList, ...init };
 }
 export function writeCheckpointTaskResponse(m, w) {
-  for (const v of m.descriptors) writeDescriptor(v, w.uint32(10).fork()).ldelim();
+  if (m.descriptors !== emptyList) for (const v of m.descriptors) writeDescriptor(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readCheckpointTaskResponse(r, end) {
@@ -663,7 +663,7 @@ export function readCheckpointTaskResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.descriptors.push(readDescriptor(r, readEnd(r)));
+        m.descriptors = withElement(m.descriptors, readDescriptor(r, readEnd(r)));
         break;
       }
       default:
@@ -675,12 +675,12 @@ export function readCheckpointTaskResponse(r, end) {
 export const CheckpointTaskResponse = messageType('containerd.services.tasks.v1.CheckpointTaskResponse', createCheckpointTaskResponse, writeCheckpointTaskResponse, readCheckpointTaskResponse);
 
 export function createUpdateTaskRequest(init) {
-  return { containerId: '', resources: undefined, annotations: {}, ...init };
+  return { containerId: '', resources: undefined, annotations: emptyMap, ...init };
 }
 export function writeUpdateTaskRequest(m, w) {
   if (m.containerId !== '') w.uint32(10).string(m.containerId);
   if (m.resources !== undefined) writeAny(m.resources, w.uint32(18).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.annotations)) {
+  if (m.annotations !== emptyMap) for (const k of globalThis.Object.keys(m.annotations)) {
     w.uint32(26).fork().uint32(10).string(k);
     w.uint32(18).string(m.annotations[k]);
     w.ldelim();
@@ -710,7 +710,7 @@ export function readUpdateTaskRequest(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.annotations, key, value);
+        m.annotations = withEntry(m.annotations, key, value);
         break;
       }
       default:
@@ -722,10 +722,10 @@ export function readUpdateTaskRequest(r, end) {
 export const UpdateTaskRequest = messageType('containerd.services.tasks.v1.UpdateTaskRequest', createUpdateTaskRequest, writeUpdateTaskRequest, readUpdateTaskRequest);
 
 export function createMetricsRequest(init) {
-  return { filters: [], ...init };
+  return { filters: emptyList, ...init };
 }
 export function writeMetricsRequest(m, w) {
-  for (const v of m.filters) w.uint32(10).string(v);
+  if (m.filters !== emptyList) for (const v of m.filters) w.uint32(10).string(v);
   return w;
 }
 export function readMetricsRequest(r, end) {
@@ -734,7 +734,7 @@ export function readMetricsRequest(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.filters.push(r.string());
+        m.filters = withElement(m.filters, r.string());
         break;
       }
       default:
@@ -746,10 +746,10 @@ export function readMetricsRequest(r, end) {
 export const MetricsRequest = messageType('containerd.services.tasks.v1.MetricsRequest', createMetricsRequest, writeMetricsRequest, readMetricsRequest);
 
 export function createMetricsResponse(init) {
-  return { metrics: [], ...init };
+  return { metrics: emptyList, ...init };
 }
 export function writeMetricsResponse(m, w) {
-  for (const v of m.metrics) writeMetric(v, w.uint32(10).fork()).ldelim();
+  if (m.metrics !== emptyList) for (const v of m.metrics) writeMetric(v, w.uint32(10).fork()).ldelim();
   return w;
 }
 export function readMetricsResponse(r, end) {
@@ -758,7 +758,7 @@ export function readMetricsResponse(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.metrics.push(readMetric(r, readEnd(r)));
+        m.metrics = withElement(m.metrics, readMetric(r, readEnd(r)));
         break;
       }
       default:

@@ -1,17 +1,17 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { emptyBytes, messageType, readBytes, readEnd, readInt64, writeInt64 } from '#proto/codec/runtime';
+import { emptyBytes, emptyList, messageType, readBytes, readEnd, readInt64, withElement, writeInt64 } from '#proto/codec/runtime';
 import { Status, createStatus, readStatus, writeStatus } from '../google-rpc.js';
 
 export function createRequest(init) {
-  return { service: '', method: '', payload: emptyBytes, timeoutNano: 0, metadata: [], ...init };
+  return { service: '', method: '', payload: emptyBytes, timeoutNano: 0, metadata: emptyList, ...init };
 }
 export function writeRequest(m, w) {
   if (m.service !== '') w.uint32(10).string(m.service);
   if (m.method !== '') w.uint32(18).string(m.method);
   if (m.payload.length > 0) w.uint32(26).bytes(m.payload);
   if (m.timeoutNano !== 0) writeInt64(w.uint32(32), m.timeoutNano);
-  for (const v of m.metadata) writeKeyValue(v, w.uint32(42).fork()).ldelim();
+  if (m.metadata !== emptyList) for (const v of m.metadata) writeKeyValue(v, w.uint32(42).fork()).ldelim();
   return w;
 }
 export function readRequest(r, end) {
@@ -36,7 +36,7 @@ export function readRequest(r, end) {
         break;
       }
       case 5: {
-        m.metadata.push(readKeyValue(r, readEnd(r)));
+        m.metadata = withElement(m.metadata, readKeyValue(r, readEnd(r)));
         break;
       }
       default:

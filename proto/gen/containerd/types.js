@@ -1,16 +1,16 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { messageType, readEnd, readInt64, setEntry, writeInt64 } from '#proto/codec/runtime';
+import { emptyList, emptyMap, messageType, readEnd, readInt64, withElement, withEntry, writeInt64 } from '#proto/codec/runtime';
 import { Any, createAny, readAny, writeAny, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
 export function createDescriptor(init) {
-  return { mediaType: '', digest: '', size: 0, annotations: {}, ...init };
+  return { mediaType: '', digest: '', size: 0, annotations: emptyMap, ...init };
 }
 export function writeDescriptor(m, w) {
   if (m.mediaType !== '') w.uint32(10).string(m.mediaType);
   if (m.digest !== '') w.uint32(18).string(m.digest);
   if (m.size !== 0) writeInt64(w.uint32(24), m.size);
-  for (const k of globalThis.Object.keys(m.annotations)) {
+  if (m.annotations !== emptyMap) for (const k of globalThis.Object.keys(m.annotations)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).string(m.annotations[k]);
     w.ldelim();
@@ -44,7 +44,7 @@ export function readDescriptor(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.annotations, key, value);
+        m.annotations = withEntry(m.annotations, key, value);
         break;
       }
       default:
@@ -153,14 +153,14 @@ export function readRuntimeVersion(r, end) {
 export const RuntimeVersion = messageType('containerd.types.RuntimeVersion', createRuntimeVersion, writeRuntimeVersion, readRuntimeVersion);
 
 export function createRuntimeInfo(init) {
-  return { name: '', version: undefined, options: undefined, features: undefined, annotations: {}, ...init };
+  return { name: '', version: undefined, options: undefined, features: undefined, annotations: emptyMap, ...init };
 }
 export function writeRuntimeInfo(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
   if (m.version !== undefined) writeRuntimeVersion(m.version, w.uint32(18).fork()).ldelim();
   if (m.options !== undefined) writeAny(m.options, w.uint32(26).fork()).ldelim();
   if (m.features !== undefined) writeAny(m.features, w.uint32(34).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.annotations)) {
+  if (m.annotations !== emptyMap) for (const k of globalThis.Object.keys(m.annotations)) {
     w.uint32(42).fork().uint32(10).string(k);
     w.uint32(18).string(m.annotations[k]);
     w.ldelim();
@@ -198,7 +198,7 @@ export function readRuntimeInfo(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.annotations, key, value);
+        m.annotations = withEntry(m.annotations, key, value);
         break;
       }
       default:
@@ -244,13 +244,13 @@ export function readMetric(r, end) {
 export const Metric = messageType('containerd.types.Metric', createMetric, writeMetric, readMetric);
 
 export function createMount(init) {
-  return { type: '', source: '', target: '', options: [], ...init };
+  return { type: '', source: '', target: '', options: emptyList, ...init };
 }
 export function writeMount(m, w) {
   if (m.type !== '') w.uint32(10).string(m.type);
   if (m.source !== '') w.uint32(18).string(m.source);
   if (m.target !== '') w.uint32(26).string(m.target);
-  for (const v of m.options) w.uint32(34).string(v);
+  if (m.options !== emptyList) for (const v of m.options) w.uint32(34).string(v);
   return w;
 }
 export function readMount(r, end) {
@@ -271,7 +271,7 @@ export function readMount(r, end) {
         break;
       }
       case 4: {
-        m.options.push(r.string());
+        m.options = withElement(m.options, r.string());
         break;
       }
       default:
@@ -283,13 +283,13 @@ export function readMount(r, end) {
 export const Mount = messageType('containerd.types.Mount', createMount, writeMount, readMount);
 
 export function createActiveMount(init) {
-  return { mount: undefined, mountedAt: undefined, mountPoint: '', data: {}, ...init };
+  return { mount: undefined, mountedAt: undefined, mountPoint: '', data: emptyMap, ...init };
 }
 export function writeActiveMount(m, w) {
   if (m.mount !== undefined) writeMount(m.mount, w.uint32(10).fork()).ldelim();
   if (m.mountedAt !== undefined) writeTimestamp(m.mountedAt, w.uint32(18).fork()).ldelim();
   if (m.mountPoint !== '') w.uint32(26).string(m.mountPoint);
-  for (const k of globalThis.Object.keys(m.data)) {
+  if (m.data !== emptyMap) for (const k of globalThis.Object.keys(m.data)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.data[k]);
     w.ldelim();
@@ -323,7 +323,7 @@ export function readActiveMount(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.data, key, value);
+        m.data = withEntry(m.data, key, value);
         break;
       }
       default:
@@ -335,13 +335,13 @@ export function readActiveMount(r, end) {
 export const ActiveMount = messageType('containerd.types.ActiveMount', createActiveMount, writeActiveMount, readActiveMount);
 
 export function createActivationInfo(init) {
-  return { name: '', active: [], system: [], labels: {}, ...init };
+  return { name: '', active: emptyList, system: emptyList, labels: emptyMap, ...init };
 }
 export function writeActivationInfo(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
-  for (const v of m.active) writeActiveMount(v, w.uint32(18).fork()).ldelim();
-  for (const v of m.system) writeMount(v, w.uint32(26).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.active !== emptyList) for (const v of m.active) writeActiveMount(v, w.uint32(18).fork()).ldelim();
+  if (m.system !== emptyList) for (const v of m.system) writeMount(v, w.uint32(26).fork()).ldelim();
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
@@ -358,11 +358,11 @@ export function readActivationInfo(r, end) {
         break;
       }
       case 2: {
-        m.active.push(readActiveMount(r, readEnd(r)));
+        m.active = withElement(m.active, readActiveMount(r, readEnd(r)));
         break;
       }
       case 3: {
-        m.system.push(readMount(r, readEnd(r)));
+        m.system = withElement(m.system, readMount(r, readEnd(r)));
         break;
       }
       case 4: {
@@ -375,7 +375,7 @@ export function readActivationInfo(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       default:
@@ -387,14 +387,14 @@ export function readActivationInfo(r, end) {
 export const ActivationInfo = messageType('containerd.types.ActivationInfo', createActivationInfo, writeActivationInfo, readActivationInfo);
 
 export function createPlatform(init) {
-  return { os: '', architecture: '', variant: '', osVersion: '', osFeatures: [], ...init };
+  return { os: '', architecture: '', variant: '', osVersion: '', osFeatures: emptyList, ...init };
 }
 export function writePlatform(m, w) {
   if (m.os !== '') w.uint32(10).string(m.os);
   if (m.architecture !== '') w.uint32(18).string(m.architecture);
   if (m.variant !== '') w.uint32(26).string(m.variant);
   if (m.osVersion !== '') w.uint32(34).string(m.osVersion);
-  for (const v of m.osFeatures) w.uint32(42).string(v);
+  if (m.osFeatures !== emptyList) for (const v of m.osFeatures) w.uint32(42).string(v);
   return w;
 }
 export function readPlatform(r, end) {
@@ -419,7 +419,7 @@ export function readPlatform(r, end) {
         break;
       }
       case 5: {
-        m.osFeatures.push(r.string());
+        m.osFeatures = withElement(m.osFeatures, r.string());
         break;
       }
       default:
@@ -431,20 +431,20 @@ export function readPlatform(r, end) {
 export const Platform = messageType('containerd.types.Platform', createPlatform, writePlatform, readPlatform);
 
 export function createSandbox(init) {
-  return { sandboxId: '', runtime: undefined, spec: undefined, labels: {}, createdAt: undefined, updatedAt: undefined, extensions: {}, sandboxer: '', ...init };
+  return { sandboxId: '', runtime: undefined, spec: undefined, labels: emptyMap, createdAt: undefined, updatedAt: undefined, extensions: emptyMap, sandboxer: '', ...init };
 }
 export function writeSandbox(m, w) {
   if (m.sandboxId !== '') w.uint32(10).string(m.sandboxId);
   if (m.runtime !== undefined) writeSandboxRuntime(m.runtime, w.uint32(18).fork()).ldelim();
   if (m.spec !== undefined) writeAny(m.spec, w.uint32(26).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.labels)) {
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
     w.uint32(34).fork().uint32(10).string(k);
     w.uint32(18).string(m.labels[k]);
     w.ldelim();
   }
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(42).fork()).ldelim();
   if (m.updatedAt !== undefined) writeTimestamp(m.updatedAt, w.uint32(50).fork()).ldelim();
-  for (const k of globalThis.Object.keys(m.extensions)) {
+  if (m.extensions !== emptyMap) for (const k of globalThis.Object.keys(m.extensions)) {
     w.uint32(58).fork().uint32(10).string(k);
     writeAny(m.extensions[k], w.uint32(18).fork()).ldelim();
     w.ldelim();
@@ -479,7 +479,7 @@ export function readSandbox(r, end) {
           else if (entryTag >>> 3 === 2) value = r.string();
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.labels, key, value);
+        m.labels = withEntry(m.labels, key, value);
         break;
       }
       case 5: {
@@ -500,7 +500,7 @@ export function readSandbox(r, end) {
           else if (entryTag >>> 3 === 2) value = readAny(r, readEnd(r));
           else r.skipType(entryTag & 7);
         }
-        setEntry(m.extensions, key, value);
+        m.extensions = withEntry(m.extensions, key, value);
         break;
       }
       case 10: {
