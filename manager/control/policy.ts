@@ -18,7 +18,9 @@ import { settingsOn } from '#proto/model/settings/table';
  */
 export function refuseAgainstPolicy(view: ReadTx, spec: ServiceSpec, before?: ServiceSpec): void {
   const { task, annotations } = spec;
-  const objection = policyObjection(neededBy(task?.container?.labels), allowedIn(view));
+  const needed = neededBy(task?.container?.labels);
+  if (needed.length === 0) return;
+  const objection = policyObjection(needed, allowedIn(view));
   if (objection === undefined) return;
   if (task && before?.task && makesSameContainer(task, before.task)) return;
   throw new ShoalError('permission_denied', `service ${annotations?.name}: ${objection}`);

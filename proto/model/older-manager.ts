@@ -34,8 +34,7 @@ function newerFeaturesOf(spec: ServiceSpec | undefined): string[] {
 
 /** The first such feature that the spec has, and did not have `before`. */
 export function addedFeature(spec: ServiceSpec, before?: ServiceSpec): string | undefined {
-  const had = newerFeaturesOf(before);
-  return newerFeaturesOf(spec).find((feature) => !had.includes(feature));
+  return newerFeaturesOf(spec).find((feature) => !newerFeaturesOf(before).includes(feature));
 }
 
 /** Refuses to give a service such a feature while an older manager could become the leader. */

@@ -34,7 +34,7 @@ export function validateSettings(
   }
 }
 
-function hasSettings(labels: Labels = {}): boolean {
+export function hasSettings(labels: Labels = {}): boolean {
   return Object.keys(labels).some((name) => name.startsWith('shoal.'));
 }
 

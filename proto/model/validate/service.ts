@@ -20,7 +20,7 @@ import { parseRebalancePolicy } from '../scaling/rebalance.ts';
 import { parseScalePolicy } from '../scaling/scale-policy.ts';
 import { parseSchedule } from '../schedule/schedule.ts';
 import { type Labels, settings } from '../settings/table.ts';
-import { hasSameTopic, validateSettings } from '../settings/validate.ts';
+import { hasSameTopic, hasSettings, validateSettings } from '../settings/validate.ts';
 import { checkServiceTemplates } from '../templates/check.ts';
 import {
   invalid,
@@ -78,6 +78,7 @@ function validateServiceSettings(spec: ServiceSpec, earlier: (ServiceSpec | unde
   validateSettings('service', own(spec), earlier.map(own));
   validateSettings('container', inner(spec), earlier.map(inner));
   validateMountSettings(spec, earlier);
+  if (!hasSettings(own(spec))) return;
   for (const [setting, check] of topicChecks) {
     for (const refusal of refusalOf(() => check(spec))) {
       const alike = earlier.filter((one) => hasSameTopic(setting, own(spec), own(one)));
