@@ -1,5 +1,6 @@
 /** Reads JSON request bodies of limited size. */
 
+import { IncomingMessage } from 'node:http';
 import { readAtMost } from '#lib/read-at-most';
 import { jsonProblem } from '#lib/text/json-problem';
 import { type JsonLimits, parseNestedJson } from '#lib/text/nested-json';
@@ -33,8 +34,22 @@ function tooLarge(): HttpError {
   });
 }
 
+/** Reads a body whose length the HTTP parser enforces. Events cost far less than an iterator. */
+function readAnnounced(message: IncomingMessage): Promise<Buffer> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    message.on('data', (chunk: Buffer) => chunks.push(chunk));
+    message.on('end', () => resolve(Buffer.concat(chunks)));
+    message.on('error', reject);
+  });
+}
+
 async function readBounded(message: RequestSource): Promise<Buffer> {
-  if (Number(message.headers['content-length'] ?? 0) > jsonBodyBytesMax) throw tooLarge();
+  const length = message.headers['content-length'];
+  if (Number(length ?? 0) > jsonBodyBytesMax) throw tooLarge();
+  if (length !== undefined && message instanceof IncomingMessage && message.readable) {
+    return await readAnnounced(message);
+  }
   const bytes = await readAtMost(message, jsonBodyBytesMax);
   if (bytes === undefined) throw tooLarge();
   return bytes;
