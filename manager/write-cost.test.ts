@@ -41,7 +41,7 @@ async function costAmong(t: TestContext, services: number, spec: ServiceSpec): P
   const leader = new Leader('m1', {
     ...deps,
     log: nullLogger,
-    raft: { status: () => ({ term: 1, members: [] }) },
+    raft: { status: () => ({ term: 1, members: [] }), onMembers: () => () => undefined },
     releases: new Releases(() => clock.now()),
   } as unknown as LeaderDeps);
   leader.start();
