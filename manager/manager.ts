@@ -68,7 +68,7 @@ type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
   Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests' | 'acmeNetwork'> &
-  Pick<LeaderDeps, 'repositories' | 'backUpState'> & {
+  Pick<LeaderDeps, 'repositories' | 'backUpState' | 'ownGatewayTable'> & {
     /** Connects to the leader, to call nodes. A transfer must not delay the messages of Raft. */
     connectRelay(address: string, nodeId: string, use?: 'transfer'): Client<typeof RelayService>;
     /** Passes a call of this manager to the agent of its own node. */
@@ -341,6 +341,7 @@ export class Manager {
       tagDigests: this.#deps.tagDigests,
       repositories: this.#deps.repositories,
       backUpState: this.#deps.backUpState,
+      ownGatewayTable: this.#deps.ownGatewayTable,
       updateServiceIn: this.#updateServiceIn,
     };
     return new Leader(this.#options.nodeId, deps);
