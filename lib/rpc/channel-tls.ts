@@ -110,8 +110,10 @@ function startTls(
     });
     secured.once('close', () => reject(new Error('connection closed during the TLS handshake')));
     secured.once('secureConnect', () => {
-      const found = secured.getPeerCertificate().subject?.CN;
-      if (material.commonName === undefined || found === material.commonName) {
+      // Reading the certificate is costly, so do it only if its name matters.
+      const found =
+        material.commonName === undefined ? undefined : secured.getPeerCertificate().subject?.CN;
+      if (found === material.commonName) {
         resolve(secured);
         return;
       }

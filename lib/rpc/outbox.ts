@@ -4,7 +4,7 @@
  */
 
 /** Calls `done` once the bytes have been written to the socket. */
-export type Write = (bytes: Buffer, done: () => void) => void;
+export type Write<Bytes = Buffer> = (bytes: Bytes, done: () => void) => void;
 
 export interface OutboxOptions {
   /** How many messages may be in flight to the socket at once. */
@@ -16,25 +16,25 @@ interface Settle {
   reject(error: unknown): void;
 }
 
-interface Message {
-  readonly bytes: Buffer;
+interface Message<Bytes> {
+  readonly bytes: Bytes;
   readonly settle: Settle | undefined;
 }
 
 /** Enough to fill a socket's buffer, and little memory even with many slow peers. */
 const inFlightBytesMax = 256 * 1024;
 
-export class Outbox {
+export class Outbox<Bytes extends { readonly length: number } = Buffer> {
   readonly #options: OutboxOptions;
-  readonly #write: Write;
-  #inFlight: Message[] = [];
-  #queue: Message[] = [];
+  readonly #write: Write<Bytes>;
+  #inFlight: Message<Bytes>[] = [];
+  #queue: Message<Bytes>[] = [];
   #inFlightBytes = 0;
   #failure: { readonly error: unknown } | undefined;
   #onWritable: (() => void) | undefined;
   #onDrained: (() => void) | undefined;
 
-  constructor(options: OutboxOptions, write: Write) {
+  constructor(options: OutboxOptions, write: Write<Bytes>) {
     this.#options = options;
     this.#write = write;
   }
@@ -43,13 +43,13 @@ export class Outbox {
    * Queues a message. Returns false when the outbox is full: then wait for `whenWritable` before
    * the next message. Must not be called after `fail`.
    */
-  post(bytes: Buffer): boolean {
+  post(bytes: Bytes): boolean {
     this.#enqueue({ bytes, settle: undefined });
     return this.#isWritable;
   }
 
   /** Resolves once the bytes have been written to the socket; rejects if the call fails. */
-  send(bytes: Buffer): Promise<void> {
+  send(bytes: Bytes): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#failure === undefined) this.#enqueue({ bytes, settle: { resolve, reject } });
       else reject(this.#failure.error);
@@ -85,18 +85,18 @@ export class Outbox {
     );
   }
 
-  #enqueue(message: Message): void {
+  #enqueue(message: Message<Bytes>): void {
     if (this.#isWritable && this.#queue.length === 0) this.#dispatch(message);
     else this.#queue.push(message);
   }
 
-  #dispatch(message: Message): void {
+  #dispatch(message: Message<Bytes>): void {
     this.#inFlight.push(message);
     this.#inFlightBytes += message.bytes.length;
     this.#write(message.bytes, () => this.#sent(message));
   }
 
-  #sent(message: Message): void {
+  #sent(message: Message<Bytes>): void {
     const at = this.#inFlight.indexOf(message);
     if (at < 0) return;
     this.#inFlight.splice(at, 1);

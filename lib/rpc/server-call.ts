@@ -13,6 +13,7 @@ import { Inbox } from './inbox.ts';
 import { asBuffer, Outbox } from './outbox.ts';
 import { protocolHeader, protocolRefusal } from './protocol.ts';
 import type { Method } from './service.ts';
+import { type Parts, partsOf } from './small-writes.ts';
 import { statusOf } from './status.ts';
 import type { AnnouncingIterator, CallContext, Peer } from './types.ts';
 
@@ -40,7 +41,7 @@ export class ServerCall {
   readonly #onEnd: (call: ServerCall) => void;
   readonly #abort = new AbortController();
   readonly #inbox: Inbox<unknown>;
-  readonly #outbox: Outbox;
+  readonly #outbox: Outbox<Buffer | Parts>;
   readonly #endTiming: EndTiming<'method' | 'code'> | undefined;
   #isEnded = false;
 
@@ -154,9 +155,10 @@ export class ServerCall {
   }
 
   #sendNext(message: unknown, responses: AsyncIterator<unknown>): void {
-    let bytes: Buffer;
+    const { response, isFannedOut } = this.#method;
+    let bytes: Buffer | Parts;
     try {
-      bytes = asBuffer(this.#method.response.encode(message));
+      bytes = isFannedOut ? partsOf(response, message) : asBuffer(response.encode(message));
     } catch (error) {
       this.#fail(error);
       this.#leave(responses);

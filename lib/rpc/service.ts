@@ -9,6 +9,8 @@ export interface MessageType<T> {
   /** Returns a message with default values, overridden by `init`. */
   create(init?: Partial<T>): T;
   encode(message: T): Uint8Array;
+  /** The same bytes in parts that several messages share. Only fanned-out methods use it. */
+  encodeParts?(message: T): readonly Uint8Array[];
   /** Throws `RangeError` or `Error` on malformed bytes. Unknown fields are dropped. */
   decode(bytes: Uint8Array): T;
 }
