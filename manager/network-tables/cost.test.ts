@@ -14,7 +14,7 @@ import { Tables } from './tables.ts';
 import { TablesBench } from './testing/tables-bench.ts';
 import { Watcher } from './watcher.ts';
 
-const { encode } = sharedTablesService.methods.watch.response;
+const encodeParts = must(sharedTablesService.methods.watch.response.encodeParts, 'it is shared');
 const nodeIds = ['n1', 'n2', 'n3'];
 
 /** The store and the tables keep their rows in maps. A loop over a map counts as its size. */
@@ -75,7 +75,10 @@ async function costsAmong(taskCount: number): Promise<object[]> {
     tables.refresh();
     return watchers.flatMap((watcher) => {
       watcher.markChanged(['a']);
-      return watcher.messages((id) => tables.get(id), []).map(encode);
+      return watcher
+        .messages((id) => tables.get(id), [])
+        .flatMap(encodeParts)
+        .filter(({ length }) => length > 0);
     });
   };
   send();

@@ -30,10 +30,12 @@ function tableWith(fields: Partial<NetworkTable>): Uint8Array {
 }
 
 /** While a large network fills, each version goes whole to some node. Its rows are encoded once. */
-function encodeTable(table: NetworkTable): Uint8Array {
-  if (rowsOfTable(table) <= tableRowsPerMessageMax) return messageWith({ tables: [table] });
+function tableParts(table: NetworkTable): Uint8Array[] {
+  if (rowsOfTable(table) <= tableRowsPerMessageMax) {
+    return [once(table, () => messageWith({ tables: [table] }))];
+  }
   const parts = [
-    tableWith({ ...headOfTable(table), version: table.version }),
+    once(table, () => tableWith({ ...headOfTable(table), version: table.version })),
     ...table.nodes.map((row) => once(row, () => tableWith({ nodes: [row] }))),
     ...table.endpoints.map((row) => once(row, () => tableWith({ endpoints: [row] }))),
     ...table.services.map((row) => once(row, () => tableWith({ services: [row] }))),
@@ -41,18 +43,21 @@ function encodeTable(table: NetworkTable): Uint8Array {
   const prefix = [tablesTag];
   let length = parts.reduce((sum, part) => sum + part.length, 0);
   for (; length > 0x7f; length >>>= 7) prefix.push((length & 0x7f) | 0x80);
-  return Buffer.concat([Uint8Array.of(...prefix, length), ...parts]);
+  parts.unshift(Uint8Array.of(...prefix, length));
+  return parts;
 }
 
-function encode({ tables, changes, patches, ...rest }: TablesMessage): Uint8Array {
-  const parts = [
-    ...tables.map((table) => once(table, () => encodeTable(table))),
+function encodeParts({ tables, changes, patches, ...rest }: TablesMessage): Uint8Array[] {
+  const others = [
     ...changes.map((change) => once(change, () => messageWith({ changes: [change] }))),
     messageWith(rest),
     ...patches.map((patch) => once(patch, () => messageWith({ patches: [patch] }))),
-  ].filter(({ length }) => length > 0);
-  const [only, second] = parts;
-  return only !== undefined && second === undefined ? only : Buffer.concat(parts);
+  ];
+  return ([] as Uint8Array[]).concat(...tables.map(tableParts), others);
+}
+
+function encode(message: TablesMessage): Uint8Array {
+  return Buffer.concat(encodeParts(message));
 }
 
 const { methods } = NetworkTablesService;
@@ -62,6 +67,10 @@ export const sharedTablesService: typeof NetworkTablesService = {
   ...NetworkTablesService,
   methods: {
     ...methods,
-    watch: { ...methods.watch, isFannedOut: true, response: { ...TablesMessage, encode } },
+    watch: {
+      ...methods.watch,
+      isFannedOut: true,
+      response: { ...TablesMessage, encode, encodeParts },
+    },
   },
 };
