@@ -17,7 +17,7 @@ import type { Server, Transport } from '#lib/rpc/transport';
 import type { Client, Peer } from '#lib/rpc/types';
 import type { ReadProcNet } from '#machine/network/listeners';
 import type { TagDigests } from '#machine/runtime/types';
-import { Manager } from '#manager/manager';
+import { Manager, type ManagerDeps } from '#manager/manager';
 import type { Member, RaftOptions, StartMode } from '#manager/raft/types';
 import { CorruptionError, WalFailure } from '#manager/raft/wal/failure';
 import { type CallNotice, RaftPeerService, RelayService } from '#proto/gen/shoal';
@@ -71,6 +71,7 @@ export interface LocalManagerDeps {
   /** Passes a call of this manager to the agent of this node. */
   readonly notifyOwnAgent: (notice: CallNotice) => void;
   readonly ownImages: ImageCalls;
+  readonly ownGatewayTable: ManagerDeps['ownGatewayTable'];
   readonly tagDigests?: TagDigests;
   readonly acmeNetwork?: AcmeNetwork;
   readonly repositories?: Repositories;
@@ -133,6 +134,7 @@ export class LocalManager {
         onFatal: deps.onFailed,
         onRemoved: deps.onRemoved,
         ownImages: deps.ownImages,
+        ownGatewayTable: deps.ownGatewayTable,
         tagDigests: deps.tagDigests,
         acmeNetwork: deps.acmeNetwork,
         ...{ repositories: deps.repositories, backUpState },

@@ -471,6 +471,7 @@ export class SwarmNode {
       connections: this.#connections,
       material: () => this.#renewer.material,
       ownImages: imageCalls(this.#deps.machine.runtime.content, clock),
+      ownGatewayTable: () => this.#agent.tables.recentGatewayTable(),
       notifyOwnAgent: (notice) => this.#agent.serveCall(notice),
       onFailed: (error) => {
         this.#resumer.failed(error);
