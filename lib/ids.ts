@@ -10,8 +10,7 @@ const entropyBytes = 17;
 const idCount = 36n ** BigInt(idLength);
 
 export function newId(random: Random): string {
-  let value = 0n;
-  for (const byte of random.bytes(entropyBytes)) value = (value << 8n) | BigInt(byte);
+  const value = BigInt(`0x${Buffer.from(random.bytes(entropyBytes)).toString('hex')}`);
   // No `slice`: V8 compares sliced strings slowly, and the store compares ids all the time.
   return (value % idCount).toString(36).padStart(idLength, '0');
 }
