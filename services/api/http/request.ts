@@ -31,6 +31,14 @@ export function splitUrl(url: string): { readonly path: string; readonly query: 
   return { path, query: new URLSearchParams(query) };
 }
 
+/** What the URL of a request says. */
+export interface RequestTarget {
+  readonly path: string;
+  readonly version: string | undefined;
+  readonly query: URLSearchParams;
+  readonly params: Readonly<Record<string, string>>;
+}
+
 export class ApiRequest {
   readonly path: string;
   /** The API version in the path; undefined if it has none. */
@@ -48,20 +56,17 @@ export class ApiRequest {
   readonly #message: RequestSource;
 
   constructor(init: {
-    readonly path: string;
-    readonly version: string | undefined;
-    readonly query: URLSearchParams;
-    readonly params: Readonly<Record<string, string>>;
+    readonly target: RequestTarget;
     readonly message: RequestSource;
     readonly signal: AbortSignal;
     readonly connection: Duplex;
   }) {
-    this.path = init.path;
-    this.version = init.version;
-    this.params = init.params;
+    this.path = init.target.path;
+    this.version = init.target.version;
+    this.params = init.target.params;
     this.signal = init.signal;
     this.connection = init.connection;
-    this.#query = init.query;
+    this.#query = init.target.query;
     this.#message = init.message;
   }
 

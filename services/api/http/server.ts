@@ -24,8 +24,8 @@ import { hasBody } from './body.ts';
 import { HttpError, statusOf } from './http-error.ts';
 import { listenInherited, listenUnix, type UnixListener } from './listener.ts';
 import { serveRaw, takeSocket, upgradeOf, upgradeSource } from './raw-connection.ts';
-import { ApiRequest, splitUrl } from './request.ts';
-import type { Match } from './router.ts';
+import { ApiRequest, type RequestTarget, splitUrl } from './request.ts';
+import type { Match, Route } from './router.ts';
 import { splitVersion } from './versions.ts';
 import { acceptWebSocket, wantsWebSocket } from './web-socket.ts';
 import { errorBody, writeAnswer, writeError } from './writer.ts';
@@ -117,11 +117,11 @@ export class HttpServer<Deps> {
     );
   }
 
-  #find(message: IncomingMessage) {
+  #find(message: IncomingMessage): { route: Route<Deps>; target: RequestTarget } {
     const url = splitUrl(message.url ?? '/');
     const { path, version } = splitVersion(url.path);
-    const match = this.#deps.router.find(message.method ?? 'GET', path, message);
-    return { ...match, path, version, query: url.query };
+    const { route, params } = this.#deps.router.find(message.method ?? 'GET', path, message);
+    return { route, target: { path, version, params, query: url.query } };
   }
 
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -132,9 +132,9 @@ export class HttpServer<Deps> {
       for (const [name, value] of Object.entries(this.#deps.headers)) {
         response.setHeader(name, value);
       }
-      const { route, ...target } = this.#find(message);
+      const { route, target } = this.#find(message);
       timing.route = route;
-      const request = new ApiRequest({ ...target, message, signal, connection: message.socket });
+      const request = new ApiRequest({ target, message, signal, connection: message.socket });
       const answer = await route.handle(this.#deps.routeDeps, request);
       timing.end('status' in answer ? answer.status : 200);
       for (const [name, value] of request.answerHeaders) response.setHeader(name, value);
@@ -228,7 +228,7 @@ export class HttpServer<Deps> {
     if (this.#stopping) aborter.abort(stoppingError());
     socket.on('close', () => aborter.abort(clientGone));
     try {
-      const { route, ...target } = this.#find(message);
+      const { route, target } = this.#find(message);
       if (route.upgradable !== true && !hasBody(message)) {
         await this.#serve(message, this.#responseOn(message, socket));
         return;
@@ -238,7 +238,7 @@ export class HttpServer<Deps> {
         throw new HttpError(400, `${target.path} cannot be upgraded to another protocol`);
       }
       const source = await upgradeSource(message, socket, head, signal);
-      const request = new ApiRequest({ ...target, message: source, signal, connection: socket });
+      const request = new ApiRequest({ target, message: source, signal, connection: socket });
       const answer = await route.handle(this.#deps.routeDeps, request);
       if (answer.kind !== 'connection') {
         await writeAnswer(this.#responseOn(message, socket), answer, signal);
