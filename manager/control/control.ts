@@ -31,7 +31,7 @@ export type { ControlDeps, GroupMember, Membership } from './types.ts';
 
 type AnyHandlers = Record<string, (request: unknown, context: CallContext) => unknown>;
 
-/** Runs for each write, so it must keep no state and watch nothing. */
+/** Runs again for other callers, so it must keep no state and watch nothing. */
 type MakeHandlers<T = Partial<ControlHandlers>> = (deps: ControlDeps) => T;
 
 export function createControl(deps: ControlDeps): ControlHandlers {
@@ -63,11 +63,17 @@ export function createControl(deps: ControlDeps): ControlHandlers {
 function withActors(deps: ControlDeps, make: MakeHandlers): AnyHandlers {
   const { methods }: Service = ControlService;
   const handlers = make(deps) as AnyHandlers;
+  /** Writes come in runs of the same caller. */
+  let last: { readonly actor: string; readonly handlers: AnyHandlers } | undefined;
   for (const name of Object.keys(handlers)) {
     if (methods[name]?.isReadOnly === true) continue;
     handlers[name] = (request, context) => {
-      const store = actingAs(deps.store, actorOf(context, deps.store.view));
-      return (make({ ...deps, store }) as AnyHandlers)[name]?.(request, context);
+      const actor = actorOf(context, deps.store.view);
+      if (last?.actor !== actor) {
+        const store = actingAs(deps.store, actor);
+        last = { actor, handlers: make({ ...deps, store }) as AnyHandlers };
+      }
+      return last.handlers[name]?.(request, context);
     };
   }
   return handlers;

@@ -128,6 +128,17 @@ test('history: a new service → its first revision is stored with the first cha
   assert.deepEqual(world.revisions[0], first);
 });
 
+test('history: callers take turns → each service names its own creator', async () => {
+  const { control, store } = createFixture();
+  const creators = [];
+  for (const [at, actor] of ['user:ann', 'user:bob', 'user:bob', 'user:ann'].entries()) {
+    const request = { spec: serviceSpec(`s${at}`), volumeRights: undefined };
+    const { service } = await control.createService(request, { ...context, actor });
+    creators.push(listRevisions(store.view, must(service, 'it was created'))[0]?.actor);
+  }
+  assert.deepEqual(creators, ['user:ann', 'user:bob', 'user:bob', 'user:ann']);
+});
+
 test('history: a service of an older version → begins with its two specs, without an actor', async () => {
   const world = await World.create();
   await world.updateAsOlderLeader(spec(1));

@@ -43,7 +43,8 @@ function taskCount(view: ReadTx, spec: ServiceSpec, replicas: number): number {
 
 function bytesOf(view: ReadTx, spec: ServiceSpec | undefined, replicas: number): number {
   if (spec === undefined) return 0;
-  return taskCount(view, spec, replicas) * (taskBytes + copiedBytes(view, spec));
+  const count = taskCount(view, spec, replicas);
+  return count === 0 ? 0 : count * (taskBytes + copiedBytes(view, spec));
 }
 
 /** The autoscaler may go up to its maximum without another request. */

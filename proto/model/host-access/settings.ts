@@ -7,6 +7,7 @@ import { type DeviceMapping, isCdiName, parseDevice } from '../kernel/devices.ts
 import { sysctlOwner } from '../kernel/names.ts';
 import { invalidLabel, read } from '../settings/read.ts';
 import { type hostNamespaces, type Labels, settings } from '../settings/table.ts';
+import { hasSettings } from '../settings/validate.ts';
 import { entriesOf } from '../settings/values.ts';
 import { invalid } from '../validate/common.ts';
 import type { GpuRequest } from './gpus.ts';
@@ -36,6 +37,7 @@ export function hostAccessOf(labels: Labels): HostAccess {
 
 /** Refuses invalid host access, and settings that contradict it, with the name of the field. */
 export function validateHostAccess(path: string, spec: ContainerSpec): void {
+  if (!hasSettings(spec.labels)) return;
   const { namespaces } = hostAccessOf(spec.labels);
   if (namespaces.includes('uts') && spec.hostname !== '') {
     const reason = "a container in the host's UTS namespace has the node's hostname: remove one";
