@@ -4,6 +4,8 @@ export interface Goal {
   readonly of: 'value' | 'ratio';
   readonly bound: 'at most' | 'at least';
   readonly limit: number;
+  /** Printed in place of the limit. */
+  readonly text?: string;
 }
 
 export type Verdict = 'reached' | 'missed' | '';
@@ -24,6 +26,11 @@ export function valueAtLeast(limit: number): Goal {
   return { of: 'value', bound: 'at least', limit };
 }
 
+/** A higher rate than that of the peer. */
+export function aheadOf(peer: string): Goal {
+  return { ...ratioAtLeast(1), text: `ahead of ${peer}` };
+}
+
 /** Returns an empty verdict without a goal, or if the number that the goal limits is missing. */
 export function judge(
   goal: Goal | undefined,
@@ -38,6 +45,7 @@ export function judge(
 
 export function goalText(goal: Goal | undefined, unit: string): string {
   if (goal === undefined) return '';
+  if (goal.text !== undefined) return goal.text;
   const sign = goal.bound === 'at most' ? '≤' : '≥';
   return goal.of === 'ratio' ? `${sign} ${goal.limit}×` : `${sign} ${goal.limit} ${unit}`;
 }

@@ -13,16 +13,23 @@ export interface Metric {
   readonly goal?: Goal;
   /** The value of the peer on another machine. */
   readonly quotedPeer?: number;
+  /** No code of Shoal takes part, so a difference between two builds is the machine's. */
+  readonly isControl?: true;
 }
 
 /** Values by metric id. */
 export type Samples = ReadonlyMap<string, readonly number[]>;
 
+export interface Column {
+  readonly title: string;
+  readonly samples: Samples;
+}
+
 export interface ReportInput {
   readonly metrics: readonly Metric[];
-  readonly own: { readonly title: string; readonly samples: Samples };
+  readonly own: Column;
   /** Absent if the peer was not measured in this run. */
-  readonly peer?: { readonly title: string; readonly samples: Samples };
+  readonly peer?: Column;
 }
 
 /** Formats a number with three significant digits and at most four decimals. */
@@ -32,7 +39,7 @@ export function formatNumber(value: number): string {
   return value.toFixed(Math.min(digits, 4));
 }
 
-function spread(summary: Summary | undefined): string {
+export function spread(summary: Summary | undefined): string {
   if (summary === undefined) return '-';
   const { count, min, median, max } = summary;
   if (count === 1) return formatNumber(median);
