@@ -24,7 +24,6 @@ import { secondsSince, stepMs } from './skeleton/measurement.ts';
 import { until } from './until.ts';
 
 const host = 'm1';
-const roundsDefault = 11;
 const restartsMax = 5;
 const buildMs = 900_000;
 /** More pings would be a large part of the processor time of the daemon. */
@@ -202,7 +201,7 @@ export async function runBuilds(options: BenchOptions): Promise<boolean> {
     process.stderr.write(`${skipWithoutClients}\n`);
     return false;
   }
-  const { quick, rounds = quick ? 3 : roundsDefault, chosen, alone } = options;
+  const { quick, rounds, chosen, alone } = options;
   const hasRebuilds = rebuilds.some(({ what }) => isChosen(chosen, what));
   const contexts = quick ? [] : largeContexts.filter(({ title }) => isChosen(chosen, title));
   const metrics = [

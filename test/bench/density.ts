@@ -87,5 +87,5 @@ const overloaded: Measurement = {
 
 export function runDensity(options: BenchOptions): Promise<boolean> {
   const suite = { measurements: [overloaded, thousand], metrics };
-  return runRounds(suite, { ...options, rounds: options.rounds ?? 1, alone: true });
+  return runRounds(suite, { ...options, alone: true });
 }

@@ -150,7 +150,7 @@ export async function runEvents(options: BenchOptions): Promise<boolean> {
     await cluster.up();
     return await new Trial(cluster).run(options.quick ? 3 : 30);
   } finally {
-    await cluster.down();
+    cluster.downNow();
     release();
   }
 }

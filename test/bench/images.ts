@@ -21,7 +21,6 @@ import { until } from './until.ts';
 const infra = join(import.meta.dirname, '..', '..', 'infra');
 const registry = '10.77.0.254:5000';
 const target = 'w2';
-const roundsDefault = 3;
 const packMs = 300_000;
 
 interface TestImage {
@@ -107,7 +106,7 @@ async function timeCopy(lab: Lab, { image: { name, isLoaded }, holder }: Case): 
 }
 
 export async function runImages(options: BenchOptions): Promise<boolean> {
-  const { quick, rounds = quick ? 1 : roundsDefault, chosen, alone } = options;
+  const { rounds, chosen, alone } = options;
   const metrics = cases.filter(({ what }) => isChosen(chosen, what));
   const copied = new SampleCollector();
   const pulled = new SampleCollector();

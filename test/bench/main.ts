@@ -1,51 +1,52 @@
-/** `npm run bench -- SUITE`: measures and prints. A missed goal does not change the exit code. */
-import { type BenchOptions, parseOptions } from '../measure/options.ts';
+/**
+ * `npm run bench -- SUITE`: measures and prints. Neither a missed goal nor a row that got worse
+ * changes the exit code.
+ */
+import { parseOptions } from '../measure/options.ts';
+import { alternateRuns } from './against/alternate-runs.ts';
+import { buildOf, Refusal } from './against/old-build.ts';
+import { header } from './header.ts';
+import { say } from './output.ts';
+import { type Suite, suites } from './suites.ts';
 
-const usage = `usage: npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT] [--alone]
-  skeleton    operations of a whole cluster, compared with Docker Swarm if dockerd is installed
-  density     1,000 containers on five nodes, and 100 replicas on an overloaded machine
-  stacks      'docker stack deploy' of 50 services, compared with Docker Swarm
-  interactive 'docker exec' and logs, compared with Docker Swarm
-  images      a task whose image another node has, compared with a registry
-  builds      'docker build' with buildx, compared with buildah run directly; large contexts
-  events      a consumer of events while the leader is killed every 10 s for 5 minutes
-  power-cuts  50 power cuts amid writes; fails if an acknowledged object is lost
-  takeover    the interruption of a group that moves from Docker; 'check' with 1,000 services
-  edge        HTTPS requests and updates under load, compared with Traefik; 1,000 routes
-  volumes     moves of 2 GB in 20,000 files under writes, compared with rsync over ssh
-  scheduler   placement of many tasks on many nodes, in memory
-  dashboard   the page in Chromium with 1,000 nodes and 10,000 tasks
-  autoscale   the autoscaler's damping and its alternatives, in a simulation
-  scale       a leader with 1,000 simulated workers and 10,000 tasks: lag, memory, response times
-  raft        proposals, reads and leader changes, compared with etcd if it is installed
-  network     tunnels, virtual addresses, published ports and names, compared with a plain path
-`;
+const nameWidth = 12;
+/** Fewer rounds cannot tell a change from noise, and each one more runs two builds. */
+const roundsAgainst = 3;
 
-/** Each suite resolves to whether everything could be measured. Imported only when needed. */
-const suites: Readonly<Record<string, (options: BenchOptions) => Promise<boolean>>> = {
-  skeleton: async (options) => (await import('./skeleton/suite.ts')).runSkeleton(options),
-  density: async (options) => (await import('./density.ts')).runDensity(options),
-  stacks: async (options) => (await import('./stacks.ts')).runStacks(options),
-  interactive: async (options) => (await import('./interactive/suite.ts')).runInteractive(options),
-  images: async (options) => (await import('./images.ts')).runImages(options),
-  builds: async (options) => (await import('./builds.ts')).runBuilds(options),
-  events: async (options) => (await import('./events.ts')).runEvents(options),
-  'power-cuts': async (options) => (await import('./power-cuts/suite.ts')).runPowerCuts(options),
-  takeover: async (options) => (await import('./takeover/suite.ts')).runTakeover(options),
-  edge: async (options) => (await import('./edge/suite.ts')).runEdge(options),
-  volumes: async (options) => (await import('./volumes/suite.ts')).runVolumes(options),
-  scheduler: async (options) => (await import('./scheduler/suite.ts')).runScheduler(options),
-  autoscale: async (options) => (await import('./autoscale.ts')).runAutoscale(options),
-  scale: async (options) => (await import('./scale/suite.ts')).runScale(options),
-  dashboard: async (options) => (await import('./dashboard.ts')).runDashboard(options),
-  raft: async (options) => (await import('./raft/suite.ts')).runRaft(options),
-  network: async (options) => (await import('./network/suite.ts')).runNetwork(options),
-};
-
-const parsed = parseOptions(process.argv.slice(2));
-const run = parsed === undefined ? undefined : suites[parsed.suite];
-if (parsed === undefined || run === undefined) {
-  process.stderr.write(usage);
-  process.exit(2);
+function usage(): string {
+  const flags = '[--against COMMIT] [--rounds N] [--quick] [--only TEXT] [--alone] [--path-node]';
+  const lines = Object.entries(suites).map(
+    ([name, { about }]) => `  ${name.padEnd(nameWidth)}${about}\n`,
+  );
+  return `usage: npm run bench -- SUITE ${flags}\n${lines.join('')}`;
 }
-process.exitCode = (await run(parsed.options)) ? 0 : 1;
+
+function defaultRounds(suite: Suite, quick: boolean, hasOld: boolean): number {
+  if (hasOld) return roundsAgainst;
+  return quick ? (suite.quickRounds ?? 1) : suite.rounds;
+}
+
+async function main(): Promise<number> {
+  const parsed = parseOptions(process.argv.slice(2));
+  const suite = Object.entries(suites).find(([name]) => name === parsed?.suite)?.[1];
+  if (parsed === undefined || suite === undefined) {
+    process.stderr.write(usage());
+    return 2;
+  }
+  const { suite: name, against } = parsed;
+  const old = against === undefined ? undefined : await buildOf(against, name, suite);
+  const rounds = parsed.rounds ?? defaultRounds(suite, parsed.options.quick, old !== undefined);
+  const options = { ...parsed.options, rounds, ...(old === undefined ? {} : { old }) };
+  say(await header(name, suite.peers ?? [], options));
+  const alternates = old !== undefined && suite.against === 'runs';
+  const isComplete = await (alternates ? alternateRuns(name, old, options) : suite.run(options));
+  return isComplete ? 0 : 1;
+}
+
+try {
+  process.exitCode = await main();
+} catch (error) {
+  if (!(error instanceof Refusal)) throw error;
+  process.stderr.write(`${error.message}\n`);
+  process.exitCode = 2;
+}

@@ -4,14 +4,16 @@ import { parseOptions } from './options.ts';
 
 describe('bench options', () => {
   test('only a suite → defaults', () => {
-    const options = { rounds: undefined, quick: false, chosen: [], only: '', alone: false };
-    assert.deepEqual(parseOptions(['skeleton']), { suite: 'skeleton', options });
+    const options = { quick: false, chosen: [], only: '', alone: false };
+    const parsed = { suite: 'skeleton', rounds: undefined, against: undefined, options };
+    assert.deepEqual(parseOptions(['skeleton']), parsed);
   });
 
   test('every option → parsed', () => {
     const args = ['raft', '--rounds', '5', '--quick', '--only', 'leader', '--alone'];
-    const options = { rounds: 5, quick: true, chosen: ['leader'], only: 'leader', alone: true };
-    assert.deepEqual(parseOptions(args), { suite: 'raft', options });
+    const options = { quick: true, chosen: ['leader'], only: 'leader', alone: true };
+    const parsed = { suite: 'raft', rounds: 5, against: 'v1', options };
+    assert.deepEqual(parseOptions([...args, '--against', 'v1']), parsed);
   });
 
   test('no suite, two suites, invalid rounds or unknown option → undefined', () => {

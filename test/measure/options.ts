@@ -1,22 +1,35 @@
 /** The command line of `npm run bench`. */
 import { parseArgs } from 'node:util';
 
+/** A tree of this repository with its `dist`. */
+export interface Build {
+  /** The name in reports. */
+  readonly title: string;
+  readonly root: string;
+}
+
 export interface BenchOptions {
-  /** Repetitions of each measurement; undefined for the default of the suite. */
-  readonly rounds: number | undefined;
+  /** Repetitions of each measurement. */
+  readonly rounds: number;
   /** A smoke test: measures everything once and briefly. */
   readonly quick: boolean;
   /** The texts of `--only`, see `isChosen`. */
   readonly chosen: readonly string[];
   /** The first of them. */
   readonly only: string;
-  /** Does not measure the peer. */
+  /** Does not measure the peers. */
   readonly alone: boolean;
+  /** The build that `--against` names. */
+  readonly old?: Build;
 }
 
 export interface Parsed {
   readonly suite: string;
-  readonly options: BenchOptions;
+  /** Undefined for the default of the suite. */
+  readonly rounds: number | undefined;
+  /** The commit to compare with. */
+  readonly against: string | undefined;
+  readonly options: Omit<BenchOptions, 'rounds' | 'old'>;
 }
 
 /** Whether to run the measurement: its name contains a text of `--only`, or there is none. */
@@ -30,6 +43,7 @@ function parse(args: readonly string[]) {
     allowPositionals: true,
     options: {
       rounds: { type: 'string' },
+      against: { type: 'string' },
       quick: { type: 'boolean', default: false },
       only: { type: 'string', multiple: true, default: [] },
       alone: { type: 'boolean', default: false },
@@ -52,8 +66,8 @@ export function parseOptions(args: readonly string[]): Parsed | undefined {
     const rounds = values.rounds === undefined ? undefined : Number(values.rounds);
     if (suite === undefined || rest.length > 0) return undefined;
     if (rounds !== undefined && !(Number.isInteger(rounds) && rounds > 0)) return undefined;
-    const { quick, only: chosen, alone } = values;
-    return { suite, options: { rounds, quick, chosen, only: chosen[0] ?? '', alone } };
+    const { against, quick, only: chosen, alone } = values;
+    return { suite, rounds, against, options: { quick, chosen, only: chosen[0] ?? '', alone } };
   } catch (error) {
     if (isUsageError(error)) return undefined;
     throw error;

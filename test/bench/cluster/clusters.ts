@@ -1,6 +1,8 @@
 /** The compared clusters: Shoal and, if dockerd is installed, Docker Swarm. */
 import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
+import type { Build } from '../../measure/options.ts';
+import { checkout } from '../checkout.ts';
 import type { Cluster } from './cluster.ts';
 import { LabCluster } from './lab-cluster.ts';
 
@@ -17,10 +19,12 @@ function isExecutable(file: string): boolean {
   }
 }
 
-export const shoalTitle = 'Shoal';
+export function isInstalled(program: string): boolean {
+  return folders.some((folder) => folder !== '' && isExecutable(join(folder, program)));
+}
 
-export function shoalCluster(): Cluster {
-  return new LabCluster(shoalTitle, {});
+export function shoalCluster(build: Build = checkout): Cluster {
+  return new LabCluster(build);
 }
 
 /**
@@ -38,8 +42,6 @@ export const dockerDaemon: Readonly<Record<string, string>> = {
 
 /** Returns undefined if dockerd is not installed. */
 export function swarmCluster(): Cluster | undefined {
-  if (!folders.some((folder) => folder !== '' && isExecutable(join(folder, 'dockerd')))) {
-    return undefined;
-  }
-  return new LabCluster('Docker Swarm', dockerDaemon);
+  if (!isInstalled('dockerd')) return undefined;
+  return new LabCluster({ ...checkout, title: 'Docker Swarm' }, dockerDaemon);
 }

@@ -1,6 +1,6 @@
 /** The requests to the Docker API that the measurements need. */
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
-import { HttpClient } from '../http.ts';
+import { HttpClient, removersMax } from '../http.ts';
 import { until } from '../until.ts';
 import { type Cluster, hostsOf } from './cluster.ts';
 import { imageOld, obedient } from './images.ts';
@@ -13,7 +13,7 @@ export interface ServiceInit {
   readonly on?: string;
 }
 
-const settleMs = 120_000;
+export const settleMs = 120_000;
 const nsPerSecond = 1e9;
 const updateParallelism = 5;
 
@@ -96,19 +96,14 @@ async function allReady(cluster: Cluster): Promise<true | undefined> {
   return isHealthy && all.length === hostsOf(cluster).length ? true : undefined;
 }
 
-/** Number of concurrent deletions: enough to be fast, without overloading the cluster. */
-const removersMax = 16;
-
 async function removeAllServices(cluster: Cluster, leader: string): Promise<void> {
   const client = new HttpClient(cluster.socket(leader), removersMax);
-  const left = [...(await client.must<{ readonly ID: string }[]>('GET', '/services'))];
-  const remover = async (): Promise<void> => {
-    for (let next = left.pop(); next !== undefined; next = left.pop()) {
-      await client.request('DELETE', `/services/${next.ID}`);
-    }
-  };
-  await Promise.all(Array.from({ length: removersMax }, remover));
-  client.close();
+  try {
+    const services = await client.must<readonly { readonly ID: string }[]>('GET', '/services');
+    await client.deleteAll(services.map(({ ID }) => `/services/${ID}`));
+  } finally {
+    client.close();
+  }
 }
 
 /** Brings the cluster back to an empty, healthy state before a measurement. Returns the leader. */

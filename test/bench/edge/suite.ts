@@ -13,9 +13,9 @@ import { type Frontend, startEdge, startTraefik } from './proxies.ts';
 import { cpuPerRequest, protocols, updateUnderLoad } from './requests.ts';
 import { addRoutes, memoryOf, timeNewRoute } from './routes.ts';
 
-const full = { rounds: 3, requests: 30_000, updates: 20, routes: 1_000 };
-const brief = { rounds: 1, requests: 3_000, updates: 2, routes: 100 };
-type Sizes = typeof full;
+const full = { requests: 30_000, updates: 20, routes: 1_000 };
+const brief = { requests: 3_000, updates: 2, routes: 100 };
+type Sizes = typeof full & { readonly rounds: number };
 /** A daemon that has become idle returns its garbage within this time. */
 const settleMs = 30_000;
 
@@ -87,7 +87,7 @@ async function measureRoutes(
 }
 
 export async function runEdge({ quick, rounds, chosen, alone }: BenchOptions): Promise<boolean> {
-  const sizes = { ...(quick ? brief : full), ...(rounds === undefined ? {} : { rounds }) };
+  const sizes = { ...(quick ? brief : full), rounds };
   const [own, peer] = [new SampleCollector(), new SampleCollector()];
   const report = (): void => {
     const table = renderReport({

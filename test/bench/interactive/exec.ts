@@ -5,7 +5,6 @@
 import { createHash } from 'node:crypto';
 import { systemRandom } from '#lib/random';
 import { summarize } from '../../measure/summary.ts';
-import { shoalTitle } from '../cluster/clusters.ts';
 import { stubborn } from '../cluster/images.ts';
 import { createService } from '../cluster/swarm-api.ts';
 import { HttpClient } from '../http.ts';
@@ -76,7 +75,7 @@ export const remoteExecs: Measurement = {
   name: 'exec on another node',
   async run(setting) {
     const { client, cluster, leader } = setting;
-    if (cluster.title !== shoalTitle) return {};
+    if (!cluster.isShoal) return {};
     const init = { name: 'remote', replicas: 1, on: workerOf(setting), command: stubborn };
     await createService(client, init);
     await awaitRunning(client, init);

@@ -25,7 +25,6 @@ const swarms = [
 ];
 type Swarm = (typeof swarms)[number];
 
-const cutsPerSwarm = 25;
 const writePauseMs = 100;
 /** Covers a restart of all hosts on a busy machine. */
 const patience = { deadlineMs: 180_000, periodMs: 250 };
@@ -195,10 +194,10 @@ async function runSwarm(swarm: Swarm, cuts: number): Promise<boolean> {
   }
 }
 
-export async function runPowerCuts({ quick, rounds, chosen }: BenchOptions): Promise<boolean> {
+export async function runPowerCuts({ rounds, chosen }: BenchOptions): Promise<boolean> {
   const results: boolean[] = [];
   for (const swarm of swarms.filter(({ name }) => isChosen(chosen, name))) {
-    results.push(await runSwarm(swarm, rounds ?? (quick ? 2 : cutsPerSwarm)));
+    results.push(await runSwarm(swarm, rounds));
   }
   return results.length > 0 && results.every(Boolean);
 }

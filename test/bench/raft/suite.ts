@@ -4,7 +4,7 @@
  * affects both.
  */
 
-import type { BenchOptions } from '../../measure/options.ts';
+import { type BenchOptions, isChosen } from '../../measure/options.ts';
 import { renderReport } from '../../measure/report.ts';
 import { sameRoundRatios } from '../../measure/same-round.ts';
 import { SampleCollector } from '../../measure/sample-collector.ts';
@@ -30,7 +30,6 @@ const measurements: readonly Measurement[] = [
   snapshot,
 ];
 
-const roundsDefault = 5;
 const rateMsDefault = 2_000;
 const rateMsQuick = 500;
 /** Pause before each measurement, for remaining background work of the last one. */
@@ -123,7 +122,7 @@ function report([own, peer]: readonly System[]): string {
 }
 
 export async function runRaft(options: BenchOptions): Promise<boolean> {
-  const { quick, rounds = quick ? 1 : roundsDefault, only, alone } = options;
+  const { quick, rounds, chosen, alone } = options;
   const rateMs = quick ? rateMsQuick : rateMsDefault;
   const hasPeer = !alone && hasEtcd();
   if (!hasPeer && !alone) {
@@ -134,10 +133,10 @@ export async function runRaft(options: BenchOptions): Promise<boolean> {
   const release = downAtExit([children], () => say(report(systems)));
   try {
     for (const system of systems) await system.up();
-    if (newGroup.name.includes(only)) await round(systems, newGroup, rateMs, false);
+    if (isChosen(chosen, newGroup.name)) await round(systems, newGroup, rateMs, false);
     for (const system of systems) await system.warmUp();
     for (const measurement of measurements) {
-      if (!measurement.name.includes(only)) continue;
+      if (!isChosen(chosen, measurement.name)) continue;
       for (let at = 0; at < rounds; at++) {
         await round(systems, measurement, rateMs, at % 2 === 1);
       }

@@ -51,7 +51,6 @@ interface Load {
 
 /** Objects per transaction when filling the store. */
 const fillBatch = 500;
-const roundsDefault = 3;
 const microsecondsPerSecond = 1e6;
 
 function makeLoad(nodes: number, tasks: number, makeTask: (index: number) => Task): Load {
@@ -113,13 +112,13 @@ async function withStore(load: Load): Promise<number> {
   return used;
 }
 
-export async function runScheduler({ quick, rounds, chosen }: BenchOptions): Promise<boolean> {
+export async function runScheduler({ rounds, chosen }: BenchOptions): Promise<boolean> {
   const loads = {
     replicas: makeLoad(10_000, 100_000, makeReplica),
     oneOff: makeLoad(100_000, 1_000, makeOneOff),
   };
   const collector = new SampleCollector();
-  for (let round = 0; round < (rounds ?? (quick ? 1 : roundsDefault)); round++) {
+  for (let round = 0; round < rounds; round++) {
     for (const [name, load] of Object.entries(loads)) {
       if (!isChosen(chosen, name)) continue;
       collector.add({ [`${name}Plan`]: planOnly(load) });

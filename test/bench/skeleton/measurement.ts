@@ -1,6 +1,7 @@
 /** A measurement runs on a settled cluster and returns one value for each of its metrics. */
 import type { Cluster } from '../cluster/cluster.ts';
 import type { HttpClient } from '../http.ts';
+import type { NomadCluster } from '../nomad/nomad-cluster.ts';
 
 export interface Setting {
   readonly cluster: Cluster;
@@ -10,6 +11,10 @@ export interface Setting {
   readonly client: HttpClient;
   /** Measures briefly, for a smoke test. */
   readonly quick: boolean;
+}
+
+export interface NomadSetting extends Pick<Setting, 'leader' | 'quick'> {
+  readonly cluster: NomadCluster;
 }
 
 /** Values by metric id, see metrics.ts. */
@@ -22,9 +27,11 @@ export interface Measurement {
    * runs on all clusters at the same time.
    */
   prepare?(setting: Setting): Promise<unknown>;
-  /** Docker Swarm runs only one round, because it waits for long timers and no goal is a ratio. */
-  readonly peerOnce?: true;
+  /** Docker Swarm runs only one round, because it takes long and no goal is a ratio to it. */
+  readonly swarmOnce?: true;
   run(setting: Setting): Promise<Values>;
+  /** Absent if Nomad has nothing comparable. */
+  nomad?(setting: NomadSetting): Promise<Values>;
 }
 
 /** A step that takes longer has failed; Docker Swarm never needs more. */

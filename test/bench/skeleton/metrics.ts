@@ -3,7 +3,14 @@
  * 20.10.24, five nodes as namespaces on a 2-core machine, kernel 6.18, ext4, medians of 3 to 7
  * repetitions, polled every 50 ms. Ratios to them also compare two machines.
  */
-import { ratioAtLeast, ratioAtMost, valueAtLeast, valueAtMost } from '../../measure/goal.ts';
+import {
+  aheadOf,
+  type Goal,
+  ratioAtLeast,
+  ratioAtMost,
+  valueAtLeast,
+  valueAtMost,
+} from '../../measure/goal.ts';
 import type { Metric } from '../../measure/report.ts';
 
 const starting: readonly Metric[] = [
@@ -43,10 +50,10 @@ const starting: readonly Metric[] = [
     quotedPeer: 9,
   },
   { id: 'ofBare', what: '  against containerd alone', unit: '×', goal: valueAtLeast(0.85) },
-  { id: 'bareRate', what: 'containerd alone: starts', unit: '/s' },
-  { id: 'bareRemovals', what: '  removals', unit: '/s' },
-  { id: 'bareCpu', what: '  CPU per start', unit: 'ms' },
-  { id: 'bareRun1', what: '  a single start', unit: 's' },
+  { id: 'bareRate', what: 'containerd alone: starts', unit: '/s', isControl: true },
+  { id: 'bareRemovals', what: '  removals', unit: '/s', isControl: true },
+  { id: 'bareCpu', what: '  CPU per start', unit: 'ms', isControl: true },
+  { id: 'bareRun1', what: '  a single start', unit: 's', isControl: true },
   { id: 'restart', what: 'daemon start → active, 20 tasks', unit: 's' },
 ];
 
@@ -137,3 +144,8 @@ export const metrics: readonly Metric[] = [
   ...failing,
   ...idle,
 ];
+
+export const nomadGoals: Readonly<Record<string, Goal>> = {
+  creates1: aheadOf('Nomad'),
+  creates64: aheadOf('Nomad'),
+};

@@ -2,7 +2,6 @@
 
 import type { TaskJson } from '#services/api-types/cluster';
 import { median } from '../../measure/summary.ts';
-import { shoalTitle } from '../cluster/clusters.ts';
 import {
   containersOf,
   createService,
@@ -87,11 +86,12 @@ export const hundredReplicas: Measurement = {
 
 export const oneNode: Measurement = {
   name: 'one node',
+  swarmOnce: true,
   async run(setting) {
     const [on = ''] = setting.cluster.workers;
     const init = { name: 'packed', replicas: 50, on };
     const rate = init.replicas / (await timeToRun(setting, init));
-    if (setting.cluster.title !== shoalTitle) return { oneNode: rate };
+    if (!setting.cluster.isShoal) return { oneNode: rate };
     const runtime = await BareRuntime.open(await setting.cluster.containerdSocket(on));
     try {
       await timeToRemove(setting, init);

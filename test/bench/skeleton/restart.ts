@@ -7,6 +7,7 @@ import { timeToRun } from './replicas.ts';
 
 export const restart: Measurement = {
   name: 'daemon start',
+  swarmOnce: true,
   async run(setting) {
     const { cluster } = setting;
     const [on = ''] = cluster.workers;

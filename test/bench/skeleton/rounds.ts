@@ -1,170 +1,162 @@
-/** Runs measurements of whole clusters in rounds that alternate with a peer. */
+/**
+ * Runs measurements of whole clusters in rounds that alternate between the systems, so that other
+ * load on the machine affects all. A failure costs one value, and never the report.
+ */
 import { type BenchOptions, isChosen } from '../../measure/options.ts';
-import { type Metric, renderReport } from '../../measure/report.ts';
 import { rotated } from '../../measure/rotation.ts';
-import { SampleCollector } from '../../measure/sample-collector.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { shoalCluster, swarmCluster } from '../cluster/clusters.ts';
-import { settle } from '../cluster/swarm-api.ts';
-import { HttpClient } from '../http.ts';
+import { messageOf, say } from '../output.ts';
 import { downAtExit } from '../shutdown.ts';
 import { pause } from '../until.ts';
 import { idleCalmMs } from './idle.ts';
-import type { Measurement, Setting } from './measurement.ts';
+import { type Measurement, secondsSince, type Values } from './measurement.ts';
+import { awaitCalm, Disturbance } from './neighbours.ts';
+import { type System, systemsFor } from './systems.ts';
+import { type Rows, renderTables } from './tables.ts';
 
-export interface ClusterSuite {
+export interface ClusterSuite extends Rows {
   readonly measurements: readonly Measurement[];
-  readonly metrics: readonly Metric[];
 }
 
-const roundsDefault = 3;
-/** More than any measurement has requests in flight on the leader's client. */
-const connections = 32;
-/** A lab is calm if it uses less than this share of a core during one window. */
-const calmShare = 0.2;
-const calmWindowMs = 300;
-const calmWindowsMax = 20;
+/** A daemon of a new build saves its compile cache 20 s after its start. */
+const youngMs = 25_000;
 
-interface System {
-  readonly cluster: Cluster;
-  readonly collector: SampleCollector;
-  readonly isPeer: boolean;
-}
+class Rounds {
+  readonly disturbance = new Disturbance();
+  readonly #options: BenchOptions;
+  /** The systems whose cluster is up. */
+  readonly #running = new Set<System>();
+  readonly #began = performance.now();
+  /** When the daemons of this build have finished the work that follows their start. */
+  #matureAtMs = 0;
 
-function say(text: string): void {
-  process.stdout.write(`${text}\n`);
-}
-
-/** Waits until no lab works on the remains of a measurement, which would slow the next one down. */
-async function awaitCalm(systems: readonly System[]): Promise<void> {
-  const usedMs = (): Promise<number[]> => Promise.all(systems.map((s) => s.cluster.cpuMs()));
-  for (let window = 0; window < calmWindowsMax; window++) {
-    const before = await usedMs();
-    await pause(calmWindowMs);
-    const after = await usedMs();
-    if (after.every((ms, at) => ms - (before[at] ?? 0) < calmShare * calmWindowMs)) return;
+  constructor(options: BenchOptions) {
+    this.#options = options;
   }
-  say('a lab is still busy and may slow the next measurement down');
-}
 
-/** Runs a part of a measurement. A failure is recorded, and the cluster is started again. */
-async function attempt(
-  { cluster, collector }: System,
-  { name }: Measurement,
-  part: () => Promise<unknown>,
-): Promise<boolean> {
-  try {
-    await part();
-    return true;
-  } catch (error) {
-    const title = `${cluster.title}, ${name}`;
-    collector.failed(title);
-    say(`${title}: FAILED: ${error instanceof Error ? error.message : String(error)}`);
-    await cluster.up();
-    return false;
+  /** A system whose cluster does not start is left out from then on. */
+  async start(system: System): Promise<void> {
+    try {
+      await system.hosts.up();
+      this.#running.add(system);
+      if (system.role === 'own' && !this.#options.quick) {
+        this.#matureAtMs = performance.now() + youngMs;
+      }
+      this.#say(system, 'start', 'ready');
+    } catch (error) {
+      this.#fail(system, 'start', error);
+      this.#running.delete(system);
+      system.hosts.downNow();
+    }
   }
-}
 
-async function settingOf({ cluster }: System, quick: boolean): Promise<Setting> {
-  const leader = await settle(cluster);
-  return { cluster, leader, client: new HttpClient(cluster.socket(leader), connections), quick };
-}
+  /** Measures one cluster at a time, while the others are empty and idle. */
+  async takeTurns(measurement: Measurement): Promise<void> {
+    const { rounds, quick } = this.#options;
+    for (let round = 0; round < rounds; round++) {
+      for (const system of rotated(this.#takingPart(measurement, round), round)) {
+        await this.#attempt(system, measurement, async () => {
+          const run = await system.prepare(measurement, quick);
+          const labs = [...this.#running].map(({ hosts }) => hosts);
+          await this.#awaitMature(0);
+          await awaitCalm(labs);
+          await this.disturbance.during(
+            labs.filter((lab) => lab !== system.hosts),
+            async () => this.#record(system, measurement, await run()),
+          );
+          await system.settle();
+        });
+      }
+    }
+  }
 
-async function record(system: System, measurement: Measurement, setting: Setting): Promise<void> {
-  const values = await measurement.run(setting);
-  system.collector.add(values);
-  const texts = Object.entries(values).map(([id, value]) => `${id} ${value.toFixed(3)}`);
-  say(`${system.cluster.title}, ${measurement.name}: ${texts.join(', ')}`);
-}
-
-interface Run {
-  readonly systems: readonly System[];
-  readonly rounds: number;
-  readonly quick: boolean;
-}
-
-/** Measures one cluster at a time, while the others are empty and idle. */
-async function takeTurns({ systems, rounds, quick }: Run, measurement: Measurement): Promise<void> {
-  for (let round = 0; round < rounds; round++) {
-    for (const system of rotated(systems, round)) {
-      if (round > 0 && system.isPeer && measurement.peerOnce) continue;
-      await attempt(system, measurement, async () => {
-        const setting = await settingOf(system, quick);
-        await awaitCalm(systems);
-        await record(system, measurement, setting).finally(() => setting.client.close());
-        await settle(system.cluster);
+  /** Watches all clusters in the same windows. */
+  async watch(measurement: Measurement): Promise<void> {
+    const { rounds, quick } = this.#options;
+    const prepared = new Map<System, () => Promise<Values>>();
+    for (const system of this.#takingPart(measurement, 0)) {
+      await this.#attempt(system, measurement, async () => {
+        prepared.set(system, await system.prepare(measurement, quick));
       });
     }
-  }
-}
-
-/** Watches all clusters in the same windows. */
-async function watch({ systems, rounds, quick }: Run, measurement: Measurement): Promise<void> {
-  const prepared = new Map<System, Setting>();
-  for (const system of systems) {
-    await attempt(system, measurement, async () => {
-      const setting = await settingOf(system, quick);
-      await measurement.prepare?.(setting).finally(() => setting.client.close());
-      prepared.set(system, setting);
-    });
-  }
-  await pause(idleCalmMs);
-  for (let round = 0; round < rounds; round++) {
-    const windows = [...prepared].map(async ([system, setting]) => {
-      const run = (): Promise<void> => record(system, measurement, setting);
-      if (!(await attempt(system, measurement, run))) prepared.delete(system);
-    });
-    await Promise.all(windows);
-  }
-  await Promise.all(systems.map((each) => attempt(each, measurement, () => settle(each.cluster))));
-}
-
-function report([own, peer]: readonly System[], metrics: readonly Metric[]): string {
-  if (own === undefined) return '';
-  const result = ({ cluster, collector }: System) => ({
-    title: cluster.title,
-    samples: collector.samples,
-  });
-  return renderReport({
-    metrics,
-    own: result(own),
-    ...(peer === undefined ? {} : { peer: result(peer) }),
-  });
-}
-
-/**
- * Measures Shoal and, if dockerd is installed, Docker Swarm in a second lab. Rounds alternate
- * between the two, so that other load on the machine affects both. Returns whether everything could
- * be measured.
- */
-export async function runRounds(
-  { measurements, metrics }: ClusterSuite,
-  options: BenchOptions,
-): Promise<boolean> {
-  const { quick, rounds = quick ? 1 : roundsDefault, chosen, alone } = options;
-  const peer = alone ? undefined : swarmCluster();
-  if (peer === undefined && !alone) {
-    say('dockerd is not installed: values of Docker Swarm in brackets are from another machine');
-  }
-  const clusters = peer === undefined ? [shoalCluster()] : [shoalCluster(), peer];
-  const systems = clusters.map((cluster) => ({
-    cluster,
-    collector: new SampleCollector(),
-    isPeer: cluster === peer,
-  }));
-  const release = downAtExit(clusters, () => say(report(systems, metrics)));
-  try {
-    for (const cluster of clusters) await cluster.up();
-    for (const measurement of measurements.filter(({ name }) => isChosen(chosen, name))) {
-      const measure = measurement.prepare === undefined ? takeTurns : watch;
-      await measure({ systems, rounds, quick }, measurement);
+    await this.#awaitMature(idleCalmMs);
+    for (let round = 0; round < rounds; round++) {
+      const windows = [...prepared].map(async ([system, run]) => {
+        const record = async (): Promise<void> => this.#record(system, measurement, await run());
+        if (!(await this.#attempt(system, measurement, record))) prepared.delete(system);
+      });
+      await Promise.all(windows);
     }
-    say(`\n${report(systems, metrics)}`);
-    const failures = systems.flatMap(({ collector }) => collector.failures);
-    for (const failure of failures) say(`failed: ${failure}`);
-    return failures.length === 0;
+    await Promise.all(
+      [...prepared.keys()].map((each) => this.#attempt(each, measurement, () => each.settle())),
+    );
+  }
+
+  #awaitMature(leastMs: number): Promise<void> {
+    return pause(Math.max(leastMs, this.#matureAtMs - performance.now()));
+  }
+
+  #takingPart(measurement: Measurement, round: number): readonly System[] {
+    return [...this.#running].filter((system) => system.takesPart(measurement, round));
+  }
+
+  /** Runs a part of a measurement. A failure is recorded, and the cluster is started again. */
+  async #attempt(
+    system: System,
+    { name }: Measurement,
+    part: () => Promise<unknown>,
+  ): Promise<boolean> {
+    try {
+      await part();
+      return true;
+    } catch (error) {
+      this.#fail(system, name, error);
+      await this.start(system);
+      return false;
+    }
+  }
+
+  #record(system: System, { name }: Measurement, values: Values): void {
+    system.collector.add(values);
+    const texts = Object.entries(values).map(([id, value]) => `${id} ${value.toFixed(3)}`);
+    this.#say(system, name, texts.join(', '));
+  }
+
+  #fail(system: System, what: string, error: unknown): void {
+    system.collector.failed(`${system.hosts.title}, ${what}`);
+    this.#say(system, what, `FAILED: ${messageOf(error)}`);
+  }
+
+  #say({ hosts }: System, what: string, text: string): void {
+    say(`[${secondsSince(this.#began).toFixed(0)} s] ${hosts.title}, ${what}: ${text}`);
+  }
+}
+
+/** Returns whether everything could be measured. */
+export async function runRounds(suite: ClusterSuite, options: BenchOptions): Promise<boolean> {
+  const measurements = suite.measurements.filter(({ name }) => isChosen(options.chosen, name));
+  if (measurements.length === 0) {
+    const names = suite.measurements.map(({ name }) => `'${name}'`).join(', ');
+    say(`--only matches none of these measurements: ${names}`);
+    return false;
+  }
+  const systems = await systemsFor(measurements, options);
+  const labs = systems.map(({ hosts }) => hosts);
+  const rounds = new Rounds(options);
+  const failures = (): readonly string[] => systems.flatMap(({ collector }) => collector.failures);
+  const report = (): void => {
+    say(`\n${renderTables(suite, systems)}\n${rounds.disturbance.text}`.trimEnd());
+    for (const failure of failures()) say(`failed: ${failure}`);
+  };
+  const release = downAtExit(labs, report);
+  try {
+    for (const system of systems) await rounds.start(system);
+    for (const each of measurements) {
+      await (each.prepare === undefined ? rounds.takeTurns(each) : rounds.watch(each));
+    }
+    return failures().length === 0;
   } finally {
-    for (const cluster of clusters) await cluster.down();
+    report();
+    for (const lab of labs) lab.downNow();
     release();
   }
 }

@@ -15,12 +15,13 @@ const starts = 9;
 const warmUps = 3;
 const removals = 3;
 /** Lets the cluster finish the work that follows a start. */
-const idleMs = 200;
+export const idleMs = 200;
+export const singleNames = Array.from({ length: warmUps + starts }, (_, at) => `one-${at}`);
 /** States of tasks without a node. */
 const unassigned = new Set(['new', 'allocated', 'pending']);
 
 /** The times that one step of repeated operations takes. */
-class Step {
+export class Step {
   readonly #what: string;
   readonly #samplesMs: number[] = [];
 
@@ -50,10 +51,7 @@ export const singleStarts: Measurement = {
     const { client } = setting;
     const assigned = new Step('the task is assigned');
     const running = new Step('the task runs');
-    const services = Array.from({ length: warmUps + starts }, (_, at) => ({
-      name: `one-${at}`,
-      replicas: 1,
-    }));
+    const services = singleNames.map((name) => ({ name, replicas: 1 }));
     for (const init of services) {
       const state = async (): Promise<string> =>
         (await wantedTasks(client, init.name))[0]?.Status.State ?? 'new';

@@ -1,9 +1,15 @@
-/** `npm run bench -- skeleton`: measures operations of a whole cluster beside Docker Swarm. */
+/** `npm run bench -- skeleton`: measures operations of a whole cluster beside its peers. */
 import type { BenchOptions } from '../../measure/options.ts';
+import {
+  nomadLeaderCut,
+  nomadLeaderKilled,
+  nomadPlacement,
+  nomadWrites,
+} from '../nomad/measurements.ts';
 import { idle, idleWithTasks } from './idle.ts';
 import { leaderCut, leaderKilled } from './leader-loss.ts';
 import type { Measurement } from './measurement.ts';
-import { metrics } from './metrics.ts';
+import { metrics, nomadGoals } from './metrics.ts';
 import { hundredReplicas, oneNode, tenReplicas } from './replicas.ts';
 import { restart } from './restart.ts';
 import { runRounds } from './rounds.ts';
@@ -18,20 +24,20 @@ import { writes } from './writes.ts';
  */
 const measurements: readonly Measurement[] = [
   idle,
-  singleStarts,
+  { ...singleStarts, nomad: nomadPlacement },
   tenReplicas,
   hundredReplicas,
   oneNode,
   rollingUpdate,
   idleWithTasks,
   restart,
-  writes,
-  leaderKilled,
-  leaderCut,
+  { ...writes, nomad: nomadWrites },
+  { ...leaderKilled, nomad: nomadLeaderKilled },
+  { ...leaderCut, nomad: nomadLeaderCut },
   workerKilled,
   powerCut,
 ];
 
 export function runSkeleton(options: BenchOptions): Promise<boolean> {
-  return runRounds({ measurements, metrics }, options);
+  return runRounds({ measurements, metrics, nomadGoals }, options);
 }

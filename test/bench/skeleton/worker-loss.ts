@@ -20,7 +20,7 @@ async function secondsToReplace(
 
 export const workerKilled: Measurement = {
   name: 'worker killed',
-  peerOnce: true,
+  swarmOnce: true,
   async run(setting) {
     const { cluster } = setting;
     const [victim = ''] = cluster.workers;
@@ -32,7 +32,7 @@ export const workerKilled: Measurement = {
 
 export const powerCut: Measurement = {
   name: 'power cut',
-  peerOnce: true,
+  swarmOnce: true,
   async run(setting) {
     const { cluster } = setting;
     const [victim = ''] = cluster.workers;

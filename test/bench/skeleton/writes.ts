@@ -3,55 +3,45 @@
  */
 import { serviceSpec } from '../cluster/swarm-api.ts';
 import { HttpClient } from '../http.ts';
-import { type Measurement, type Setting, secondsSince } from './measurement.ts';
+import { type Measurement, secondsSince, type Values } from './measurement.ts';
 
-const clientsMany = 64;
+export const clientsMany = 64;
 const rateMsDefault = 3_000;
 const rateMsQuick = 1_000;
 
-interface Burst {
-  readonly created: number;
-  readonly perSecond: number;
+export interface Writer {
+  create(name: string): Promise<unknown>;
+  /** All created objects, as another manager than the leader lists them. */
+  listOnFollower(): Promise<readonly unknown[]>;
 }
 
-async function createFor(
-  { cluster, leader, quick }: Setting,
-  clients: number,
-  prefix: string,
-): Promise<Burst> {
-  const http = new HttpClient(cluster.socket(leader), clients);
+export async function createRates(quick: boolean, writer: Writer): Promise<Values> {
   const rateMs = quick ? rateMsQuick : rateMsDefault;
-  const began = performance.now();
-  let created = 0;
-  const create = async (client: number): Promise<void> => {
-    for (let at = 0; performance.now() - began < rateMs; at++) {
-      const name = `${prefix}-${client}-${at}`;
-      await http.must('POST', '/services/create', serviceSpec({ name, replicas: 0 }));
-      created++;
-    }
+  let sent = 0;
+  const perSecond = async (clients: number): Promise<number> => {
+    const [began, before] = [performance.now(), sent];
+    const client = async (): Promise<void> => {
+      while (performance.now() - began < rateMs) await writer.create(`created-${sent++}`);
+    };
+    await Promise.all(Array.from({ length: clients }, client));
+    return (sent - before) / secondsSince(began);
   };
-  await Promise.all(Array.from({ length: clients }, (_, client) => create(client)));
-  const perSecond = created / secondsSince(began);
-  http.close();
-  return { created, perSecond };
-}
-
-/** Checks on another manager that no acknowledged write is missing. */
-async function verify({ cluster, leader }: Setting, created: number): Promise<void> {
-  const other = cluster.managers.find((host) => host !== leader) ?? leader;
-  const http = new HttpClient(cluster.socket(other));
-  const { length } = await http.must<readonly unknown[]>('GET', '/services');
-  if (length !== created) throw new Error(`${created} creates acknowledged, ${length} services`);
+  // Warm up first, because the sustained rate counts, not that of a daemon that has just started.
+  await perSecond(clientsMany);
+  const values = { creates1: await perSecond(1), creates64: await perSecond(clientsMany) };
+  const { length } = await writer.listOnFollower();
+  if (length !== sent) throw new Error(`${sent} creates acknowledged, ${length} listed`);
+  return values;
 }
 
 export const writes: Measurement = {
   name: 'writes',
-  async run(setting) {
-    // Warm up first, because the sustained rate counts, not that of a daemon that has just started.
-    const warm = await createFor(setting, clientsMany, 'warm');
-    const single = await createFor(setting, 1, 'single');
-    const many = await createFor(setting, clientsMany, 'many');
-    await verify(setting, warm.created + single.created + many.created);
-    return { creates1: single.perSecond, creates64: many.perSecond };
+  run({ cluster, leader, quick }) {
+    const client = new HttpClient(cluster.socket(leader), clientsMany);
+    const other = cluster.managers.find((host) => host !== leader) ?? leader;
+    return createRates(quick, {
+      create: (name) => client.must('POST', '/services/create', serviceSpec({ name, replicas: 0 })),
+      listOnFollower: () => new HttpClient(cluster.socket(other)).must('GET', '/services'),
+    }).finally(() => client.close());
   },
 };

@@ -11,8 +11,6 @@ import { secondsSince } from '../skeleton/measurement.ts';
 import { checkMetrics, measureCheck } from './check.ts';
 import { deployStacks, large, small, timeCommand } from './moves.ts';
 
-const roundsDefault = 3;
-
 function stackMetrics(name: string, title: string): Metric[] {
   return [
     { id: `${name} move`, what: `${title}: unreachable`, unit: 's', goal: valueAtMost(10) },
@@ -50,7 +48,7 @@ async function measureMoves(lab: DockerLab, rounds: number, own: SampleCollector
 }
 
 export async function runTakeover(options: BenchOptions): Promise<boolean> {
-  const { quick, rounds = quick ? 1 : roundsDefault, chosen } = options;
+  const { rounds, chosen } = options;
   const own = new SampleCollector();
   const report = (): void => {
     const table = renderReport({ metrics, own: { title: 'Shoal', samples: own.samples } });

@@ -17,9 +17,9 @@ import { downAtExit } from '../shutdown.ts';
 import { PlainRsync, skipWithoutSshd } from './plain-rsync.ts';
 import { fileBytes, Workload } from './workload.ts';
 
-const full = { rounds: 3, fewFiles: 2_000, files: 20_000 };
-const brief = { rounds: 1, fewFiles: 500, files: 2_000 };
-type Sizes = typeof full;
+const full = { fewFiles: 2_000, files: 20_000 };
+const brief = { fewFiles: 500, files: 2_000 };
+type Sizes = typeof full & { readonly rounds: number };
 const megabyte = 1e6;
 /** The heap of a daemon varies by this much from one move to the next. */
 const noiseMB = 20;
@@ -133,7 +133,7 @@ async function measure(bench: Bench, sizes: Sizes, { alone, chosen }: BenchOptio
 
 export async function runVolumes(options: BenchOptions): Promise<boolean> {
   const { quick, rounds } = options;
-  const sizes = { ...(quick ? brief : full), ...(rounds === undefined ? {} : { rounds }) };
+  const sizes = { ...(quick ? brief : full), rounds };
   const [own, peer] = [new SampleCollector(), new SampleCollector()];
   const report = (): void => {
     const table = renderReport({
