@@ -4,14 +4,14 @@ import { parseOptions } from './options.ts';
 
 describe('bench options', () => {
   test('only a suite → defaults', () => {
-    const options = { quick: false, chosen: [], only: '', alone: false };
+    const options = { quick: false, chosen: [], alone: false };
     const parsed = { suite: 'skeleton', rounds: undefined, against: undefined, options };
     assert.deepEqual(parseOptions(['skeleton']), parsed);
   });
 
   test('every option → parsed', () => {
     const args = ['raft', '--rounds', '5', '--quick', '--only', 'leader', '--alone'];
-    const options = { quick: true, chosen: ['leader'], only: 'leader', alone: true };
+    const options = { quick: true, chosen: ['leader'], alone: true };
     const parsed = { suite: 'raft', rounds: 5, against: 'v1', options };
     assert.deepEqual(parseOptions([...args, '--against', 'v1']), parsed);
   });

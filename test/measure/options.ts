@@ -15,8 +15,6 @@ export interface BenchOptions {
   readonly quick: boolean;
   /** The texts of `--only`, see `isChosen`. */
   readonly chosen: readonly string[];
-  /** The first of them. */
-  readonly only: string;
   /** Does not measure the peers. */
   readonly alone: boolean;
   /** The build that `--against` names. */
@@ -67,7 +65,7 @@ export function parseOptions(args: readonly string[]): Parsed | undefined {
     if (suite === undefined || rest.length > 0) return undefined;
     if (rounds !== undefined && !(Number.isInteger(rounds) && rounds > 0)) return undefined;
     const { against, quick, only: chosen, alone } = values;
-    return { suite, rounds, against, options: { quick, chosen, only: chosen[0] ?? '', alone } };
+    return { suite, rounds, against, options: { quick, chosen, alone } };
   } catch (error) {
     if (isUsageError(error)) return undefined;
     throw error;

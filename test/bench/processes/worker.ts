@@ -30,8 +30,6 @@ export interface WorkerOptions {
   readonly script: string;
   /** Path of the network namespace; by default that of the suite. */
   readonly netns?: string;
-  /** Has no effect. */
-  readonly isLoad?: boolean;
 }
 
 export class Worker<O extends Methods<O>> {
