@@ -3,6 +3,7 @@ import { Metadata, status } from '@grpc/grpc-js';
 import type { Clock, Timer } from '#lib/clock';
 import type { CallTransport } from '#lib/rpc/client-call';
 import type { ServerTransport } from '#lib/rpc/server-call';
+import type { Parts } from '#lib/rpc/small-writes';
 import type { Socket } from './socket.ts';
 
 type ClientListener = Parameters<CallTransport['start']>[1];
@@ -178,10 +179,12 @@ export class SimCall implements CallTransport {
       },
       startRead: () => this.#requests.read(),
       sendMetadata: () => undefined,
-      sendMessage: (message: Buffer, callback) =>
-        this.#send(connection, server, message, callback, (copy) =>
+      sendMessage: (message: Buffer | Parts, callback) => {
+        const bytes = Buffer.isBuffer(message) ? message : Buffer.concat(message.parts);
+        this.#send(connection, server, bytes, callback, (copy) =>
           this.#responses.push(() => this.#client?.onReceiveMessage(copy)),
-        ),
+        );
+      },
       sendStatus: ({ code = status.OK, details = '', metadata: trailers }) => {
         this.#leaveServer();
         const end = (): void => this.end(code, details, trailers ?? undefined);
