@@ -53,8 +53,6 @@ import type { OperationDeps } from './volumes/types.ts';
 
 /** Swarm's weight for a manager in the list that agents get. All managers have the same. */
 const managerWeight = 10;
-/** How often the Raft members are compared with the list that agents have. */
-const membersPollMs = 1_000;
 
 export interface LeaderDeps
   extends Pick<DispatcherDeps, 'readTcpTable' | 'isMachineUp'>,
@@ -130,7 +128,7 @@ export class Leader {
   readonly #deps: LeaderDeps;
   readonly #loops: readonly Loop[];
   #members = '';
-  #stopped = false;
+  #unsubscribe: (() => void) | undefined;
 
   constructor(nodeId: string, deps: LeaderDeps) {
     this.#deps = deps;
@@ -190,11 +188,11 @@ export class Leader {
 
   start(): void {
     for (const loop of this.#loops) loop.start();
-    this.#pollMembers();
+    this.#unsubscribe = this.#deps.raft.onMembers(() => this.#announceMembers());
   }
 
   async stop(): Promise<void> {
-    this.#stopped = true;
+    this.#unsubscribe?.();
     for (const loop of [...this.#loops].reverse()) await loop.stop();
   }
 
@@ -206,12 +204,10 @@ export class Leader {
       );
   }
 
-  #pollMembers(): void {
-    if (this.#stopped) return;
+  #announceMembers(): void {
     const { members } = this.#deps.raft.status();
     const now = members.map(({ nodeId, address }) => `${nodeId}@${address}`).join();
     if (now !== this.#members) this.dispatcher.managersChanged();
     this.#members = now;
-    this.#deps.clock.schedule(membersPollMs, () => this.#pollMembers());
   }
 }
