@@ -4,6 +4,7 @@
  */
 
 import type { NetworkAttachmentConfig, ServiceSpec, TaskSpec } from '#proto/gen/swarm';
+import { hostKeysOf } from '#proto/model/edge/host-index';
 import { portsOf } from '#proto/model/mesh/service-ports';
 import { stableSpecOf } from '#proto/model/release/release';
 import { taskName } from '#proto/model/task-name';
@@ -27,6 +28,7 @@ function nameKey(name: string | undefined): readonly string[] {
 }
 
 function distinct(keys: readonly (string | undefined)[]): readonly string[] {
+  if (keys.length < 2) return keysOfText(keys[0]);
   return [...new Set(keys.flatMap((key) => keysOfText(key)))];
 }
 
@@ -67,6 +69,7 @@ export const schema: { readonly [T in TableName]: TableSchema<T> } = {
       secret: usedBy((spec) => (spec?.task?.container?.secrets ?? []).map((one) => one.secretId)),
       config: usedBy((spec) => configIds(spec?.task)),
       port: (service) => distinct(portsOf(service).map((port) => String(port.publishedPort))),
+      host: (service) => distinct(hostKeysOf(service)),
     },
   },
   task: {

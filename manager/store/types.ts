@@ -37,8 +37,11 @@ export type TableName = keyof Objects;
 /** Secondary indexes by table. `name` holds lower-case names, unique where Swarm requires it. */
 export interface Indexes {
   readonly node: 'name';
-  /** `port` keys are the published ports, requested or allocated, as decimal numbers. */
-  readonly service: 'name' | 'network' | 'secret' | 'config' | 'port';
+  /**
+   * `port` keys are the published ports, requested or allocated, as decimal numbers. `host` keys are
+   * made by `hostKeysOf`.
+   */
+  readonly service: 'name' | 'network' | 'secret' | 'config' | 'port' | 'host';
   /** `slot` keys are made by `slotKey`; `state` and `desiredState` keys are decimal numbers. */
   readonly task: 'name' | 'service' | 'node' | 'slot' | 'state' | 'desiredState' | 'network';
   readonly network: 'name';
