@@ -241,21 +241,15 @@ export function serviceOf(
   const service = view.service.get(serviceId);
   // Docker still answers the ports of a held service.
   if (service === undefined || service.isHeld) return undefined;
-  const { spec, endpoint } = service;
-  const release = tableReleaseOf(service);
-  const common = {
-    serviceId,
-    name: spec?.annotations?.name ?? '',
-    affinity: hasAffinity(spec),
-    drainMs: drainMsOf(spec),
-  };
+  const { endpoint } = service;
   if (isGateway(network)) {
     const ports = meshPortsOf(endpoint);
     const routes = servedRoutesOf(view, service).map(({ host, path, isH2c, allowsHttp }) =>
       TableRoute.create({ host, path, isH2c, allowsHttp }),
     );
     if (ports.length + routes.length === 0) return undefined;
-    return TableService.create({ ...common, ports, routes, release });
+    const release = tableReleaseOf(service);
+    return TableService.create({ ...commonPart(service), ports, routes, release });
   }
   const virtualIps = (endpoint?.virtualIps ?? [])
     .filter(({ networkId }) => networkId === network.id)
@@ -265,8 +259,14 @@ export function serviceOf(
   const aliases = (attachment?.aliases ?? [])
     .filter((alias) => !isTaskAlias(alias))
     .map((alias) => alias.toLowerCase());
+  const release = tableReleaseOf(service);
   const shares = release && { ...release, previewToken: '' };
-  return TableService.create({ ...common, virtualIps, aliases, release: shares });
+  return TableService.create({ ...commonPart(service), virtualIps, aliases, release: shares });
+}
+
+function commonPart({ id, spec }: Service): Partial<TableService> {
+  const name = spec?.annotations?.name ?? '';
+  return { serviceId: id, name, affinity: hasAffinity(spec), drainMs: drainMsOf(spec) };
 }
 
 function attachmentOf({ spec }: Service, networkId: string) {

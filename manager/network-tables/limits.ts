@@ -8,6 +8,8 @@
 export const drainDeadlineMs = 10_000;
 /** Changes kept per table for slow streams. Streams further behind get the whole table. */
 export const changesKeptMax = 256;
+/** They have at most this many rows for each row of the table: an endpoint starts in three steps. */
+export const changesKeptPerRow = 3;
 /** Patches kept per table and version, for further nodes with the same digests. */
 export const patchesKeptMax = 32;
 /** Rows per message. A row takes about 100 bytes, and a message may have 4 MiB. */

@@ -6,7 +6,6 @@
 import { addCount } from '#lib/collections';
 import type { ReadTx } from '#manager/store/types';
 import {
-  EndpointState,
   NetworkTable,
   TableChange,
   type TableEndpoint,
@@ -18,11 +17,10 @@ import type { Network } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { servedServices } from '#proto/model/mesh/served-services';
 import type { TableRow } from '#proto/model/table-digests';
-import { rowsOfChange } from '#proto/model/table-rows';
 import { Buckets } from './buckets.ts';
+import { ChangeLog } from './change-log.ts';
 import { endpointOf, isGateway, isOnGateway, nodeOf, serviceOf } from './entries.ts';
 import { type Head, headOf, Tunnels } from './head.ts';
-import { changesKeptMax } from './limits.ts';
 import type { NodeReports } from './node-reports.ts';
 
 /** The ids of rows that may have changed. */
@@ -76,7 +74,7 @@ export class Table {
   #network: Network;
   #head: Head;
   #version: number;
-  #changes: TableChange[] = [];
+  #changes = new ChangeLog();
   #message: NetworkTable | undefined;
 
   /** Creates an empty table. */
@@ -96,6 +94,10 @@ export class Table {
 
   get name(): string {
     return this.#head.name;
+  }
+
+  get #rowCount(): number {
+    return this.endpoints.size + this.nodes.size + this.services.size;
   }
 
   hasTasksOf(serviceId: string): boolean {
@@ -128,8 +130,7 @@ export class Table {
   /** The changes since a version, or undefined if that version is unknown or too old. */
   changesSince(version: number): readonly TableChange[] | undefined {
     if (version === this.#version) return [];
-    const at = this.#changes.findLastIndex(({ fromVersion }) => fromVersion === version);
-    return at < 0 ? undefined : this.#changes.slice(at);
+    return this.#changes.since(version, this.#rowCount);
   }
 
   /** Updates the stale rows. If anything changed, returns the step to the table's new version. */
@@ -158,21 +159,10 @@ export class Table {
       ...step,
     });
     // Changes only contain rows, so after a change of the head all nodes get the whole table.
-    if (hasNewHead) this.#changes = [];
-    else this.#changes.push(change);
-    this.#dropOldChanges();
+    if (hasNewHead) this.#changes = new ChangeLog();
+    else this.#changes.add(change, this.#rowCount);
     this.#head = head;
     return change;
-  }
-
-  /** Keeps several changes only if they have no more rows than the whole table. */
-  #dropOldChanges(): void {
-    let rowsLeft = this.endpoints.size + this.nodes.size + this.services.size;
-    const tooOld = this.#changes.findLastIndex((change, at, { length }) => {
-      rowsLeft -= rowsOfChange(change);
-      return (rowsLeft < 0 && at < length - 1) || length - at > changesKeptMax;
-    });
-    this.#changes.splice(0, tooOld + 1);
   }
 
   /** Updates endpoints first, because the rows of nodes and services depend on them. */
@@ -250,8 +240,4 @@ export class Table {
     addCount(this.#perService, endpoint.serviceId, by);
     for (const key of servedServices([endpoint])) served.set(key, (served.get(key) ?? 0) + by);
   }
-}
-
-export function isDraining(endpoint: TableEndpoint): boolean {
-  return endpoint.state === EndpointState.ENDPOINT_DRAINING;
 }

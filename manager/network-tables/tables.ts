@@ -8,6 +8,8 @@ import { edgeSettingsOf } from '#proto/model/edge/edge-settings';
 import { hasRoutes, routingOf } from '#proto/model/edge/routes';
 import { deepEqual } from '#proto/model/equal';
 import { attachmentsOf } from '#proto/model/network';
+import { nodeKey } from '#proto/model/table-rows';
+import { isDraining } from './change-log.ts';
 import {
   followsTables,
   hasGateway6,
@@ -17,7 +19,7 @@ import {
   networksOfTask,
 } from './entries.ts';
 import type { NodeReports } from './node-reports.ts';
-import { isDraining, possibleRows, StaleRows, Table } from './table.ts';
+import { possibleRows, StaleRows, Table } from './table.ts';
 
 /** More versions than a leader will ever create. */
 const versionsPerEpoch = 2 ** 32;
@@ -43,6 +45,9 @@ export class Tables {
   readonly #store: Pick<Store, 'view'>;
   readonly #reports: NodeReports;
   readonly #tables = new Map<string, Table>();
+  /** The ids of the tables in which a node has a row, by node id. */
+  readonly #networksByNode = new Map<string, Set<string>>();
+  readonly #gatewayTables = new Set<string>();
   #stale = new Map<string, StaleRows>();
   /** Each commit and each report asks for it. */
   #gateway: Network | undefined;
@@ -77,9 +82,8 @@ export class Tables {
 
   /** The networks whose tables a node needs: those with endpoints on it, and the gateway's. */
   ofNode(nodeId: string): string[] {
-    return [...this.#tables]
-      .filter(([, table]) => table.isGateway || table.nodes.has(nodeId))
-      .map(([id]) => id);
+    const hosted = this.#networksByNode.get(nodeId) ?? [];
+    return [...new Set([...this.#gatewayTables, ...hosted])];
   }
 
   markAllStale(): void {
@@ -145,6 +149,8 @@ export class Tables {
     if (network === undefined || !hasTable(network)) {
       if (before === undefined) return undefined;
       this.#tables.delete(id);
+      this.#gatewayTables.delete(id);
+      this.#indexNodes(id, [], before.nodes.keys());
       for (const { taskId, nodeId } of before.endpoints.values()) {
         drains.push({ taskId, nodeId, networkId: id, version: undefined });
       }
@@ -156,6 +162,9 @@ export class Tables {
     const was = new Map([...rows.tasks].map((taskId) => [taskId, table.endpoints.get(taskId)]));
     const change = table.refresh(this.#view, network, rows, this.#reports, nextVersion);
     if (change === undefined && before !== undefined) return undefined;
+    if (table.isGateway) this.#gatewayTables.add(id);
+    else this.#gatewayTables.delete(id);
+    this.#indexNodes(id, change?.setNodes.map(nodeKey) ?? [], change?.removedNodes ?? []);
     for (const [taskId, old] of was) {
       const now = table.endpoints.get(taskId);
       const nodeId = (now ?? old)?.nodeId ?? '';
@@ -167,6 +176,15 @@ export class Tables {
       if (isOver) drains.push({ taskId, nodeId, networkId: id, version: undefined });
     }
     return [...table.nodes.keys(), ...(change?.removedNodes ?? [])];
+  }
+
+  #indexNodes(networkId: string, set: Iterable<string>, removed: Iterable<string>): void {
+    const index = this.#networksByNode;
+    for (const id of set) index.set(id, (index.get(id) ?? new Set<string>()).add(networkId));
+    for (const id of removed) {
+      index.get(id)?.delete(networkId);
+      if (index.get(id)?.size === 0) index.delete(id);
+    }
   }
 
   #markChange(change: Change, gatewayId: string | undefined): void {
