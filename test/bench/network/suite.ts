@@ -20,7 +20,6 @@ import { PathMeter } from './path-cpu.ts';
 import { pathMeasurements, wireMeasurement } from './paths.ts';
 import { TestBed } from './test-bed.ts';
 
-const roundsDefault = 7;
 const msDefault = 1_500;
 const msQuick = 500;
 const changesDefault = 20;
@@ -117,7 +116,7 @@ async function selectMeasurements(
 }
 
 export async function runNetwork(options: BenchOptions): Promise<boolean> {
-  const { quick, rounds = quick ? 1 : roundsDefault } = options;
+  const { quick, rounds } = options;
   if (process.getuid?.() !== 0) {
     say('the network suite creates network namespaces: run it as root');
     return false;
