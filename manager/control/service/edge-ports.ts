@@ -47,17 +47,18 @@ function remedyFor(port: PortConfig): string {
         '--constraint and "shoal swarm update --edge-constraint"';
 }
 
-/** `others` returns the other services. Only admins are told about those of other stacks. */
+/** `ownId` is undefined for a new service. Only admins are told about services of other stacks. */
 export function* edgePortRefusals(
   view: ReadTx,
   spec: ServiceSpec,
-  others: () => readonly Service[],
+  ownId: string | undefined,
   namesOthers: boolean,
 ): Generator<ShoalError> {
   const [cluster] = view.cluster.all();
   const name = spec.annotations?.name;
+  const isOther = ({ id }: Service): boolean => id !== ownId;
   for (const port of takenPorts(view, cluster, spec)) {
-    if (!hasRoutes(spec) && !others().some(isRoutedService)) break;
+    if (!hasRoutes(spec) && !view.service.all().filter(isOther).some(isRoutedService)) break;
     const remedy = hasRoutes(spec) ? 'its routes need no published port' : remedyFor(port);
     yield new ShoalError(
       'failed_precondition',
@@ -66,7 +67,8 @@ export function* edgePortRefusals(
     );
   }
   if (!hasRoutes(spec)) return;
-  for (const { spec: other } of others()) {
+  const publishers = [httpPort, httpsPort].flatMap((port) => view.service.where('port', `${port}`));
+  for (const { spec: other } of new Set(publishers.filter(isOther))) {
     const [port] = takenPorts(view, cluster, other);
     if (port === undefined) continue;
     const isKnown = namesOthers || stackOf(other?.annotations) === stackOf(spec.annotations);

@@ -212,6 +212,17 @@ test('routes: two certificates for one host → refused', async () => {
   assert.throws(() => check(withSecret('api', 'a.test/api', 'two')), refused('takes it from one'));
 });
 
+test('routes: other hosts of the same domain → the check reads none of their services', async (t) => {
+  const swarm = await Swarm.start();
+  for (const name of ['a', 'b', 'c']) await swarm.create(specOf(name, `${name}.example.test`));
+  const { view } = swarm.fixture.store;
+  const reads = [t.mock.method(view.service, 'all'), t.mock.method(view.service, 'where')];
+  const spec = specOf('web', 'a.example.test/api');
+  refuseBadRoutes(view, { spec, stored: undefined, rights: undefined });
+  const read = reads.flatMap(({ mock }) => mock.calls.flatMap(({ result }) => result ?? []));
+  assert.deepEqual(read, [swarm.service('a')]);
+});
+
 test('routes: a missing secret for a certificate → refused at creation', async () => {
   const swarm = await Swarm.start();
   const spec = specOf('web', 'a.test', {}, { 'shoal.route.certificate': 'absent' });

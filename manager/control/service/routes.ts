@@ -12,13 +12,12 @@ import {
 import { stackOf } from '#proto/model/access/roles';
 import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
 import { HostClaims, type Rival } from '#proto/model/edge/host-claims';
-import { wildcardOver } from '#proto/model/edge/route';
+import { rivalKeysOf } from '#proto/model/edge/host-index';
 import {
   certificateSecretOf,
   hasRoutes,
   isRoutedService,
   routesOf,
-  type ServiceRoute,
 } from '#proto/model/edge/routes';
 import { attachmentsOf, driverOf, networkName } from '#proto/model/network';
 import { refuseOlderManagers } from '#proto/model/older-manager';
@@ -37,20 +36,26 @@ export interface RouteChange {
 }
 
 /** Call it in the transaction that stores the spec. A conflict that exists already is accepted. */
-export function refuseBadRoutes(view: ReadTx, { spec, stored, rights }: RouteChange): void {
+export function refuseBadRoutes(view: ReadTx, change: RouteChange): void {
+  const { spec, stored } = change;
   refuseOlderManagers(view, spec, stored?.spec);
-  const refusals = function* (one: ServiceSpec): Generator<ShoalError> {
-    const others = (): Service[] => view.service.all().filter(({ id }) => id !== stored?.id);
-    yield* edgePortRefusals(view, one, others, rights === undefined);
-    if (!hasRoutes(one)) return;
-    yield* networkRefusals(view, one);
-    const related = others().filter(mayShareHostWith(one));
-    yield* hostRefusals(one, related, rights === undefined);
-    yield* certificateRefusals(one, related);
-  };
-  const found = [...refusals(spec)];
-  if (found.length > 0) refuseNew(found, stored?.spec && refusals(stored.spec));
+  const found = [...refusalsOf(view, spec, change)];
+  if (found.length > 0) refuseNew(found, stored?.spec && refusalsOf(view, stored.spec, change));
   if (hasRoutes(spec) && !hasRoutes(stored?.spec)) refuseWithoutProxy(view, spec);
+}
+
+/** `spec` is the new or the stored spec. */
+function* refusalsOf(
+  view: ReadTx,
+  spec: ServiceSpec,
+  { stored, rights }: RouteChange,
+): Generator<ShoalError> {
+  yield* edgePortRefusals(view, spec, stored?.id, rights === undefined);
+  if (!hasRoutes(spec)) return;
+  yield* networkRefusals(view, spec);
+  const related = mayShareHostWith(view, spec).filter(({ id }) => id !== stored?.id);
+  yield* hostRefusals(spec, related, rights === undefined);
+  yield* certificateRefusals(spec, related);
 }
 
 function nameOf(spec: ServiceSpec | undefined): string {
@@ -78,13 +83,8 @@ function fallbackOf(service: Service): ServiceSpec | undefined {
 }
 
 /** Selects the few services that must be looked at more closely. */
-function mayShareHostWith(spec: ServiceSpec): (other: Service) => boolean {
-  const family = ({ host }: ServiceRoute): string => wildcardOver(host) ?? host;
-  const families = new Set(routesOf(spec).map(family));
-  return (other) =>
-    [other.spec, fallbackOf(other)].some((one) =>
-      routesOf(one).some((route) => families.has(family(route))),
-    );
+function mayShareHostWith(view: ReadTx, spec: ServiceSpec): readonly Service[] {
+  return [...new Set(rivalKeysOf(spec).flatMap((key) => view.service.where('host', key)))];
 }
 
 /** A held service counts, because it gets its routes when the takeover moves it. */
