@@ -1,9 +1,11 @@
 /** The loops that follow proposals, together, on a store that commits when the test says so. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
+import { ignoreRejection } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import {
   Annotations,
@@ -23,6 +25,9 @@ import { Releases } from './allocator/releases.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
 import { createHeldStore } from './store/testing/test-store.ts';
+import type { Store } from './store/types.ts';
+
+const refusal = new ShoalError('unavailable', 'refused');
 
 async function setUp(t: TestContext) {
   const clock = new FakeClock();
@@ -73,7 +78,7 @@ test('leader: the shared entry is refused → its port and its node are not coun
   const { store, proposer, commitAll, create, states } = await setUp(t);
   const lost = create('lost');
   await settle();
-  proposer.refuse(new ShoalError('unavailable', 'refused'));
+  proposer.refuse(refusal);
   await assert.rejects(lost);
   void create('web');
   await commitAll();
@@ -93,7 +98,7 @@ test('leader: the entry after a removal is refused → the tasks are stopped all
   proposer.commit(1);
   await settle();
   assert.equal(proposer.held.length, 2);
-  proposer.held.pop()?.reject(new ShoalError('unavailable', 'refused'));
+  proposer.held.pop()?.reject(refusal);
   await clock.advanceAsync(100);
   await commitAll();
   const desired = store.view.task.all().map(({ desiredState }) => desiredState);
@@ -114,3 +119,56 @@ test('leader: many services arrive during one commit → the loops batch them', 
   assert.deepEqual(states(), Array(30).fill(TaskState.ASSIGNED));
   assert.ok(commits <= 30 + 8, `${commits} transactions`);
 });
+
+/** `late`: the proposal fails with `unknown`, and is committed after all. */
+const actions = ['create', 'remove', 'commit', 'refuse', 'late', 'wait'] as const;
+
+test('leader: any entries fail → one task and one port per service, and followers see the same', async (t) => {
+  const story = fc.array(fc.tuple(fc.constantFrom(...actions), fc.nat(3)), {
+    minLength: 10,
+    maxLength: 30,
+  });
+  const property = fc.asyncProperty(story, async (steps) => {
+    const { clock, store, proposer, commitAll, create } = await setUp(t);
+    const follower = createHeldStore(clock).store;
+    follower.leadershipChanged(false);
+    for (const data of proposer.log) follower.apply({ index: 0, data });
+    const applied = proposer.log.length;
+    const [onLeader, onFollower] = [store, follower].map(recordChanges);
+    for (const [at, [action, number]] of steps.entries()) {
+      const id = store.proposals.view.service.all()[number]?.id ?? '';
+      if (action === 'create') ignoreRejection(create(`web${at}`));
+      if (action === 'remove') ignoreRejection(store.update((tx) => tx.remove('service', id)));
+      if (action === 'refuse') proposer.held.splice(number, 1)[0]?.reject(refusal);
+      if (action === 'late') proposer.held[0]?.reject(new ShoalError('unknown', 'timed out'));
+      await clock.advanceAsync(action === 'wait' ? 100 : 0);
+      if (action === 'commit' || action === 'late') proposer.commit(1);
+      await settle();
+    }
+    // Longer than the delay of a retry, and far shorter than the period of full checks.
+    await clock.advanceAsync(2_000);
+    await commitAll();
+    await clock.advanceAsync(2_000);
+    await commitAll();
+    const services = store.view.service.all();
+    const wanted = store.view.task.all().filter((task) => task.desiredState !== TaskState.REMOVE);
+    assert.deepEqual(
+      wanted.map(({ serviceId, status }) => [serviceId, status?.state]).sort(),
+      services.map(({ id }) => [id, TaskState.ASSIGNED]).sort(),
+    );
+    const ports = services.flatMap(({ endpoint }) => endpoint?.ports[0]?.publishedPort ?? []);
+    assert.equal(new Set(ports).size, services.length);
+    for (const data of proposer.log.slice(applied)) follower.apply({ index: 0, data });
+    assert.deepEqual(onFollower, onLeader);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
+});
+
+function recordChanges(store: Store): string[] {
+  const seen: string[] = [];
+  store.watch(({ version, changes }) => {
+    for (const { kind, table, object } of changes)
+      seen.push(`${version} ${kind} ${table} ${object.id}`);
+  });
+  return seen;
+}
