@@ -49,7 +49,7 @@ describe('comparison', () => {
         'rate     /s    5.00 [4.00-6.00] k=3  2.00 [1.00-3.00] k=3  2.50×          better',
         'bare     s     5.00 [4.00-6.00] k=3  2.00 [1.00-3.00] k=3  2.50×         control',
         '',
-        'worse than old beyond noise: time; too few rounds to tell for 1',
+        'worse than old beyond noise: time; too few rounds to tell for 1; only one build has 2',
         '',
       ].join('\n'),
     );

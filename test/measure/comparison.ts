@@ -50,5 +50,7 @@ export function renderComparison(input: ComparisonInput): string {
   const undecided = marked('too few rounds').length;
   const worse = marked(worseMark).join(', ') || 'no row';
   const doubt = undecided === 0 ? '' : `; too few rounds to tell for ${undecided}`;
-  return `${table}\nworse than ${old.title} beyond noise: ${worse}${doubt}\n`;
+  const single = marked(`only ${own.title}`).length + marked(`only ${old.title}`).length;
+  const gaps = single === 0 ? '' : `; only one build has ${single}`;
+  return `${table}\nworse than ${old.title} beyond noise: ${worse}${doubt}${gaps}\n`;
 }

@@ -44,7 +44,7 @@ async function secondsToWrite(
 
 export const leaderKilled: Measurement = {
   name: 'leader killed',
-  swarmOnce: true,
+  once: 'peers',
   async run(setting) {
     const { cluster, leader } = setting;
     const leaderKilled = await secondsToWrite(setting, () => cluster.kill(leader));
@@ -55,7 +55,7 @@ export const leaderKilled: Measurement = {
 
 export const leaderCut: Measurement = {
   name: 'leader cut off',
-  swarmOnce: true,
+  once: 'peers',
   async run(setting) {
     const { cluster, leader } = setting;
     const leaderCut = await secondsToWrite(setting, () => cluster.partition(leader));

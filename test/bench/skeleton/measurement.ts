@@ -27,8 +27,8 @@ export interface Measurement {
    * runs on all clusters at the same time.
    */
   prepare?(setting: Setting): Promise<unknown>;
-  /** Docker Swarm runs only one round, because it takes long and no goal is a ratio to it. */
-  readonly swarmOnce?: true;
+  /** These systems run only one round, because it takes long and no goal is a ratio. */
+  readonly once?: 'peers' | 'all';
   run(setting: Setting): Promise<Values>;
   /** Absent if Nomad has nothing comparable. */
   nomad?(setting: NomadSetting): Promise<Values>;

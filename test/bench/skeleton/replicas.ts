@@ -86,7 +86,7 @@ export const hundredReplicas: Measurement = {
 
 export const oneNode: Measurement = {
   name: 'one node',
-  swarmOnce: true,
+  once: 'peers',
   async run(setting) {
     const [on = ''] = setting.cluster.workers;
     const init = { name: 'packed', replicas: 50, on };

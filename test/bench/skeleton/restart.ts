@@ -7,7 +7,7 @@ import { timeToRun } from './replicas.ts';
 
 export const restart: Measurement = {
   name: 'daemon start',
-  swarmOnce: true,
+  once: 'peers',
   async run(setting) {
     const { cluster } = setting;
     const [on = ''] = cluster.workers;

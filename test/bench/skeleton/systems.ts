@@ -32,7 +32,8 @@ function swarmSystem(role: Role, cluster: Cluster): System {
     role,
     hosts: cluster,
     collector: new SampleCollector(),
-    takesPart: ({ swarmOnce }, round) => !(role === 'swarm' && swarmOnce && round > 0),
+    takesPart: ({ once }, round) =>
+      round === 0 || once === undefined || (once === 'peers' && role !== 'swarm'),
     settle: () => settle(cluster),
     async prepare(measurement, quick) {
       const leader = await settle(cluster);
@@ -55,7 +56,8 @@ function nomadSystem(cluster: NomadCluster): System {
     role: 'nomad',
     hosts: cluster,
     collector: new SampleCollector(),
-    takesPart: ({ nomad }) => nomad !== undefined,
+    takesPart: ({ nomad, once }, round) =>
+      nomad !== undefined && (round === 0 || once === undefined),
     settle: () => cluster.settle(),
     async prepare(measurement, quick) {
       const leader = await cluster.settle();

@@ -20,7 +20,8 @@ async function secondsToReplace(
 
 export const workerKilled: Measurement = {
   name: 'worker killed',
-  swarmOnce: true,
+  // Every system waits for a timer of about 15 s, so the rounds would hardly differ.
+  once: 'all',
   async run(setting) {
     const { cluster } = setting;
     const [victim = ''] = cluster.workers;
@@ -32,7 +33,7 @@ export const workerKilled: Measurement = {
 
 export const powerCut: Measurement = {
   name: 'power cut',
-  swarmOnce: true,
+  once: 'peers',
   async run(setting) {
     const { cluster } = setting;
     const [victim = ''] = cluster.workers;

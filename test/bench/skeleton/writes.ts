@@ -6,7 +6,7 @@ import { HttpClient } from '../http.ts';
 import { type Measurement, secondsSince, type Values } from './measurement.ts';
 
 export const clientsMany = 64;
-const rateMsDefault = 3_000;
+const rateMsDefault = 2_000;
 const rateMsQuick = 1_000;
 
 export interface Writer {
