@@ -148,9 +148,10 @@ async function startedStore(saved: SavedCluster, node: string): Promise<MemorySt
     },
   );
   const started = raft.start({ mode: 'restart' });
-  for (let turn = 0; turn < 200 && !raft.status().isLeader; turn++) {
+  for (let turn = 0; turn < 2_000 && !raft.status().isLeader; turn++) {
     await settle();
-    clock.advance(100);
+    // A step of half a tick or more would be logged as a stalled event loop.
+    clock.advance(10);
   }
   await started;
   await settle();
