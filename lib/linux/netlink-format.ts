@@ -7,9 +7,9 @@ export const inet6 = 10;
 export const dumpFlag = 0x300;
 export const headerBytes = 16;
 const requestFlag = 0x1;
-const nestedFlag = 0x8000;
+export const nestedFlag = 0x8000;
 const typeMask = 0x3fff;
-const attributeHeaderBytes = 4;
+export const attributeHeaderBytes = 4;
 
 export const aligned = (length: number): number => (length + 3) & ~3;
 
@@ -66,9 +66,20 @@ export function nested(type: number, ...attributes: readonly Bytes[]): Buffer {
 
 /** The 4 or 16 bytes of an IP address; undefined for other text. */
 export function addressBytes(text: string): Buffer | undefined {
-  if (isIPv4(text)) return Buffer.from(text.split('.').map(Number));
+  if (isIPv4(text)) return ipv4Bytes(text);
   const ip = parseIp(text);
   return ip && Buffer.from(ip.value.toString(16).padStart(ip.family === 4 ? 8 : 32, '0'), 'hex');
+}
+
+function ipv4Bytes(text: string): Buffer {
+  const bytes = Buffer.allocUnsafe(4);
+  let [at, value] = [0, 0];
+  for (const character of text) {
+    if (character === '.') [at, value] = [at + 1, 0];
+    else value = 10 * value + Number(character);
+    bytes[at] = value;
+  }
+  return bytes;
 }
 
 /** The attributes that follow a fixed header. Each reader returns undefined for a missing one. */

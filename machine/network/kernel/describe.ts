@@ -161,7 +161,7 @@ export function describeBalancer({ backends, protocol, seed, canary }: Balancer)
       : `jhash ${family} saddr mod ${count} seed 0x${by.toString(16)}`;
   const translation = (side: readonly Backend[]): string => {
     const list = side.map(({ address, port }, index) =>
-      words(`${index} : ${address}`, option('.', port)),
+      port === undefined ? `${index} : ${address}` : `${index} : ${address} . ${port}`,
     );
     return `dnat ${family} to ${draw(side.length, seed)} map { ${list.join(', ')} }`;
   };

@@ -3,10 +3,21 @@
  * read the namespace's chains and sets first, so the cost does not grow with them. Pure.
  */
 import { must } from '#lib/assert';
-import { attribute, concat, inet, inet6, message, nested } from '#lib/linux/netlink-format';
+import {
+  aligned,
+  attribute,
+  attributeHeaderBytes,
+  concat,
+  inet,
+  inet6,
+  message,
+  nested,
+  nestedFlag,
+} from '#lib/linux/netlink-format';
 import type { DnsRedirect, Element, TableChange, TableName } from './operations.ts';
 import {
   type AddSet,
+  type AnonymousSet,
   anonymousName,
   compileBalancer,
   compileDnsMasquerade,
@@ -33,7 +44,8 @@ const command = {
 } as const;
 const ofChain = { hook: 4, policy: 5, type: 7 } as const;
 const ofSet = { description: 9, id: 10, userData: 13 } as const;
-const ofElements = { list: 3, setId: 4, item: 1, value: 2, verdict: 2 } as const;
+const ofElements = { list: 3, setId: 4, item: 1, key: 1, value: 2, verdict: 2 } as const;
+const dataValue = 1;
 const ruleExpressions = 4;
 const setFlag = { anonymous: 1, constant: 2, map: 8 } as const;
 const verdict = { accept: 1, goto: -4 >>> 0 } as const;
@@ -163,17 +175,12 @@ class TableWriter {
       attribute(ofSet.userData, keysInHostOrder),
     );
     const set = [fields(this.#table, anonymousName), attribute(ofElements.setId, bigEndian(id))];
-    this.#addElements(
-      command.newElements,
-      concat(set),
-      elements.map((parts) => fields(...parts)),
-    );
+    this.#addElements(command.newElements, concat(set), elements.map(encodeConstant));
     return id;
   };
 
   /** Only for sets without intervals, whose elements have another encoding. We create no others. */
-  #addElements(type: number, set: Buffer, elements: readonly Buffer[]): void {
-    const items = elements.map((element) => nested(ofElements.item, element));
+  #addElements(type: number, set: Buffer, items: readonly Buffer[]): void {
     for (let at = 0; at < items.length; at += elementsPerMessage) {
       const list = nested(ofElements.list, ...items.slice(at, at + elementsPerMessage));
       this.#add(type, type === command.newElements ? flag.create : 0, set, list);
@@ -187,7 +194,28 @@ class TableWriter {
 
 function encodeElement({ key, value }: Element): Buffer {
   if (value === undefined || !('goto' in value))
-    return fields(encodeData(key), value && encodeData(value));
+    return encodeConstant(value ? [encodeData(key), encodeData(value)] : [encodeData(key)]);
   const jump = nested(ofElements.verdict, fields(verdict.goto, value.goto));
-  return concat([fields(encodeData(key)), nested(ofElements.value, jump)]);
+  return nested(ofElements.item, fields(encodeData(key)), nested(ofElements.value, jump));
+}
+
+/**
+ * Equals `nested(ofElements.item, fields(key, value))`, but allocates once: each change of a
+ * service's backends encodes all of them.
+ */
+function encodeConstant([key, value]: AnonymousSet['elements'][number]): Buffer {
+  const head = attributeHeaderBytes;
+  const sizeOf = (data: Buffer | undefined): number => (data ? 2 * head + aligned(data.length) : 0);
+  const item = Buffer.allocUnsafe(head + sizeOf(key) + sizeOf(value)).fill(0);
+  const begin = (at: number, type: number, length: number): void =>
+    void item.writeUInt32LE(type * 0x1_0000 + length, at);
+  const put = (at: number, type: number, data: Buffer): void => {
+    begin(at, type | nestedFlag, sizeOf(data));
+    begin(at + head, dataValue, head + data.length);
+    item.set(data, at + 2 * head);
+  };
+  begin(0, ofElements.item | nestedFlag, item.length);
+  put(head, ofElements.key, key);
+  if (value !== undefined) put(head + sizeOf(key), ofElements.value, value);
+  return item;
 }

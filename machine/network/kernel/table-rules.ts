@@ -93,7 +93,8 @@ export function compileBalancer(
         ];
   const translation = (side: readonly Backend[]): Buffer[] => {
     const elements = side.map(({ address, port }, index) => {
-      const target = concat([addressOf(address), port !== undefined && padded(bigEndian(port, 2))]);
+      const ip = addressOf(address);
+      const target = port === undefined ? ip : concat([ip, padded(bigEndian(port, 2))]);
       return [littleEndian(index), target] as const;
     });
     return [

@@ -65,6 +65,7 @@ const rtm = {
 const nftGroup = 7;
 /** NFT_MSG_*. The first attribute of these messages is the name of the table. */
 const nft = { newTable: 0, delTable: 2, destroyTable: 26 } as const;
+const nftElements: readonly number[] = [12, 14];
 const nftAdditions: readonly number[] = [nft.newTable, 3, 6, 9, 12, 18, 22];
 const nftDeletions: readonly number[] = [
   ...[nft.delTable, 5, 8, 11, 14, 20, 24],
@@ -88,7 +89,7 @@ export function createWatch(netnsDirectory: string): Watch {
     };
     try {
       stops.push(subscribe('route', path, groups, listener(routeEvent)));
-      stops.push(subscribe('netfilter', path, [nftGroup], listener(nftEvent)));
+      stops.push(subscribe('netfilter', path, [nftGroup], listener(nftEvents())));
       if (namespace === undefined) stops.push(watchNames(netnsDirectory, onEvent));
     } catch (error) {
       stop();
@@ -142,6 +143,22 @@ function routeEvent({ type, body }: NetlinkMessage, lookUp: NameOf): KernelEvent
     return deleted(route?.device, route?.destination, route?.via, route?.source);
   }
   return type === rtm.delRule ? deleted(undefined, ruleOf(body)?.source) : { kind: 'changed' };
+}
+
+/**
+ * The kernel reports each element of a set, and a chain may have thousands of backends. A run of
+ * such messages about one table becomes one event. Each transaction ends with another message.
+ */
+function nftEvents(): (message: NetlinkMessage) => KernelEvent | undefined {
+  let run: { readonly type: number; readonly head: Buffer } | undefined;
+  return (message) => {
+    const { type, body } = message;
+    if (type === run?.type && run.head.every((byte, at) => byte === body[at])) return undefined;
+    const isElement = nftElements.includes(type & 0xff);
+    // The family and the first attribute.
+    run = isElement ? { type, head: body.subarray(0, 4 + body.readUInt16LE(4)) } : undefined;
+    return nftEvent(message);
+  };
 }
 
 function nftEvent({ type, body }: NetlinkMessage): KernelEvent | undefined {

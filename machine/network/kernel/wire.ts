@@ -24,7 +24,9 @@ export function bigEndian(value: number, bytes = 4): Buffer {
 }
 
 export function littleEndian(value: number, bytes = 4): Buffer {
-  return bigEndian(value, bytes).reverse();
+  const buffer = Buffer.allocUnsafe(bytes);
+  buffer.writeUIntLE(value, 0, bytes);
+  return buffer;
 }
 
 export function octets(...values: readonly number[]): Buffer {
@@ -64,7 +66,7 @@ export function prefixOf(text: string): Prefix {
 }
 
 export function addressOf(text: string): Buffer {
-  return prefixOf(text).address;
+  return addressBytes(text) ?? prefixOf(text).address;
 }
 
 /** An attribute, if there is a value. */

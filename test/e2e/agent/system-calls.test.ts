@@ -131,3 +131,24 @@ test('watch: more events than its buffer holds → says so, and goes on', option
   run('nft flush ruleset');
   await reported({ kind: 'table', family: 2, table: 't', isDeleted: true });
 });
+
+test('watch: many elements are added → one event per table and transaction', options, async (t) => {
+  await create(t);
+  const set = '{ set s { type inet_service; }; }';
+  run('nft -f -', `table ip a ${set}\ntable ip b ${set}\n`);
+  const tables: string[] = [];
+  const wakeup = new Wakeup();
+  const stop = createWatch(directory)(name, (event) => {
+    if ('table' in event) tables.push(event.table);
+    wakeup.signal();
+  });
+  t.after(stop);
+  const timer = setTimeout(() => {}, options.timeout);
+  t.after(() => clearTimeout(timer));
+  const add = (table: string, first: number): string =>
+    `add element ip ${table} s { ${Array.from({ length: 100 }, (_, at) => first + at)} }\n`;
+  run('nft -f -', add('a', 100));
+  run('nft -f -', `${add('a', 200)}${add('b', 200)}add table ip last\n`);
+  while (!tables.includes('last')) await wakeup.wait();
+  assert.deepEqual(tables, ['a', 'a', 'b', 'last']);
+});
