@@ -34,7 +34,7 @@ const nodeScript = join(import.meta.dirname, 'node-main.ts');
 const loadScript = join(import.meta.dirname, 'load-main.ts');
 const containerIdLength = 64;
 /** Agents save a whole table some time after it has arrived. */
-const savedMs = 3_000;
+const savedMs = 2_300;
 
 export type Load = Worker<LoadMethods>;
 
