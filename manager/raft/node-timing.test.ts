@@ -62,30 +62,6 @@ describe('raft node: timing', () => {
     }
   });
 
-  it('writes in a row → one follower gets each at once, the other gets them together', async () => {
-    const { cluster, leader } = await formed(3, 1);
-    const { node } = cluster.get(leader);
-    const behind = (): number[] =>
-      cluster.up().map((each) => node.status().lastIndex - each.node.status().lastIndex);
-    // The slower follower of the first write is spare.
-    const slow = must(
-      cluster.up().find(({ name }) => name !== leader),
-      'there is a follower',
-    );
-    slow.paused = [];
-    await node.propose(Buffer.from('first'));
-    for (const turn of slow.paused.splice(0)) turn();
-    slow.paused = undefined;
-    for (let at = 0; at < 10; at++) await node.propose(Buffer.from('next'));
-    await cluster.quiet();
-    assert.deepEqual(behind().sort(), [0, 0, 10]);
-    // The spare one steps in if the other is lost.
-    const fast = cluster.up().find(({ name }) => name !== leader && name !== slow.name);
-    cluster.isolate(must(fast, 'there are two followers').name);
-    await cluster.finish(node.propose(Buffer.from('last')), 10);
-    await cluster.stopAll();
-  });
-
   it('member joins → every member reports the change', async () => {
     const { cluster } = await formed(2, 1);
     const seen = cluster.up().map(({ node }) => {

@@ -41,7 +41,6 @@ import { ticksToDeadline } from './next-deadline.ts';
 import { Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { type RecoveredNode, walDirectory } from './recovery.ts';
-import { SpareFollowers } from './spare-followers.ts';
 import { Ticker } from './ticker.ts';
 
 const snapshotEntriesDefault = 10_000;
@@ -75,7 +74,6 @@ export class Driver {
   readonly #installer: SnapshotInstaller;
   readonly #earlyElection: EarlyElection;
   readonly #ticker: Ticker;
-  readonly #spareFollowers = new SpareFollowers();
   readonly #inbox = new Inbox(() => this.wake());
   readonly #recovered: RecoveredNode;
   readonly #owner: DriverOwner;
@@ -210,7 +208,7 @@ export class Driver {
       this.#drain();
       if (!this.#isDegraded && !this.#installer.isLoading) this.#apply();
       this.#drain();
-      this.transport.flush(this.#spareFollowers.observe(this.core.raft));
+      this.transport.flush();
     } catch (error) {
       this.#owner.onFailure(error);
     }

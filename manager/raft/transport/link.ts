@@ -111,13 +111,9 @@ export class Link {
     this.#deps.onUnreachable(this.#member.raftId);
   }
 
-  /**
-   * Sends the queued messages now, or after a short delay if all of them can wait. Entries for a
-   * spare follower wait only if a commit index is waiting already, so a single write never does.
-   */
-  flush(isSpare: boolean): void {
+  /** Sends the queued messages now, or after a short delay if all of them can wait. */
+  flush(): void {
     if (this.#queue.isEmpty) return;
-    if (isSpare && this.#flushTimer !== undefined && this.#queue.hasOnlyAppends) return;
     if (this.#queue.canWait) {
       this.#flushTimer ??= this.#deps.clock.schedule(commitDelayMs, () => this.#wake());
     } else {

@@ -25,10 +25,6 @@ const urgentTypes: ReadonlySet<MessageType> = new Set([
   MessageType.MsgTimeoutNow,
 ]);
 
-function isAppend({ type }: Message): boolean {
-  return type === MessageType.MsgApp;
-}
-
 /** True for an append without entries, which only reports the commit index. */
 function isEmptyAppend({ type, entries }: Message): boolean {
   return type === MessageType.MsgApp && entries.length === 0;
@@ -57,10 +53,6 @@ export class PeerQueue {
   /** True if all queued messages can be delayed, because no answer depends on them. */
   get canWait(): boolean {
     return this.#urgent.length === 0 && this.#ordered.every(isEmptyAppend);
-  }
-
-  get hasOnlyAppends(): boolean {
-    return this.#urgent.length === 0 && this.#ordered.every(isAppend);
   }
 
   /**

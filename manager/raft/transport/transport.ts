@@ -122,9 +122,9 @@ export class Transport {
     this.#dirty.add(link);
   }
 
-  /** Sends the messages of one turn of the driver. Entries for `spare` members may wait briefly. */
-  flush(spare: readonly number[] = []): void {
-    for (const link of this.#dirty) link.flush(spare.includes(link.member.raftId));
+  /** Sends the messages that one turn of the driver has queued. */
+  flush(): void {
+    for (const link of this.#dirty) link.flush();
     this.#dirty.clear();
   }
 
