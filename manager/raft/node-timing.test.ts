@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { must } from '#lib/assert';
+import { deferred } from '#lib/signal';
 import { TestCluster } from './testing/test-cluster.ts';
 
 interface Formed {
@@ -60,6 +61,24 @@ describe('raft node: timing', () => {
       await assertStable('leader cut off');
       await cluster.stopAll();
     }
+  });
+
+  it('proposals during a write → they gather; a commit without the leader releases them', async () => {
+    const { cluster, leader } = await formed(3, 1);
+    const { node } = cluster.get(leader);
+    const [own, others] = [deferred<void>(), deferred<void>()];
+    for (const each of cluster.up()) each.diskStall = (each.node === node ? own : others).promise;
+    const before = node.status().lastIndex;
+    for (let at = 0; at < 5; at++) {
+      void node.propose(Buffer.from(`p${at}`));
+      await cluster.quiet();
+    }
+    assert.equal(node.status().lastIndex, before + 1);
+    others.resolve();
+    await cluster.until(() => node.status().commit === before + 5, 'all are committed', 10);
+    own.resolve();
+    await cluster.converge();
+    await cluster.stopAll();
   });
 
   it('member joins → every member reports the change', async () => {

@@ -109,7 +109,7 @@ const application: readonly Mutant[] = [
     name: 'entries are applied out of order',
     path: `${driver}/applier.ts`,
     search: 'const entry = entries[this.#next++];',
-    replace: 'const entry = entries[end - 1 - (this.#next++ % entriesPerLook)];',
+    replace: 'const entry = entries[end - 1 - (this.#next++ % entriesPerClockCheck)];',
   },
   {
     by,
@@ -121,6 +121,7 @@ const application: readonly Mutant[] = [
   },
   {
     by,
+    tests: `${driver}/reads`,
     name: 'reads join a quorum check that started before them',
     path: `${driver}/reads.ts`,
     search: '      this.#waiting.add(waiter);\n    });',
@@ -146,7 +147,7 @@ const application: readonly Mutant[] = [
     name: 'a proposal with unknown outcome is reported as refused',
     path: `${driver}/proposals.ts`,
     search: 'const error = unknownOutcome();',
-    replace: 'const error = this.#notLeading();',
+    replace: 'const error = this.#notLeaderError();',
   },
   {
     by,

@@ -63,6 +63,8 @@ export interface TestNode {
   turns: number;
   /** The turns that wait while it is paused. */
   paused?: (() => void)[] | undefined;
+  /** Operations of its disk wait for this. */
+  diskStall?: Promise<void>;
   readonly leadership: Leadership[];
 }
 
@@ -119,7 +121,7 @@ export class TestCluster {
     const test: TestNode = present ?? {
       name,
       address,
-      disk: new MemoryDisk(),
+      disk: new MemoryDisk({ delay: () => test.diskStall ?? Promise.resolve() }),
       node: undefined as unknown as RaftNode,
       machine: new ListMachine(),
       isUp: false,
