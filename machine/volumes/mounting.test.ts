@@ -264,3 +264,20 @@ test('the last container of a volume ends → the volume is unmounted', () =>
     assert.deepEqual(bench.mounted, []);
     await unmounter.stop();
   }));
+
+test('a container without volumes ends → the table of mounts is not read', (t) =>
+  withBench(async ({ volumes }) => {
+    const clock = new FakeClock();
+    const runtime = new FakeRuntime({}, { clock });
+    const { mock } = t.mock.method(volumes, 'unmountUnused', async () => []);
+    await runtime.containers.create(requestOf('a', runtime.addImage('busybox').name, ['x']));
+    await runtime.containers.start('a');
+    const deps = { clock, random: seededRandom(1), log: nullLogger, runtime, volumes };
+    const unmounter = VolumeUnmounter.start(deps);
+    await settle();
+    mock.resetCalls();
+    runtime.end('a', 0);
+    await settle();
+    assert.equal(mock.callCount(), 0);
+    await unmounter.stop();
+  }));

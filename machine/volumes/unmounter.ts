@@ -25,8 +25,9 @@ export class VolumeUnmounter {
   private constructor(deps: VolumeUnmounterDeps) {
     this.#deps = deps;
     this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
-    this.#endWatch = deps.runtime.watch(({ kind }) => {
-      if (kind === 'exit' || kind === 'reconnected') this.#loop.wake();
+    this.#endWatch = deps.runtime.watch((event) => {
+      if (event.kind === 'reconnected') this.#loop.wake();
+      if (event.kind === 'exit') void this.#handleExit(event.id);
     });
   }
 
@@ -39,6 +40,13 @@ export class VolumeUnmounter {
   async stop(): Promise<void> {
     this.#endWatch();
     await this.#loop.stop();
+  }
+
+  /** A round reads the kernel's table of mounts, which grows with the number of containers. */
+  async #handleExit(id: string): Promise<void> {
+    const info = await this.#deps.runtime.containers.inspect(id).catch(() => undefined);
+    const mayHaveVolumes = info?.request.mounts.some(({ volume }) => volume !== undefined) ?? true;
+    if (mayHaveVolumes) this.#loop.wake();
   }
 
   async #round(): Promise<number> {
