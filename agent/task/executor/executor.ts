@@ -119,7 +119,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     if (view.kind === 'running') await this.#adopt(task, view.pid);
     else if ((view.kind === 'exited' || !shouldRun) && !this.holdsNetwork(task)) {
       // `release` follows only for a task with an address. One on the host's network has none.
-      await this.#removeSecrets(id);
+      await this.#removeSecrets(task);
     }
     return view;
   }
@@ -294,13 +294,15 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   }
 
   async release(task: Task): Promise<void> {
-    await this.#removeSecrets(containerIdOf(task.id));
+    await this.#removeSecrets(task);
     await this.#deps.network.detach(containerIdOf(task.id));
   }
 
-  #removeSecrets(containerId: string): Promise<void> {
+  async #removeSecrets({ id, spec }: Task): Promise<void> {
+    const containerId = containerIdOf(id);
     this.#prepared.delete(containerId);
-    return this.#deps.taskFiles.removeSecrets(containerId);
+    const { secrets = [], configs = [] } = spec?.container ?? {};
+    if (secrets.length + configs.length > 0) await this.#deps.taskFiles.removeSecrets(containerId);
   }
 
   async remove(task: Task): Promise<void> {
