@@ -10,6 +10,7 @@ import { mkdir, open, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { explain } from '#lib/errors';
 import { createFifos } from '#lib/linux/files';
+import { settleAll } from '#lib/signal';
 import { isFifo, PipeEnds } from '../containerd/processes/fifo.ts';
 import type { OutputChunk } from '../runtime/process.ts';
 import type { FrameStream } from './frame.ts';
@@ -42,11 +43,12 @@ export function rawPaths(folder: string): RawPaths {
 export async function createRawFiles(folder: string): Promise<RawPaths> {
   const isNew = (await mkdir(rawFolder(folder), { recursive: true, mode: 0o700 })) !== undefined;
   const paths = rawPaths(folder);
-  for (const path of [paths.stdout, paths.stderr]) {
+  const create = async (path: string): Promise<void> => {
     // A pipe is left from a failed start. Opening it would wait for a reader.
     if (!isNew && (await isFifo(path))) await rm(path);
     await (await open(path, 'a', 0o600)).close();
-  }
+  };
+  await settleAll([create(paths.stdout), create(paths.stderr)]);
   return paths;
 }
 
