@@ -348,6 +348,11 @@ export class LocalVolumes {
 
   /** Like `use`, until the result is called. */
   async hold(names: readonly string[], access: VolumeAccess = 'write'): Promise<() => void> {
+    if (access === 'write') {
+      // A writer that a fence refuses must not count as a user, or it would abort the move.
+      const found = await Promise.all(names.map((name) => this.find(name)));
+      for (const [index, name] of names.entries()) this.shelf.refuseFenced(name, found[index]);
+    }
     const leave = await this.gate.enter(names, access);
     try {
       for (const name of names) await this.#mutex.run(name, () => this.#mount(name, access));

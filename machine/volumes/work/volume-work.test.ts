@@ -63,6 +63,22 @@ test('fence: after a reboot → nothing starts, writes or removes until the rele
   assert.deepEqual(node.work.operationIds, []);
 });
 
+test('fence: it refuses a writer while the last pass begins → the pass goes on', async () => {
+  const node = await WorkNode.boot(rows);
+  await node.work.fence(work);
+  let isPassing = true;
+  const keepTrying = async (): Promise<void> => {
+    while (isPassing) await assert.rejects(node.volumes.hold(['db']), FencedError);
+  };
+  const writers = [keepTrying(), keepTrying()];
+  try {
+    await node.work.sourceDirectory(work, 'db', { isLast: true }, never, async (path) => path);
+  } finally {
+    isPassing = false;
+    await Promise.all(writers);
+  }
+});
+
 test('fence: a container starts or runs → unavailable, and no last pass until it has ended', async () => {
   const node = await WorkNode.boot(rows);
   const lastPass = (): Promise<string> =>
