@@ -29,7 +29,7 @@ export interface History {
   isOutdated: boolean;
   /** The tasks that may still write to it, because their node has not heard of the recovery. */
   unaware: ReadonlySet<string>;
-  /** The tasks that got a node while the owner was removed. A later move does not call them back. */
+  /** The tasks that got a node while the owner was removed. No later operation calls them back. */
   untied?: ReadonlySet<string>;
 }
 
@@ -156,7 +156,9 @@ export class Histories {
       Object.assign(history, to, { source: 'move', isStored: false });
     }
     if (backup === undefined && !isRecovery) return;
-    const restored = Object.assign(this.#add(to, backup ?? '', 'restore'), { isStored: false });
+    const restored = this.#add(to, backup ?? '', 'restore');
+    restored.isStored = false;
+    if (!this.#isMember(operation.fromNodeId)) restored.untied = tasks;
     const main = this.#main;
     if (main !== undefined && !main.isOutdated && this.#isMember(main.nodeId)) return;
     this.#former = main;
