@@ -5,10 +5,8 @@
 import type { Clock, Timer } from '../clock.ts';
 
 export const trimPeriodMs = 10_000;
-/** Trimming blocks the process for some milliseconds, so it waits for a period with little work. */
-const quietMsMax = trimPeriodMs / 5;
-/** Less work than this has freed too little to be worth a trim. */
-const workMsMin = 500;
+/** A trim blocks the process for some milliseconds. Less work than this has freed too little. */
+const workMsMin = 200;
 
 export interface TrimDeps {
   readonly clock: Clock;
@@ -17,16 +15,15 @@ export interface TrimDeps {
   trim(): void;
 }
 
-export function trimWhenQuiet({ clock, cpuMs, trim }: TrimDeps): Timer {
-  let [lookedAtMs, trimmedAtMs] = [cpuMs(), Number.NEGATIVE_INFINITY];
+export function trimAfterWork({ clock, cpuMs, trim }: TrimDeps): Timer {
+  let trimmedAtMs = Number.NEGATIVE_INFINITY;
   let timer = clock.schedule(trimPeriodMs, look);
   function look(): void {
     const usedMs = cpuMs();
-    if (usedMs - lookedAtMs <= quietMsMax && usedMs - trimmedAtMs >= workMsMin) {
+    if (usedMs - trimmedAtMs >= workMsMin) {
       trim();
       trimmedAtMs = usedMs;
     }
-    lookedAtMs = usedMs;
     timer = clock.schedule(trimPeriodMs, look);
   }
   return { cancel: () => timer.cancel() };

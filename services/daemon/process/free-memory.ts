@@ -3,7 +3,7 @@ import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import { tryCall } from '#lib/linux/native';
 import type { Logger } from '#lib/log';
-import { trimWhenQuiet } from '#lib/memory/trim';
+import { trimAfterWork } from '#lib/memory/trim';
 
 const microsPerMs = 1_000;
 
@@ -21,5 +21,5 @@ export function returnFreeMemory(clock: Clock, log: Logger): void {
       log.debug('free memory was not returned to the kernel', { reason: explain(error) });
     }
   };
-  trimWhenQuiet({ clock, cpuMs, trim });
+  trimAfterWork({ clock, cpuMs, trim });
 }
