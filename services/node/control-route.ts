@@ -13,7 +13,7 @@ import { ControlService } from '#proto/gen/swarm';
 import type { ClusterCallOptions } from '#services/api/backend';
 import { explainNoLeader, isQuorumLost, staleNote } from './membership/no-leader.ts';
 
-/** An election takes 1–2 s, a split vote twice that. Longer means that there is no majority. */
+/** An election takes up to 2.4 s, a split vote twice that. Longer means there is no majority. */
 export const leaderWaitMs = 5_000;
 /** How often a waiting request checks the state of the election. */
 const electionPollMs = 25;

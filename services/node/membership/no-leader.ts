@@ -4,7 +4,7 @@
  */
 import type { MemberStatus, RaftStatus } from '#manager/raft/types';
 
-/** An election takes 1–2 s. If a majority is unreachable for longer, waiting does not help. */
+/** Most elections end sooner. If a majority is unreachable for longer, waiting does not help. */
 export const quorumLossMs = 2_000;
 
 /**
