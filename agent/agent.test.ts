@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createHook } from 'node:async_hooks';
+import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
@@ -393,8 +393,16 @@ test('agent: nothing changes for eight minutes → no program runs', () =>
 test('agent: a machine in memory → a task runs on an overlay, and nothing real is used', () =>
   withBench(async (bench) => {
     const resources = new Set<string>();
-    const hook = createHook({ init: (_id, type) => void resources.add(type) }).enable();
-    const agent = await withTask(bench, onOverlay).finally(() => hook.disable());
+    // Other test files share the process, so only what descends from this agent counts.
+    const isAgent = new AsyncLocalStorage<boolean>();
+    const hook = createHook({
+      init: (_id, type) => void (isAgent.getStore() && resources.add(type)),
+    }).enable();
+    const agent = await isAgent.run(true, withTask, bench, onOverlay).finally(() => {
+      hook.disable();
+      isAgent.disable();
+    });
+    assert.ok(resources.has('PROMISE'), 'the hook has seen the agent');
     const { network } = bench.machine.containerStatus(agent.tasks()[0]?.containerId ?? '');
     assert.deepEqual(network?.overlays[0]?.addresses, ['10.0.1.11']);
     const applied = bench.kernel.applied.join('\n');

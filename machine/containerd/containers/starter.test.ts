@@ -48,7 +48,7 @@ function fakeContainerd(isRestartable: boolean) {
       containers: {
         get: async () => ({ container: structuredClone(container) }),
         update: async (change: { container: { labels: Record<string, string> } }) => {
-          Object.assign(container.labels, change.container.labels);
+          container.labels = { ...container.labels, ...change.container.labels };
           return { container: structuredClone(container) };
         },
       },
