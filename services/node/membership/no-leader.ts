@@ -4,7 +4,7 @@
  */
 import type { MemberStatus, RaftStatus } from '#manager/raft/types';
 
-/** Most elections end sooner. If a majority is unreachable for longer, waiting does not help. */
+/** After this time without a leader, an unreachable majority counts as a lost quorum. */
 export const quorumLossMs = 2_000;
 
 /**
