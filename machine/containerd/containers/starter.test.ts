@@ -27,7 +27,7 @@ import { Stopper } from './stopper.ts';
 function fakeContainerd(isRestartable: boolean) {
   const request = requestOf('c', 'web', ['x'], isRestartable ? { isRestartable } : {});
   const stored = { request, commandLine: ['x'], stopSignal: 'SIGTERM', cgroupsPath: '/none' };
-  const container = createContainer({ id: 'c', extensions: renderExtension(stored) });
+  let container = createContainer({ id: 'c', extensions: renderExtension(stored) });
   const missing = async (): Promise<never> => {
     throw new ShoalError('not_found', 'no task');
   };
@@ -48,7 +48,8 @@ function fakeContainerd(isRestartable: boolean) {
       containers: {
         get: async () => ({ container: structuredClone(container) }),
         update: async (change: { container: { labels: Record<string, string> } }) => {
-          container.labels = { ...container.labels, ...change.container.labels };
+          const labels = { ...container.labels, ...change.container.labels };
+          container = { ...container, labels };
           return { container: structuredClone(container) };
         },
       },
