@@ -6,6 +6,7 @@ import type { Clock } from '../clock.ts';
 import { type Disk, ownerOnly } from '../disk/disk.ts';
 import { hasCode, isShoalError, messageOf, ShoalError } from '../errors.ts';
 import { treeBytes } from '../files/tree-bytes.ts';
+import { isAtLeast, type ProgramFinder } from '../program-finder.ts';
 import type { Random } from '../random.ts';
 import { runProgram } from '../run-program.ts';
 import { sha256Hex } from '../sha256.ts';
@@ -16,7 +17,7 @@ import { hasForgotten } from './failure.ts';
 import { lockGraceMs, underHostname, withoutOtherProcesses } from './locks.ts';
 import { addNodeKey, currentKeyOf, nodePasswordOf } from './node-key.ts';
 import { missingRestic, problem } from './problems.ts';
-import { isAtLeast, type Program, ProgramFinder, versionMin } from './program.ts';
+import { type Program, resticFinder, versionMin } from './program.ts';
 import { Session } from './session.ts';
 import { seriesTags, snapshotHost, storedSnapshotOf } from './tags.ts';
 import { Turns } from './turns.ts';
@@ -70,7 +71,7 @@ const periods = ['hourly', 'daily', 'weekly', 'monthly', 'yearly'] as const;
 export class Restic implements Repositories {
   readonly #options: Required<ResticOptions>;
   readonly #deps: ResticDeps;
-  readonly #finder: ProgramFinder;
+  readonly #finder: ProgramFinder<Program>;
   readonly #daemonId: string;
   readonly #turns = new Turns();
   /** By the id of the repository. */
@@ -83,7 +84,7 @@ export class Restic implements Repositories {
   constructor(options: ResticOptions, deps: ResticDeps) {
     this.#options = { ...defaults, ...options };
     this.#deps = deps;
-    this.#finder = new ProgramFinder(deps.environment.PATH ?? '/usr/local/bin:/usr/bin:/bin');
+    this.#finder = resticFinder(deps.environment.PATH ?? '/usr/local/bin:/usr/bin:/bin');
     this.#daemonId = Buffer.from(deps.random.bytes(6)).toString('hex');
   }
 

@@ -1,13 +1,14 @@
 /** Finds the installed HAProxy, and what it needs to know of the machine. */
-import { readFile, stat } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { ShoalError, unlessMissing } from '#lib/errors';
+import { isAtLeast, ProgramFinder } from '#lib/program-finder';
 import { type RunCommand, requireFinished } from '#machine/network/command';
 import type { Features, Listen, Settings } from './config.ts';
 
 /** The first version that adds servers while it runs. */
-const versionMin = { major: 2, minor: 4 } as const;
+const versionMin = '2.4';
 /** Each thread costs memory for each server, and the tasks need processors too. */
 const threadsMax = 8;
 /** HAProxy allocates tables for all of them at its start. */
@@ -34,44 +35,28 @@ export function programPaths(searchPath = ''): string[] {
 }
 
 export class Program {
-  readonly #paths: readonly string[];
+  readonly #finder: ProgramFinder<Omit<Installed, keyof Features>>;
   readonly #run: RunCommand;
-  #version: { readonly stamp: string; readonly path: string; readonly text: string } | undefined;
   #installed: Installed | undefined;
 
   constructor(paths: readonly string[], run: RunCommand) {
-    this.#paths = paths;
+    this.#finder = new ProgramFinder(paths, (path) => this.#examine(path));
     this.#run = run;
   }
 
-  /** Empty if the program is missing. Runs it only if its file has changed. */
+  /** Empty if the program is missing. */
   async version(): Promise<string> {
-    for (const path of this.#paths) {
-      const file = await unlessMissing(stat(path), 'ENOTDIR', 'EACCES');
-      if (file === undefined || !file.isFile() || (file.mode & 0o111) === 0) continue;
-      const stamp = `${path} ${file.ino} ${file.ctimeMs}`;
-      if (this.#version?.stamp === stamp) return this.#version.text;
-      const { stdout } = requireFinished('haproxy', await this.#run(path, ['-v'], ''));
-      const text = /^HA-?Proxy version (\d+\.\d+(\.\d+)?)/.exec(stdout)?.[1];
-      // A package that is being installed may still lack its libraries.
-      if (text === undefined) continue;
-      this.#version = { stamp, path, text };
-      this.#installed = undefined;
-      return text;
-    }
-    return '';
+    return (await this.#finder.find())?.version ?? '';
   }
 
   /** With `isRunning`, a program that was removed since still counts. */
   async require(isRunning: boolean): Promise<Installed> {
-    const version = await this.version();
-    if (this.#installed !== undefined && (version !== '' || isRunning)) return this.#installed;
-    const path = this.#version?.path;
-    if (version === '' || path === undefined) throw notInstalled();
-    const [major = 0, minor = 0] = version.split('.').map(Number);
-    if ((major - versionMin.major || minor - versionMin.minor) < 0) {
-      const needed = `${versionMin.major}.${versionMin.minor}`;
-      const message = `HAProxy ${version} is too old: install ${needed} or newer on this node`;
+    const found = await this.#finder.find();
+    if (this.#installed !== undefined && (found !== undefined || isRunning)) return this.#installed;
+    if (found === undefined) throw notInstalled();
+    const { path, version } = found;
+    if (!isAtLeast(version, versionMin)) {
+      const message = `HAProxy ${version} is too old: install ${versionMin} or newer on this node`;
       throw new ShoalError('failed_precondition', message);
     }
     const [hasIdleClose, hasWebSocketOption] = await Promise.all([
@@ -80,6 +65,15 @@ export class Program {
     ]);
     this.#installed = { path, version, hasIdleClose, hasWebSocketOption };
     return this.#installed;
+  }
+
+  async #examine(path: string): Promise<Omit<Installed, keyof Features> | undefined> {
+    const { stdout } = requireFinished('haproxy', await this.#run(path, ['-v'], ''));
+    const version = /^HA-?Proxy version (\d+\.\d+(\.\d+)?)/.exec(stdout)?.[1];
+    if (version === undefined) return undefined;
+    // The new program may have other features.
+    this.#installed = undefined;
+    return { path, version };
   }
 
   /** A check of a configuration opens no socket. */

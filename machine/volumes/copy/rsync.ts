@@ -1,9 +1,9 @@
 /** The installed rsync, and its command lines. No argument comes from another node. */
 import { execFile } from 'node:child_process';
-import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ShoalError, unlessMissing } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
+import { isAtLeast, ProgramFinder } from '#lib/program-finder';
 import { programDirectories } from './jail.ts';
 import type { Pass } from './types.ts';
 
@@ -28,52 +28,35 @@ export interface Tuning {
 }
 
 export class RsyncFinder {
-  readonly #paths: readonly string[];
-  #known: { readonly stamp: string; readonly rsync: Rsync } | undefined;
+  readonly #finder: ProgramFinder<Rsync>;
 
   constructor(paths: readonly string[] = programDirectories.map((each) => join(each, 'rsync'))) {
-    this.#paths = paths;
+    this.#finder = new ProgramFinder(paths, examine);
   }
 
-  /** Resolves to undefined unless a usable one is installed. Runs it only if its file has changed. */
+  /** Resolves to undefined unless a usable one is installed. */
   async find(): Promise<Rsync | undefined> {
-    const rsync = await this.#findAny();
-    return rsync !== undefined && isRecent(rsync) ? rsync : undefined;
+    const rsync = await this.#finder.find();
+    return rsync !== undefined && isAtLeast(rsync.version, versionMin) ? rsync : undefined;
   }
 
   async require(): Promise<Rsync> {
-    const rsync = await this.#findAny();
-    if (rsync !== undefined && isRecent(rsync)) return rsync;
+    const rsync = await this.#finder.find();
+    if (rsync !== undefined && isAtLeast(rsync.version, versionMin)) return rsync;
     const message =
       rsync === undefined
         ? 'rsync is not installed: run "apt-get install rsync" on this node'
         : `rsync ${rsync.version} is too old: install ${versionMin} or newer on this node`;
     throw new ShoalError('failed_precondition', message);
   }
-
-  async #findAny(): Promise<Rsync | undefined> {
-    for (const path of this.#paths) {
-      const file = await unlessMissing(stat(path), 'ENOTDIR', 'EACCES');
-      if (file === undefined) continue;
-      const stamp = `${path} ${file.ino} ${file.ctimeMs}`;
-      if (this.#known?.stamp === stamp) return this.#known.rsync;
-      // A package that is being installed may still lack its libraries.
-      const { stdout } = await promisify(execFile)(path, ['--version'], {
-        timeout: versionDeadlineMs,
-      }).catch(() => ({ stdout: '' }));
-      const version = /^rsync +version v?(\d+\.\d+\.\d+)/.exec(stdout)?.[1];
-      if (version === undefined) continue;
-      this.#known = { stamp, rsync: { path, version, hasZstd: /\bzstd\b/.test(stdout) } };
-      return this.#known.rsync;
-    }
-    return undefined;
-  }
 }
 
-function isRecent({ version }: Rsync): boolean {
-  const numbers = version.split('.').map(Number);
-  const differences = versionMin.split('.').map((min, at) => (numbers[at] ?? 0) - Number(min));
-  return (differences.find((difference) => difference !== 0) ?? 0) >= 0;
+async function examine(path: string): Promise<Rsync | undefined> {
+  const { stdout } = await promisify(execFile)(path, ['--version'], {
+    timeout: versionDeadlineMs,
+  }).catch(() => ({ stdout: '' }));
+  const version = /^rsync +version v?(\d+\.\d+\.\d+)/.exec(stdout)?.[1];
+  return version === undefined ? undefined : { path, version, hasZstd: /\bzstd\b/.test(stdout) };
 }
 
 /** Links, hard links, owners, groups, special files, times, modes, ACLs, attributes, recursion. */
