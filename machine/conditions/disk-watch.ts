@@ -109,7 +109,9 @@ export class DiskWatch {
     const { clock } = this.#deps;
     const mayWrite = this.problem !== undefined || clock.monotonic() >= this.#writeDueMs;
     await this.#attempt('the disks were not checked', () => this.#look(mayWrite));
-    await this.#attempt('the reserve for a full disk was not written', () => this.#refill());
+    if (!this.#isReserveFull) {
+      await this.#attempt('the reserve for a full disk was not written', () => this.#refill());
+    }
     return clock.now() + watchPeriodMs;
   }
 
@@ -149,8 +151,11 @@ export class DiskWatch {
 
   async #stateOf(directory: string, mayWrite: boolean): Promise<DiskState | undefined> {
     const { disks } = this.#deps;
-    if (await disks.isReadOnly(directory)) return 'read-only';
-    const state = judgeSpace(await disks.space(directory), this.#states.get(directory));
+    // Both answers usually arrive together, and wake an idle daemon only once.
+    const space = disks.space(directory);
+    const [isReadOnly] = await Promise.all([disks.isReadOnly(directory), space.catch(() => {})]);
+    if (isReadOnly) return 'read-only';
+    const state = judgeSpace(await space, this.#states.get(directory));
     return state ?? (mayWrite ? disks.tryWrite(directory) : undefined);
   }
 
@@ -166,7 +171,7 @@ export class DiskWatch {
 
   async #refill(): Promise<void> {
     const { dataRoot } = this.#options;
-    if (this.#isReserveFull || this.problem !== undefined || !this.#states.has(dataRoot)) return;
+    if (this.problem !== undefined || !this.#states.has(dataRoot)) return;
     const { availableBytes, freeInodes } = await this.#deps.disks.space(dataRoot);
     if (availableBytes < refillAboveBytes || freeInodes < refillAboveInodes) return;
     await this.#deps.reserve.fill();
