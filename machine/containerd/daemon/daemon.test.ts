@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import files, { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http2';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -127,13 +128,11 @@ it('pid file: written → read back; missing or damaged → undefined', async ()
 });
 
 /** Starts a server on containerd's socket that answers version requests. */
-async function answerAt(socketPath: string, onQuestion = (): void => {}): Promise<Server> {
+async function answerAt(socketPath: string): Promise<Server> {
   const { path, request, response } = VersionService.methods.version;
   const answer = createVersionResponse({ version: '1', revision: '1' });
-  const handler: handleUnaryCall<unknown, typeof answer> = (_call, respond) => {
-    onQuestion();
+  const handler: handleUnaryCall<unknown, typeof answer> = (_call, respond) =>
     respond(null, answer);
-  };
   const server = new Server();
   const encode = (message: typeof answer): Buffer => Buffer.from(response.encode(message));
   server.register(path, handler, encode, request.decode, 'unary');
@@ -183,6 +182,7 @@ it('running and answering → process checked every period, pinged rarely', asyn
   const stopping = new AbortController();
   let server: Server | undefined;
   let questions = 0;
+  const pinged = createServer().on('connection', () => questions++);
   let looks = 0;
   const clock = skippingClock((nowMs) => {
     looks++;
@@ -201,10 +201,10 @@ it('running and answering → process checked every period, pinged rarely', asyn
     );
     await writeIdentity(daemon.paths.pidFile, identity);
     await writeFile(daemon.paths.logFile, '');
-    server = await answerAt(daemon.paths.socket, () => {
-      questions++;
-    });
+    server = await answerAt(daemon.paths.socket);
     await daemon.ensure(never);
+    await rm(daemon.paths.socket);
+    await once(pinged.listen(daemon.paths.socket), 'listening');
     await daemon.supervise(stopping.signal);
     assert.ok(questions >= 2 && questions <= 7, `${questions} questions in two minutes`);
     assert.ok(looks >= 60, `${looks} looks`);
@@ -213,6 +213,7 @@ it('running and answering → process checked every period, pinged rarely', asyn
     stopping.abort();
     program.kill('SIGKILL');
     server?.forceShutdown();
+    pinged.close();
     await rm(folder, { recursive: true, force: true });
   }
 });

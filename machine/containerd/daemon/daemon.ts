@@ -23,9 +23,10 @@ import {
   writeIdentity,
 } from '#lib/process-identity';
 import type { Random } from '#lib/random';
-import { Wakeup, withEither } from '#lib/signal';
+import { Wakeup } from '#lib/signal';
 import { Connection } from '../connection.ts';
 import { type DaemonPaths, daemonPaths, renderDaemonConfig } from './config.ts';
+import { answersGreeting } from './greeting.ts';
 
 /** containerd answers after 100 ms on an idle machine, later if it has to recover many shims. */
 const readyWaitMsMax = 60_000;
@@ -63,7 +64,7 @@ export class PrivateContainerd {
   readonly paths: DaemonPaths;
   readonly #options: PrivateContainerdOptions;
   readonly #deps: PrivateContainerdDeps;
-  readonly #ended = new Wakeup();
+  readonly #wakeup = new Wakeup();
   #identity: ProcessIdentity | undefined;
   /** Set by `stop`: `supervise` does not restart containerd until the next `ensure`. */
   #isStopped = false;
@@ -141,7 +142,7 @@ export class PrivateContainerd {
       try {
         const isAnswerRecent = clock.monotonic() - answeredAt < answerPeriodMs;
         if (isAnswerRecent && (await this.#isRunning())) continue;
-        if (await this.#isResponsive(healthDeadlineMs)) {
+        if (await answersGreeting(this.paths.socket, healthDeadlineMs)) {
           answeredAt = clock.monotonic();
           backoff.reset();
           await this.#limitLog();
@@ -205,7 +206,7 @@ export class PrivateContainerd {
       this.#hasChild = true;
       child.on('exit', () => {
         this.#hasChild = false;
-        this.#ended.signal();
+        this.#wakeup.signal();
       });
       this.#identity = await identify(pid);
       if (this.#identity === undefined) throw await this.#startupError('it exited immediately');
@@ -272,9 +273,8 @@ export class PrivateContainerd {
 
   /** Resolves after the period, when the child process ends or when the signal aborts. */
   async #pause(periodMs: number, signal: AbortSignal): Promise<void> {
-    const timeout = new AbortController();
-    const timer = this.#deps.clock.schedule(periodMs, () => timeout.abort());
-    await withEither([signal, timeout.signal], (either) => this.#ended.wait(either));
+    const timer = this.#deps.clock.schedule(periodMs, () => this.#wakeup.signal());
+    await this.#wakeup.wait(signal);
     timer.cancel();
   }
 
