@@ -64,13 +64,14 @@ export class ReconcileLoop {
     // The round may throw this reason, so it must be a ShoalError: any other error is a bug.
     this.#abort.abort(new ShoalError('cancelled', 'the loop is stopped'));
     this.#timer?.cancel();
+    this.#wakeup.signal();
     await this.#running;
   }
 
   async #run(): Promise<void> {
     const { signal } = this.#abort;
     while (!signal.aborted) {
-      await this.#wakeup.wait(signal);
+      await this.#wakeup.wait();
       if (signal.aborted) return;
       const { dueAtMs, mayWakeEarly } = await this.#round(signal);
       const delayMs = Math.max(timerMinMs, dueAtMs - this.#deps.clock.now());
