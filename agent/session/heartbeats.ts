@@ -16,8 +16,10 @@ const periodMsMin = 100;
 const answerMsMin = 2_000;
 const answerMsMax = 10_000;
 const slownessFactor = 4;
-/** Waits are counted in slices: a time in which this process did not run counts as one. */
+/** Waits are counted in slices: a time in which this process did not run counts as a short one. */
 const waitSliceMs = 250;
+/** As long as the usual period: Node.js wakes up even for a timer that was cancelled. */
+const firstSliceMs = 1_000;
 /** The stop of the daemon waits this long for the answer. */
 const announcementDeadlineMs = 2_000;
 
@@ -83,7 +85,7 @@ export class Heartbeats {
   }
 
   async #sendHeartbeat(signal: AbortSignal): Promise<void> {
-    const { client, sessionId } = this.#deps;
+    const { client, clock, sessionId } = this.#deps;
     const answered = client
       .heartbeat(createHeartbeatRequest({ sessionId: sessionId() }), { signal })
       .then(({ period, defaultPeriod }) => {
@@ -94,8 +96,12 @@ export class Heartbeats {
       });
     const patienceMs = Math.max(answerMsMin, this.#periodMs, this.#slowestMs * slownessFactor);
     const limitMs = Math.round(Math.min(answerMsMax, patienceMs));
-    for (let waitedMs = 0; waitedMs < limitMs; waitedMs += waitSliceMs) {
-      if (await within(this.#deps.clock, waitSliceMs, answered)) return;
+    for (let waitedMs = 0; waitedMs < limitMs; ) {
+      const sliceMs = waitedMs === 0 ? firstSliceMs : waitSliceMs;
+      const beganMs = clock.monotonic();
+      if (await within(clock, sliceMs, answered)) return;
+      const wasPaused = clock.monotonic() - beganMs > sliceMs + waitSliceMs;
+      waitedMs += wasPaused ? waitSliceMs : sliceMs;
     }
     this.#late.abort();
     answered.catch(() => undefined);

@@ -304,6 +304,7 @@ test('session: this process stands still for ten seconds → the session stays',
     last().register();
     await settle();
     clock.advance(10_000);
+    await clock.advanceAsync(1_500);
     answer.resolve(1_000);
     await settle();
     assert.equal(connections.length, 1);
