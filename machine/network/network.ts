@@ -363,8 +363,9 @@ export class NodeNetwork {
     const { address } = endpoint;
     const hadPorts = endpoint.ports.length > 0 || isInSandboxSet(endpoint);
     if (hadPorts) {
-      this.#endpoints.set(id, { ...endpoint, ports: [], isInternal: false, isBridged: false });
-      this.#leftovers.delete(id);
+      // A leftover stays one, so that `retain` tries again after a failure.
+      const holder = this.#endpoints.has(id) ? this.#endpoints : this.#leftovers;
+      holder.set(id, { ...endpoint, ports: [], isInternal: false, isBridged: false });
       await this.#gateway.change();
     }
     this.#hostPorts.release(id);

@@ -25,7 +25,7 @@ import { renderTable } from './sandbox/nft-table.ts';
 import { noTables, type SwarmSource } from './table-source.ts';
 
 type Networking = Omit<NodeNetworking, 'signal'>;
-const roundsMax = 100;
+const waitMsMax = 60_000;
 const place = {
   taskId: '',
   kind: 'own',
@@ -65,8 +65,32 @@ class World {
       isOver = true;
     });
     const done = attaching && ignoreRejection(attaching);
-    while (!isOver) await this.clock.advanceAsync(100);
+    await this.until(() => isOver);
     return done;
+  }
+
+  /** The disk is real, so no number of rounds is sure to be enough. */
+  async until(isTrue: () => boolean): Promise<void> {
+    const signal = AbortSignal.timeout(waitMsMax);
+    while (!isTrue()) {
+      signal.throwIfAborted();
+      await this.clock.advanceAsync(100);
+    }
+  }
+
+  /** Leaves the endpoint of a container that has port 8080, as an earlier run does. */
+  async leavePortBehind(id: string): Promise<void> {
+    const device = linkName(id);
+    await this.leaveBehind('shoal-gw');
+    await this.kernel.apply('shoal-gw', [
+      { kind: 'add-link', name: device, type: { kind: 'bridge' } },
+      { kind: 'replace-route', destination: '172.17.0.5', device },
+    ]);
+    const elements = new Map([['8080', '172.17.0.5 . 80']]);
+    const type = 'inet_service : ipv4_addr . inet_service';
+    const maps = new Map([['tcp_ports', { kind: 'map', type, elements } as const]]);
+    const table = { family: 'ip', name: 'shoal', maps, targets: new Map(), hooks: new Map() };
+    await this.kernel.apply(undefined, [{ kind: 'write-tables', text: renderTable(table) }]);
   }
 
   leaveBehind(name: string): Promise<void> {
@@ -163,24 +187,35 @@ describe('networks of a machine', () => {
         place: onNetworks('net'),
       });
       world.records = [waiting];
-      const device = linkName(waiting.id);
-      await world.leaveBehind('shoal-gw');
-      await world.kernel.apply('shoal-gw', [
-        { kind: 'add-link', name: device, type: { kind: 'bridge' } },
-        { kind: 'replace-route', destination: '172.17.0.5', device },
-      ]);
-      const elements = new Map([['8080', '172.17.0.5 . 80']]);
-      const type = 'inet_service : ipv4_addr . inet_service';
-      const maps = new Map([['tcp_ports', { kind: 'map', type, elements } as const]]);
-      const table = { family: 'ip', name: 'shoal', maps, targets: new Map(), hooks: new Map() };
-      await world.kernel.apply(undefined, [{ kind: 'write-tables', text: renderTable(table) }]);
+      await world.leavePortBehind(waiting.id);
       await world.networks.leave();
-      const hasLeft = () => world.networking?.network.has(waiting.id) === false;
-      for (let round = 0; round < roundsMax && !hasLeft(); round++)
-        await world.clock.advanceAsync(100);
+      await world.until(() => world.networking?.network.has(waiting.id) === false);
       await world.attach('web');
       const port = { protocol: 'tcp', publishedPort: 8080, targetPort: 80 } as const;
       assert.deepEqual(await world.networking?.network.publish('web', 'web', [port]), [port]);
+    }));
+
+  test('the kernel fails while a leftover is removed → it is removed later, and frees its port', () =>
+    inWorld(async (world) => {
+      const id = 'a'.repeat(64);
+      await world.leavePortBehind(id);
+      const { containers } = world.runtime;
+      const list = containers.list.bind(containers);
+      // Each attempt to tidy begins with a list of the containers.
+      let attempts = 0;
+      containers.list = () => {
+        attempts++;
+        return list();
+      };
+      world.kernel.onApplied = ({ kind }) => {
+        if (attempts === 1 && kind === 'write-tables') throw new Error('no memory');
+      };
+      await world.networks.leave();
+      await world.until(() => world.networking?.network.has(id) === false);
+      await world.attach('web');
+      const port = { protocol: 'tcp', publishedPort: 8080, targetPort: 80 } as const;
+      assert.deepEqual(await world.networking?.network.publish('web', 'web', [port]), [port]);
+      assert.equal(attempts, 2);
     }));
 
   test('the tables become unknown → attaching fails until there are none again', () =>
