@@ -45,6 +45,11 @@ test('program finder: earlier paths hold no working program → takes the first 
   assert.equal(await finder.find(), '2');
 });
 
+test('program finder: a directory of the system → skips a missing program, finds the shell', async () => {
+  const finder = new ProgramFinder(['/usr/bin/no-such-program', '/bin/sh'], async (path) => path);
+  assert.equal(await finder.find(), '/bin/sh');
+});
+
 test('versions: parts are compared as numbers, and a missing part is 0', () => {
   assert.ok(isAtLeast('3.10.0', '3.2.3'));
   assert.ok(isAtLeast('2.4', '2.4.0'));

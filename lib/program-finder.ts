@@ -1,6 +1,9 @@
 /** Finds a program that the operator installs, and notices when it comes, goes or is upgraded. */
 import { type Stats, statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { hasCode } from './errors.ts';
+
+const systemProgram = /^(\/usr(\/local)?)?\/s?bin\/[^/]+$/;
 
 /** Runs the program at `path` to learn about it. Resolves to undefined if it does not work. */
 export type Examine<Found> = (path: string) => Promise<Found | undefined>;
@@ -18,7 +21,7 @@ export class ProgramFinder<Found> {
   /** Returns the first program that works. Examines it again only when its file has changed. */
   async find(): Promise<Found | undefined> {
     for (const path of this.#paths) {
-      const file = statusOf(path);
+      const file = await statusOf(path);
       if (file === undefined || !file.isFile() || (file.mode & 0o111) === 0) continue;
       const stamp = `${path} ${file.ino} ${file.ctimeMs}`;
       if (this.#known?.stamp === stamp) return this.#known.found;
@@ -33,14 +36,14 @@ export class ProgramFinder<Found> {
 }
 
 /**
- * Reads synchronously. An idle node looks often, most paths are missing, and the kernel answers
- * from its cache; the thread pool and an error for each path would cost far more than the call.
+ * Reads the system's directories synchronously: an idle node looks often, and the thread pool
+ * costs far more than the call. Any other directory may be on a network share that hangs.
  */
-function statusOf(path: string): Stats | undefined {
+async function statusOf(path: string): Promise<Stats | undefined> {
   try {
-    return statSync(path, { throwIfNoEntry: false });
+    return systemProgram.test(path) ? statSync(path, { throwIfNoEntry: false }) : await stat(path);
   } catch (error) {
-    if (hasCode(error, 'ENOTDIR', 'EACCES', 'ELOOP')) return undefined;
+    if (hasCode(error, 'ENOENT', 'ENOTDIR', 'EACCES', 'ELOOP')) return undefined;
     throw error;
   }
 }
