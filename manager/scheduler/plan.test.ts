@@ -2,142 +2,27 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import {
-  Annotations,
   ContainerSpec,
   Driver,
-  Endpoint,
-  EngineDescription,
   GenericResource,
   Mount,
   MountType,
   MountVolumeOptions,
-  Network,
-  NetworkAttachment,
-  NetworkSpec,
-  Node,
   NodeCondition,
   NodeDescription,
   NodeRole,
-  NodeSpec,
   NodeSpecAvailability,
-  NodeStatus,
   NodeStatusState,
-  Placement,
   Platform,
-  PluginDescription,
-  PortConfig,
-  PortConfigPublishMode,
   ResourceRequirements,
-  Resources,
-  Task,
+  type Task,
   TaskSpec,
   TaskState,
-  TaskStatus,
 } from '#proto/gen/swarm';
-import { macvlanPlugin } from '#proto/model/network';
-import { encryptionPlugin } from '#proto/model/wireguard';
 import type { Decision } from './decision.ts';
-import { NodeSet } from './node-set.ts';
+import type { NodeSet } from './node-set.ts';
 import { planSchedule } from './plan.ts';
-
-interface NodeInit {
-  readonly availability?: NodeSpecAvailability;
-  readonly state?: NodeStatusState;
-  readonly labels?: Record<string, string>;
-  readonly nanoCpus?: number;
-  readonly memoryBytes?: number;
-  readonly generic?: GenericResource[];
-  readonly role?: NodeRole;
-  readonly canEncrypt?: boolean;
-  readonly hasMacvlan?: boolean;
-  readonly hasLogDrivers?: boolean;
-  readonly networkTables?: boolean;
-}
-
-function pluginsOf({ canEncrypt, hasMacvlan, hasLogDrivers }: NodeInit): PluginDescription[] {
-  const plugins = [
-    { type: 'Network', name: 'overlay' },
-    ...(canEncrypt === true ? [encryptionPlugin] : []),
-    ...(hasMacvlan === true ? [macvlanPlugin] : []),
-    ...(hasLogDrivers === true ? [{ type: 'Log', name: 'syslog' }] : []),
-  ];
-  return plugins.map((plugin) => PluginDescription.create(plugin));
-}
-
-function makeNode(id: string, init: NodeInit = {}): Node {
-  const annotations = Annotations.create({ labels: init.labels ?? {} });
-  const { availability = NodeSpecAvailability.ACTIVE, nanoCpus = 4e9, memoryBytes = 8e9 } = init;
-  const resources = Resources.create({ nanoCpus, memoryBytes, generic: init.generic ?? [] });
-  const platform = Platform.create({ architecture: 'x86_64', os: 'linux' });
-  return Node.create({
-    id,
-    role: init.role ?? NodeRole.WORKER,
-    spec: NodeSpec.create({ annotations, availability }),
-    status: NodeStatus.create({ state: init.state ?? NodeStatusState.READY }),
-    description: NodeDescription.create({
-      hostname: id,
-      resources,
-      platform,
-      networkTables: init.networkTables ?? true,
-      engine: EngineDescription.create({ plugins: pluginsOf(init) }),
-    }),
-  });
-}
-
-interface TaskInit {
-  readonly serviceId?: string;
-  readonly nodeId?: string;
-  readonly state?: TaskState;
-  readonly placement?: Partial<Placement>;
-  readonly reserve?: Partial<Resources>;
-  readonly hostPort?: number;
-  readonly meshPort?: number;
-  /** Options of the task's only network. */
-  readonly networkOptions?: Record<string, string>;
-  readonly networkDriver?: string;
-}
-
-function makeTask(id: string, init: TaskInit = {}): Task {
-  const reservations = init.reserve ? Resources.create(init.reserve) : undefined;
-  const { hostPort, meshPort } = init;
-  const port = PortConfig.create({
-    publishMode:
-      meshPort === undefined ? PortConfigPublishMode.HOST : PortConfigPublishMode.INGRESS,
-    publishedPort: hostPort ?? meshPort ?? 0,
-  });
-  return Task.create({
-    id,
-    serviceId: init.serviceId ?? 'web',
-    specVersion: { index: 1 },
-    nodeId: init.nodeId ?? '',
-    desiredState: TaskState.RUNNING,
-    status: TaskStatus.create({ state: init.state ?? TaskState.PENDING }),
-    networks: networksOf(init),
-    endpoint: port.publishedPort === 0 ? undefined : Endpoint.create({ ports: [port] }),
-    spec: TaskSpec.create({
-      placement: init.placement ? Placement.create(init.placement) : undefined,
-      resources: reservations ? ResourceRequirements.create({ reservations }) : undefined,
-    }),
-  });
-}
-
-function networksOf({ networkOptions, networkDriver }: TaskInit): NetworkAttachment[] {
-  if (networkOptions === undefined && networkDriver === undefined) return [];
-  const name = networkDriver ?? 'overlay';
-  const driverConfig = Driver.create({ name, options: networkOptions ?? {} });
-  const network = Network.create({
-    spec: NetworkSpec.create({ driverConfig }),
-    driverState: Driver.create({ name }),
-  });
-  return [NetworkAttachment.create({ network })];
-}
-
-function makeSet(nodes: readonly Node[], tasks: readonly Task[] = []): NodeSet {
-  const set = new NodeSet();
-  for (const node of nodes) set.setNode(node);
-  for (const task of tasks) set.setTask(task);
-  return set;
-}
+import { makeNode, makeSet, makeTask, type TaskInit } from './testing/objects.ts';
 
 function tasks(count: number, init: TaskInit = {}): Task[] {
   return Array.from({ length: count }, (_, i) => makeTask(`t${i}`, init));

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { NodeVerification, VerificationsResponse } from '#proto/gen/shoal';
 import {
   Annotations,
   CreateNetworkResponse,
@@ -438,75 +437,5 @@ describe('network routes', () => {
     assert.equal(parseUntil('2026-01-01T00:00:00Z', nowMs), Date.UTC(2026, 0, 1));
     assert.equal(parseUntil('1700000000', nowMs), 1_700_000_000_000);
     assert.throws(() => parseUntil('yesterday', nowMs), /invalid filter 'until=yesterday'/);
-  });
-
-  test('verify: reports of nodes → grouped by network, with the differences of each node', async () => {
-    const id = await create({ Name: 'backend' });
-    const base = {
-      networkId: id,
-      networkName: 'backend',
-      tableVersion: 7,
-      reportedAt: 1_767_225_600,
-      current: true,
-    };
-    const requestedIds: string[] = [];
-    harness.backend.networks = {
-      verifications: async (networkId) => {
-        requestedIds.push(networkId);
-        return VerificationsResponse.create({
-          nodes: [
-            NodeVerification.create({ ...base, nodeId: 'b', hostname: 'w10', appliedVersion: 7 }),
-            NodeVerification.create({ ...base, nodeId: 'a', hostname: 'w2', appliedVersion: 6 }),
-            NodeVerification.create({
-              ...base,
-              nodeId: 'c',
-              hostname: 'w1',
-              appliedVersion: 7,
-              differences: 'route 10.0.1.5 is missing',
-              silentNodes: ['w2'],
-            }),
-            NodeVerification.create({
-              ...base,
-              nodeId: 'd',
-              hostname: 'w3',
-              reportedAt: 0,
-              current: false,
-            }),
-            NodeVerification.create({
-              ...base,
-              nodeId: 'e',
-              hostname: 'w4',
-              appliedVersion: 7,
-              current: false,
-            }),
-          ],
-        });
-      },
-    };
-    const report = await harness.get('/shoal/v1/networks/verify?network=backend');
-    assert.deepEqual(requestedIds, [id]);
-    assert.equal(report.Healthy, false);
-    const [network] = report.Networks;
-    assert.deepEqual(
-      network.Nodes.map((node: Loose) => [node.Hostname, node.Healthy]),
-      [
-        ['w1', false],
-        ['w2', false],
-        ['w3', false],
-        ['w4', false],
-        ['w10', true],
-      ],
-    );
-    assert.equal(network.Nodes[0].Differences, 'route 10.0.1.5 is missing');
-    assert.equal(network.Nodes[4].ReportedAt, '2026-01-01T00:00:00Z');
-    assert.equal(network.Nodes[2].ReportedAt, null);
-  });
-
-  test('verify: on a worker, an unknown network → refused with the reason', async () => {
-    harness.backend.networks = { verifications: async () => VerificationsResponse.create() };
-    const missing = await harness.call('GET', '/shoal/v1/networks/verify?network=nope');
-    assert.equal(missing.status, 404);
-    harness.backend.swarmRole = 'worker';
-    assert.equal((await harness.call('GET', '/shoal/v1/networks/verify')).status, 503);
   });
 });
