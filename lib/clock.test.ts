@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock, within } from './clock.ts';
+import fc from 'fast-check';
+import { systemClock, type Timing, within, withRoughTimers } from './clock.ts';
 import { deferred } from './signal.ts';
 import { FakeClock } from './testing/fake-clock.ts';
 
@@ -20,6 +21,60 @@ test('system clock: a delay beyond the longest timeout → waits the full time',
   cancelled.cancel();
   context.mock.timers.tick(1);
   assert.equal(fired, 1);
+});
+
+test('rough timers: periodic checks beside a heartbeat → keep their periods, and cause no wake-up', () => {
+  const exact = new FakeClock();
+  const clock = withRoughTimers(exact);
+  const repeat = (periodMs: number, timing: Timing): number[] => {
+    const times: number[] = [];
+    const fire = (): void => {
+      times.push(clock.monotonic());
+      clock.schedule(periodMs, fire, timing);
+    };
+    clock.schedule(periodMs, fire, timing);
+    return times;
+  };
+  const startMs = clock.monotonic();
+  repeat(1_000, 'exact');
+  exact.advance(400);
+  const checks = [repeat(3_000, 'rough'), repeat(5_020, 'rough')];
+  exact.advance(11_000);
+  assert.deepEqual(
+    checks.map((times) => times.map((atMs) => atMs - startMs)),
+    [
+      [4_000, 7_000, 10_000],
+      [6_000, 11_000],
+    ],
+  );
+});
+
+test('rough timers: any mix → each fires once within its limits, and a cancelled one never', () => {
+  const timer = fc.record({
+    delayMs: fc.nat(6_000),
+    timing: fc.constantFrom<Timing>('exact', 'rough'),
+    isCancelled: fc.boolean(),
+  });
+  const property = fc.property(fc.array(timer), (timers) => {
+    const exact = new FakeClock();
+    const clock = withRoughTimers(exact);
+    const startMs = clock.monotonic();
+    const runs = timers.map((each) => {
+      const lateMs: number[] = [];
+      const fire = () => lateMs.push(clock.monotonic() - startMs - each.delayMs);
+      const { cancel } = clock.schedule(each.delayMs, fire, each.timing);
+      if (each.isCancelled) cancel();
+      return { ...each, lateMs };
+    });
+    exact.advance(7_000);
+    for (const { delayMs, timing, isCancelled, lateMs } of runs) {
+      assert.equal(lateMs.length, isCancelled ? 0 : 1);
+      const isRough = timing === 'rough' && delayMs >= 2_000;
+      assert.ok(lateMs.every((ms) => (isRough ? ms >= -100 && ms <= 1_000 : ms === 0)));
+    }
+    assert.equal(exact.pendingCount, 0);
+  });
+  fc.assert(property, { seed: 1 });
 });
 
 test('within: the promise settles in time → its outcome, and no timer is left', async () => {

@@ -10,19 +10,26 @@ export interface Timer {
   cancel(): void;
 }
 
+/**
+ * A rough timer of 2 s or more may fire 0.1 s early or 1 s late, together with another timer. Use
+ * it for periodic checks: waking up costs an idle process more than most checks do.
+ */
+export type Timing = 'exact' | 'rough';
+
 export interface Clock {
   /** Wall time in milliseconds since 1970, for timestamps that people read. */
   now(): number;
   /** Milliseconds on a clock that never jumps, for durations and deadlines. */
   monotonic(): number;
   /** Calls `callback` once after `delayMs`. */
-  schedule(delayMs: number, callback: () => void): Timer;
+  schedule(delayMs: number, callback: () => void, timing?: Timing): Timer;
 }
 
 /** Node.js fires a longer timeout immediately, so longer delays are split into several timeouts. */
 const timeoutMsMax = 2 ** 31 - 1;
+const rough = { delayMsMin: 2_000, earlyMsMax: 100, lateMsMax: 1_000 };
 
-export const systemClock: Clock = {
+export const systemClock: Clock = withRoughTimers({
   now: () => Date.now(),
   monotonic: () => performance.now(),
   schedule: (delayMs, callback) => {
@@ -36,7 +43,44 @@ export const systemClock: Clock = {
     arm(delayMs);
     return { cancel: () => clearTimeout(handle) };
   },
-};
+});
+
+/** Adds rough timers to a clock that has only exact ones. */
+export function withRoughTimers(clock: Clock): Clock {
+  /** The functions that fire the waiting rough timers, and from when they may be called. */
+  const waiting = new Map<() => void, number>();
+  const fireWaiting = (): void => {
+    if (waiting.size === 0) return;
+    const nowMs = clock.monotonic();
+    for (const [fire, earliestMs] of waiting) if (earliestMs <= nowMs) fire();
+  };
+  const scheduleExact = (delayMs: number, callback: () => void): Timer =>
+    clock.schedule(delayMs, () => {
+      callback();
+      fireWaiting();
+    });
+  const scheduleRough = (delayMs: number, callback: () => void): Timer => {
+    const cancel = (): void => {
+      waiting.delete(fire);
+      latest.cancel();
+    };
+    const fire = (): void => {
+      cancel();
+      callback();
+    };
+    const latest = scheduleExact(delayMs + rough.lateMsMax, fire);
+    waiting.set(fire, clock.monotonic() + delayMs - rough.earlyMsMax);
+    return { cancel };
+  };
+  return {
+    now: () => clock.now(),
+    monotonic: () => clock.monotonic(),
+    schedule: (delayMs, callback, timing) =>
+      timing === 'rough' && delayMs >= rough.delayMsMin
+        ? scheduleRough(delayMs, callback)
+        : scheduleExact(delayMs, callback),
+  };
+}
 
 /** Resolves after `delayMs`; rejects with the signal's reason when it aborts first. */
 export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {

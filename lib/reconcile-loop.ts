@@ -4,7 +4,7 @@
  * round cause one more round, and a failed round is retried with exponential backoff.
  */
 import { Backoff, type BackoffOptions } from './backoff.ts';
-import { type Clock, pause, type Timer } from './clock.ts';
+import { type Clock, pause, type Timer, type Timing } from './clock.ts';
 import { explain, ShoalError } from './errors.ts';
 import type { Logger } from './log.ts';
 import type { Random } from './random.ts';
@@ -29,6 +29,8 @@ export interface ReconcileLoopDeps {
    * bug: it ends the loop and, being unhandled, the process.
    */
   readonly round: (signal: AbortSignal) => Promise<number>;
+  /** How closely the loop keeps the time that a round returns. The default is `exact`. */
+  readonly timing?: Timing;
   /** Called at the start, to listen for changes. The loop calls the result when it stops. */
   readonly subscribe?: (wake: () => void) => () => void;
 }
@@ -83,7 +85,8 @@ export class ReconcileLoop {
   #armTimer(delayMs: number): void {
     this.#timer?.cancel();
     if (this.#abort.signal.aborted) return;
-    this.#timer = this.#deps.clock.schedule(delayMs, () => this.#wakeup.signal());
+    const { clock, timing } = this.#deps;
+    this.#timer = clock.schedule(delayMs, () => this.#wakeup.signal(), timing);
   }
 
   /** Waits for the whole delay, even if the loop is woken meanwhile, then triggers a round. */

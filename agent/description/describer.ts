@@ -33,7 +33,7 @@ export class Describer {
 
   constructor(deps: DescriberDeps) {
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
+    this.#loop = new ReconcileLoop({ ...deps, timing: 'rough', round: () => this.#round() });
     this.#volumes = new VolumeReport({ ...deps, onChange: () => this.#loop.wake() });
     this.#current = this.#describe();
   }

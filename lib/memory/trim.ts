@@ -17,14 +17,14 @@ export interface TrimDeps {
 
 export function trimAfterWork({ clock, cpuMs, trim }: TrimDeps): Timer {
   let trimmedAtMs = Number.NEGATIVE_INFINITY;
-  let timer = clock.schedule(trimPeriodMs, look);
+  let timer = clock.schedule(trimPeriodMs, look, 'rough');
   function look(): void {
     const usedMs = cpuMs();
     if (usedMs - trimmedAtMs >= workMsMin) {
       trim();
       trimmedAtMs = usedMs;
     }
-    timer = clock.schedule(trimPeriodMs, look);
+    timer = clock.schedule(trimPeriodMs, look, 'rough');
   }
   return { cancel: () => timer.cancel() };
 }

@@ -59,7 +59,7 @@ export class DiskWatch {
   constructor(options: DiskWatchOptions, deps: DiskWatchDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
+    this.#loop = new ReconcileLoop({ ...deps, timing: 'rough', round: () => this.#round() });
   }
 
   /** Resolves when the state of the disks is known, and there is room to start containerd. */

@@ -45,7 +45,12 @@ export class StalledOutput {
 
   constructor(deps: StalledOutputDeps) {
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, log: deps.logger, round: () => this.#round() });
+    this.#loop = new ReconcileLoop({
+      ...deps,
+      log: deps.logger,
+      timing: 'rough',
+      round: () => this.#round(),
+    });
   }
 
   /** Looks at the containers until the signal aborts. */

@@ -57,7 +57,7 @@ export class NodeResolver {
     const { sockets } = deps.networks;
     const wake = (): void => this.#loop.wake();
     this.#placement = deps.placeResolver({ ...deps, sockets, wake });
-    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
+    this.#loop = new ReconcileLoop({ ...deps, timing: 'rough', round: () => this.#round() });
     deps.networks.onChange(() => this.#containersChanged());
     sockets.onNamespaceRemoved(async () => {
       await this.#turns.run(() => this.#placement.end());

@@ -53,7 +53,7 @@ export class AutoPrune extends ReconcileLoop {
   readonly #failures = new Map<string, string>();
 
   constructor(options: AutoPruneOptions, deps: AutoPruneDeps) {
-    super({ ...deps, round: (signal) => this.#round(signal) });
+    super({ ...deps, timing: 'rough', round: (signal) => this.#round(signal) });
     this.#options = options;
     this.#deps = deps;
   }

@@ -6,7 +6,7 @@ import type { Clock, Timer } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 
-/** Reading the addresses takes microseconds. */
+/** Reading the addresses takes less than a millisecond. */
 const pollMs = 3_000;
 
 export interface AddressWatchDeps {
@@ -29,9 +29,10 @@ export class AddressWatch {
 
   start(): void {
     if (this.#isStopped) return;
-    this.#timer = this.#deps.clock.schedule(pollMs, () => {
+    const poll = (): void => {
       this.#running = this.#round().catch(this.#deps.onBroken);
-    });
+    };
+    this.#timer = this.#deps.clock.schedule(pollMs, poll, 'rough');
   }
 
   async stop(): Promise<void> {
