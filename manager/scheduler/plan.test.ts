@@ -22,7 +22,7 @@ import {
 import type { Decision } from './decision.ts';
 import type { NodeSet } from './node-set.ts';
 import { planSchedule } from './plan.ts';
-import { makeNode, makeSet, makeTask, type TaskInit } from './testing/objects.ts';
+import { makeNode, makeSet, makeTask, type NodeInit, type TaskInit } from './testing/objects.ts';
 
 function tasks(count: number, init: TaskInit = {}): Task[] {
   return Array.from({ length: count }, (_, i) => makeTask(`t${i}`, init));
