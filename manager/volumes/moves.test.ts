@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { authorizeImage } from '#manager/images/access';
 import {
+  NodeStatus,
+  NodeStatusState,
   TaskState,
   UpdateStatus,
   UpdateStatusUpdateState,
@@ -139,6 +141,24 @@ test('move: the fenced owner goes down → the move ends, and the fence goes whe
   await cluster.data.connect('a', true);
   await cluster.run();
   assertWhole(cluster, 'a');
+});
+
+test('move: the target reconnects just before the commit → the move waits for it', async (t) => {
+  const cluster = await started(t);
+  cluster.interceptors.set('last-pass', async (proceed) => {
+    await cluster.data.store.update((tx) => {
+      const status = NodeStatus.create({ state: NodeStatusState.UNKNOWN });
+      tx.update('node', { ...must(tx.node.get('b'), 'the target exists'), status });
+    });
+    proceed();
+  });
+  const operation = await cluster.move('b');
+  await cluster.runUntil(() => count(cluster, 'seal@b') === 2);
+  await cluster.run(2);
+  assert.equal(cluster.now(operation).phase, STOPPING);
+  await cluster.data.connect('b', true);
+  assert.equal((await cluster.finish(operation)).phase, SUCCEEDED);
+  assertWhole(cluster, 'b');
 });
 
 test('move: the target is lost after the commit → the former owner gets the volume back', async (t) => {

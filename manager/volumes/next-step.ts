@@ -215,7 +215,13 @@ function whileStopping(view: ReadTx, operation: VolumeOperation, memory: Memory)
     // It also proves that the target still has what it has downloaded.
     { name: 'last-seal' },
   ]);
-  return adoptLate(view, operation) ?? step ?? { kind: 'commit' };
+  return adoptLate(view, operation) ?? step ?? awaitTarget(view, operation) ?? { kind: 'commit' };
+}
+
+/** A node that only changes its connection, as after a new certificate, is ready again at once. */
+function awaitTarget(view: ReadTx, { toNodeId, toHostname }: VolumeOperation): Step | undefined {
+  if (isReady(view.node.get(toNodeId))) return undefined;
+  return wait('node', `node ${toHostname}`, limits.nodeWaitMsMax);
 }
 
 function whileUploading(view: ReadTx, operation: VolumeOperation, memory: Memory): Step {

@@ -14,7 +14,7 @@ import { changeOwner, giveBack } from './commit.ts';
 import { endOperation } from './end.ts';
 import { errorCharsMax } from './limits.ts';
 import type { Transition } from './next-step.ts';
-import { isLost, volumesText } from './nodes.ts';
+import { isLost, isReady, volumesText } from './nodes.ts';
 import { interruptionOf, obstacleOf, requireDestination, usersOf } from './obstacles.ts';
 
 const { MOVE, BACKUP } = VolumeOperationKind;
@@ -31,6 +31,11 @@ export function reread(view: ReadTx, seen: VolumeOperation): VolumeOperation {
   return operation;
 }
 
+function requireReadyDestination(view: ReadTx, operation: VolumeOperation): void {
+  if (!isReady(view.node.get(operation.toNodeId))) throw outdatedPlan();
+  requireDestination(view, operation);
+}
+
 /** Throws `aborted` if the step must be planned again, `failed_precondition` if it cannot be made. */
 export function applyTransition(
   tx: WriteTx,
@@ -41,12 +46,12 @@ export function applyTransition(
   switch (transition.kind) {
     case 'stop':
       if (interruptionOf(tx, operation) || obstacleOf(tx, operation)) throw outdatedPlan();
-      requireDestination(tx, operation);
+      requireReadyDestination(tx, operation);
       putOperation(tx, { ...operation, phase: STOPPING });
       return;
     case 'commit':
       if (interruptionOf(tx, operation) || usersOf(tx, operation).length > 0) throw outdatedPlan();
-      requireDestination(tx, operation);
+      requireReadyDestination(tx, operation);
       changeOwner(tx, operation, nowMs);
       putOperation(tx, { ...operation, phase: COMMITTED });
       return;
