@@ -158,8 +158,10 @@ export class Histories {
     if (backup === undefined && !isRecovery) return;
     const restored = this.#add(to, backup ?? '', 'restore');
     restored.isStored = false;
-    if (!this.#isMember(operation.fromNodeId)) restored.untied = tasks;
     const main = this.#main;
+    // The machine of a removed owner may have joined again, under the id that the operation names.
+    const ownerIds = [operation.fromNodeId, main?.nodeId ?? operation.fromNodeId];
+    if (!ownerIds.every((id) => this.#isMember(id))) restored.untied = tasks;
     if (main !== undefined && !main.isOutdated && this.#isMember(main.nodeId)) return;
     this.#former = main;
     this.#main = restored;
