@@ -71,9 +71,12 @@ export class ContainerNetworks {
     this.#options = options;
     this.#deps = deps;
     this.#repairs = deps.repairs ?? new RepairSchedule(deps);
-    const beginWrite = (): (() => void) => this.#changeMonitor.beginWrite();
-    const onStep = (step: NetworkStep): void => this.#changeMonitor.expect(step);
-    const executor = new NetworkExecutor({ ...deps, beginWrite, onStep });
+    const monitoring = {
+      beginWrite: (): (() => void) => this.#changeMonitor.beginWrite(),
+      onStep: (step: NetworkStep): void => this.#changeMonitor.expect(step),
+      onPlanFailed: (): void => this.#changeMonitor.noteFailedWrite(),
+    };
+    const executor = new NetworkExecutor({ ...deps, ...monitoring });
     const silentNodes = (): ReadonlySet<string> => this.#probes.silent;
     const shared = { ...deps, executor, silentNodes, repairs: this.#repairs };
     this.#changeMonitor = new ChangeMonitor(options, {
@@ -84,8 +87,7 @@ export class ContainerNetworks {
     });
     this.#gateway = new NodeNetwork(options, {
       ...deps,
-      beginWrite,
-      onStep,
+      ...monitoring,
       announced: () => this.#mesh.ownAddresses(),
       checkPorts: (name, ports) => this.edge.checkPorts(name, ports),
       onBlocksChanged: () => this.#routing?.wake(),

@@ -9,6 +9,8 @@ export interface ExecutorDeps {
   readonly beginWrite?: () => () => void;
   /** Called right before each step. */
   readonly onStep?: (step: NetworkStep) => void;
+  /** Called when a plan has failed, and may have left a part of its objects. */
+  readonly onPlanFailed?: () => void;
 }
 
 export class NetworkExecutor {
@@ -39,6 +41,9 @@ export class NetworkExecutor {
           await kernel.apply(step.namespace, step.operations);
         }
       });
+    } catch (error) {
+      this.#deps.onPlanFailed?.();
+      throw error;
     } finally {
       if (--this.#planCount === 0) this.#endWrite?.();
     }

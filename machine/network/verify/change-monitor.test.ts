@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type Logger, nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { NetworkExecutor } from '../executor.ts';
 import type { NamespaceName } from '../kernel/objects.ts';
 import type { Operation } from '../kernel/operations.ts';
+import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import type { KernelEvent, Watch } from '../kernel/watch.ts';
 import {
   ChangeMonitor,
@@ -72,6 +74,20 @@ test('change monitor: a route is deleted → prompt, unless we are writing: then
     await clock.advanceAsync(2 * ownChangeMs);
   }
   assert.equal(state.checks, 3);
+});
+
+test('change monitor: our own writes fail → one check within 30 s looks for what they left', async (t) => {
+  const { clock, state, monitor } = bench(t);
+  const kernel = new ModelKernel();
+  const executor = new NetworkExecutor({ kernel, onPlanFailed: () => monitor.noteFailedWrite() });
+  const plan = [
+    { namespace: 'missing', operations: [{ kind: 'delete-link', name: 'a' }] },
+  ] as const;
+  for (const owner of ['a', 'b']) await assert.rejects(executor.submit(owner, plan));
+  await clock.advanceAsync(checkPeriodMs);
+  assert.equal(state.checks, 1);
+  await clock.advanceAsync(idleCheckPeriodMs);
+  assert.equal(state.checks, 1);
 });
 
 test('change monitor: a repair fails → tried again, ever more rarely, until it works', async (t) => {

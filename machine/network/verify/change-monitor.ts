@@ -84,6 +84,11 @@ export class ChangeMonitor {
     };
   }
 
+  /** A write of our own has failed. The next comparison removes what it has left. */
+  noteFailedWrite(): void {
+    this.#changed('other');
+  }
+
   #changed(change: Change): void {
     const sinceWriteMs = this.#deps.clock.monotonic() - this.#writtenAtMs;
     const mayBeOwn = this.#writes > 0 || sinceWriteMs < ownChangeMs;
