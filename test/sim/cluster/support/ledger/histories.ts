@@ -31,6 +31,8 @@ export interface History {
   unaware: ReadonlySet<string>;
   /** The tasks that got a node while the owner was removed. No later operation calls them back. */
   untied?: ReadonlySet<string>;
+  /** What a restore found under the volume's name on its target. */
+  replaced?: History | undefined;
 }
 
 export interface Starter {
@@ -140,6 +142,7 @@ export class Histories {
     const { kind, isRecovery, fromHostname, toHostname, toNodeId } = operation;
     const tasks = new Set(assigned);
     const to = { host: this.#hostNamed(toHostname), nodeId: toNodeId };
+    const present = this.ownedBy(to.host);
     const moved = backup === undefined && !isRecovery ? this.#currentOn(fromHostname) : [];
     const replaced = [...this.#currentOn(fromHostname), ...this.#currentOn(toHostname)];
     for (const history of replaced.filter((each) => !moved.includes(each))) {
@@ -158,6 +161,7 @@ export class Histories {
     if (backup === undefined && !isRecovery) return;
     const restored = this.#add(to, backup ?? '', 'restore');
     restored.isStored = false;
+    restored.replaced = present;
     const main = this.#main;
     // The machine of a removed owner may have joined again, under the id that the operation names.
     const ownerIds = [operation.fromNodeId, main?.nodeId ?? operation.fromNodeId];
@@ -171,6 +175,18 @@ export class Histories {
   giveBack({ fromHostname, fromNodeId, toHostname }: VolumeOperation): void {
     const from = { host: this.#hostNamed(fromHostname), nodeId: fromNodeId, isStored: true };
     for (const history of this.#currentOn(toHostname)) Object.assign(history, from);
+  }
+
+  /** A restore has failed after its commit. If its data is not in place, the former rows count. */
+  abandon({ toHostname, toNodeId }: VolumeOperation): void {
+    const host = this.#hostNamed(toHostname);
+    const restored = this.#currentOn(toHostname).find(({ isStored }) => !isStored);
+    const former = restored?.replaced;
+    if (restored === undefined || former === undefined) return;
+    if (this.ownedBy(host) !== undefined || this.rowsOn(host) !== former.rows) return;
+    restored.isOutdated = true;
+    Object.assign(former, { isOutdated: false, nodeId: toNodeId });
+    if (this.#main === restored) this.#main = former;
   }
 
   /** A move or a restore has succeeded. */

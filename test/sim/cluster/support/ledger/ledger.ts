@@ -222,6 +222,7 @@ export class Ledger {
         volume?.commit(operation, backup && this.#rowsOfBackup(backup.id), this.#assigned.keys());
       }
       if (isGivenBack) volume?.giveBack(operation);
+      if (phase === FAILED && before?.phase === COMMITTED) volume?.abandon(operation);
       if (phase === SUCCEEDED) volume?.confirm(operation);
     }
   }
