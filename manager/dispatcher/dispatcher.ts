@@ -35,6 +35,7 @@ import {
   handoverGraceMs,
   heartbeatPeriodMs,
   orphanDelayMs,
+  reconnectMs,
   reportUpdatesMax,
   upgradeMs,
 } from './limits.ts';
@@ -392,7 +393,7 @@ export class Dispatcher {
       if (!announcesStops(node)) {
         this.#liveness.expectWithin(nodeId, upgradeMs, this.#periodMs(), clock.monotonic());
         setRestarting(tx, nodeId, upgradeMs, clock.now());
-      } else if (isUp) setDaemonGone(tx, nodeId);
+      } else if (isUp) setDaemonGone(tx, nodeId, reconnectMs(this.#liveness.size));
       else setNodeState(tx, nodeId, NodeStatusState.DISCONNECTED, 'its machine does not answer');
     });
     session.end(new ShoalError('not_found', `session of node ${nodeId} was closed`));

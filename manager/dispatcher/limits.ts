@@ -92,6 +92,14 @@ export function heartbeatPeriodMs(agents: number, settingMs = defaultHeartbeatMs
 }
 
 /**
+ * How long a node may be silent after its session has ended while its machine is up: 15 s up to 250
+ * nodes, 33 s with 1,000. The agents of a large cluster pause longer between two attempts.
+ */
+export function reconnectMs(nodes: number): number {
+  return hungMsMax + returnPeriods * (heartbeatPeriodMs(nodes) - heartbeatPeriodMinMs);
+}
+
+/**
  * How long workers stay ready under a new leader: not at all up to 250 nodes, 9 s with 1,000. That is
  * less than a silent node stays ready under any leader.
  */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { runs } from '#test/support/runs';
-import { hungMsMax, livenessTickMs, queuedMsMax } from './limits.ts';
+import { heartbeatPeriodMs, hungMsMax, livenessTickMs, queuedMsMax } from './limits.ts';
 import { Liveness } from './liveness.ts';
 
 const periodMs = 1_000;
@@ -183,6 +183,17 @@ test('liveness: a node loses its first session while others still return → not
     if (nowMs >= 10_000) liveness.beat('late', periodMs, nowMs);
     assert.deepEqual(liveness.tick(nowMs).down, []);
   }
+});
+
+test('liveness: one node loses its session → 15 s to return, and 33 s among 1,000 nodes', () => {
+  const downAtMs = (nodes: number): number | undefined => {
+    const liveness = new Liveness(0);
+    for (let at = 1; at < nodes; at++) liveness.expectWithin(`n${at}`, 60_000, periodMs, 0);
+    liveness.beat('lost', heartbeatPeriodMs(nodes), 0);
+    liveness.awaitDaemon('lost');
+    return run(liveness, 0, 40_000).get('lost');
+  };
+  assert.deepEqual([3, 250, 1_000].map(downAtMs), [15_000, 15_000, 33_000]);
 });
 
 test('liveness: nodes of a large cluster return slowly → only the one that stays away is down', () => {

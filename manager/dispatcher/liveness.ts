@@ -4,7 +4,8 @@
  *
  * - Silence counts only while this manager itself runs.
  * - A node whose recent heartbeats were late gets extra time.
- * - A silent node whose machine is known to be up gets up to `hungMsMax`.
+ * - A silent node whose machine is known to be up gets up to `hungMsMax`, or `reconnectMs`
+ *   once its session has ended.
  * - If most nodes fall silent together, they get `missesMax` more periods.
  * - The nodes of a large cluster cannot all register at once. After an election or a stall, the
  *   leader waits up to `queuedMsMax` while they keep arriving.
@@ -21,6 +22,7 @@ import {
   missesMax,
   queuedMsMax,
   quietTickMs,
+  reconnectMs,
   returnPeriods,
   silentNodesMin,
   silentShareMax,
@@ -124,7 +126,7 @@ export class Liveness {
   awaitDaemon(nodeId: string): void {
     const entry = this.#nodes.get(nodeId);
     if (entry === undefined) return;
-    entry.deadlineMs = Math.max(entry.deadlineMs, entry.heardMs + hungMsMax);
+    entry.deadlineMs = Math.max(entry.deadlineMs, entry.heardMs + reconnectMs(this.size));
     entry.probeMs = undefined;
   }
 

@@ -18,7 +18,7 @@ import { restartMsMax } from '#proto/model/limits';
 import { tasksThatFit } from '#proto/model/task-batch';
 import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
-import { engineReturnMs, hungMsMax, upgradeMs, workerReturnMs } from './limits.ts';
+import { engineReturnMs, upgradeMs, workerReturnMs } from './limits.ts';
 
 export function mustGetNode(tx: { node: { get(id: string): Node | undefined } }, id: string): Node {
   const node = tx.node.get(id);
@@ -142,9 +142,10 @@ export function setRestarting(tx: WriteTx, nodeId: string, withinMs: number, now
 }
 
 /** Marks a node whose session ended without notice while its machine was up. */
-export function setDaemonGone(tx: WriteTx, nodeId: string): void {
-  const message = `its session ended, but its machine is up: its tasks wait ${hungMsMax / 1_000} s`;
-  setExpected(tx, nodeId, hungMsMax, message);
+export function setDaemonGone(tx: WriteTx, nodeId: string, withinMs: number): void {
+  const seconds = Math.round(withinMs / 1_000);
+  const message = `its session ended, but its machine is up: its tasks wait ${seconds} s`;
+  setExpected(tx, nodeId, withinMs, message);
 }
 
 function setExpected(tx: WriteTx, nodeId: string, withinMs: number, message: string): void {
