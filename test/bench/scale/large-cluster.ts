@@ -211,6 +211,15 @@ export class LargeCluster {
     return stdout;
   }
 
+  /** How often any leader has declared a node down, apart from the managers that were lost. */
+  async workersDown(): Promise<number> {
+    const workerIds = await this.workerVersions();
+    return hosts
+      .flatMap((host) => readFileSync(this.#lab.path(host, 'shoald.log'), 'utf8').split('\n'))
+      .filter((line) => line.includes('"msg":"node is down"'))
+      .filter((line) => workerIds.has(JSON.parse(line).nodeId)).length;
+  }
+
   /** The end of the leader's log, for a run that has failed. */
   get logTail(): string {
     const path = this.#lab.path(this.#leader, 'shoald.log');

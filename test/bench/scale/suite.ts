@@ -66,6 +66,7 @@ const metrics: readonly Metric[] = [
   ...failoverMetrics('return', 'leader killed → all workers are back', valueAtMost(8)),
   ...failoverMetrics('resume', 'leader frozen → all workers are back'),
   { id: 'memory', what: 'peak memory of any leader', unit: 'MB', goal: valueAtMost(512) },
+  { id: 'down', what: 'declared down', unit: 'workers', goal: valueAtMost(0) },
   { id: 'replaced', what: 'replaced without need', unit: 'tasks', goal: valueAtMost(0) },
 ];
 
@@ -108,6 +109,7 @@ class Run {
     await pause(graceMs);
     this.#results.add({
       memory: Math.max(this.#peakMB, cluster.peakMB),
+      down: await cluster.workersDown(),
       replaced: (await cluster.count('assigned')) - tasks - rounds * updatedTasks,
     });
   }
