@@ -218,7 +218,7 @@ function whileStopping(view: ReadTx, operation: VolumeOperation, memory: Memory)
   return adoptLate(view, operation) ?? step ?? awaitTarget(view, operation) ?? { kind: 'commit' };
 }
 
-/** A node that only changes its connection, as after a new certificate, is ready again at once. */
+/** Waits until the target is ready. It may only be reconnecting, as after a new certificate. */
 function awaitTarget(view: ReadTx, { toNodeId, toHostname }: VolumeOperation): Step | undefined {
   if (isReady(view.node.get(toNodeId))) return undefined;
   return wait('node', `node ${toHostname}`, limits.nodeWaitMsMax);

@@ -84,7 +84,7 @@ export class ChangeMonitor {
     };
   }
 
-  /** A write of our own has failed. The next comparison removes what it has left. */
+  /** Schedules a comparison, which removes what a failed write of our own has left. */
   noteFailedWrite(): void {
     this.#changed('other');
   }

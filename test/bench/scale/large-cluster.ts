@@ -211,7 +211,7 @@ export class LargeCluster {
     return stdout;
   }
 
-  /** How often any leader has declared a node down, apart from the managers that were lost. */
+  /** Counts how often a leader has declared a worker down. */
   async workersDown(): Promise<number> {
     const workerIds = await this.workerVersions();
     return hosts

@@ -3,6 +3,7 @@
  * of them in one network: at rest, during a rolling update that clients watch, and after the leader
  * was killed or frozen. All rounds use one cluster. `--quick` takes a tenth.
  */
+import { reconnectMs } from '#manager/dispatcher/limits';
 import { valueAtMost } from '../../measure/goal.ts';
 import type { BenchOptions } from '../../measure/options.ts';
 import { type Metric, renderReport } from '../../measure/report.ts';
@@ -17,8 +18,6 @@ import { deploy, tasksPerStack, updatedTasks, updateStacks } from './workload.ts
 const tasksPerNode = 10;
 const lagGoal = valueAtMost(50);
 const answerGoal = valueAtMost(1_000);
-/** Longer than the leader waits for a silent node. */
-const graceMs = 13_000;
 /** Two heartbeats of each node. */
 const restMs = 8_000;
 const settleMs = 5_000;
@@ -106,7 +105,8 @@ class Run {
       await pause(settleMs);
     }
     await this.#failOver('resume', 'SIGSTOP');
-    await pause(graceMs);
+    // A worker that has lost its new session is declared down only after this time.
+    await pause(reconnectMs(this.#nodes) + settleMs);
     this.#results.add({
       memory: Math.max(this.#peakMB, cluster.peakMB),
       down: await cluster.workersDown(),
