@@ -136,7 +136,8 @@ test('verify: links, routes or rules deleted → reported and repaired', options
     [/missing namespace/, 'ip', ['-netns', sandbox, 'link', 'delete', 'vx4097']],
   ];
   const findProblems = async (): Promise<string> => {
-    const found = await one.networks.verify();
+    // The node's own check may repair the fault first. A manager's request reports that, too.
+    const found = await one.networks.verifyForManager();
     return [found.get(networkId), found.get(gatewayId)].filter((text) => text !== '').join('\n');
   };
   await findProblems();

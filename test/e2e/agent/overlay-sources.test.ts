@@ -144,7 +144,7 @@ test('overlay, IPv6: neighbour discovery of the gateway → answered', options, 
 
 test('overlay, IPv6: source check deleted → reported and repaired', options, async () => {
   await inside(sandboxOf(one), 'nft', 'delete', 'table', 'ip6', 'sources');
-  const found = await one.networks.verify();
+  const found = await one.networks.verifyForManager();
   assert.equal(found.get(networkId), 'repaired: missing nft table ip6 sources');
   assert.equal((await one.networks.verify()).get(networkId), '');
   const rules = await inside(sandboxOf(one), 'nft', 'list', 'table', 'ip6', 'sources');
