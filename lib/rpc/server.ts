@@ -36,8 +36,11 @@ export interface RpcServerDeps {
 /** The default of gRPC servers. */
 const messageBytesMaxDefault = 4 * 1024 * 1024;
 const streamsMaxDefault = 1_000;
-/** A client that vanished is detected after the sum of these two. */
-export const serverKeepalive = { periodMs: 10_000, timeoutMs: 5_000 } as const;
+/**
+ * A client that vanished is detected after the sum of these two. The timeout is gRPC's default. With
+ * a shorter one, an overloaded node loses its connection, and the new one adds to its load.
+ */
+export const serverKeepalive = { periodMs: 10_000, timeoutMs: 20_000 } as const;
 
 export class RpcServer {
   readonly #deps: RpcServerDeps;

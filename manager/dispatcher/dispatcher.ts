@@ -32,10 +32,10 @@ import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import { Handover, type HandoverDeps } from './handover.ts';
 import {
+  daemonWaitMs,
   handoverGraceMs,
   heartbeatPeriodMs,
   orphanDelayMs,
-  reconnectMs,
   reportUpdatesMax,
   upgradeMs,
 } from './limits.ts';
@@ -393,7 +393,7 @@ export class Dispatcher {
       if (!announcesStops(node)) {
         this.#liveness.expectWithin(nodeId, upgradeMs, this.#periodMs(), clock.monotonic());
         setRestarting(tx, nodeId, upgradeMs, clock.now());
-      } else if (isUp) setDaemonGone(tx, nodeId, reconnectMs(this.#liveness.size));
+      } else if (isUp) setDaemonGone(tx, nodeId, daemonWaitMs(this.#liveness.size));
       else setNodeState(tx, nodeId, NodeStatusState.DISCONNECTED, 'its machine does not answer');
     });
     session.end(new ShoalError('not_found', `session of node ${nodeId} was closed`));

@@ -26,11 +26,8 @@ export const missesBeforeProbe = 2;
 export const delayFactor = 2;
 export const delayMsMax = 6_000;
 export const delayFade = 0.8;
-/**
- * How long a node may be silent while its machine still answers: enough for a daemon that gets no
- * CPU time or restarts after a crash, too little for one that hangs.
- */
-export const hungMsMax = 15_000;
+/** Enough for a daemon that gets no CPU time or restarts after a crash, too little if it hangs. */
+const daemonWaitMinMs = 15_000;
 /**
  * How long a new leader waits for a worker at least. An agent pauses up to 3 s between two attempts,
  * and may lose 3 s more at the manager that has failed.
@@ -92,11 +89,11 @@ export function heartbeatPeriodMs(agents: number, settingMs = defaultHeartbeatMs
 }
 
 /**
- * How long a node may be silent after its session has ended while its machine is up: 15 s up to 250
- * nodes, 33 s with 1,000. The agents of a large cluster pause longer between two attempts.
+ * How long a node may be silent while its machine is up: 15 s up to 250 nodes, 33 s with 1,000. The
+ * agents of a large cluster pause longer between two heartbeats, and between two attempts to register.
  */
-export function reconnectMs(nodes: number): number {
-  return hungMsMax + returnPeriods * (heartbeatPeriodMs(nodes) - heartbeatPeriodMinMs);
+export function daemonWaitMs(nodes: number): number {
+  return daemonWaitMinMs + returnPeriods * (heartbeatPeriodMs(nodes) - heartbeatPeriodMinMs);
 }
 
 /**

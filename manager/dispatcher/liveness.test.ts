@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { runs } from '#test/support/runs';
-import { heartbeatPeriodMs, hungMsMax, livenessTickMs, queuedMsMax } from './limits.ts';
+import { daemonWaitMs, heartbeatPeriodMs, livenessTickMs, queuedMsMax } from './limits.ts';
 import { Liveness } from './liveness.ts';
 
 const periodMs = 1_000;
@@ -94,7 +94,14 @@ describe('liveness', () => {
   test('hung: the machine answers, the daemon does not → down, but later than a dead machine', () => {
     const liveness = new Liveness(0);
     liveness.beat('a', periodMs, 0);
-    assert.equal(downAfter(liveness, Number.POSITIVE_INFINITY), hungMsMax);
+    assert.equal(downAfter(liveness, Number.POSITIVE_INFINITY), 15_000);
+  });
+
+  test('hung: one among 1,000 nodes → down after 33 s', () => {
+    const liveness = new Liveness(0);
+    for (let at = 1; at < 1_000; at++) liveness.expectWithin(`n${at}`, 90_000, periodMs, 0);
+    liveness.beat('a', heartbeatPeriodMs(1_000), 0);
+    assert.equal(downAfter(liveness, Number.POSITIVE_INFINITY), 33_000);
   });
 
   test('hung: then the machine dies → down within a period', () => {
@@ -148,7 +155,7 @@ describe('liveness', () => {
     const turns = fc.array(
       fc.record({
         leaderMs: fc.integer({ min: livenessTickMs, max: 4_000 }),
-        nodeMs: fc.integer({ min: 0, max: hungMsMax - 2 * periodMs - 2 * livenessTickMs }),
+        nodeMs: fc.integer({ min: 0, max: daemonWaitMs(1) - 2 * periodMs - 2 * livenessTickMs }),
       }),
       { minLength: 5, maxLength: 50 },
     );

@@ -4,25 +4,23 @@
  *
  * - Silence counts only while this manager itself runs.
  * - A node whose recent heartbeats were late gets extra time.
- * - A silent node whose machine is known to be up gets up to `hungMsMax`, or `reconnectMs`
- *   once its session has ended.
+ * - A silent node whose machine is known to be up gets up to `daemonWaitMs`.
  * - If most nodes fall silent together, they get `missesMax` more periods.
  * - The nodes of a large cluster cannot all register at once. After an election or a stall, the
  *   leader waits up to `queuedMsMax` while they keep arriving.
  */
 import {
   crowdShareMin,
+  daemonWaitMs,
   delayFactor,
   delayFade,
   delayMsMax,
   heartbeatPeriodMinMs,
-  hungMsMax,
   livenessTickMs,
   missesBeforeProbe,
   missesMax,
   queuedMsMax,
   quietTickMs,
-  reconnectMs,
   returnPeriods,
   silentNodesMin,
   silentShareMax,
@@ -126,7 +124,7 @@ export class Liveness {
   awaitDaemon(nodeId: string): void {
     const entry = this.#nodes.get(nodeId);
     if (entry === undefined) return;
-    entry.deadlineMs = Math.max(entry.deadlineMs, entry.heardMs + reconnectMs(this.size));
+    entry.deadlineMs = Math.max(entry.deadlineMs, entry.heardMs + daemonWaitMs(this.size));
     entry.probeMs = undefined;
   }
 
@@ -206,8 +204,9 @@ export class Liveness {
     // A node that has returned may lose its session in the crowd and has to queue again.
     if (this.#ranMs < Math.min(this.#queueEndMs, entry.heardMs + queuedMsMax)) return false;
     const isHung = entry.probeMs !== undefined && answers();
-    if (!isHung || this.#ranMs - entry.heardMs >= hungMsMax) return true;
-    entry.deadlineMs = this.#ranMs + entry.periodMs;
+    const limitMs = entry.heardMs + daemonWaitMs(this.size);
+    if (!isHung || this.#ranMs >= limitMs) return true;
+    entry.deadlineMs = Math.min(limitMs, this.#ranMs + entry.periodMs);
     return false;
   }
 

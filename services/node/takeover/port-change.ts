@@ -5,7 +5,7 @@
 import type { Clock, Timer } from '#lib/clock';
 import { explain, isShoalError, messageOf, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { heartbeatPeriodMs, hungMsMax, missesMax } from '#manager/dispatcher/limits';
+import { daemonWaitMs, heartbeatPeriodMs, missesMax } from '#manager/dispatcher/limits';
 import type { RaftStatus } from '#manager/raft/types';
 import { type Cluster, type Node, NodeStatusState } from '#proto/gen/swarm';
 import { heartbeatSettingMs } from '#proto/model/heartbeat';
@@ -50,7 +50,7 @@ export function reachesAll(group: Group, nodes: readonly Node[], address: string
 /** How long `reachesAll` must hold: twice the time for which a silent node may still be Ready. */
 export function proofMs(cluster: Cluster | undefined, nodes: number): number {
   const periodMs = heartbeatPeriodMs(nodes, heartbeatSettingMs(cluster?.spec));
-  return 2 * (missesMax * periodMs + hungMsMax);
+  return 2 * (missesMax * periodMs + daemonWaitMs(nodes));
 }
 
 export interface PortChangeDeps {

@@ -3,7 +3,7 @@
  * of them in one network: at rest, during a rolling update that clients watch, and after the leader
  * was killed or frozen. All rounds use one cluster. `--quick` takes a tenth.
  */
-import { reconnectMs } from '#manager/dispatcher/limits';
+import { daemonWaitMs } from '#manager/dispatcher/limits';
 import { valueAtMost } from '../../measure/goal.ts';
 import type { BenchOptions } from '../../measure/options.ts';
 import { type Metric, renderReport } from '../../measure/report.ts';
@@ -106,7 +106,7 @@ class Run {
     }
     await this.#failOver('resume', 'SIGSTOP');
     // A worker that has lost its new session is declared down only after this time.
-    await pause(reconnectMs(this.#nodes) + settleMs);
+    await pause(daemonWaitMs(this.#nodes) + settleMs);
     this.#results.add({
       memory: Math.max(this.#peakMB, cluster.peakMB),
       down: await cluster.workersDown(),

@@ -30,13 +30,11 @@ export const mutants: readonly Mutant[] = [
     by: 'cluster',
   },
   {
-    name: 'a paused daemon is down as soon as the keepalive closes its session',
+    name: 'a paused daemon gets no more time than a dead machine',
     needs: ['long pause'],
-    path: dispatcher,
-    search: awaitDaemon,
-    replace: `if (this.#machines.acknowledges(session.address) === undefined) {
-      this.#liveness.awaitDaemon(nodeId);
-    }`,
+    path: 'manager/dispatcher/liveness.ts',
+    search: 'const isHung = entry.probeMs !== undefined && answers();',
+    replace: 'const isHung = false;',
     by: 'cluster',
   },
   {

@@ -11,42 +11,13 @@ import type { TakeoverRequest } from '#services/api/backend';
 import type { Material } from '#services/node/identity/material';
 import { proofMs } from '#services/node/takeover/port-change';
 import { readTakeoverFile } from '#services/node/takeover/settings-file';
-import { withBuiltins } from '../world/builtins.ts';
-import { World } from '../world/world.ts';
-import { SimCluster } from './cluster.ts';
+import type { SimCluster } from './cluster.ts';
 import { paths } from './daemon.ts';
 import { formSwarm, joinSwarm, joinTokenOf } from './form.ts';
 import type { SimHost } from './host.ts';
+import { simulate, until } from './story.ts';
 
-const runMsMax = 600_000;
-const pollMs = 200;
 const proof = proofMs(undefined, 4);
-
-async function simulate(
-  nodes: number,
-  story: (cluster: SimCluster) => Promise<void>,
-): Promise<void> {
-  const world = new World(1, 200);
-  const cluster = new SimCluster(world, nodes);
-  let ended: { readonly error?: unknown } | undefined;
-  const { violation } = await withBuiltins(world, () =>
-    world.judge(async () => {
-      story(cluster).then(
-        () => (ended = {}),
-        (error: unknown) => (ended = { error }),
-      );
-      await world.run(runMsMax, () => ended !== undefined);
-    }),
-  );
-  assert.equal(violation, undefined);
-  assert.ok(ended !== undefined, 'the story ends');
-  if ('error' in ended) throw ended.error;
-}
-
-/** `simulate` has the deadline. */
-async function until(cluster: SimCluster, holds: () => boolean): Promise<void> {
-  while (!holds()) await cluster.sleep(pollMs);
-}
 
 function managerOf(host: SimHost) {
   return must(host.daemon?.manager, `${host.name} is a manager`);

@@ -10,8 +10,8 @@ import type { Action, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
 import { outagesMs, restartWithinMs, victimOf } from '../support/victims.ts';
 
-/** Both outlast most keepalives. The node must be down only after the longer one. */
-const hangsMs = [13_000, 25_000];
+/** The node must be down only after the longer one, which also outlasts the server's keepalive. */
+const hangsMs = [13_000, 31_000];
 /** The default of `--shutdown-timeout`. */
 const shutdownMs = 90_000;
 /** An aimed crash waits for at most so many calls of the daemon, and for so long. */
