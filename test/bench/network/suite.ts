@@ -20,12 +20,13 @@ import { PathMeter } from './path-cpu.ts';
 import { pathMeasurements, wireMeasurement } from './paths.ts';
 import { TestBed } from './test-bed.ts';
 
-const msDefault = 1_000;
+/** `--against` runs an older commit's own suite. Changing this or the warm-up biases its ratios. */
+const msDefault = 2_000;
 const msQuick = 500;
 const changesDefault = 15;
 const changesQuick = 8;
 /** Warm-up before a measurement, until the code is compiled. Its results are discarded. */
-const warmUpMs = 300;
+const warmUpMs = 500;
 const warmUpChanges = 5;
 /** Pause before each measurement, for remaining background work of the last one. */
 const calmMs = 100;
