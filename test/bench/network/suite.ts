@@ -20,7 +20,7 @@ import { PathMeter } from './path-cpu.ts';
 import { pathMeasurements, wireMeasurement } from './paths.ts';
 import { TestBed } from './test-bed.ts';
 
-/** `--against` runs an older commit's own suite. Changing this or the warm-up biases its ratios. */
+/** Keep this and the warm-up as in older commits: `--against` runs them with their own values. */
 const msDefault = 2_000;
 const msQuick = 500;
 const changesDefault = 15;
