@@ -347,6 +347,20 @@ describe('starting and stopping the API server', () => {
   });
 });
 
+test("info and version → one dotted version, which is Docker's, and Shoal's beside it", async (t) => {
+  const harness = await Harness.start();
+  t.after(() => harness.stop());
+  const own = harness.backend.machine().version;
+  const info = JSON.parse((await harness.call('GET', '/info')).text);
+  const { Version, ShoalVersion, Platform, Components } = JSON.parse(
+    (await harness.call('GET', '/version')).text,
+  );
+  assert.match(Version, /^29\.0\.0\+shoal-[\w-]+$/);
+  assert.deepEqual([info.ServerVersion, Components[0].Version], [Version, Version]);
+  assert.deepEqual([info.ShoalVersion, ShoalVersion, Components[1].Version], [own, own, own]);
+  assert.equal(Platform.Name, 'Shoal', 'released clients recognise Shoal by this');
+});
+
 describe('answers that never wait', () => {
   test('info and version: the runtime hangs → answered without its information', async (t) => {
     const clock = new FakeClock();

@@ -488,5 +488,9 @@ describe('images, containers and the rest', () => {
     assert.equal(run.out, 'Client: shoal 1.2.3\nServer: 9 (API 1.49)\n');
     const both = ['version', '-f', '{{.Client.Version}} {{.Server.Version}}'];
     assert.equal((await shoal(both, { answers: server })).out, '1.2.3 9\n');
+    const body = { Version: '29', ServerVersion: '29', ShoalVersion: '8' };
+    const current = { answers: { 'GET /version': { body }, 'GET /info': { body } } };
+    assert.equal((await shoal(both, current)).out, '1.2.3 8\n');
+    assert.equal((await shoal(['info', '-f', '{{.ServerVersion}}'], current)).out, '8\n');
   });
 });

@@ -8,7 +8,7 @@ import type { DamagedImage, RuntimeFeatures } from '#machine/runtime/types';
 import type { Cluster } from '#proto/gen/swarm';
 import { logDrivers } from '#proto/model/logging/log-driver';
 import type { EngineInfo, SwarmMembership } from '../backend.ts';
-import { apiVersion, minApiVersion } from '../http/versions.ts';
+import { apiVersion, dockerRelease, minApiVersion } from '../http/versions.ts';
 import { clusterInfoJson } from './cluster.ts';
 import { damageText } from './image.ts';
 import { ifSet } from './meta.ts';
@@ -115,6 +115,14 @@ function registriesJson({ insecure, mirrors }: RegistrySettings) {
   };
 }
 
+/**
+ * The version for tools that demand a recent Engine, such as `29.0.0+shoal-0-4-0`. Shoal's own has
+ * dashes there, because cAdvisor refuses a text with two dotted versions.
+ */
+function engineVersionOf({ version }: EngineInfo): string {
+  return `${dockerRelease}+shoal-${version.replaceAll(/[^a-z0-9]/gi, '-')}`;
+}
+
 export function infoJson(
   machine: EngineInfo,
   runtime: RuntimeInfo,
@@ -161,7 +169,8 @@ export function infoJson(
     NoProxy: machine.registries.proxies.none,
     Name: machine.hostname,
     Labels: machine.labels,
-    ServerVersion: machine.version,
+    ServerVersion: engineVersionOf(machine),
+    ShoalVersion: machine.version,
     Runtimes: { runc: { path: 'runc' } },
     DefaultRuntime: 'runc',
     Swarm: swarm,
@@ -198,18 +207,19 @@ export function versionJson(
     Os: 'linux',
     BuildTime: '',
   };
-  const others = versions === undefined ? [] : Object.entries(versions);
+  const others = Object.entries({ Shoal: machine.version, ...versions });
   return {
     Platform: { Name: 'Shoal' },
     Components: [
       {
         Name: 'Engine',
-        Version: machine.version,
+        Version: engineVersionOf(machine),
         Details: { ...engine, Experimental: 'false' },
       },
       ...others.map(([name, version]) => ({ Name: name, Version: version, Details: {} })),
     ],
-    Version: machine.version,
+    Version: engineVersionOf(machine),
+    ShoalVersion: machine.version,
     ...engine,
   };
 }

@@ -1,8 +1,10 @@
 /** The API versions that this server speaks, and the version in a request's path. */
 import { HttpError } from './http-error.ts';
 
-/** 1.52 is the version of Docker 29.0; every client since 2016 speaks 1.24 or later. */
 export const apiVersion = '1.52';
+/** The first release of Docker with `apiVersion`. */
+export const dockerRelease = '29.0.0';
+/** Every client since 2016 speaks this version or a later one. */
 export const minApiVersion = '1.24';
 
 export interface VersionedPath {

@@ -63,7 +63,9 @@ async function readNodes(client: Client): Promise<readonly NodeJson[] | undefine
 async function version(context: Context, own: string, format: string | undefined): Promise<void> {
   const client = { Version: own };
   if (format === undefined) context.print(`Client: shoal ${own}\n`);
-  const server = await context.client().get<VersionJson>('/version');
+  const answer = await context.client().get<VersionJson>('/version');
+  // Before 0.4.0, `Version` was Shoal's own.
+  const server = { ...answer, Version: answer.ShoalVersion ?? answer.Version };
   if (format !== undefined) {
     printObject(context, { Client: client, Server: server }, format);
     return;
@@ -92,7 +94,8 @@ export function systemCommands(context: Context, own: string): Command[] {
     .option('-f, --format <string>', 'Format output: "json" or a template')
     .examples("shoal info --format '{{.Swarm.LocalNodeState}}'")
     .action(async (flags: { format?: string }) => {
-      const info = await context.client().get<InfoJson>('/info');
+      const answer = await context.client().get<InfoJson>('/info');
+      const info = { ...answer, ServerVersion: answer.ShoalVersion ?? answer.ServerVersion };
       if (flags.format !== undefined) printObject(context, info, flags.format);
       else context.print(renderInfo(info));
     });
