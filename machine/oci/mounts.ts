@@ -2,6 +2,7 @@
  * The mounts of a container: the defaults that Linux programs expect, and those of the request. A
  * requested mount replaces a default mount with the same target.
  */
+import { posix } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import type { NodeAccess } from '../runtime/access.ts';
 import type { MountRequest } from '../runtime/types.ts';
@@ -144,10 +145,12 @@ export function renderMounts(
       options: ['bind', 'ro', 'rprivate'],
     });
   }
-  // The node's /dev comes with its own terminals and shared memory.
-  const hasDev = wanted.some(({ destination, type }) => destination === '/dev' && type === 'bind');
+  // A directory of the node comes with its own mounts: /dev with terminals, /sys with all cgroups.
+  const bound = wanted
+    .filter(({ type }) => type === 'bind')
+    .map(({ destination }) => posix.join(destination, '/'));
   const kept = defaultsFor(access).filter(
-    ({ destination }) => !(hasDev && destination.startsWith('/dev/')),
+    ({ destination }) => !bound.some((directory) => destination.startsWith(directory)),
   );
   return replaceMounts(kept, wanted);
 }

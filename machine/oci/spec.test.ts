@@ -157,3 +157,15 @@ it('spec: seccomp profile with conditions → only the rules for this container'
   assert.deepEqual(allowed(), ['read', 'clone']);
   assert.deepEqual(allowed('SYS_ADMIN'), ['read', 'mount']);
 });
+
+it("spec: the node's /sys or /dev is mounted → no default mount hides a part of it", () => {
+  for (const target of ['/sys', '/sys/', '/sys/fs', '/dev']) {
+    const { mounts } = specOf({ mounts: [{ type: 'bind', source: target, target, options: [] }] });
+    const last = mounts.findLast(({ destination }) => destination.startsWith(target));
+    assert.equal(last?.source, target);
+  }
+});
+
+it('spec: --init on a node without an init program → refused with the reason', () => {
+  assert.throws(() => specOf({ init: true }, { initPath: undefined }), /has no tini/);
+});

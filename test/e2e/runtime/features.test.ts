@@ -222,12 +222,6 @@ describe('a container', reason === undefined ? {} : { skip: reason }, () => {
     await runtime.containers.remove(id);
   });
 
-  it('init: no init program on the node → refused with the reason', async () => {
-    const tini = ['/usr/bin/tini', '/usr/bin/docker-init', '/usr/bin/catatonit', '/sbin/tini'];
-    if (tini.some((path) => existsSync(path))) return;
-    await assert.rejects(create(['true'], { init: true }), withCode('failed_precondition'));
-  });
-
   it('stop signal → that of the request', async () => {
     const id = await start('trap "exit 9" USR1; while :; do sleep 0.05; done', {
       stopSignal: 'SIGUSR1',
