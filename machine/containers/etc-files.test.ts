@@ -14,6 +14,10 @@ test('etc files: hosts → localhost, the spec’s entries, the container itself
     renderHosts(info),
     `127.0.0.1\tlocalhost
 ::1\tlocalhost ip6-localhost ip6-loopback
+fe00::0\tip6-localnet
+ff00::0\tip6-mcastprefix
+ff02::1\tip6-allnodes
+ff02::2\tip6-allrouters
 10.0.0.1\tdb
 10.0.0.2\tcache.internal
 169.254.200.1\tnode\thost-gateway

@@ -54,6 +54,10 @@ export function renderHosts(input: EtcFilesInput): string {
   const lines = [
     '127.0.0.1\tlocalhost',
     '::1\tlocalhost ip6-localhost ip6-loopback',
+    'fe00::0\tip6-localnet',
+    'ff00::0\tip6-mcastprefix',
+    'ff02::1\tip6-allnodes',
+    'ff02::2\tip6-allrouters',
     ...hosts.flatMap((entry) => hostLines(entry, hostGatewayIps)),
     // In the node's own network, the container has no address of its own.
     `${address === '' ? '127.0.1.1' : address}\t${names}`,

@@ -47,6 +47,7 @@ import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import { ExecRunner } from './exec.ts';
 import { ExitWatcher } from './exit-watcher.ts';
 import { containerInfo } from './info.ts';
+import { InitLayer } from './init-layer.ts';
 import { nameLabel } from './record.ts';
 import { RecordStore } from './record-store.ts';
 import { Starter } from './starter.ts';
@@ -66,6 +67,7 @@ export class ContainerdContainers implements Containers {
   readonly #records: RecordStore;
   readonly #exits: ExitWatcher;
   readonly #creation: Creator;
+  readonly #initLayer: InitLayer;
   readonly #start: Starter;
   readonly #ending: Stopper;
   readonly #exec: ExecRunner;
@@ -95,6 +97,7 @@ export class ContainerdContainers implements Containers {
     };
     this.#exits = new ExitWatcher(deps, this.#records, handleExit, signal);
     this.#creation = new Creator(options, deps, this.#records);
+    this.#initLayer = new InitLayer(deps.logger);
     const runDeps = {
       ...deps,
       records: this.#records,
@@ -119,7 +122,7 @@ export class ContainerdContainers implements Containers {
       ...deps,
       ...options,
       mountPoint: join(options.execRoot, 'container-files'),
-      rootMounts: (id) => this.#creation.mounts(id),
+      rootMounts: async (id) => this.#initLayer.addTo(await this.#creation.mounts(id)),
     });
     const stalled = new StalledOutput({ ...deps, running: () => this.#outputFiles() });
     deps.logs.onFailure = () => stalled.wake();
@@ -134,7 +137,7 @@ export class ContainerdContainers implements Containers {
     await this.#roots.whenClosed(id);
     return this.#starts.run(async () => {
       const mounts = async (): Promise<readonly Mount[]> =>
-        this.#mounts.get(id) ?? (await this.#creation.mounts(id));
+        this.#initLayer.addTo(this.#mounts.get(id) ?? (await this.#creation.mounts(id)));
       const { pid } = await this.#start.start(id, mounts);
       this.#mounts.delete(id);
       return { pid };

@@ -8,7 +8,7 @@ import { emptyUserDatabase } from '../../oci/user.ts';
 import { requestOf, withCode } from '../../runtime/testing/runtime-suite.ts';
 import { Creator } from './creator.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
-import { renderExtension, startedLabel } from './record.ts';
+import { nameLabel, nameLabels, renderExtension, startedLabel } from './record.ts';
 import { RecordStore } from './record-store.ts';
 
 /** A container that has a record with these labels but no snapshot. */
@@ -68,6 +68,20 @@ test('memory limit on a kernel without the controller → created, with a warnin
   await creator.create({ ...request, resources });
   assert.equal(warnings.length, 1);
   assert.match(warnings[0] ?? '', /^the memory limit is ignored/);
+});
+
+test("labels in containerd → the container's name and owners, and nothing that it would refuse", () => {
+  const service = { 'com.docker.swarm.service.name': 'db' };
+  const others = {
+    'containerd.io/restart.status': 'running',
+    'com.docker.stack.namespace': 'x'.repeat(5000),
+  };
+  const request = {
+    ...requestOf('c', 'web', ['x']),
+    name: 'db.1',
+    labels: { ...service, ...others },
+  };
+  assert.deepEqual(nameLabels(request), { ...service, [nameLabel]: 'db.1' });
 });
 
 test('snapshot of a container that has run is missing → not_found, no new snapshot', async () => {

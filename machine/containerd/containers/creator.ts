@@ -19,7 +19,8 @@ import type { ContainerRequest } from '../../runtime/types.ts';
 import { callOptions } from '../connection.ts';
 import { jsonAny, typeUrls } from '../values.ts';
 import { type ContainersDeps, type ContainersOptions, runtimeName } from './deps.ts';
-import { imageLabel, renderExtension, type StoredRecord } from './record.ts';
+import { fillPlainSnapshot } from './init-layer.ts';
+import { imageLabel, nameLabels, renderExtension, type StoredRecord } from './record.ts';
 import type { RecordStore } from './record-store.ts';
 
 /** containerd's own rule, which also keeps ids usable as file names. */
@@ -115,7 +116,7 @@ export class Creator {
     const container = createContainer({
       id: request.id,
       image: request.image,
-      labels: { [imageLabel]: image.configDigest, ...imageLabels },
+      labels: { ...nameLabels(request), [imageLabel]: image.configDigest, ...imageLabels },
       runtime: {
         name: runtimeName,
         options: createAny({ type_url: typeUrls.runcOptions, value: options }),
@@ -165,7 +166,9 @@ export class Creator {
     const { snapshots } = this.#deps.connection.clients;
     try {
       const request = { snapshotter, key: id, parent, labels: {} };
-      return (await snapshots.prepare(request, callOptions)).mounts;
+      const { mounts } = await snapshots.prepare(request, callOptions);
+      await fillPlainSnapshot(mounts);
+      return mounts;
     } catch (error) {
       if (isShoalError(error, 'already_exists')) return this.#mountsOf(id);
       throw error;

@@ -20,7 +20,7 @@ export interface ImageMount {
 export const recordExtension = 'shoal.record';
 /** The start time, set while the task is created. It prevents a second start unless restartable. */
 export const startedLabel = 'shoal/started';
-/** The name if it was changed after the creation. */
+/** The current name. Versions before 0.4.0 set it only when the name changed. */
 export const nameLabel = 'shoal/name';
 /** The digest of the image's configuration. */
 export const imageLabel = 'shoal/image';
@@ -76,4 +76,24 @@ export function parseRecord(container: Container): ContainerRecord | undefined {
       cause,
     });
   }
+}
+
+const ownerLabels = [
+  'com.docker.compose.project',
+  'com.docker.compose.service',
+  'com.docker.stack.namespace',
+  'com.docker.swarm.node.id',
+  'com.docker.swarm.service.name',
+];
+/** containerd refuses a label of more than 4,096 bytes. */
+const labelLengthMax = 1000;
+
+/**
+ * The labels by which tools that read containerd, such as cAdvisor, tell whose container this is.
+ * The others stay out, because containerd acts on some labels.
+ */
+export function nameLabels({ name, labels }: ContainerRequest): Record<string, string> {
+  const owners = Object.entries(labels).filter(([key]) => ownerLabels.includes(key));
+  const all = [...owners, [nameLabel, name] as const];
+  return Object.fromEntries(all.filter(([, value]) => value.length <= labelLengthMax));
 }

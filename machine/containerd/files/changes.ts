@@ -13,7 +13,7 @@ export interface ComparedTrees {
   readonly image: FileHandle | undefined;
   /** The layer with what the container has written; undefined if there is none. */
   readonly written: FileHandle | undefined;
-  /** Paths of mounts, whose targets the runtime has created. */
+  /** Paths that the runtime has created, such as the targets of mounts. */
   readonly mountPaths: ReadonlySet<string>;
 }
 

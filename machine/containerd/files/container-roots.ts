@@ -16,6 +16,7 @@ import type { OciSpec } from '../../oci/oci.ts';
 import type { ContainerRoot, FileChange } from '../../runtime/types.ts';
 import { type Connection, callOptions } from '../connection.ts';
 import type { ImageMounts } from '../containers/image-mounts.ts';
+import { initPaths } from '../containers/init-layer.ts';
 import { parseStored } from '../containers/record.ts';
 import { textOf } from '../values.ts';
 import { bindAll, bindAllInChild } from './binds.ts';
@@ -104,8 +105,9 @@ export class ContainerRoots {
         const { info } = await snapshots.stat({ snapshotter, key: id }, callOptions);
         const compare = async (image: FileHandle | undefined): Promise<readonly FileChange[]> => {
           const trees = { current, image, written: written || undefined };
+          const created = new Set([...mountPaths, ...(written ? [] : initPaths)]);
           const changes: FileChange[] = [];
-          for await (const change of changesOf({ ...trees, mountPaths: new Set(mountPaths) })) {
+          for await (const change of changesOf({ ...trees, mountPaths: created })) {
             signal.throwIfAborted();
             changes.push(change);
           }
