@@ -149,6 +149,12 @@ test('mounts: bind mount of a missing path → refused with Docker’s text, or 
     assert.ok((await stat(source)).isDirectory(), 'made');
   }));
 
+test('mounts: bind mount of Docker’s log files → refused with the other ways to the logs', () =>
+  inDirectory(async ({ prepare }) => {
+    const source = '/var/lib/docker/containers/absent';
+    await assert.rejects(prepare({ type: MountType.BIND, source, target: '/logs' }), /log driver/);
+  }));
+
 test('mounts: tmpfs → size and mode, and Docker’s defaults unless revoked', () =>
   inDirectory(async ({ prepare }) => {
     const tmpfs = { type: MountType.TMPFS, target: '/tmp' };

@@ -15,7 +15,7 @@ import {
 } from '#proto/model/validate/mount';
 import { sourceKey } from '#proto/model/volumes/mounts';
 import type { ImageInfo, MountRequest, Runtime } from '../runtime/types.ts';
-import { isSocketPath } from '../volumes/node-paths.ts';
+import { containerFilesAdvice, isContainerFilesPath, isSocketPath } from '../volumes/node-paths.ts';
 import { isPluginMount } from '../volumes/plugins/container-mounts.ts';
 import type { PluginVolumes } from '../volumes/plugins/plugin-volumes.ts';
 import { isPluginDriver } from '../volumes/plugins/requests.ts';
@@ -196,7 +196,8 @@ async function prepareBindSource(mount: Mount, { disk, volumes }: MountDeps): Pr
     return source;
   }
   if (mount.bindOptions?.createmountpoint !== true || isSocketPath(mount.source)) {
-    throw invalid(mount, `bind source path does not exist: ${source}`);
+    const advice = isContainerFilesPath(source) ? `: ${containerFilesAdvice}` : '';
+    throw invalid(mount, `bind source path does not exist: ${source}${advice}`);
   }
   await disk.makeDirectory(source, 0o755);
   await requirePropagation(mount, source, volumes);

@@ -14,7 +14,8 @@ export interface NodePaths {
 }
 
 const socketPaths = new Set(['/var/run/docker.sock', '/run/docker.sock']);
-export const dockerVolumes = '/var/lib/docker/volumes';
+const dockerRoot = '/var/lib/docker';
+export const dockerVolumes = `${dockerRoot}/volumes`;
 
 /** Some shells on Windows only leave a path unchanged if it is written `//var/run/docker.sock`. */
 function normalizePath(path: string): string {
@@ -28,6 +29,16 @@ function normalizePath(path: string): string {
 export function isSocketPath(path: string): boolean {
   return socketPaths.has(normalizePath(path));
 }
+
+/** Whether a mount of the path is meant to show the logs or other files of an Engine's containers. */
+export function isContainerFilesPath(source: string, dataRoot = dockerRoot): boolean {
+  const path = normalizePath(source);
+  return path === dataRoot || `${path}/`.startsWith(`${dataRoot}/containers/`);
+}
+
+export const containerFilesAdvice =
+  'Shoal keeps no logs or other files of containers there: collect logs with a log driver or ' +
+  'through /var/run/docker.sock';
 
 /** Where the source of a bind mount leads on this node. All other paths stay as they are. */
 export function resolveNodePath(source: string, paths: NodePaths): string {

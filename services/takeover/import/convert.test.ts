@@ -245,3 +245,15 @@ test('check: mounts that have other contents after the move → named', () => {
   assertTold(bind('/srv/data'));
   assertTold(running(mounting({ type: MountType.VOLUME })), /^differs.*without a name/);
 });
+
+test("check: a mount below another data-root → named if it has the containers' files", () => {
+  const count = (source: string): number => {
+    const docker = swarm(running(mounting({ type: MountType.BIND, source, readonly: true })));
+    const { findings } = convertState(docker, [inventory('n1', { dataRoot: '/d' })]);
+    return findings.filter(({ problem }) => problem.includes('data directory')).length;
+  };
+  assert.deepEqual(
+    ['/d/', '/d/containers', '/d/containers2', '/d/volumes'].map(count),
+    [1, 1, 0, 0],
+  );
+});

@@ -34,6 +34,7 @@ interface Surroundings {
   readonly dockerNodeOf: NodeLookup;
   /** The ids of the nodes with an inventory. */
   readonly examined: ReadonlySet<string>;
+  readonly dataRoots: readonly string[];
   /** `KIND NAME` of the secrets, configs and networks that block. */
   readonly blocked: ReadonlySet<string>;
 }
@@ -87,7 +88,7 @@ function importService(
         ...own,
         ...progressFindings(docker, tasks),
         ...(isCutOff ? [] : placementFindings(object, replicas, view, nodes)),
-        ...mountFindings(object, tasks.some(isExamined)),
+        ...mountFindings(object, tasks.some(isExamined), around.dataRoots),
       ];
   return {
     object: { ...object, dockerSlots: slotNumbers(object, replicas) },
@@ -126,6 +127,7 @@ export function convertState(docker: StoreSnapshot, inventories: readonly Invent
     }),
     nodes: joinedNodes(docker.nodes),
     examined: new Set(inventories.map(({ nodeId }) => nodeId)),
+    dataRoots: [...new Set(inventories.flatMap(({ dataRoot }) => dataRoot ?? []))],
     dockerNodeOf: nodesWithShares(docker.nodes, inventories),
     blocked: new Set(shared.filter(isBlocking).map(({ kind, name }) => `${kind} ${name}`)),
   };

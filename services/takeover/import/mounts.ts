@@ -1,5 +1,5 @@
 /** Finds the mounts of a service that have other contents after its move. */
-import { isSocketPath } from '#machine/volumes/node-paths';
+import { isContainerFilesPath, isSocketPath } from '#machine/volumes/node-paths';
 import { type Mount, MountType, type Service, type TaskSpec } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
 import type { Finding } from '../finding.ts';
@@ -7,7 +7,6 @@ import { differs, subjectOf } from './findings.ts';
 
 /** Directories that every node has, and in which applications keep no data. */
 const systemPath = /^\/(dev|proc|sys|run|tmp|var\/run|etc\/(localtime|timezone))(\/|$)|^\/$/;
-const dockerPath = /^\/var\/lib\/docker(\/containers(\/.*)?|\/)?$/;
 
 function bindsOf(spec: TaskSpec | undefined): Mount[] {
   return (spec?.container?.mounts ?? []).filter(({ type }) => type === MountType.BIND);
@@ -22,8 +21,15 @@ export function watchesEngine(spec: TaskSpec | undefined): boolean {
   return bindsOf(spec).some(({ source }) => isSocketPath(source));
 }
 
-/** `isExamined` says that an inventory has seen a container of the service, with all its volumes. */
-export function* mountFindings(service: Service, isExamined: boolean): Generator<Finding> {
+/**
+ * `isExamined` says that an inventory has seen a container of the service, with all its volumes.
+ * `dataRoots` are the data directories of the Engines with an inventory.
+ */
+export function* mountFindings(
+  service: Service,
+  isExamined: boolean,
+  dataRoots: readonly string[],
+): Generator<Finding> {
   const subject = subjectOf('service', service);
   const task = service.spec?.task;
   if (watchesEngine(task)) {
@@ -31,7 +37,9 @@ export function* mountFindings(service: Service, isExamined: boolean): Generator
       'It mounts docker.sock, so it sees only the containers of the system it runs in';
     yield differs(subject, problem, 'Move it soon after the services that it watches');
   }
-  if (bindsOf(task).some(({ source }) => dockerPath.test(source))) {
+  const isOfDocker = ({ source }: Mount): boolean =>
+    isContainerFilesPath(source) || dataRoots.some((root) => isContainerFilesPath(source, root));
+  if (bindsOf(task).some(isOfDocker)) {
     const problem = "It reads Docker's data directory, which has no containers or logs of Shoal";
     yield differs(subject, problem, 'Collect logs through the API or with a log driver');
   }

@@ -18,6 +18,7 @@ const serviceNameLabel = 'com.docker.swarm.service.name';
 interface InfoJson {
   readonly Name: string;
   readonly ServerVersion: string;
+  readonly DockerRootDir: string;
   readonly Swarm?: { readonly NodeID?: string };
 }
 
@@ -114,6 +115,7 @@ export async function readStorage(
     nodeId: info.Swarm?.NodeID ?? '',
     hostname: info.Name,
     engineVersion: info.ServerVersion,
+    dataRoot: info.DockerRootDir,
     volumes: volumes.map(({ Name, Driver, Options }) => ({
       name: Name,
       driver: Driver,

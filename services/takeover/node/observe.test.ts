@@ -29,9 +29,14 @@ test('inventory: plugins, their volumes and the anonymous volume of a task → f
     { Name: 'csi', Driver: 'ebs', ClusterVolume: {} },
   ];
   const IPAM = { Config: [{ Subnet: '192.0.2.0/24' }] };
-  const { findings, volumes, images, networkSettings } = await readStorage(
+  const { findings, volumes, images, networkSettings, dataRoot } = await readStorage(
     cannedDaemon({
-      '/info': { Name: 'w1', ServerVersion: '29.0.0', Swarm: { NodeID: 'n1' } },
+      '/info': {
+        Name: 'w1',
+        ServerVersion: '29.0.0',
+        DockerRootDir: '/d',
+        Swarm: { NodeID: 'n1' },
+      },
       '/volumes': { Volumes, Warnings: ['plugin sshfs does not answer'] },
       '/containers/json': [taskOf('pg', mountsOf('a'.repeat(64))), taskOf('web', mountsOf('db'))],
       '/images/json': [{ Id: 'i', RepoTags: ['<none>:<none>'], RepoDigests: ['a@b'], Size: 7 }],
@@ -55,6 +60,7 @@ test('inventory: plugins, their volumes and the anonymous volume of a task → f
     ['db', 'odd'],
   );
   assert.deepEqual(images, [{ id: 'i', references: ['a@b'], bytes: 7 }]);
+  assert.equal(dataRoot, '/d');
   const pools = [{ subnet: '192.0.2.0/24', range: '', gateway: '' }];
   assert.deepEqual(networkSettings, [{ name: 'lan', options: {}, pools }]);
 });

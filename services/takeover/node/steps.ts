@@ -63,6 +63,8 @@ export interface Inventory {
   readonly nodeId: string;
   readonly hostname: string;
   readonly engineVersion: string;
+  /** The Engine's data directory. Nodes before 0.4.0 do not tell it. */
+  readonly dataRoot?: string;
   readonly containers: readonly StandaloneContainer[];
   readonly volumes: readonly InventoryVolume[];
   readonly images: readonly DockerImage[];

@@ -67,6 +67,11 @@ describe('standalone containers', () => {
     assert.match(await call('POST', '/containers/create', { Image: 1 }), /^400 .*Image/);
   });
 
+  test("create with a mount of Docker's log files → created, with a warning", async () => {
+    const body = { Image: 'busybox', HostConfig: { Binds: ['/var/lib/docker/containers:/logs'] } };
+    assert.match(await call('POST', '/containers/create', body), /^201 .*keeps no logs/);
+  });
+
   test('create with a memory limit that the kernel cannot enforce → created, with a warning', async () => {
     const { runtime } = harness.backend;
     const { features } = runtime;

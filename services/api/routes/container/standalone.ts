@@ -8,6 +8,7 @@ import type { StandaloneContainers } from '#machine/containers/containers';
 import type { StandaloneRequest } from '#machine/containers/standalone/types';
 import { ignoredLimits } from '#machine/oci/limits';
 import type { ContainerInfo } from '#machine/runtime/types';
+import { containerFilesAdvice, isContainerFilesPath } from '#machine/volumes/node-paths';
 import type { Backend } from '../../backend.ts';
 import { Reader } from '../../convert/reader.ts';
 import { createRequestOf, imageNameOf } from '../../convert/run/create.ts';
@@ -87,6 +88,9 @@ export async function createContainer(
     ...obsoleteLimits(host),
     ...(request.asksFor('1.52') ? emptyBindings(host) : []),
     ...ignoredSecurityOptions(host, features.hasAppArmor),
+    ...wanted.mounts
+      .filter(({ source }) => isContainerFilesPath(source))
+      .map(({ source }) => `mount of ${source}: ${containerFilesAdvice}`),
   ];
   const Id = await backend.containers.standalone.create(await withLinks(backend, wanted));
   return json({ Id, Warnings }, 201);

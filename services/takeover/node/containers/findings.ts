@@ -5,7 +5,7 @@ import { refuseBridgeSettings } from '#machine/containers/standalone/on-bridges'
 import { newNetwork } from '#machine/network/bridge/new-network';
 import { nameOption } from '#machine/network/bridge/options';
 import { hostLink } from '#machine/network/names';
-import { isSocketPath } from '#machine/volumes/node-paths';
+import { isContainerFilesPath, isSocketPath } from '#machine/volumes/node-paths';
 import { gatewayPool } from '#manager/allocator/limits';
 import { Reader } from '#services/api/convert/reader';
 import { createRequestOf } from '#services/api/convert/run/create';
@@ -134,7 +134,7 @@ function mountNotes({ Mounts }: Container, dockerRoot: string): Note[] {
       const problem = `it mounts ${Source}, and gets Shoal's socket: it sees only what has moved`;
       return differs(problem, 'Move it right after the containers that it serves.');
     }
-    if (dockerRoot === '' || ![dockerRoot, `${dockerRoot}/containers`].includes(Source)) return [];
+    if (dockerRoot === '' || !isContainerFilesPath(Source, dockerRoot)) return [];
     const problem = `it mounts ${Source}, which has no logs or other files of Shoal's containers`;
     return differs(problem, 'Let it use the API, or set a log driver.');
   });

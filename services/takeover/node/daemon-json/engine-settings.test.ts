@@ -102,3 +102,14 @@ test('Engine settings: user namespaces → block; an unknown log driver → diff
   );
   assert.deepEqual(result.settings, {});
 });
+
+test('Engine settings: before Docker 29 → the lower limit of open files is named, unless one is set', async (context) => {
+  const { run, translate, configFile } = await machine(context);
+  await run(7, '-H fd://');
+  const old = { ServerVersion: '20.10.24+dfsg1' };
+  assert.match(problems(await translate(old)), /1,024 open files/);
+  assert.equal(problems(await translate({ ServerVersion: '29.0.0' })), '');
+  const nofile = { Name: 'nofile', Soft: 9000, Hard: 9000 };
+  await writeFile(configFile, JSON.stringify({ 'default-ulimits': { nofile } }));
+  assert.equal(problems(await translate(old)), '');
+});

@@ -10,6 +10,7 @@ import type { Finding } from '../../finding.ts';
 export interface SettingsInfo {
   readonly Name: string;
   readonly DockerRootDir: string;
+  readonly ServerVersion?: string;
   readonly Labels?: readonly string[] | null;
   readonly LoggingDriver?: string;
   readonly SecurityOptions?: readonly string[] | null;
@@ -106,6 +107,18 @@ function userNamespaceFindings({ Name, SecurityOptions }: SettingsInfo): Finding
   return [{ ...leftOut(Name, 'userns-remap', reason, remedy), severity: 'blocks' }];
 }
 
+/** Before Docker 29, containers inherited a high limit of open files from the Engine. */
+function openFilesFindings({ Name, ServerVersion = '' }: SettingsInfo, values: Values): Finding[] {
+  const inherits = Number.parseInt(ServerVersion, 10) < 29;
+  const ulimits = [values['default-ulimit'] ?? []].flat();
+  if (!inherits || ulimits.some((each) => String(each).startsWith('nofile='))) return [];
+  const problem =
+    'containers get a soft limit of 1,024 open files, as in Docker 29; ' +
+    'this Engine passes on its own limit, which is usually higher';
+  const remedy = `If a program needs more, give it the ulimit "nofile", or set "default-ulimits" in ${ownFile}.`;
+  return [{ severity: 'differs', kind: 'node', name: Name, problem, remedy }];
+}
+
 function otherKeyFindings(node: string, settings: Fields): Finding[] {
   const { 'userns-remap': _reportedFromInfo, ...others } = settings;
   const { problems, ignored } = configOf(others, '');
@@ -145,6 +158,7 @@ export function translateSettings(
       ...(problem === '' ? [] : [unread]),
       ...left.map((each) => leftFinding(name, each)),
       ...dockerOnlyFindings(info, values),
+      ...openFilesFindings(info, values),
       ...otherKeyFindings(name, settings),
     ],
   };
