@@ -23,6 +23,7 @@ export const declarations = {
   mount: 'int mount(const char *, const char *, const char *, unsigned long, const char *)',
   recv: 'long recv(int, void *, size_t, int)',
   send: 'long send(int, const void *, size_t, int)',
+  sendto: 'long sendto(int, const void *, size_t, int, const void *, unsigned int)',
   setns: 'int setns(int, int)',
   setsockopt: 'int setsockopt(int, int, int, const void *, unsigned int)',
   socket: 'int socket(int, int, int)',
@@ -47,6 +48,7 @@ export type Call =
   | readonly ['mkfifo' | 'umount2', path: string, flags: number]
   | readonly ['mount', source: string, target: string, type: string, flags: number, data: string]
   | readonly ['recv' | 'send', fd: number, data: Uint8Array, length: number, flags: number]
+  | readonly ['sendto', fd: number, Uint8Array, size: number, flags: number, Buffer, number]
   | readonly ['setsockopt', fd: number, level: number, name: number, ArrayBufferView, size: number]
   | readonly ['socket', family: number, type: number, protocol: number]
   | readonly ['syscall', call: number, number, number, number]

@@ -1,14 +1,18 @@
 /** Sockets that Node.js cannot open or ask. All functions throw `SystemError`. */
 import { closeSync } from 'node:fs';
 import { constants } from 'node:os';
+import { nextTurn } from '../slices.ts';
 import { inNamespace } from './namespaces.ts';
 import { call, SystemError, tryCall } from './native.ts';
-import { addressBytes, inet } from './netlink-format.ts';
+import { addressBytes, inet, inet6 } from './netlink-format.ts';
 import { onReady } from './poll.ts';
 
 const unixFamily = 1;
 /** With SOCK_NONBLOCK and SOCK_CLOEXEC. */
 const socketTypes = { tcp: 1 | 0x8_0800, udp: 2 | 0x8_0800 } as const;
+const rawSocket = { type: 3 | 0x8_0800, protocol: 255 } as const;
+/** The kernel delivers so many packets in a few milliseconds. */
+const packetsPerTurnMax = 128;
 const socketLevel = 1;
 const option = { reuseAddress: 2, peerCredentials: 17 } as const;
 const unixPathBytesMax = 107;
@@ -50,6 +54,37 @@ export function openSocket(
       call(purpose, 'setsockopt', fd, socketLevel, option.reuseAddress, Int32Array.of(1), 4);
     call(purpose, 'bind', fd, name, name.length);
   });
+}
+
+export interface RawPacket {
+  /** With its IP header. */
+  readonly data: Buffer;
+  /** The IPv4 or IPv6 address whose route the packet takes. */
+  readonly receiver: Buffer;
+}
+
+/** Sends packets from a namespace. One that has no route or finds a full queue is lost. */
+export async function sendPackets(
+  netnsPath: string | undefined,
+  packets: readonly RawPacket[],
+): Promise<void> {
+  const { type, protocol } = rawSocket;
+  const sockets = new Map<number, number>();
+  try {
+    for (const [index, { data, receiver }] of packets.entries()) {
+      const family = receiver.length === 4 ? inet : inet6;
+      const open = (): number => call('open a raw socket', 'socket', family, type, protocol);
+      const fd = sockets.get(family) ?? inNamespace(netnsPath, open);
+      sockets.set(family, fd);
+      const name = Buffer.alloc(28);
+      name.writeUInt16LE(family);
+      name.set(receiver, family === inet ? 4 : 8);
+      tryCall('sendto', fd, data, data.length, 0, name, name.length);
+      if ((index + 1) % packetsPerTurnMax === 0) await nextTurn();
+    }
+  } finally {
+    for (const fd of sockets.values()) closeSync(fd);
+  }
 }
 
 /** The process at the other end of a unix socket, as the kernel recorded it when it connected. */

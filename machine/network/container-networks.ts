@@ -101,7 +101,7 @@ export class ContainerNetworks {
     });
     this.#mesh = new NodeMesh(options, { ...shared, network: this.#gateway });
     this.#isolated = new IsolatedNamespaces(options, executor);
-    this.#probes = new NodeProbes(options.nodeId, {
+    this.#probes = new NodeProbes(options, {
       ...deps,
       onSilentChange: () => this.#silentNodesChanged(),
       onPathsChange: () => deps.tables.reportChanged(),

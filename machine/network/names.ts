@@ -37,6 +37,13 @@ export const internalBridgeGroup = 0x73_68_02;
 export const neighbourMark = '0x02000000';
 /** In the sandbox, marks packets from containers to the published ports of a task. */
 export const taskPortMark = '0x04000000';
+/** The conntrack mark of a connection whose other end is gone; see `kernel/connections.ts`. */
+export const endedMark = '0x08000000';
+export const resetRules: readonly string[] = [
+  `ct mark ${endedMark} tcp flags rst accept`,
+  // A port selects TCP, because `nft` prints `meta l4proto tcp` only in some families.
+  `ct mark ${endedMark} tcp dport != 0 reject with tcp reset`,
+];
 
 /** The port of the node's DNS resolver. Containers on internal networks reach it, too. */
 export const resolverPort = 10053;

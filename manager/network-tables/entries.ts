@@ -45,6 +45,7 @@ import { isCanary, isStandby, tableReleaseOf } from '#proto/model/release/releas
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
+import { fateOf } from './lost-tasks.ts';
 import type { NodeReports } from './node-reports.ts';
 import { revisionOfTask } from './task-revision.ts';
 
@@ -87,6 +88,8 @@ export function endpointOf(
   if (node === undefined || !followsTables(node)) return undefined;
   const addresses = addressesOf(task, node, network, reports);
   if (addresses === undefined) return undefined;
+  const fate = isDown(node) ? fateOf(view, task) : undefined;
+  if (fate === 'fenced') return undefined;
   const service = view.service.get(task.serviceId);
   return TableEndpoint.create({
     taskId,
@@ -96,6 +99,7 @@ export function endpointOf(
     names: namesOf(task, node, network),
     // A node that is down gets no new connections. If only its daemon died, existing ones live on.
     state: isDown(node) ? EndpointState.ENDPOINT_DRAINING : stateOf(task, service, reports),
+    isGivenUp: fate === 'given up',
     isCanary: service !== undefined && isCanary(service, task),
     started: observed >= TaskState.STARTING,
     slot: task.slot,

@@ -18,6 +18,7 @@ import {
   isGateway,
   networksOfTask,
 } from './entries.ts';
+import { retiredMatesOf } from './lost-tasks.ts';
 import type { NodeReports } from './node-reports.ts';
 import { possibleRows, StaleRows, Table } from './table.ts';
 
@@ -110,7 +111,7 @@ export class Tables {
     for (const id of taskIds) this.#staleOf(gatewayId).tasks.add(id);
   }
 
-  /** The health of these tasks has changed. */
+  /** The rows of these tasks may have changed, for example their health. */
   markTasks(taskIds: readonly string[]): void {
     const gatewayId = this.#gatewayId();
     for (const id of taskIds) {
@@ -194,6 +195,7 @@ export class Tables {
           if (task === undefined) continue;
           for (const id of networksOfTask(task, gatewayId)) this.#staleOf(id).tasks.add(task.id);
         }
+        this.markTasks(retiredMatesOf(this.#view, change.object).map(({ id }) => id));
         return;
       case 'service':
         this.#markService(change.object, gatewayId);

@@ -1061,6 +1061,8 @@ export interface TableEndpoint {
   readonly revision: number;
   /** For a task with routes: it is on an encrypted network, so the edge must encrypt its requests. */
   readonly isEncrypted: boolean;
+  /** The task's node is down, and the task will be stopped if the node returns. Other nodes end its connections unless its node still answers their probes. */
+  readonly isGivenUp: boolean;
 }
 export declare const TableEndpoint: MessageType<TableEndpoint>;
 export declare function createTableEndpoint(init?: Partial<TableEndpoint>): TableEndpoint;

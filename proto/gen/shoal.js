@@ -3109,7 +3109,7 @@ export function readTableNode(r, end) {
 export const TableNode = messageType('shoal.v1.TableNode', createTableNode, writeTableNode, readTableNode);
 
 export function createTableEndpoint(init) {
-  return { taskId: '', serviceId: '', nodeId: '', addresses: emptyList, names: emptyList, state: 0, slot: 0, ports: emptyList, started: false, isCanary: false, routePorts: emptyMap, revision: 0, isEncrypted: false, ...init };
+  return { taskId: '', serviceId: '', nodeId: '', addresses: emptyList, names: emptyList, state: 0, slot: 0, ports: emptyList, started: false, isCanary: false, routePorts: emptyMap, revision: 0, isEncrypted: false, isGivenUp: false, ...init };
 }
 export function writeTableEndpoint(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -3129,6 +3129,7 @@ export function writeTableEndpoint(m, w) {
   }
   if (m.revision !== 0) writeUint64(w.uint32(96), m.revision);
   if (m.isEncrypted !== false) w.uint32(104).bool(m.isEncrypted);
+  if (m.isGivenUp !== false) w.uint32(112).bool(m.isGivenUp);
   return w;
 }
 export function readTableEndpoint(r, end) {
@@ -3195,6 +3196,10 @@ export function readTableEndpoint(r, end) {
       }
       case 13: {
         m.isEncrypted = r.bool();
+        break;
+      }
+      case 14: {
+        m.isGivenUp = r.bool();
         break;
       }
       default:

@@ -93,7 +93,7 @@ export class Daemon {
     const conditions = new NodeConditions(deps);
     const reserve = new Reserve(`${flags.dataRoot}/reserve`, deps);
     const diskWatch = new DiskWatch(flags, { ...deps, reserve, conditions });
-    const kernel = openKernel({ netnsDirectory }, { run: runCommand });
+    const kernel = openKernel({ netnsDirectory }, { run: runCommand, clock: deps.clock });
     this.#deps = {
       ...deps,
       ...{ conditions, diskWatch, runCommand, startDetached, openProbe, hostname },

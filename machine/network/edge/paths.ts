@@ -7,6 +7,7 @@ import { ByNodes } from '../mesh/by-nodes.ts';
 import type { NodeMesh } from '../mesh/mesh.ts';
 import { shortened } from '../mesh/node-probes.ts';
 import type { NodeNetwork } from '../network.ts';
+import { withoutGone } from '../rows/backends.ts';
 import { isSameList } from '../sandbox/nft-table.ts';
 import type { TableSource } from '../table-source.ts';
 import { EncryptedPaths, type EncryptedPathsDeps } from './encrypted-paths.ts';
@@ -21,7 +22,7 @@ export type EdgePath =
 export interface EdgeNetworks {
   /**
    * The newest table of the gateway network whose paths the node has set up, or has failed to.
-   * Undefined while there is none.
+   * It lacks the tasks that are gone for good. Undefined while there is none.
    */
   readonly table: NetworkTable | undefined;
   /** Ids of the nodes that do not answer through the tunnel. `pathTo` does not consider them. */
@@ -121,8 +122,8 @@ export class EdgePaths implements EdgeNetworks {
     try {
       await write();
     } finally {
-      this.#table = table;
-      const inputs = [table, this.#deps.mesh.applied, ...this.takenPorts];
+      this.#table = table && withoutGone(table, this.silentNodes);
+      const inputs = [this.#table, this.#deps.mesh.applied, ...this.takenPorts];
       // Most writes concern overlays, which the edge does not use.
       const isOther = this.#encrypted.update() || !isSameList(this.#announced, inputs);
       this.#announced = inputs;

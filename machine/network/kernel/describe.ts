@@ -58,6 +58,10 @@ export function describeOperation(operation: Operation): string {
       return operation.changes.map(describeTableChange).join('\n');
     case 'delete-flows':
       return `forget ${operation.addresses.join(' ')}`;
+    case 'end-connections':
+    case 'check-connections':
+    case 'rebalance-flows':
+      return `${verb} connections of ${operation.addresses.join(' ')}`;
     case 'delete-udp-flows':
       return `forget udp ports ${operation.ports.join(' ')}`;
     case 'check-flows':

@@ -1,6 +1,7 @@
 /** The real kernel. Only whole nftables tables need a program; all else is a system call. */
 import { readdirSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
+import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import {
@@ -15,6 +16,7 @@ import { withNetlink } from '#lib/linux/netlink';
 import { openSocket, type SocketAddress } from '#lib/linux/sockets';
 import { type CommandResult, type RunCommand, requireFinished } from '../command.ts';
 import { Batches } from './batches.ts';
+import { changeConnections } from './connections.ts';
 import { describeOperation } from './describe.ts';
 import { checkFlows, deleteFlows, deleteUdpFlows } from './flows.ts';
 import type { Kernel } from './kernel.ts';
@@ -50,14 +52,21 @@ export interface KernelOptions {
   readonly netnsDirectory: string;
 }
 
-export function openKernel(options: KernelOptions, deps: { readonly run: RunCommand }): Kernel {
-  return new LinuxKernel(options.netnsDirectory, deps.run);
+export interface OpenKernelDeps {
+  readonly run: RunCommand;
+  /** Without it, `end-connections` sends its packets only once. */
+  readonly clock?: Clock;
+}
+
+export function openKernel(options: KernelOptions, deps: OpenKernelDeps): Kernel {
+  return new LinuxKernel(options.netnsDirectory, deps);
 }
 
 class LinuxKernel implements Kernel {
   readonly watch: Watch;
   readonly #directory: string;
   readonly #run: RunCommand;
+  readonly #clock: Clock | undefined;
   readonly #limiter = new Limiter(processesMax);
   /** By the path of a namespace, which is empty for the node's. Both cost as much for one as for many. */
   readonly #links = new Batches((path, names: readonly string[]) =>
@@ -67,9 +76,10 @@ class LinuxKernel implements Kernel {
     deleteFlows(path || undefined, all),
   );
 
-  constructor(directory: string, run: RunCommand) {
+  constructor(directory: string, { run, clock }: OpenKernelDeps) {
     this.#directory = directory;
     this.#run = run;
+    this.#clock = clock;
     this.watch = createWatch(directory);
   }
 
@@ -153,6 +163,10 @@ class LinuxKernel implements Kernel {
         return this.#limiter.run(() => this.#writeTables(path, operation.text));
       case 'delete-flows':
         return this.#flows.add(path ?? '', operation.addresses);
+      case 'end-connections':
+      case 'check-connections':
+      case 'rebalance-flows':
+        return changeConnections(path, operation, this.#clock);
       case 'delete-udp-flows':
         return deleteUdpFlows(path, operation);
       case 'check-flows':

@@ -121,8 +121,22 @@ export interface UdpFlowFilter {
   readonly spared: readonly string[];
 }
 
+/** Acts on the connections that a sandbox tracks from and to these addresses. */
+export interface ConnectionsOperation {
+  /**
+   * - `end-connections` resets open TCP connections at their other end, and forgets all other flows
+   *   to the addresses. The sandbox must have `resetRules`.
+   * - `check-connections` makes the other end send an acknowledgement. That changes nothing if both
+   *   ends have the connection, and otherwise brings a reset.
+   * - `rebalance-flows` forgets UDP flows and unanswered TCP attempts, so they choose a backend again.
+   */
+  readonly kind: 'end-connections' | 'check-connections' | 'rebalance-flows';
+  readonly addresses: readonly string[];
+}
+
 export type Operation =
   | RoutingOperation
+  | ConnectionsOperation
   /** Creates a namespace, or with `pid` gives a name to that of a process. */
   | { readonly kind: 'add-namespace'; readonly name: string; readonly pid?: number | undefined }
   | { readonly kind: 'delete-namespace'; readonly name: string }

@@ -15,7 +15,7 @@ import { gatewaySubnet6Of } from '#proto/model/mesh/gateway-ipv6';
 import { endpointKey, headOfTable, serviceKey } from '#proto/model/table-rows';
 import { ownAddress } from '../addresses/address-pool.ts';
 import type { Rule } from '../kernel/objects.ts';
-import { hostAddress, uplink, uplinkAddress, uplinkAddress6 } from '../names.ts';
+import { hostAddress, resetRules, uplink, uplinkAddress, uplinkAddress6 } from '../names.ts';
 import { peersOf, splitOf, tunnelLink, tunnelState } from '../overlay/desired.ts';
 import { inKeyOrder, readyByService } from '../rows/backends.ts';
 import { balanceTarget, chainOf } from '../sandbox/balancer.ts';
@@ -197,6 +197,7 @@ function addressTable(
       'marking',
       [
         'type filter hook prerouting priority mangle; policy accept;',
+        ...resetRules,
         `iifname "${device}" ct direction original ct state new ` +
           'ct mark set ether saddr map @marks',
         'iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark',

@@ -116,6 +116,8 @@ table ip mesh {
   }
   chain marking {
     type filter hook prerouting priority mangle; policy accept;
+    ct mark 0x08000000 tcp flags rst accept
+    ct mark 0x08000000 tcp dport != 0 reject with tcp reset
     iifname "vx4096" ct direction original ct state new ct mark set ether saddr map @marks
     iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark
   }
@@ -180,6 +182,8 @@ test('mesh plan: node with IPv6 → the same routes and ports for IPv6', () => {
   }
   chain marking {
     type filter hook prerouting priority mangle; policy accept;
+    ct mark 0x08000000 tcp flags rst accept
+    ct mark 0x08000000 tcp dport != 0 reject with tcp reset
     iifname "vx4096" ct direction original ct state new ct mark set ether saddr map @marks
     iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark
   }

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
+import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import { NodeProbes } from './node-probes.ts';
 import { missesMax, probePeriodMs } from './prober.ts';
 
@@ -24,7 +26,11 @@ it('probes: 100 silent nodes → probed a few at a time, and the warnings stay s
   });
   const sentAt = new Map<number, number>();
   const ask = (): void => void sentAt.set(clock.now(), (sentAt.get(clock.now()) ?? 0) + 1);
-  const probes = new NodeProbes('own', {
+  const options = { nodeId: 'own', namespacePrefix: '', hasConntrack: true };
+  const probes = new NodeProbes(options, {
+    log: nullLogger,
+    kernel: new ModelKernel(),
+    tables: { tables: () => [table] },
     clock,
     openProbe: () => ({ ask, close: () => {} }),
     onSilentChange: () => {},

@@ -3,7 +3,7 @@
  * packet can get there.
  */
 
-import { type Clock, within } from '#lib/clock';
+import { within } from '#lib/clock';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { createNodeCondition } from '#proto/gen/swarm';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
@@ -11,6 +11,7 @@ import { ByNodes } from './by-nodes.ts';
 import { PathProber, type PathTarget, pathTargets } from './path-prober.ts';
 import type { OpenProbe } from './prober.ts';
 import { describeSilentNodes, ProbeTargets, TunnelProber } from './prober.ts';
+import { Silences, type SilencesDeps, type SilencesOptions } from './silences.ts';
 
 /** Warnings are part of the node's description, and managers refuse a node whose one is too long. */
 const nodesNamedMax = 5;
@@ -24,8 +25,7 @@ export function shortened(warnings: readonly string[]): readonly string[] {
   return [...warnings.slice(0, nodesNamedMax), others];
 }
 
-export interface NodeProbesDeps {
-  readonly clock: Clock;
+export interface NodeProbesDeps extends SilencesDeps {
   readonly openProbe: OpenProbe;
   readonly conditions?: Pick<NodeConditions, 'set'> | undefined;
   /** Called when other nodes are silent than before. */
@@ -38,15 +38,18 @@ export class NodeProbes {
   readonly #nodeId: string;
   readonly #deps: NodeProbesDeps;
   readonly #tunnels: TunnelProber;
+  readonly #silences: Silences;
   readonly #targets: ProbeTargets;
   readonly #paths: PathProber;
   readonly #pathTargets = new ByNodes<ReadonlyMap<string, PathTarget>>();
 
-  constructor(nodeId: string, deps: NodeProbesDeps) {
+  constructor(options: SilencesOptions & { readonly nodeId: string }, deps: NodeProbesDeps) {
+    const { nodeId } = options;
     const { clock, openProbe: open } = deps;
     this.#nodeId = nodeId;
     this.#deps = deps;
-    this.#tunnels = new TunnelProber({ clock, open, onChange: () => deps.onSilentChange() });
+    this.#tunnels = new TunnelProber({ clock, open, onChange: () => this.#silentChanged() });
+    this.#silences = new Silences(options, deps);
     this.#targets = new ProbeTargets(nodeId);
     this.#paths = new PathProber({ clock, open, onChange: () => this.#pathsChanged() });
   }
@@ -58,6 +61,7 @@ export class NodeProbes {
 
   stop(): void {
     this.#tunnels.stop();
+    this.#silences.stop();
     this.#paths.stop();
     this.#deps.conditions?.set(conditionType, undefined);
   }
@@ -67,6 +71,11 @@ export class NodeProbes {
     await within(this.#deps.clock, measureWaitMs, this.#paths.measureAll());
     const count = this.#paths.pendingCount;
     return count === 0 ? [] : [`the MTU to ${count} nodes is still being measured: verify again`];
+  }
+
+  #silentChanged(): void {
+    this.#silences.follow(this.silent);
+    this.#deps.onSilentChange();
   }
 
   #pathsChanged(): void {

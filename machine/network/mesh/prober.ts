@@ -44,7 +44,7 @@ export interface ProberDeps {
   onChange(): void;
 }
 
-/** The nodes that have tasks on a network of this one. Follows the tables by their changes. */
+/** The nodes that have containers on a network of this one. Follows the tables by their changes. */
 export class ProbeTargets {
   readonly #nodeId: string;
   /** The tasks by their node, by network id. */
@@ -85,8 +85,8 @@ export class ProbeTargets {
   }
 }
 
-function hostOfTask({ serviceId, nodeId }: TableEndpoint): string[] {
-  return serviceId === '' ? [] : [nodeId];
+function hostOfTask({ nodeId }: TableEndpoint): string[] {
+  return [nodeId];
 }
 
 const addressLists = new ByNodes<readonly (readonly [nodeId: string, address: string])[]>();

@@ -72,9 +72,9 @@ for (const [title, build] of Object.entries(builders)) {
   });
 }
 
-test('connections: a task on standby → kept, unless its node is silent', () => {
+test('connections: a task on standby → kept, also while its node is silent', () => {
   assert.deepEqual([...backendsOf(tableOf(standby), new Set())], standby.addresses);
-  assert.equal(backendsOf(tableOf(standby), new Set(['b'])).size, 0);
+  assert.equal(backendsOf(tableOf(standby), new Set(['b'])).size, 2);
 });
 
 test('published port: a routed task from before the port → it gets no connections', () => {

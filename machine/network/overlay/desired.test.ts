@@ -60,9 +60,15 @@ function desiredOf(table: NetworkTable, ports = [container], silent = none): Des
   return desired;
 }
 
-test('overlay: backend drains → keeps its connections while its node answers', () => {
-  assert.deepEqual([...backendsOf(front, none)], ['10.0.1.2', '10.0.1.3', '10.0.1.4']);
-  assert.deepEqual([...backendsOf(front, new Set(['b']))], ['10.0.1.2', '10.0.1.3']);
+test('overlay: a task → keeps its connections until it is given up and its node is silent', () => {
+  const givenUp = {
+    ...front,
+    endpoints: front.endpoints.map((it) => ({ ...it, isGivenUp: true })),
+  };
+  const all = ['10.0.1.2', '10.0.1.3', '10.0.1.4'];
+  assert.deepEqual([...backendsOf(front, new Set(['b']))], all);
+  assert.deepEqual([...backendsOf(givenUp, none)], all);
+  assert.deepEqual([...backendsOf(givenUp, new Set(['b']))], ['10.0.1.2']);
 });
 
 test('overlay plan: new namespace → routes first, then virtual addresses', () => {
@@ -106,6 +112,10 @@ table inet balancer {
   }
   chain refusing {
     type filter hook prerouting priority dstnat - 1; policy accept;
+    ct mark 0x08000000 tcp flags rst accept
+    ct mark 0x08000000 tcp dport != 0 reject with tcp reset
+    ct status dnat accept
+    ct state invalid accept
     ip daddr @empty4 meta l4proto tcp reject with tcp reset
     ip daddr @empty4 reject with icmp port-unreachable
     ip6 daddr @empty6 meta l4proto tcp reject with tcp reset

@@ -10,8 +10,14 @@ import { encryptedTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { endpointKey, findNode, serviceKey } from '#proto/model/table-rows';
 import { ownAddress } from '../addresses/address-pool.ts';
 import type { Neighbour, TunnelEntry } from '../kernel/objects.ts';
-import { containerHardware, gatewayAddress, gatewayAddress6, linkName } from '../names.ts';
-import { inKeyOrder, readyByService } from '../rows/backends.ts';
+import {
+  containerHardware,
+  gatewayAddress,
+  gatewayAddress6,
+  linkName,
+  resetRules,
+} from '../names.ts';
+import { inKeyOrder, readyByService, withoutGone } from '../rows/backends.ts';
 import { balanceTarget, chainOf, type Split } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
 import type { NftMap, NftTable, Target } from '../sandbox/nft-table.ts';
@@ -72,7 +78,7 @@ export function desiredOverlay(
 ): DesiredSandbox | undefined {
   const own = ownTunnelEnd(table, options.nodeId);
   if (own === undefined) return undefined;
-  const state = stateOf(table, own, endpoints, options);
+  const state = stateOf(withoutGone(table, silentNodes), own, endpoints, options);
   const balancer = balancerTable(
     table,
     endpoints,
@@ -204,6 +210,10 @@ const hookChains: ReadonlyMap<string, readonly string[]> = new Map([
     'refusing',
     [
       'type filter hook prerouting priority dstnat - 1; policy accept;',
+      ...resetRules,
+      // A connection that has a backend keeps it. A reset for a stray packet would end it, too.
+      'ct status dnat accept',
+      'ct state invalid accept',
       'ip daddr @empty4 meta l4proto tcp reject with tcp reset',
       'ip daddr @empty4 reject with icmp port-unreachable',
       'ip6 daddr @empty6 meta l4proto tcp reject with tcp reset',

@@ -16,22 +16,26 @@ export function readyByService(
 }
 
 /**
- * Addresses that connections may lead to. Endpoints that drain or are on standby keep their
- * connections, unless their node does not answer: then clients must choose another backend.
+ * Whether the task is gone for good although it has a row. A silent node alone may return, and the
+ * containers of a node whose daemon has died still answer.
  */
+export function isGone(endpoint: TableEndpoint, silentNodes: ReadonlySet<string>): boolean {
+  return endpoint.isGivenUp && silentNodes.has(endpoint.nodeId);
+}
+
+/** Returns the same object if no endpoint is gone. */
+export function withoutGone(table: NetworkTable, silentNodes: ReadonlySet<string>): NetworkTable {
+  if (silentNodes.size === 0) return table;
+  const endpoints = table.endpoints.filter((each) => !isGone(each, silentNodes));
+  return endpoints.length === table.endpoints.length ? table : { ...table, endpoints };
+}
+
+/** The addresses that keep their connections, whether or not they get new ones. */
 export function backendsOf(
   table: NetworkTable,
   silentNodes: ReadonlySet<string>,
 ): ReadonlySet<string> {
-  const { ENDPOINT_READY, ENDPOINT_DRAINING, ENDPOINT_STANDBY } = EndpointState;
-  const backends = new Set<string>();
-  for (const { state, serviceId, nodeId, addresses } of table.endpoints) {
-    const isResting = state === ENDPOINT_DRAINING || state === ENDPOINT_STANDBY;
-    const keepsFlows = isResting && !silentNodes.has(nodeId);
-    if (serviceId === '' || (state !== ENDPOINT_READY && !keepsFlows)) continue;
-    for (const address of addresses) backends.add(address);
-  }
-  return backends;
+  return new Set(withoutGone(table, silentNodes).endpoints.flatMap(({ addresses }) => addresses));
 }
 
 /** If two rows claim one address or port, the same one must win whatever their order in the table. */

@@ -60,7 +60,7 @@ async function open(table: NetworkTable, silent = new Set<string>()) {
   const state = { table, silent, announcements: 0, failures: [] as boolean[] };
   const forgotten: string[] = [];
   kernel.onApplied = (operation) => {
-    if (operation.kind === 'delete-flows') forgotten.push(...operation.addresses);
+    if (operation.kind === 'end-connections') forgotten.push(...operation.addresses);
     if (state.failures.shift()) throw new Error('no memory');
   };
   const deps = { kernel, executor: new NetworkExecutor({ kernel }) };

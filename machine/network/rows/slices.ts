@@ -133,6 +133,6 @@ export function undone<T>(
   return kept.concat(changes.flatMap(({ before }) => before ?? []));
 }
 
-function inOnlyOne(one: ReadonlySet<string>, other: ReadonlySet<string>): string[] {
+export function inOnlyOne(one: ReadonlySet<string>, other: ReadonlySet<string>): string[] {
   return one === other ? [] : [...one, ...other].filter((id) => one.has(id) !== other.has(id));
 }

@@ -24,7 +24,7 @@ export interface Part extends Partial<SandboxState> {
   readonly tables?: readonly NftTable[];
   /** Whether `nft` prints the rules of these tables differently from how they are written. */
   readonly isReformatted?: boolean;
-  /** Addresses that connections may lead to. The flows to one that disappears are deleted. */
+  /** Addresses that may have connections. Those of an address that disappears are ended. */
   readonly backends?: ReadonlySet<string>;
   /** Settings that cannot be read back. Written with each change, unless only tables change. */
   readonly before?: readonly NetworkStep[];

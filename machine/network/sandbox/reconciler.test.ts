@@ -73,7 +73,7 @@ test('reconciler: changes in quick succession → one write of the difference, w
   assert.deepEqual(bench.kernel.applied, [
     'route replace 10.0.0.3 dev br',
     'route delete 10.0.0.1 dev br',
-    'forget 10.0.0.1',
+    'end connections of 10.0.0.1',
   ]);
   assert.equal(bench.kernel.readCount, 0);
 });

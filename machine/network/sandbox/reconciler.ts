@@ -254,7 +254,7 @@ function flowSteps(before: Backends, now: Backends): NetworkStep[] {
     const addresses = [...(before.get(namespace) ?? [])].filter((each) => !backends.has(each));
     return addresses.length === 0
       ? []
-      : [{ namespace, operations: [{ kind: 'delete-flows', addresses }] }];
+      : [{ namespace, operations: [{ kind: 'end-connections', addresses }] }];
   });
 }
 

@@ -38,7 +38,10 @@ export function runIn(netns: string): RunCommand {
     runCommand('nsenter', [`--net=${path}`, program, ...args], input);
 }
 
-export const realKernel: Kernel = openKernel({ netnsDirectory }, { run: runCommand });
+export const realKernel: Kernel = openKernel(
+  { netnsDirectory },
+  { run: runCommand, clock: systemClock },
+);
 
 /** The kernel of a fake node, whose own namespace is `netns`. */
 export function kernelIn(netns: string): Kernel {
@@ -211,6 +214,11 @@ function portOf(netns: string): string {
 /** Makes the bridge drop larger packets to the host, like a path with a small MTU. */
 export async function narrowPath(host: Host, mtuBytes: number): Promise<void> {
   await ipIn(bridge, `link set ${portOf(host.netns)} mtu ${mtuBytes}`);
+}
+
+/** Connects the host to the bridge, or cuts it off. It keeps its addresses and routes. */
+export async function setCable(host: Host, isPlugged: boolean): Promise<void> {
+  await ipIn(bridge, `link set ${portOf(host.netns)} ${isPlugged ? 'master br0' : 'nomaster'}`);
 }
 
 async function plug(netns: string, address: string, address6: string): Promise<void> {

@@ -3,8 +3,9 @@
  * and rules, restarted agents, unreachable nodes. Has the same requirements as overlay.test.ts.
  */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { describe, test } from 'node:test';
 import { createNetworkTable, EndpointState } from '#proto/gen/shoal';
+import { openConnections } from './connections.ts';
 import { ask, client, ipIn, must, netnsDirectory, serve } from './fake-hosts.ts';
 import {
   announce,
@@ -32,6 +33,8 @@ import {
 } from './overlay-fixture.ts';
 
 useOverlayFixture();
+
+describe('open connections', openConnections);
 
 test(
   'drain → no new connections, old ones stay until the endpoint is removed',

@@ -1,0 +1,132 @@
+/**
+ * Ends and checks the TCP connections that pass a sandbox, also idle ones of clients on other machines.
+ *
+ * A reset counts only with the exact sequence number, which the sandbox does not know. So it sends a
+ * SYN in the name of the missing end. The remaining end answers with an acknowledgement (RFC 5961,
+ * section 4), and that has the number. If the connection has `endedMark`, a rule resets it.
+ */
+import { type Clock, sleep } from '#lib/clock';
+import { isShoalError } from '#lib/errors';
+import { withNetlink } from '#lib/linux/netlink';
+import { attribute } from '#lib/linux/netlink-format';
+import { type RawPacket, sendPackets } from '#lib/linux/sockets';
+import { endedMark } from '../names.ts';
+import {
+  type AddressTest,
+  changeFlows,
+  cta,
+  type Flow,
+  hasFlows,
+  listFlows,
+  oneOf,
+  type Tuple,
+  udp,
+} from './conntrack.ts';
+import type { ConnectionsOperation } from './operations.ts';
+import { bigEndian, octets } from './wire.ts';
+
+const tcpState = { synSent: 1, established: 3 } as const;
+const tcpFlags = { syn: 0x02, synAck: 0x12 } as const;
+const headerBytes = 20;
+const hopsMax = 64;
+/** A socket answers at most two SYNs a second, and another node may have just sent one. */
+const repeatPausesMs = [600, 1_200, 2_400];
+const ended = Number(endedMark);
+
+/** Errors: `SystemError`. */
+export async function changeConnections(
+  netnsPath: string | undefined,
+  { kind, addresses }: ConnectionsOperation,
+  clock: Clock | undefined,
+): Promise<void> {
+  if (!hasFlows(netnsPath)) return;
+  const isTarget = oneOf(addresses);
+  const leadsToTarget = (flow: Flow): boolean => isTarget(flow.tuple('reply').source);
+  // The mesh marks connections that came in at another node. That node tells their clients.
+  const isRelayed = (flow: Flow): boolean => (flow.mark & ~ended) !== 0 && leadsToTarget(flow);
+  const isOpen = (flow: Flow): boolean =>
+    flow.tcpState === tcpState.established && !isRelayed(flow);
+  const changeOf = (flow: Flow): Buffer | [] => {
+    if (kind === 'check-connections') return [];
+    if (kind === 'rebalance-flows' && !isMovable(flow)) return [];
+    if (isOpen(flow)) return flow.request('change', attribute(cta.mark, bigEndian(ended)));
+    return leadsToTarget(flow) ? flow.request('delete') : [];
+  };
+  await withNetlink('netfilter', netnsPath, async (socket) => {
+    const flows = await listFlows(socket, (flow) => involves(flow, isTarget));
+    await changeFlows(socket, flows.flatMap(changeOf));
+    if (kind === 'rebalance-flows') return;
+    const packets = flows.filter(isOpen).map((flow) => challengeOf(flow, isTarget));
+    await sendPackets(netnsPath, packets);
+    if (kind === 'end-connections' && packets.length > 0 && clock !== undefined)
+      void repeatChallenges(netnsPath, isTarget, clock);
+  });
+}
+
+/** Runs in the background. If it fails, a marked connection is still reset by its next packet. */
+async function repeatChallenges(
+  netnsPath: string | undefined,
+  isTarget: AddressTest,
+  clock: Clock,
+): Promise<void> {
+  const isLeft = (flow: Flow): boolean =>
+    flow.mark === ended && flow.tcpState === tcpState.established && involves(flow, isTarget);
+  try {
+    for (const pauseMs of repeatPausesMs) {
+      await sleep(clock, pauseMs);
+      const left = await withNetlink('netfilter', netnsPath, (socket) => listFlows(socket, isLeft));
+      if (left.length === 0) return;
+      await sendPackets(
+        netnsPath,
+        left.map((flow) => challengeOf(flow, isTarget)),
+      );
+    }
+  } catch (error) {
+    // The sandbox may have gone with its last container.
+    if (!isShoalError(error) && !(error instanceof Error && 'errno' in error)) throw error;
+  }
+}
+
+function involves(flow: Flow, isTarget: AddressTest): boolean {
+  const { source, destination } = flow.tuple('reply');
+  return isTarget(source) || isTarget(destination);
+}
+
+function isMovable(flow: Flow): boolean {
+  return flow.tcpState === tcpState.synSent || flow.tuple('original').protocol === udp;
+}
+
+/**
+ * Repeats the target's part of the handshake. Connection tracking on the way translates these
+ * packets whatever their sequence number is, and would take any other for invalid.
+ */
+function challengeOf(flow: Flow, isTarget: AddressTest): RawPacket {
+  const [original, reply] = [flow.tuple('original'), flow.tuple('reply')];
+  return isTarget(reply.source)
+    ? { receiver: original.source, data: encodePacket(reply, tcpFlags.synAck) }
+    : { receiver: reply.source, data: encodePacket(original, tcpFlags.syn) };
+}
+
+/** The kernel fills in the length and the checksum of an IPv4 header. */
+function encodePacket(tuple: Tuple, flags: number): Buffer {
+  const { protocol, source, destination } = tuple;
+  const segment = Buffer.alloc(headerBytes);
+  segment.writeUInt16BE(tuple.sourcePort, 0);
+  segment.writeUInt16BE(tuple.destinationPort, 2);
+  segment.set([(headerBytes / 4) << 4, flags], 12);
+  const summed = [source, destination, octets(0, protocol, 0, headerBytes), segment];
+  segment.writeUInt16BE(checksumOf(Buffer.concat(summed)), 16);
+  const start =
+    source.length === 4
+      ? octets(0x45, 0, 0, 0, 0, 0, 0, 0, hopsMax, protocol, 0, 0)
+      : octets(0x60, 0, 0, 0, 0, headerBytes, protocol, hopsMax);
+  return Buffer.concat([start, source, destination, segment]);
+}
+
+/** RFC 1071, for an even number of bytes. */
+function checksumOf(data: Buffer): number {
+  let sum = 0;
+  for (let at = 0; at < data.length; at += 2) sum += data.readUInt16BE(at);
+  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
+  return 0xffff - sum;
+}

@@ -1,0 +1,154 @@
+/** Open connections while their task stops, or its node is cut off or lost. Uses the overlay fixture. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { type TestContext, test } from 'node:test';
+import { EndpointState, type TableEndpoint } from '#proto/gen/shoal';
+import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
+import { ask, askUdp, client, must, netnsDirectory, realKernel, setCable } from './fake-hosts.ts';
+import {
+  address6,
+  clientTask,
+  namespaceOf,
+  one,
+  options,
+  publish,
+  sandboxOf,
+  two,
+  until,
+  vip,
+  vip6,
+  webs,
+} from './overlay-fixture.ts';
+
+const [local, remote] = webs;
+const draining = { state: EndpointState.ENDPOINT_DRAINING };
+
+/** Makes `remote` the only task of its service, and changes or removes its rows. */
+function publishRemote(change: Partial<TableEndpoint> | 'removed'): Promise<void> {
+  return publish((table) => ({
+    ...table,
+    endpoints: table.endpoints.flatMap((row) => {
+      if (row.taskId !== remote.taskId) return { ...row, serviceId: '' };
+      const addresses = table.gateway
+        ? row.addresses.flatMap((v4) => [v4, gatewayAddress6Of(v4)])
+        : row.addresses;
+      return change === 'removed' ? [] : { ...row, addresses, ...change };
+    }),
+  }));
+}
+
+type Target = readonly [host: string, port: number, udp?: 'udp4'];
+
+interface Clients {
+  /** Waits until each connection has got an answer or an error, which must match. */
+  expect(pattern: RegExp): Promise<void>;
+  speak(): void;
+}
+
+async function connect(t: TestContext, netns: string, ...targets: Target[]): Promise<Clients> {
+  const program = `for (const [host, port, udp] of ${JSON.stringify(targets)}) {
+    const s = udp ? require('dgram').createSocket(udp) : new (require('net').Socket)();
+    s.connect(port, host, () => udp && s.send('x'));
+    for (const event of ['data', 'message', 'error'])
+      s.on(event, (what) => console.log(host, String(what).trim()));
+    process.stdin.on('data', () => (udp ? s.send('x') : s.write('hold')));
+  }`;
+  const child = spawn('nsenter', [`--net=${netnsDirectory}/${netns}`, 'node', '-e', program]);
+  t.after(() => child.kill('SIGKILL'));
+  const lines: string[] = [];
+  createInterface(child.stdout).on('line', (line) => lines.push(line));
+  const expect = async (pattern: RegExp): Promise<void> => {
+    await until(
+      `${pattern} from ${targets.join(' ')}`,
+      () => lines.length >= targets.length,
+      40_000,
+    );
+    for (const line of lines.splice(0)) assert.match(line, pattern);
+  };
+  await expect(/task/);
+  return { expect, speak: () => child.stdin.write('x') };
+}
+
+/** Connects to `remote` by TCP in every way: from a container, from a node and from outside. */
+async function connectAll(t: TestContext): Promise<Clients[]> {
+  t.after(async () => {
+    await setCut(false);
+    await publish();
+  });
+  await publishRemote({});
+  const inside = [vip, vip6, remote.address, address6(remote)].map((host): Target => [host, 80]);
+  return Promise.all([
+    connect(t, namespaceOf(clientTask), ...inside, [one.address, 8080]),
+    connect(t, one.netns, ['127.0.0.1', 8080]),
+    connect(t, client, [one.address, 8080], [one.address6, 8080]),
+  ]);
+}
+
+async function setCut(isCut: boolean): Promise<void> {
+  await setCable(two, !isCut);
+  const isSilent = (): boolean => one.networks.report().silentNodes.includes(two.nodeId);
+  await until(`node2 is silent: ${isCut}`, () => isSilent() === isCut, 30_000);
+}
+
+async function expectAnswers(all: readonly Clients[]): Promise<void> {
+  for (const each of all) each.speak();
+  for (const each of all) await each.expect(/task/);
+}
+
+/** Waits until the clients, which send nothing, are reset, and `local` has no client any more. */
+async function expectResets(all: readonly Clients[]): Promise<void> {
+  for (const each of all) await each.expect(/ECONNRESET/);
+  const list = ['-N', namespaceOf(local), '-Htn', 'state', 'established'];
+  await until('the server has no client', async () => (await must('ss', list)) === '');
+}
+
+function connectFromRemote(t: TestContext): Promise<Clients> {
+  return connect(t, namespaceOf(remote), [local.address, 80], [address6(local), 80]);
+}
+
+export function openConnections(): void {
+  test('no ready task → only new ones refused; task ends → idle ones reset', options, async (t) => {
+    const tcp = await connectAll(t);
+    const udp = await connect(
+      t,
+      namespaceOf(clientTask),
+      [vip, 80, 'udp4'],
+      [one.address, 8080, 'udp4'],
+    );
+    const outgoing = await connectFromRemote(t);
+    const unhealthy = { state: EndpointState.ENDPOINT_STARTING };
+    for (const change of [draining, unhealthy, { ...draining, isGivenUp: true }]) {
+      await publishRemote(change);
+      await expectAnswers([...tcp, udp, outgoing]);
+    }
+    assert.deepEqual(await ask(namespaceOf(clientTask), vip6, 80), ['ECONNREFUSED']);
+    assert.deepEqual(await askUdp(namespaceOf(clientTask), vip, 80), ['ECONNREFUSED']);
+    await publishRemote('removed');
+    await expectResets(tcp);
+  });
+
+  test('node cut off → they last; its task given up → idle ones reset', options, async (t) => {
+    const all = await connectAll(t);
+    const outgoing = await connectFromRemote(t);
+    await setCut(true);
+    await publishRemote(draining);
+    for (const each of all) each.speak();
+    await setCut(false);
+    for (const each of all) await each.expect(/still/);
+    const addresses = [remote.address, address6(remote)];
+    await realKernel.apply(sandboxOf(one), [{ kind: 'check-connections', addresses }]);
+    await expectAnswers([...all, outgoing]);
+
+    await setCut(true);
+    await publishRemote({ ...draining, isGivenUp: true });
+    await expectResets(all);
+    assert.deepEqual(await ask(namespaceOf(clientTask), remote.address, 80), ['EHOSTUNREACH']);
+
+    await setCut(false);
+    await publishRemote({});
+    const peers = [local.address, address6(local)];
+    await realKernel.apply(sandboxOf(two), [{ kind: 'check-connections', addresses: peers }]);
+    await outgoing.expect(/ECONNRESET/);
+  });
+}
