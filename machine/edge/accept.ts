@@ -7,7 +7,7 @@ import { blockAround, formatIpBlock } from '#lib/ip/ip-block';
 import { backendWeightMax, type EdgeBackend, type EdgeDesired, type EdgeRoute } from './types.ts';
 
 const hostLengthMax = 253;
-/** A command must fit into one buffer of HAProxy, which has 16 KiB. */
+/** A command must fit into one buffer of HAProxy. */
 const pathLengthMax = 2048;
 const portMax = 65_535;
 /** Problems are shown to people, so they quote only the start of a long text. */

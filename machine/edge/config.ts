@@ -1,7 +1,8 @@
 /** Writes HAProxy's configuration. All paths in it are relative to the proxy's directory. */
 import { sha256Hex } from '#lib/sha256';
+import { filterFile, filterSource, loadFilter, useFilter } from './answer-filter.ts';
 import { type Layout, mapFiles, parseServerName, slotName } from './layout.ts';
-import { requestRules, type Scheme } from './rules.ts';
+import { headersKiBMax, requestRules, type Scheme } from './rules.ts';
 
 export const configFile = 'haproxy.cfg';
 export const certificateList = 'certificates.list';
@@ -12,6 +13,13 @@ export const workerSocket = 'worker.sock';
 export const jailDirectory = 'jail';
 
 const schemes: readonly Scheme[] = ['http', 'https'];
+/**
+ * HAProxy runs no rule for headers that do not fit into a buffer. Many HTTP/2 clients send at most
+ * 64 KiB, so with this size they get status 431 instead of a protocol error.
+ */
+const bufferBytes = 72 * 1024;
+/** In HTTP/2, each cookie may be a field of its own. */
+const headerFieldsMax = 1_000;
 
 /** The options that early releases of HAProxy 2.4 lack. */
 export interface Features {
@@ -41,6 +49,7 @@ export function renderFiles(settings: Settings, layout: Layout): Map<string, str
       file,
       textOf([...layout.maps[file]].map(([key, value]) => `${key} ${value}`)),
     ]),
+    [filterFile, filterSource(noAnswerText)],
     ['trusted.list', textOf(settings.trustedProxies)],
     // The first certificate is for unknown names. It must not tell which hosts exist.
     [certificateList, textOf([`${defaultCertificate} !*`, ...certificates])],
@@ -50,7 +59,7 @@ export function renderFiles(settings: Settings, layout: Layout): Map<string, str
 
 /** Differs if a worker needs a reload, also after an upgrade of Shoal that changed the rules. */
 export function settingsDigest(settings: Settings): string {
-  return sha256Hex(JSON.stringify([settings, fixedSections(settings)]));
+  return sha256Hex(JSON.stringify([settings, fixedSections(settings), filterSource(noAnswerText)]));
 }
 
 /** A host can be longer than the name of a file. */
@@ -68,10 +77,6 @@ export function serverArguments(name: string, weight: number, features: Features
   const { address, source, isH2c } = parseServerName(name);
   return [
     `${address} weight ${weight}`,
-    // This is the default, but without it a server added at run time reuses no connection.
-    'pool-max-conn -1',
-    // Close idle connections before the application does, which could meet a request on its way.
-    'pool-purge-delay 1s',
     ...(source === '' ? [] : [`source ${source}`]),
     ...(isH2c ? [h2Arguments(features)] : []),
   ].join(' ');
@@ -106,13 +111,18 @@ function globalLines({ uid, gid, threads, connectionsMax }: Settings): string[] 
     'ssl-default-bind-options ssl-min-ver TLSv1.2',
     'ssl-default-bind-ciphers ECDHE+AESGCM:ECDHE+CHACHA20',
     'ssl-load-extra-files none',
+    `tune.bufsize ${bufferBytes}`,
+    `tune.http.maxhdr ${headerFieldsMax}`,
+    ...loadFilter,
   ];
 }
 
+const headerLimits = `${headersKiBMax} KiB or ${headerFieldsMax} fields`;
+const noAnswerText = `The service gave no valid answer, or one with headers above ${headerLimits}.`;
 const errorTexts = [
-  [400, 'The request is invalid.'],
+  [400, `The request is invalid, or its headers exceed ${headerLimits}.`],
   [408, 'The request took too long to arrive.'],
-  [502, 'The service gave no valid answer.'],
+  [502, noAnswerText],
   [503, 'The service has no task that is ready.'],
   [504, 'The service did not answer in time.'],
 ] as const;
@@ -121,7 +131,10 @@ function defaultLines({ hasIdleClose }: Settings): string[] {
   return [
     'mode http',
     'balance roundrobin',
-    'http-reuse safe',
+    // Keep no idle connection to a task. The task may close it at any moment, and the proxy cannot
+    // tell whether a request that was on its way has run.
+    'http-reuse never',
+    'max-session-srv-conns 0',
     // Only a request that was never sent is tried again, each time on another task.
     'retries 3',
     'retry-on conn-failure',
@@ -166,13 +179,13 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
       // One line for all addresses: each line would have its own copy of every certificate.
       `bind ${addresses.join(',')} v6only${tls}`,
       `bind unix@${jailDirectory}/${scheme}.sock uid ${settings.uid} mode 600 accept-proxy`,
+      ...useFilter,
       'http-request allow if { stopping }',
       ...requestRules(scheme, settings.trustedProxies.length > 0),
       `use_backend successor-${scheme} unless { var(txn.target) -m found }`,
       'use_backend %[var(txn.target),field(1,:)]',
     ]),
     ...section(`backend successor-${scheme}`, [
-      'http-reuse never',
       `server worker unix@/${scheme}.sock send-proxy-v2 ${protocol}`,
     ]),
   ];

@@ -5,10 +5,16 @@
 
 export type Scheme = 'http' | 'https';
 
+export const headersKiBMax = 48;
+
 const healthPath = '/.shoal/health';
 const challengePath = '/.well-known/acme-challenge/';
 /** How many trusted proxies in a row are skipped to find the client's address. */
 const trustedHopsMax = 4;
+/** An orderly close stays in the kernel's connection tracking for 120 s, and a reset for 10 s. */
+const orderlyClosesPerSecondMax = 100;
+/** A body of this size reaches the task together with its headers. */
+const smallBodyBytesMax = 8_192;
 
 /** Applications behind CGI cannot tell an underscore from a hyphen. */
 const forwardedHeaders = '^(x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$';
@@ -36,6 +42,7 @@ export function requestRules(scheme: Scheme, hasTrustedProxies: boolean): string
       `set-var(txn.target) ${previewDigest},concat(,txn.target),map(previews.map)`,
       dropConnectionOptions,
       ...(hasTrustedProxies ? headersBehindProxies(scheme) : headers(scheme)),
+      announceClose(),
     ].map((rule) => `http-request ${rule}`),
   ];
 }
@@ -43,7 +50,9 @@ export function requestRules(scheme: Scheme, hasTrustedProxies: boolean): string
 function ownAnswers(): string[] {
   const answer = `path,bytes(${challengePath.length}),map(challenges.map)`;
   const isChallenge = `{ path_beg ${challengePath} } { ${answer} -m found }`;
+  const tooLarge = text(431, `The headers of the request exceed ${headersKiBMax} KiB.`);
   return [
+    `${tooLarge} if { req.hdrs,length gt ${headersKiBMax * 1024} }`,
     `${text(200, 'ok')} if { path ${healthPath} }`,
     `return status 200 content-type text/plain lf-string "%[${answer}]" if ${isChallenge}`,
   ];
@@ -72,6 +81,18 @@ function redirect(hasTrustedProxies: boolean): string {
   ];
   const location = 'https://%[var(txn.host)]%[pathq]';
   return `redirect location ${location} code 308 unless ${exceptions.join(' || ')}`;
+}
+
+/**
+ * Asks the task to close the connection after its answer. Otherwise HAProxy resets it, which some
+ * servers log as an error. Uploads are exempt: an early answer, such as 413, would be lost if the
+ * task closed before it had read the body.
+ */
+function announceClose(): string {
+  const isUsual = `{ fe_req_rate lt ${orderlyClosesPerSecondMax} } !{ req.fhdr(upgrade) -m found }`;
+  const isSmall = `{ req.hdr_val(content-length) le ${smallBodyBytesMax} }`;
+  const hasNoBody = '{ method GET HEAD OPTIONS DELETE }';
+  return `set-header connection close if ${isUsual} ${hasNoBody} || ${isUsual} ${isSmall}`;
 }
 
 function describingHeaders(scheme: Scheme): [string, string][] {

@@ -16,6 +16,9 @@ import { backendOf, desiredOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend } from '#machine/edge/types';
 
 const host = '127.0.0.1';
+/** Clients and applications accept more than the proxy does. */
+const maxHeaderSize = 200_000;
+const http2Limits = { maxHeaderListPairs: 2_000, maxSendHeaderBlockLength: maxHeaderSize };
 
 export async function listen(server: net.Server, port = 0): Promise<number> {
   await once(server.listen(port, host), 'listening');
@@ -40,6 +43,7 @@ export interface Call {
   readonly isPlain?: boolean;
   readonly method?: string;
   readonly headers?: http.OutgoingHttpHeaders;
+  readonly body?: string;
   readonly localAddress?: string;
   /** Only for plain requests. */
   readonly agent?: http.Agent;
@@ -88,13 +92,14 @@ export class Edge {
     const slash = target.indexOf('/');
     const request = http.request({
       ...rest,
+      maxHeaderSize,
       host,
       port: this.ports.http,
       path: target.slice(slash),
       headers: { host: target.slice(0, slash), ...rest.headers },
       ...(isPlain ? { agent: agent ?? false } : { createConnection: () => this.#tls('any.test') }),
     });
-    request.end(rest.method === 'POST' ? 'data' : undefined);
+    request.end(rest.body ?? (rest.method === 'POST' ? 'data' : undefined));
     const [response] = (await once(request, 'response')) as [http.IncomingMessage];
     const body = Buffer.concat(await response.toArray()).toString();
     return { status: response.statusCode ?? 0, headers: response.headers, body };
@@ -122,7 +127,8 @@ export class Edge {
   }
 
   http2(name: string): http2.ClientHttp2Session {
-    return http2.connect(`https://${name}`, { createConnection: () => this.#tls(name, 'h2') });
+    const createConnection = (): tls.TLSSocket => this.#tls(name, 'h2');
+    return http2.connect(`https://${name}`, { ...http2Limits, createConnection });
   }
 
   /** Opens a WebSocket. The function sends text through it and resolves to the echo. */
@@ -165,20 +171,31 @@ export interface App {
   held(): Promise<() => void>;
 }
 
+/** `/cookies` sets the cookies that it gets. */
+function cookiesFor(url: string, { cookie = '' }: http.IncomingHttpHeaders): string[] {
+  if (url === '/huge-headers') return Array.from({ length: 20 }, () => 'a='.padEnd(4_096, 'b'));
+  return url === '/cookies' ? cookie.split('; ') : [];
+}
+
+const hints = { link: '</a>; rel=preload' };
+
 /**
- * Speaks HTTP/1.1, WebSocket and h2c on one port. It answers with the request's headers, but with
- * 500 for `/fail` and by closing the connection for `/drop`.
+ * Speaks HTTP/1.1, WebSocket and h2c on one port. It answers with the request's headers, and with
+ * the status that a path such as `/500` names. For a path with `drop`, it closes the connection.
  */
 export async function startApp(t: TestContext, taskId: string): Promise<App> {
-  const plain = http.createServer((request, response) => {
+  const plain = http.createServer({ maxHeaderSize }, (request, response) => {
     const { url = '', headers, socket } = request;
     app.seen.push(`${request.method} ${url}`);
     const answer = (): void => {
-      response.writeHead(url === '/fail' ? 500 : 200, { 'x-task': taskId });
+      const status = Number(url.slice(1)) || 200;
+      response.writeHead(status, { 'x-task': taskId, 'set-cookie': cookiesFor(url, headers) });
       response.end(JSON.stringify({ ...headers, peer: socket.remoteAddress }));
     };
+    if (url === '/drop-unread') socket.destroy();
     request.resume().on('end', () => {
       if (url === '/drop') socket.destroy();
+      else if (url === '/hint-and-drop') response.writeEarlyHints(hints, () => socket.destroy());
       else if (url === '/hold') plain.emit('held', answer);
       else answer();
     });
@@ -188,8 +205,19 @@ export async function startApp(t: TestContext, taskId: string): Promise<App> {
     socket.write(`HTTP/1.1 101 Switching Protocols\r\n${headers}\r\n\r\n`);
     socket.pipe(socket);
   });
-  const grpc = http2.createServer().on('stream', (stream: http2.ServerHttp2Stream) => {
-    stream.respond({ ':status': 200, 'x-task': taskId }, { waitForTrailers: true });
+  const grpc = http2.createServer(http2Limits);
+  grpc.on('stream', (stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders) => {
+    const url = headers[':path'] ?? '';
+    app.seen.push(`${headers[':method']} ${url}`);
+    stream.on('error', () => undefined);
+    if (url === '/hint-and-drop') stream.additionalHeaders({ ':status': 103, ...hints });
+    if (url.includes('drop')) {
+      setImmediate(() => stream.session?.destroy());
+      return;
+    }
+    const head = { ':status': 200, 'x-task': taskId, 'set-cookie': cookiesFor(url, headers) };
+    stream.respond(head, { waitForTrailers: true });
+    if (headers.te === undefined) stream.write('ok');
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '5' })).pipe(stream);
   });
   const sockets = new Set<net.Socket>();

@@ -1,0 +1,44 @@
+/**
+ * A filter that answers 502 where HAProxy would end a request without an answer. HAProxy closes the
+ * client's connection or resets the stream with REFUSED_STREAM if a task drops a request. Both tell
+ * clients to send the request again, although it may have run. No option turns that off.
+ */
+
+export const filterFile = 'answer.lua';
+
+/** `text` is the body of the answer. */
+export function filterSource(text: string): string {
+  return String.raw`local Answer = { id = "answer", flags = filter.FLT_CFG_FL_HTX }
+Answer.__index = Answer
+
+function Answer:new()
+  return setmetatable({}, Answer)
+end
+
+function Answer:end_analyze(txn, channel)
+  if channel:is_resp() and not txn:get_var("txn.answered") then
+    txn:done({
+      status = 502,
+      headers = { ["content-type"] = { "text/plain" } },
+      body = "${text}\n",
+    })
+  end
+end
+
+core.register_filter("answer", Answer, function(class) return class end)
+`;
+}
+
+/** For the global section. Each thread has its own interpreter, so that none waits for a lock. */
+export const loadFilter: readonly string[] = ifSupported([`lua-load-per-thread ${filterFile}`]);
+
+/** For a frontend. An interim answer, such as 103, does not count. */
+export const useFilter: readonly string[] = ifSupported([
+  'filter lua.answer',
+  'http-after-response set-var(txn.answered) int(1) if { status 101 200: }',
+]);
+
+/** HAProxy 2.4 has no filters in Lua, and cannot join two conditions. */
+function ifSupported(lines: readonly string[]): string[] {
+  return ['.if version_atleast(2.5)', '.if feature(LUA)', ...lines, '.endif', '.endif'];
+}

@@ -1,0 +1,132 @@
+/** Requests run once and arrive whole, on each protocol. Needs root and the program haproxy. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { Agent, type IncomingHttpHeaders } from 'node:http';
+import { createServer } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
+import type { EdgeBackend, EdgeDesired } from '#machine/edge/types';
+import { type Answer, type Call, Edge, listen, startApp } from './edge-fixture.ts';
+
+const options = { skip: process.getuid?.() === 0 ? false : 'needs root', timeout: 120_000 };
+const method = 'POST';
+
+type Client = (target: string, call?: Call) => Promise<Answer>;
+
+/** The task speaks HTTP/1.1 for `h1.test`, and h2c for `h2.test`. */
+function serving(backend: EdgeBackend, rest: Partial<EdgeDesired> = {}): EdgeDesired {
+  const routes = ['h1.test', 'h2.test'].map((host) =>
+    routeOf(host, [backend], { allowsHttp: true, isH2c: host === 'h2.test' }),
+  );
+  return desiredOf(routes, rest);
+}
+
+/** HAProxy treats the first request of a connection, later ones and HTTP/2 differently. */
+function clientsOf(t: TestContext, edge: Edge): Record<'fresh' | 'keptAlive' | 'http2', Client> {
+  const agent = new Agent({ keepAlive: true });
+  const session = edge.http2('any.test').on('error', () => undefined);
+  t.after(() => {
+    agent.destroy();
+    session.destroy();
+  });
+  return {
+    fresh: (target, call) => edge.call(target, call),
+    keptAlive: async (target, call) => {
+      await edge.call('h1.test/.shoal/health', { isPlain: true, agent });
+      return edge.call(target, { ...call, isPlain: true, agent });
+    },
+    http2: async (target, call = {}) => {
+      const { host, pathname } = new URL(`https://${target}`);
+      const head = { ':authority': host, ':path': pathname, ':method': call.method ?? 'GET' };
+      const stream = session.request({ ...head, ...call.headers }).end(call.body);
+      const [headers] = (await once(stream, 'response')) as [IncomingHttpHeaders];
+      const [body] = await once(stream, 'data');
+      stream.destroy();
+      return { status: Number(headers[':status']), headers, body: String(body) };
+    },
+  };
+}
+
+test('edge: a task drops a request → 502, which no client repeats', options, async (t) => {
+  const edge = await Edge.open(t);
+  const { backend, seen } = await startApp(t, 'app');
+  await edge.proxy.apply(serving(backend));
+  const clients = clientsOf(t, edge);
+  for (const host of ['h1.test', 'h2.test']) {
+    for (const [name, client] of Object.entries(clients)) {
+      for (const request of ['GET /drop', 'POST /drop', 'POST /hint-and-drop']) {
+        const [method = '', path] = request.split(' ');
+        const { status } = await client(host + path, { method });
+        assert.deepEqual([status, seen.splice(0)], [502, [request]], `${name} to ${host}`);
+      }
+    }
+    const upload = await clients.http2(`${host}/drop-unread`, { method, body: 'x'.repeat(4e6) });
+    assert.deepEqual([upload.status, seen.splice(0)], [502, ['POST /drop-unread']]);
+  }
+
+  const agent = new Agent({ keepAlive: true });
+  t.after(() => agent.destroy());
+  await edge.call('h1.test/', { isPlain: true, agent });
+  await edge.proxy.apply(serving(backend, { trustedProxies: ['10.0.0.0/8'] }));
+  const throughOldWorker = await edge.who('h1.test/drop', { isPlain: true, agent, method });
+  assert.deepEqual([throughOldWorker, seen], [502, ['GET /', 'POST /drop']]);
+});
+
+test('edge: a task closes idle connections as requests arrive → none lost', options, async (t) => {
+  const edge = await Edge.open(t);
+  const server = createServer((socket) => {
+    socket.on('error', () => undefined);
+    socket.once('data', () => {
+      socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok');
+      socket.once('data', () => socket.destroy());
+    });
+  });
+  t.after(() => server.close());
+  await edge.proxy.apply(serving(backendOf('app', { port: await listen(server) })));
+  for (const client of Object.values(clientsOf(t, edge))) {
+    for (const call of [{}, {}, { method: 'PURGE' }, { method: 'PURGE' }]) {
+      assert.equal((await client('h1.test/', call)).body, 'ok');
+    }
+  }
+});
+
+test('edge: many requests → a connection each, and no port stays taken', options, async (t) => {
+  const edge = await Edge.open(t);
+  const app = await startApp(t, 'app');
+  await edge.proxy.apply(desiredOf([routeOf('first.test')]));
+  await edge.proxy.apply(serving(app.backend));
+  const { keptAlive, http2 } = clientsOf(t, edge);
+  const { headers, body } = await keptAlive('h1.test/');
+  assert.deepEqual([JSON.parse(body).connection, headers.connection], ['close', undefined]);
+  for (let n = 0; n < 50; n++) {
+    await http2('h1.test/', { method });
+    await keptAlive('h2.test/', { method });
+  }
+  assert.equal(app.connections, 101);
+  const timeWait = `:${app.backend.port.toString(16).toUpperCase()} 06 `;
+  const taken = readFileSync('/proc/net/tcp', 'utf8').split(timeWait).length - 1;
+  assert.ok(taken < 10, `${taken} ports are in TIME_WAIT`);
+});
+
+test('edge: large headers → 32 KiB pass both ways, more get their cause', options, async (t) => {
+  const edge = await Edge.open(t);
+  await edge.proxy.apply(serving((await startApp(t, 'app')).backend));
+  const clients = clientsOf(t, edge);
+  const cookies = (count: number, bytes: number): string[] =>
+    Array.from({ length: count }, (_, n) => `c${n}=`.padEnd(bytes, 'Zq'));
+  for (const host of ['h1.test', 'h2.test']) {
+    for (const client of [clients.keptAlive, clients.http2]) {
+      for (const cookie of [cookies(1, 32_768), cookies(8, 4_096), cookies(500, 64)]) {
+        const { status, headers } = await client(`${host}/cookies`, { headers: { cookie } });
+        assert.deepEqual([status, headers['set-cookie']?.join() === cookie.join()], [200, true]);
+      }
+      const many = Object.fromEntries(Array.from({ length: 900 }, (_, n) => [`x-${n}`, 'value']));
+      assert.equal((await client(`${host}/`, { headers: many })).status, 200);
+      const large = await client(`${host}/`, { headers: { cookie: cookies(15, 4_096) } });
+      assert.match(`${large.status} ${large.body}`, /^431 .* 48 KiB/);
+      const answer = await client(`${host}/huge-headers`);
+      assert.match(`${answer.status} ${answer.body}`, /^502 .* 48 KiB/);
+    }
+  }
+});
