@@ -134,6 +134,7 @@ export class Manager {
       rotateJoinTokens: ({ joinTokens }, roles) =>
         rotateJoinTokens(must(joinTokens, 'a cluster has join tokens'), roles, random),
       previewMoves,
+      agentOf: (nodeId) => this.agentOf(nodeId),
       edge: () => this.#serving?.edge,
       backups: () => this.#serving?.backups,
       volumeOperations: () => this.#serving?.volumeOperations,

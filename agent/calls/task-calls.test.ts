@@ -59,3 +59,16 @@ test('usage of tasks: their containers end and are removed → left out, then th
   await next();
   assert.equal(await next(), undefined);
 });
+
+test('ports of a task: it has just started → gets time to listen; later → answered at once', async () => {
+  const clock = new FakeClock();
+  const node = new TaskNode(clock);
+  await node.addTask('t1');
+  const early = node.client.checkTaskPorts({ taskId: 't1', ports: [8080] });
+  await clock.advanceAsync(1_000);
+  node.files.set(`/proc/${2 ** 22 + 1}/net/tcp`, 'head\n0: 00000000:1F90 00000000:0000 0A 0:0');
+  await clock.advanceAsync(5_000);
+  assert.equal((await early).closedPort, 0);
+  const { closedPort, advice } = await node.client.checkTaskPorts({ taskId: 't1', ports: [80] });
+  assert.match(`${closedPort}: ${advice}`, /^80: it listens on 8080;/);
+});

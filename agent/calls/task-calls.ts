@@ -1,4 +1,6 @@
 /** Lets managers work inside the containers of this node's tasks. */
+
+import { sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Handlers } from '#lib/rpc/types';
@@ -11,6 +13,7 @@ import type { RunCommand } from '#machine/network/command';
 import type { ContainerProcess, ProcessRequest } from '#machine/runtime/process';
 import {
   type AgentService,
+  createCheckTaskPortsResponse,
   createListTaskProcessesResponse,
   createProcessRow,
   createRunInTaskResponse,
@@ -20,10 +23,15 @@ import {
   type TaskCommand,
   type TaskUsage,
 } from '#proto/gen/shoal';
+import { findClosedPort } from '../task/executor/listening.ts';
+
+/** A task without routes runs before it listens. It gets this time from its start to open a port. */
+const startUpMs = 5_000;
+const lookAgainMs = 100;
 
 type Calls = Pick<
   Handlers<typeof AgentService>,
-  'runInTask' | 'listTaskProcesses' | 'watchTaskUsage'
+  'runInTask' | 'listTaskProcesses' | 'checkTaskPorts' | 'watchTaskUsage'
 >;
 
 export interface TaskCallsDeps extends UsageDeps {
@@ -129,6 +137,19 @@ export function taskCalls(deps: TaskCallsDeps): Calls {
       const { titles, processes } = await listProcesses(psArgs, pids, deps.runCommand);
       const rows = processes.map((fields) => createProcessRow({ fields }));
       return createListTaskProcessesResponse({ titles, processes: rows });
+    },
+    async checkTaskPorts({ taskId, ports }, { signal }) {
+      const info = await containers.inspect(deps.containerIdOf(taskId));
+      if (info?.state !== 'running' && info?.state !== 'paused') {
+        throw new ShoalError('failed_precondition', `task ${taskId} does not run`);
+      }
+      const ageMs = Math.max(0, deps.clock.now() - Date.parse(info.startedAt ?? ''));
+      let closed = findClosedPort(info.pid, ports, deps);
+      for (let leftMs = startUpMs - ageMs; closed && leftMs > 0; leftMs -= lookAgainMs) {
+        await sleep(deps.clock, lookAgainMs, signal);
+        closed = findClosedPort(info.pid, ports, deps);
+      }
+      return createCheckTaskPortsResponse(closed);
     },
     async *watchTaskUsage({ taskIds }, { signal }) {
       let watched = taskIds.map((taskId) =>

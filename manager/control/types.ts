@@ -4,11 +4,12 @@
  */
 import type { Clock } from '#lib/clock';
 import type { Random } from '#lib/random';
-import type { Handlers } from '#lib/rpc/types';
+import type { Client, Handlers } from '#lib/rpc/types';
 import type { BackupKeeper } from '#manager/backups/keeper';
 import type { EdgeObservations } from '#manager/edge/route-status';
 import type { ReadTx, Store } from '#manager/store/types';
 import type { VolumeOperations } from '#manager/volumes/operations';
+import type { AgentService } from '#proto/gen/shoal';
 import type {
   CAConfig,
   ControlService,
@@ -69,6 +70,8 @@ export interface ControlDeps {
   readonly volumeOperations?: () => Pick<VolumeOperations, 'statusOf'> | undefined;
   /** The leader's access to backup targets; undefined while this manager does not lead. */
   readonly backups?: () => BackupKeeper | undefined;
+  /** Calls the agent of a node. */
+  readonly agentOf?: (nodeId: string) => Pick<Client<typeof AgentService>, 'checkTaskPorts'>;
   /** Creates a key that locks the managers' disks. */
   readonly newUnlockKey: () => EncryptionKey;
 }

@@ -200,6 +200,26 @@ export declare function createRunInTaskResponse(init?: Partial<RunInTaskResponse
 export declare function readRunInTaskResponse(reader: Reader, end: number): RunInTaskResponse;
 export declare function writeRunInTaskResponse(message: RunInTaskResponse, writer: Writer): Writer;
 
+export interface CheckTaskPortsRequest {
+  readonly taskId: string;
+  readonly ports: readonly number[];
+}
+export declare const CheckTaskPortsRequest: MessageType<CheckTaskPortsRequest>;
+export declare function createCheckTaskPortsRequest(init?: Partial<CheckTaskPortsRequest>): CheckTaskPortsRequest;
+export declare function readCheckTaskPortsRequest(reader: Reader, end: number): CheckTaskPortsRequest;
+export declare function writeCheckTaskPortsRequest(message: CheckTaskPortsRequest, writer: Writer): Writer;
+
+export interface CheckTaskPortsResponse {
+  /** The first port on which the task does not listen; 0 if it listens on all. */
+  readonly closedPort: number;
+  /** Where it listens instead, and what to do; may be empty. */
+  readonly advice: string;
+}
+export declare const CheckTaskPortsResponse: MessageType<CheckTaskPortsResponse>;
+export declare function createCheckTaskPortsResponse(init?: Partial<CheckTaskPortsResponse>): CheckTaskPortsResponse;
+export declare function readCheckTaskPortsResponse(reader: Reader, end: number): CheckTaskPortsResponse;
+export declare function writeCheckTaskPortsResponse(message: CheckTaskPortsResponse, writer: Writer): Writer;
+
 export interface ListTaskProcessesRequest {
   readonly taskId: string;
   /** Options of ps(1). */
@@ -1478,6 +1498,7 @@ export declare const AgentService: {
     readonly readLogs: Method<ReadLogsRequest, ReadLogsResponse, true, true>;
     readonly runInTask: Method<RunInTaskRequest, RunInTaskResponse, true, true>;
     readonly listTaskProcesses: Method<ListTaskProcessesRequest, ListTaskProcessesResponse, false, false>;
+    readonly checkTaskPorts: Method<CheckTaskPortsRequest, CheckTaskPortsResponse, false, false>;
     readonly watchTaskUsage: Method<WatchTaskUsageRequest, WatchTaskUsageResponse, false, true>;
     readonly statTaskFile: Method<StatTaskFileRequest, StatTaskFileResponse, false, false>;
     readonly readTaskFiles: Method<ReadTaskFilesRequest, ReadTaskFilesResponse, false, true>;

@@ -556,6 +556,71 @@ export function readRunInTaskResponse(r, end) {
 }
 export const RunInTaskResponse = messageType('shoal.v1.RunInTaskResponse', createRunInTaskResponse, writeRunInTaskResponse, readRunInTaskResponse);
 
+export function createCheckTaskPortsRequest(init) {
+  return { taskId: '', ports: emptyList, ...init };
+}
+export function writeCheckTaskPortsRequest(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.ports.length > 0) {
+    w.uint32(18).fork();
+    for (const v of m.ports) w.uint32(v);
+    w.ldelim();
+  }
+  return w;
+}
+export function readCheckTaskPortsRequest(r, end) {
+  const m = createCheckTaskPortsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.ports = withElement(m.ports, r.uint32());
+        } else m.ports = withElement(m.ports, r.uint32());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CheckTaskPortsRequest = messageType('shoal.v1.CheckTaskPortsRequest', createCheckTaskPortsRequest, writeCheckTaskPortsRequest, readCheckTaskPortsRequest);
+
+export function createCheckTaskPortsResponse(init) {
+  return { closedPort: 0, advice: '', ...init };
+}
+export function writeCheckTaskPortsResponse(m, w) {
+  if (m.closedPort !== 0) w.uint32(8).uint32(m.closedPort);
+  if (m.advice !== '') w.uint32(18).string(m.advice);
+  return w;
+}
+export function readCheckTaskPortsResponse(r, end) {
+  const m = createCheckTaskPortsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.closedPort = r.uint32();
+        break;
+      }
+      case 2: {
+        m.advice = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CheckTaskPortsResponse = messageType('shoal.v1.CheckTaskPortsResponse', createCheckTaskPortsResponse, writeCheckTaskPortsResponse, readCheckTaskPortsResponse);
+
 export function createListTaskProcessesRequest(init) {
   return { taskId: '', psArgs: '', ...init };
 }
@@ -4525,6 +4590,14 @@ export const AgentService = {
       path: '/shoal.v1.Agent/ListTaskProcesses',
       request: ListTaskProcessesRequest,
       response: ListTaskProcessesResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    checkTaskPorts: {
+      path: '/shoal.v1.Agent/CheckTaskPorts',
+      request: CheckTaskPortsRequest,
+      response: CheckTaskPortsResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

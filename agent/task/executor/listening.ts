@@ -5,6 +5,7 @@
  */
 import { type Clock, sleep } from '#lib/clock';
 import { type HostListener, parseListeners } from '#machine/network/listeners';
+import type { CheckTaskPortsResponse } from '#proto/gen/shoal';
 import type { StartObserver } from '../types.ts';
 
 /** Most servers listen within a second. The pause grows with the time that has passed. */
@@ -30,34 +31,39 @@ export async function untilListening(
 ): Promise<void> {
   const startMs = clock.monotonic();
   for (;;) {
-    const listeners = ['tcp', 'tcp6'].flatMap((name) =>
-      parseListeners(readKernelFile(`/proc/${pid}/net/${name}`), 'tcp'),
-    );
-    const reason = whyNotListening(Object.values(observer.task().routePorts), listeners);
-    if (reason === '') return;
+    const closed = findClosedPort(pid, Object.values(observer.task().routePorts), {
+      readKernelFile,
+    });
+    if (closed === undefined) return;
+    const waiting = `waiting for the task to listen on port ${closed.closedPort} of its route`;
+    const reason = closed.advice === '' ? waiting : `${waiting}: ${closed.advice}`;
     const waitedMs = clock.monotonic() - startMs;
     if (waitedMs >= explainAfterMs) observer.onWait(reason);
     await sleep(clock, Math.min(pauseMsMax, Math.max(pauseMsMin, waitedMs * pauseShare)), signal);
   }
 }
 
-/** Empty if the edge can connect to all `ports`. */
-export function whyNotListening(
+/** The first of `ports` to which the edge could not connect; undefined if there is none. */
+export function findClosedPort(
+  pid: number,
   ports: readonly number[],
-  listeners: readonly HostListener[],
-): string {
+  { readKernelFile }: Pick<ListeningDeps, 'readKernelFile'>,
+): CheckTaskPortsResponse | undefined {
+  const listeners = ['tcp', 'tcp6'].flatMap((name) =>
+    parseListeners(readKernelFile(`/proc/${pid}/net/${name}`), 'tcp'),
+  );
   const open = new Set(listeners.filter(isOnAllAddresses).map(({ port }) => port));
-  const missing = ports.find((port) => !open.has(port));
-  if (missing === undefined) return '';
-  const waiting = `waiting for the task to listen on port ${missing} of its route`;
-  const bound = listeners.find(({ port }) => port === missing);
+  const closedPort = ports.find((port) => !open.has(port));
+  if (closedPort === undefined) return undefined;
+  const bound = listeners.find(({ port }) => port === closedPort);
   if (bound !== undefined) {
-    return `${waiting}: it listens only on ${bound.address}; make it listen on 0.0.0.0`;
+    return { closedPort, advice: `it listens only on ${bound.address}; make it listen on 0.0.0.0` };
   }
   const others = [...open].filter((port) => !ports.includes(port)).sort((a, b) => a - b);
-  if (others.length === 0) return waiting;
   const shown = others.slice(0, portsShownMax).join(', ');
-  return `${waiting}: it listens on ${shown}; name the port in the route, as in HOST:${others[0]}`;
+  const advice =
+    shown && `it listens on ${shown}; name the port in the route, as in HOST:${others[0]}`;
+  return { closedPort, advice };
 }
 
 /** The edge connects to the task's gateway address, which the application does not know. */

@@ -19,7 +19,10 @@ import {
   PortConfigPublishMode,
   type Service,
   type ServiceSpec,
+  Task,
   TaskSpec,
+  TaskState,
+  TaskStatus,
   UpdateClusterRequest,
   UpdateConfig,
   UpdateConfigFailureAction,
@@ -68,7 +71,17 @@ function publishing(port: Partial<PortConfig>, constraints: string[] = []): Part
 
 /** A manager `m1` and a worker `w1`, both with HAProxy. */
 class Swarm {
-  readonly fixture: Fixture = createFixture();
+  /** Where all tasks listen; undefined if their nodes cannot tell. */
+  openPorts: readonly number[] | undefined;
+  readonly fixture: Fixture = createFixture({
+    agentOf: () => ({
+      checkTaskPorts: async ({ ports }) => {
+        const open = this.openPorts;
+        if (open === undefined) throw new Error('unknown method');
+        return { closedPort: ports.find((port) => !open.includes(port)) ?? 0, advice: '' };
+      },
+    }),
+  });
 
   static async start(): Promise<Swarm> {
     const swarm = new Swarm();
@@ -307,4 +320,27 @@ test('routes: version 0.2.0 → no routes or releases with it as a manager, and 
   });
   const request = { nodeId: 'w1', nodeVersion: store.view.node.get('w1')?.meta?.version, spec };
   await assert.rejects(control.updateNode(request, context), refused('service web has routes'));
+});
+
+test('routes: a port is closed in a task that would continue → update and rollback are refused', async () => {
+  const swarm = await Swarm.start();
+  await swarm.create(specOf('web', 'a.test:81'));
+  await swarm.update(specOf('web', 'a.test:80'));
+  const { id: serviceId, spec } = swarm.service('web');
+  const task = Task.create({
+    ...{ id: 't1', serviceId, nodeId: 'w1', spec: spec?.task, routePorts: { 'a.test': 80 } },
+    desiredState: TaskState.RUNNING,
+    status: TaskStatus.create({ state: TaskState.RUNNING }),
+  });
+  await swarm.fixture.store.update((tx) => tx.create('task', task));
+  swarm.openPorts = [82];
+  const closed = specOf('web', 'a.test:81');
+  for (const init of [{}, { rollback: UpdateServiceRequestRollback.PREVIOUS }]) {
+    await assert.rejects(swarm.update(closed, init), refused('does not listen on port 81'));
+  }
+  // Only new ports are checked, and only in the containers that stay.
+  await swarm.update(specOf('web', 'a.test:80,b.test:82'));
+  await swarm.update({ ...closed, task: TaskSpec.create({ ...spec?.task, forceUpdate: 1 }) });
+  swarm.openPorts = undefined;
+  await swarm.update(closed);
 });

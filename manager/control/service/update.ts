@@ -45,6 +45,7 @@ import { promoted, takePromotion } from './promotion.ts';
 import { refuseMissingData } from './references.ts';
 import { type ReleaseScope, withRelease } from './release.ts';
 import { isRepetition } from './repetition.ts';
+import { refuseClosedPorts } from './route-listeners.ts';
 import { refuseBadRoutes } from './routes.ts';
 import { refuseUnsupported } from './supported.ts';
 import { recordApprovals } from './volume-approvals.ts';
@@ -77,6 +78,7 @@ async function replaceSpec(
   validateServiceSpec(sent, stored?.spec, target?.spec);
   const { spec, revision } = takePromotion(sent);
   await awaitVolumeReports(deps, spec, stored?.spec);
+  await refuseClosedPorts(deps, stored, spec);
   return deps.store.update((tx) => {
     const service = requireStored(tx, 'service', id);
     refuseHeld(service, 'change');
@@ -119,12 +121,14 @@ async function replaceSpec(
   });
 }
 
-function rollBack(
+async function rollBack(
   deps: ControlDeps,
   id: string,
   meta: Meta,
   { volumeRights: rights }: UpdateServiceRequest,
 ): Promise<Service> {
+  const stored = deps.store.view.service.get(id);
+  if (stored && !openRelease(stored)) await refuseClosedPorts(deps, stored, stored.previousSpec);
   return deps.store.update((tx) => {
     const service = requireStored(tx, 'service', id);
     refuseHeld(service, 'change');

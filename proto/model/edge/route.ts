@@ -34,6 +34,16 @@ export function routeKey({ host, path }: Pick<Route, 'host' | 'path'>): string {
   return host + path;
 }
 
+/** The port that all entries have. Undefined if there are none, or if they differ. */
+export function sharedPort(ports: readonly number[]): number | undefined {
+  return new Set(ports).size === 1 ? ports[0] : undefined;
+}
+
+/** The port of a route that names none. `targets` are those of the published TCP ports. */
+export function defaultPortAmong(targets: readonly number[]): number {
+  return sharedPort(targets) ?? 80;
+}
+
 export function isWildcard(host: string): boolean {
   return host.startsWith('*.');
 }

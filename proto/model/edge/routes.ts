@@ -5,7 +5,7 @@ import { compareCreation } from '../clocks/creation-order.ts';
 import { forStored, readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import { HostClaims, type Rival } from './host-claims.ts';
-import { routeKey } from './route.ts';
+import { defaultPortAmong, routeKey } from './route.ts';
 
 export interface ServiceRoute {
   /** In lower case and ASCII. It may begin with `*.`. */
@@ -52,11 +52,9 @@ export function hasRoutes(spec: ServiceSpec | undefined): boolean {
   return routesOf(spec).length > 0;
 }
 
-/** The target of the published TCP ports if they all have the same one, and otherwise 80. */
 export function defaultPortOf({ endpoint }: ServiceSpec): number {
   const tcp = (endpoint?.ports ?? []).filter(({ protocol }) => protocol === PortConfigProtocol.TCP);
-  const [only = httpPort, ...others] = new Set(tcp.map(({ targetPort }) => targetPort));
-  return others.length === 0 ? only : httpPort;
+  return defaultPortAmong(tcp.map(({ targetPort }) => targetPort));
 }
 
 /** The name of the secret with the certificate for the hosts of the service. */

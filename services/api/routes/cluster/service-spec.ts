@@ -13,8 +13,10 @@ import {
   type ServiceSpec,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { hasRoutes } from '#proto/model/edge/routes';
 import { withPlainSchedule } from '#proto/model/schedule/schedule';
 import { isSameService } from '#services/service-spec/compare';
+import { chooseRoutePorts } from '#services/service-spec/route-ports';
 import { specJson } from '../../convert/history.ts';
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -104,6 +106,17 @@ export function withStoredAddresses(spec: ServiceSpec, { spec: stored }: Service
     return port.hostIp === '' ? { ...port, hostIp: other?.hostIp ?? '' } : port;
   });
   return { ...spec, endpoint: { ...endpoint, ports } };
+}
+
+/** Adds the ports that routes keep or share to their label. */
+export function withRoutePorts(
+  spec: ServiceSpec,
+  { spec: stored }: Service,
+): { readonly spec: ServiceSpec; readonly warnings: readonly string[] } {
+  const chosen = stored && hasRoutes(stored) && chooseRoutePorts(specJson(spec), specJson(stored));
+  if (!chosen || spec.annotations === undefined) return { spec, warnings: [] };
+  const { labels, warnings } = chosen;
+  return { spec: { ...spec, annotations: { ...spec.annotations, labels } }, warnings };
 }
 
 /**

@@ -39,6 +39,7 @@ import {
   readServiceSpec,
   registryAuthSource,
   withRequestAuth,
+  withRoutePorts,
   withStoredAddresses,
   withStoredNotation,
 } from './service-spec.ts';
@@ -106,18 +107,25 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const query = CreateServiceRequest.create({ spec });
   const { service } = await control.createService(query, callOptions(request));
   const { id } = must(service, 'control returns the created service');
-  return json({ ID: id, Warnings: await warningsJson(deps, request, spec, service) }, 201);
+  return json(
+    { ID: id, Warnings: warningsJson(await warningsOf(deps, request, spec, service)) },
+    201,
+  );
 }
 
 /** Null if there are no warnings, as in Docker. */
-async function warningsJson(
+function warningsJson(warnings: readonly string[]): readonly string[] | null {
+  return warnings.length === 0 ? null : warnings;
+}
+
+async function warningsOf(
   { backend, pinWarnings }: RouteDeps,
   request: ApiRequest,
   spec: ServiceSpec,
   stored?: Service,
   before?: Service,
-): Promise<readonly string[] | null> {
-  const warnings = [
+): Promise<readonly string[]> {
+  return [
     ...serviceWarnings(spec),
     ...(await pluginWarnings(spec, () => listNodes(backend.swarm.control(), request))),
     ...swapWarnings(spec, backend),
@@ -125,7 +133,6 @@ async function warningsJson(
     ...scalingWarnings(spec, stored, before),
     ...followWarnings(spec, stored),
   ];
-  return warnings.length === 0 ? null : warnings;
 }
 
 function rollbackOf(request: ApiRequest): Rollback {
@@ -145,7 +152,8 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const read = await readServiceSpec(deps, control, request);
   const current = await resolveService(control, request, request.param('id'));
   const whole = withSwapSettings(withStoredAddresses(read, current), request, current);
-  const sent = withStoredNotation(whole, current);
+  const routed = rollback === Rollback.NONE ? withRoutePorts(whole, current) : undefined;
+  const sent = withStoredNotation(routed?.spec ?? whole, current);
   const next = rollback === Rollback.NONE ? sent : current.previousSpec;
   if (needsHostAccess(next?.task)) await refuseOlderLeader(control, request);
   if (next !== undefined) await refuseIgnoredFeatures(control, request, next, current.spec);
@@ -157,10 +165,9 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     rollback,
   });
   const { service } = await control.updateService(query, callOptions(request));
-  return json({
-    Warnings:
-      rollback === Rollback.NONE ? await warningsJson(deps, request, sent, service, current) : null,
-  });
+  if (routed === undefined) return json({ Warnings: null });
+  const warnings = await warningsOf(deps, request, sent, service, current);
+  return json({ Warnings: warningsJson([...routed.warnings, ...warnings]) });
 }
 
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {

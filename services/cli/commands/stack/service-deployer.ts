@@ -6,6 +6,7 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import { changeText, serviceChanges } from '#services/service-spec/changes';
 import { isSameService } from '#services/service-spec/compare';
 import { withPinnedImage } from '#services/service-spec/pinned-image';
+import { chooseRoutePorts } from '#services/service-spec/route-ports';
 import { imageLabel } from '#services/service-spec/stack-labels';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
@@ -92,6 +93,11 @@ export async function deployService(
   const { ForceUpdate } = before.Spec.TaskTemplate;
   if (ForceUpdate) body.TaskTemplate.ForceUpdate = ForceUpdate;
   keepLiveReplicas(before, body);
+  const ports = chooseRoutePorts(body, before.Spec);
+  if (ports !== undefined) {
+    body.Labels = ports.labels;
+    showWarnings(context, { Warnings: ports.warnings });
+  }
   if (isSameService(body, before.Spec)) return { id: before.ID, spec, unchanged: before };
   const query = { version: String(before.Version.Index), registryAuthFrom: 'spec' };
   const options = { query, body: withAllAddresses(before.Spec, body), headers };
