@@ -3,12 +3,15 @@
 import { must } from '#lib/assert';
 import { groupBy } from '#lib/collections';
 import { slices } from '#lib/slices';
+import { isRollback } from '#manager/orchestrator/update/config';
 import { hostPortsOf, NodeInfo, occupies, reservationsOf } from '#manager/scheduler/node-info';
 import { revisionOf } from '#manager/scheduler/plan';
 import { hostnameOf } from '#manager/scheduler/volumes/places';
 import { type AwaitedVolume, awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
 import { type Node, Task } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
+import { openRelease } from '#proto/model/release/release';
+import { blockedByOldTask } from '#proto/model/replacement';
 import { settings } from '#proto/model/settings/table';
 import { conditionsOf } from './conditions.ts';
 import { type Finding, hint, type Scope, sliceSize, updateHint } from './finding.ts';
@@ -30,8 +33,22 @@ export async function explainPending(scope: Scope, pending: readonly Task[]): Pr
   const nodes = await loadNodes(scope, pending);
   return [...groups.values()].map((tasks) => ({
     tasks,
-    finding: explainGroup(scope, tasks, nodes),
+    finding: withOrderHint(scope, tasks, explainGroup(scope, tasks, nodes)),
   }));
+}
+
+/** Adds the remedy for tasks that wait for the room of those that they replace. */
+function withOrderHint(scope: Scope, tasks: readonly Task[], finding: Finding): Finding {
+  if (!tasks.some(({ status }) => status?.err.endsWith(blockedByOldTask))) return finding;
+  const { service } = scope;
+  // The command turns a rollback into an update, so it always needs the order of updates.
+  const flags = [
+    ...(openRelease(service) ? ['--release', 'none'] : []),
+    ...['--update-order', 'stop-first'],
+    ...(isRollback(service) ? ['--rollback-order', 'stop-first'] : []),
+  ];
+  const remedy = updateHint(scope, 'Stop the old task first, which frees its room', ...flags);
+  return { ...finding, hints: [remedy, ...(finding.hints ?? [])] };
 }
 
 /** Counts the tasks of other services only if they can be in the way. */

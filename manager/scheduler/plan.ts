@@ -14,6 +14,7 @@ import { assign, type Decision } from './decision.ts';
 import { type FormerNodes, planByFormerNodes } from './former-nodes.ts';
 import type { NodeSet } from './node-set.ts';
 import { Pipeline } from './pipeline.ts';
+import { inheritsRoom, notePredecessors } from './predecessors.ts';
 import { makePicker } from './spread.ts';
 import { type Homes, noHomes } from './volumes/homes.ts';
 import { keepsRoom, withKeptRoom } from './volumes/kept-room.ts';
@@ -121,5 +122,10 @@ export function planSchedule(
   };
   const parts = groupBy([...pending], (task) => keepsRoom(task, homes));
   const [interrupted = [], others = []] = [parts.get(true), parts.get(false)];
-  return [...plan(interrupted), ...withKeptRoom(interrupted, nodes, homes, () => plan(others))];
+  const planOthers = (): Decision[] => {
+    const heirs = plan(others.filter(inheritsRoom));
+    const rest = plan(others.filter((task) => !inheritsRoom(task)));
+    return notePredecessors([...heirs, ...rest], nodes, homes);
+  };
+  return [...plan(interrupted), ...withKeptRoom(interrupted, nodes, homes, planOthers)];
 }

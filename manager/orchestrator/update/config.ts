@@ -6,6 +6,7 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { isOrderOpen } from '#proto/model/edge/update-order';
 import { obstacleOf } from '#proto/model/release/obstacles';
 import { openRelease } from '#proto/model/release/release';
 import {
@@ -32,6 +33,13 @@ export function updateConfig(service: Service): EffectiveUpdateConfig {
   if (openRelease(service) === undefined) return config;
   const failureAction = UpdateConfigFailureAction.ROLLBACK;
   return { ...config, order, failureAction, maxFailureRatio: 0 };
+}
+
+/** False if the user has asked for start-first, by the order or by a release. */
+export function mayStopFirst(service: Service): boolean {
+  if (openRelease(service) !== undefined) return false;
+  const config = isRollback(service) ? service.spec?.rollback : service.spec?.update;
+  return isOrderOpen(config) || config?.order === UpdateConfigUpdateOrder.STOP_FIRST;
 }
 
 /** Whether the current spec has aborted a release, and is one that can run beside the canary. */

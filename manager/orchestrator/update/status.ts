@@ -3,10 +3,12 @@
  * with a reason added at the end.
  */
 
+import { must } from '#lib/assert';
 import type { Timestamp } from '#proto/gen/google';
 import { type Service, type Task, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { openRelease } from '#proto/model/release/release';
 import { abortedRelease, completedRelease } from '#proto/model/release/transitions';
+import { stoppedFirstNote } from '#proto/model/replacement';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { timestampOfMs } from '#proto/model/time';
 import type { ServicePatch } from '../plan.ts';
@@ -20,6 +22,7 @@ export interface Failure {
 
 /** Separates the message from what the update waits for. */
 const waitingMark = '; waiting for ';
+const stoppedFirstMark = `; ${stoppedFirstNote}`;
 
 export function isUnderWay(service: Service): boolean {
   const state = service.updateStatus?.state;
@@ -58,7 +61,7 @@ export function completed(service: Service, nowMs: number): ServicePatch {
         : UpdateStatusUpdateState.COMPLETED,
       startedAt: startOf(service),
       completedAt: timestampOfMs(nowMs),
-      message: rollback ? 'rollback completed' : 'update completed',
+      message: `${rollback ? 'rollback' : 'update'} completed${stoppedFirstOf(service)}`,
     }),
   };
 }
@@ -70,7 +73,7 @@ export function paused(service: Service, failure: Failure, note = ''): ServicePa
     updateStatus: UpdateStatus.create({
       state: rollback ? UpdateStatusUpdateState.ROLLBACK_PAUSED : UpdateStatusUpdateState.PAUSED,
       startedAt: startOf(service),
-      message: `${rollback ? 'rollback' : 'update'} paused ${causeOf(failure)}${note}`,
+      message: `${rollback ? 'rollback' : 'update'} paused ${causeOf(failure)}${note}${stoppedFirstOf(service)}`,
     }),
   };
 }
@@ -102,6 +105,17 @@ export function waitingPatch(service: Service, reason: string): ServicePatch | u
   const [base = ''] = status.message.split(waitingMark);
   const message = reason === '' ? base : `${base}${waitingMark}${reason}`;
   return message === status.message ? undefined : { updateStatus: { ...status, message } };
+}
+
+/** Adds to the status that an old task was stopped first. The note outlasts the update. */
+export function stoppedFirst({ updateStatus }: Service): ServicePatch {
+  const status = must(updateStatus, 'the update is under way');
+  const [base = ''] = status.message.replace(stoppedFirstMark, '').split(waitingMark);
+  return { updateStatus: { ...status, message: base + stoppedFirstMark } };
+}
+
+function stoppedFirstOf({ updateStatus }: Service): string {
+  return updateStatus?.message.includes(stoppedFirstMark) ? stoppedFirstMark : '';
 }
 
 function startOf(service: Service): Timestamp | undefined {

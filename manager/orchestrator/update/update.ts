@@ -12,6 +12,7 @@ import { blockingNode } from '../restart/unfit-node.ts';
 import type { SlotKey } from '../slot.ts';
 import { isRollback, updateConfig } from './config.ts';
 import { assessSlots, hasFailed } from './failure.ts';
+import { makeRoom } from './make-room.ts';
 import { monitoringOf } from './monitor.ts';
 import { type Progress, preferred, progressOf } from './progress.ts';
 import type { Failure } from './status.ts';
@@ -80,6 +81,7 @@ export function advanceUpdate(draft: Draft, keys: readonly SlotKey[]): void {
   finishSlots(draft, states);
   if (!isUnderWay(draft.service)) return;
   const after = slotStates(draft, keys, config);
+  for (const { key, progress } of after) makeRoom(draft, key, progress);
   // A rollback restores what ran before, so it waits for nothing.
   const isFree = isRollback(draft.service) || !after.some(isPending);
   const awaited = isFree ? '' : awaitedByUpdate(draft.service, draft.info.others);

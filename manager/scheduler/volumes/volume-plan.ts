@@ -148,7 +148,7 @@ export interface AwaitedVolume {
 export function awaitedVolume({ status }: Task): AwaitedVolume | undefined {
   const text = status?.err.replace(remedy, '') ?? '';
   const [, reason, hostname] =
-    /^no suitable node \((volume "[^"]*" is on node ([^,]*), .*)\)$/.exec(text) ?? [];
+    /^no suitable node \((volume "[^"]*" is on node ([^,]*), .*)\)(?:; .*)?$/.exec(text) ?? [];
   if (reason === undefined || hostname === undefined) return undefined;
   return {
     reason,

@@ -1,6 +1,7 @@
 /** Judges one service over time: whether it has arrived, cannot arrive, or needs longer. Pure. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { stoppedFirstNote } from '#proto/model/replacement';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { hasEnded, hasFailed, isJob, rolloutOf } from '../output/convergence.ts';
 import { nextRunText } from '../output/progress.ts';
@@ -99,7 +100,10 @@ export class Watch {
       const end = isJob(service)
         ? `Job ${service.ID} completed`
         : `Service ${service.ID} converged`;
-      return { kind: 'done', line: `${line}\n${end}`, warnings: warningsOf(tasks) };
+      const hadNoRoom =
+        !this.#goal.isUnchanged && service.UpdateStatus?.Message?.includes(stoppedFirstNote);
+      const warnings = [...warningsOf(tasks), ...(hadNoRoom ? [stoppedFirstNote] : [])];
+      return { kind: 'done', line: `${line}\n${end}`, warnings };
     }
     this.#isPaused = false;
     this.#stable = undefined;

@@ -7,6 +7,22 @@ const orchestrator = 'manager/orchestrator';
 export const mutants: readonly Mutant[] = [
   {
     by,
+    name: 'a new task waits for ever for the room of the old one',
+    needs: ['full-nodes'],
+    path: `${orchestrator}/update/make-room.ts`,
+    search: '|| !mayStopFirst(draft.service)',
+    replace: '|| true',
+  },
+  {
+    by,
+    name: 'an old task gives up its room although the user asked for start-first',
+    needs: ['services'],
+    path: `${orchestrator}/update/make-room.ts`,
+    search: '|| !mayStopFirst(draft.service)',
+    replace: '',
+  },
+  {
+    by,
     name: 'a history limit of 1 cancels the restart delay',
     needs: ['services', 'set history limit'],
     path: `${orchestrator}/reaper/plan.ts`,

@@ -8,6 +8,7 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { refusalOf } from '#proto/model/node/conditions';
 import {
   type EffectiveUpdateConfig,
   restartPolicyOf,
@@ -17,7 +18,7 @@ import {
 import { observedState } from '#proto/model/task-state';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
-import { unmetConstraint } from '../support/placement.ts';
+import { objectionTo, unmetConstraint } from '../support/placement.ts';
 import { nameOf } from '../support/services.ts';
 import { hasFailedAttempt, hasSpecOf, isPaused, isUpdating } from '../support/settled.ts';
 import {
@@ -92,7 +93,8 @@ class UpdateJudge {
     const config = configOf(isUpdating(service) ? service : before);
     if (change.before !== undefined) {
       const isRetired = isWanted(change.before) && record.task.desiredState === TaskState.SHUTDOWN;
-      if (isRetired && this.#serves(service, record)) this.#checkOrder(record, config);
+      if (isRetired && this.#serves(service, record))
+        this.#checkOrder(isUpdating(service) ? service : before, record);
       return;
     }
     const wasWanted = (it: TaskRecord): boolean =>
@@ -133,10 +135,31 @@ class UpdateJudge {
     return records.filter((record) => this.#attempts.has(record) && isCurrent(record));
   }
 
-  #checkOrder({ task, slot }: TaskRecord, { order }: EffectiveUpdateConfig): void {
-    if (order !== UpdateConfigUpdateOrder.START_FIRST) return;
+  /** Whether the user has named no order, and the slot's new task fits on no node that is open. */
+  #mustMakeRoom(service: Service, { slot }: TaskRecord): boolean {
+    const { view } = this.#cluster;
+    const named = isRollback(service) ? service.spec?.rollback : service.spec?.update;
+    const next = slot.find(({ task }) => isWanted(task));
+    if (named !== undefined || next === undefined) return false;
+    const { task, createdMs } = next;
+    return view.node
+      .all()
+      .filter(({ id }) => task.slot !== 0 || id === task.nodeId)
+      .filter(({ id }) => !this.#log.wasClosed({ ...task, nodeId: id }, createdMs))
+      .every(
+        (node) => refusalOf(node) !== undefined || objectionTo(view, task, node) !== undefined,
+      );
+  }
+
+  #checkOrder(service: Service, record: TaskRecord): void {
+    const { task, slot } = record;
+    if (configOf(service).order !== UpdateConfigUpdateOrder.START_FIRST) return;
     this.#cluster.count('tasks replaced start-first');
     if (slot.some((other) => isWanted(other.task) && isRunning(other.task))) return;
+    if (this.#mustMakeRoom(service, record)) {
+      this.#cluster.count('old tasks stopped to make room');
+      return;
+    }
     const facts = `${labelOf(task)} was retired, and no other task of its slot runs`;
     this.#cluster.fail('start-first keeps the old task until the new one runs', facts);
   }

@@ -1,0 +1,100 @@
+/**
+ * Finds the pending tasks that lack only the room of the task that they replace, and says so in their
+ * reasons. `manager/orchestrator/update/make-room.ts` may then stop the old task.
+ */
+
+import { groupBy } from '#lib/collections';
+import { NodeStatusState, type Task, TaskState, TaskStatus } from '#proto/gen/swarm';
+import { awaitsOldTask, blockedByOldTask } from '#proto/model/replacement';
+import type { Decision } from './decision.ts';
+import { isActive, NodeInfo } from './node-info.ts';
+import type { NodeSet } from './node-set.ts';
+import { Pipeline } from './pipeline.ts';
+import type { Homes } from './volumes/homes.ts';
+import { hostnameOf } from './volumes/places.ts';
+import { awaitedVolume } from './volumes/volume-plan.ts';
+
+/** Whether the task is placed before others, which would take the room that was made for it. */
+export function inheritsRoom({ status }: Task): boolean {
+  return [blockedByOldTask, awaitsOldTask].some((note) => status?.err.endsWith(note));
+}
+
+function slotOf({ serviceId, slot, nodeId }: Task): string {
+  return `${serviceId}/${slot || nodeId}`;
+}
+
+/** The node without some of its tasks. It is ready if it has only not met a new leader yet. */
+function without(info: NodeInfo, leaves: (task: Task) => boolean): NodeInfo {
+  const { node } = info;
+  const { UNKNOWN, READY } = NodeStatusState;
+  const status = node.status?.state === UNKNOWN ? { ...node.status, state: READY } : node.status;
+  const copy = new NodeInfo({ ...node, status });
+  for (const task of info.tasks()) if (!leaves(task)) copy.set(task);
+  return copy;
+}
+
+/** Judges the pending tasks of one revision. */
+class Predecessors {
+  readonly #nodes: NodeSet;
+  readonly #homes: Homes;
+  /** The active tasks of the service that have a node, by slot. */
+  readonly #slots: ReadonlyMap<string, readonly Task[]>;
+  /** Two old tasks of a node may make room for only one new task, so they take turns. */
+  readonly #claimed = new Set<NodeInfo>();
+  #isRoomComing: boolean | undefined;
+
+  constructor(serviceId: string, nodes: NodeSet, homes: Homes) {
+    this.#nodes = nodes;
+    this.#homes = homes;
+    const tasks = [...nodes.withService(serviceId)].flatMap((info) => [...info.tasks()]);
+    this.#slots = groupBy(
+      tasks.filter((it) => it.serviceId === serviceId && isActive(it)),
+      slotOf,
+    );
+  }
+
+  /** What to add to the reason for which the task has no node. */
+  noteFor(task: Task, reason: string): string {
+    const [old] = this.#slots.get(slotOf(task)) ?? [];
+    if (old === undefined) return inheritsRoom(task) ? awaitsOldTask : '';
+    const isMove = task.nodeId !== '' && task.nodeId !== old.nodeId;
+    const info = isMove ? undefined : this.#nodes.get(old.nodeId);
+    if (info?.node.status?.state !== NodeStatusState.READY || this.#claimed.has(info)) return '';
+    const volume = awaitedVolume({ ...task, status: TaskStatus.create({ err: reason }) });
+    if (volume && (volume.isBrief || volume.hostname !== hostnameOf(info.node))) return '';
+    const pipeline = new Pipeline(task, { holds: this.#homes.holds });
+    if (!pipeline.allows(without(info, (other) => other === old))) return '';
+    const getsRoom = (one: NodeInfo): boolean =>
+      pipeline.allows(without(one, (other) => this.#leaves(other)));
+    const isBound = task.nodeId !== '' || volume !== undefined;
+    if (!isBound) this.#isRoomComing ??= [...this.#nodes.all()].some(getsRoom);
+    if (isBound ? getsRoom(info) : this.#isRoomComing) return '';
+    this.#claimed.add(info);
+    return blockedByOldTask;
+  }
+
+  /** Whether the task is stopping, or will be once its successor runs. */
+  #leaves(task: Task): boolean {
+    const isShared = (this.#slots.get(slotOf(task))?.length ?? 0) > 1;
+    return !isActive(task) || (isShared && task.status?.state === TaskState.RUNNING);
+  }
+}
+
+/** `nodes` must count the assignments among `decisions`. */
+export function notePredecessors(
+  decisions: readonly Decision[],
+  nodes: NodeSet,
+  homes: Homes,
+): Decision[] {
+  const byRevision = new Map<string, Predecessors>();
+  return decisions.map((decision) => {
+    if (decision.kind !== 'explain') return decision;
+    const { task, reason } = decision;
+    // The cluster's policy refuses a task on every node.
+    if (!reason.startsWith('no suitable node')) return decision;
+    const revision = `${task.serviceId}@${task.specVersion?.index}`;
+    const predecessors = byRevision.get(revision) ?? new Predecessors(task.serviceId, nodes, homes);
+    byRevision.set(revision, predecessors);
+    return { ...decision, reason: reason + predecessors.noteFor(task, reason) };
+  });
+}
