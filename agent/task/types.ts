@@ -53,9 +53,9 @@ export interface TaskExecutor {
   /**
    * Stops the container within its grace period, and resolves when it has ended. If managers want
    * the stop, first waits until no node sends the task new connections; the signal ends this wait
-   * only.
+   * only. Resolves to the error for the status if the container had to be killed.
    */
-  shutdown(task: Task, signal: AbortSignal): Promise<void>;
+  shutdown(task: Task, signal: AbortSignal): Promise<string | undefined>;
   holdsNetwork(task: Task): boolean;
   /** The host ports that are open for the task. */
   hostPorts(task: Task): readonly PortConfig[];

@@ -99,6 +99,8 @@ export class Runner {
   #hasStarted = false;
   /** Where the image came from. It stays in the status, because a copy is often over at once. */
   #imageNote = '';
+  /** Says that the container had to be killed. */
+  #stopError: string | undefined;
   #operation: Operation | undefined;
   #wake = new AbortController();
   readonly #stopped = new AbortController();
@@ -226,7 +228,7 @@ export class Runner {
         this.#report({
           state: step.state,
           message: this.#messageOf(step),
-          err: step.err,
+          err: step.err || (this.#stopError ?? ''),
         });
         return;
       case 'wait':
@@ -330,7 +332,7 @@ export class Runner {
         break;
       }
       case 'shutdown':
-        await abortable(executor.shutdown(task, signal), this.#stopped.signal);
+        this.#stopError = await abortable(executor.shutdown(task, signal), this.#stopped.signal);
         this.#container = { kind: 'unknown' };
         break;
       case 'release':

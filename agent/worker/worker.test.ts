@@ -145,6 +145,20 @@ test('worker: a new grace period while the container runs → applies to its sto
     assert.ok(tookMs >= 60_000, `${tookMs} ms`);
   }));
 
+for (const isKilled of [true, false]) {
+  test(`worker: a container ${isKilled ? 'ignores' : 'obeys'} its stop signal → the status tells`, () =>
+    onNode(async (node) => {
+      node.runtime.ignoresStopSignal = isKilled;
+      await node.complete([taskOf('a')]);
+      await node.until('running', isRunning(node, 'a'));
+      await node.change([taskOf('a', TaskState.SHUTDOWN)], []);
+      await node.until('stopped', () => node.stateOf('a') === TaskState.SHUTDOWN);
+      const { err = '', container } = node.worker.tasks()[0]?.status ?? {};
+      assert.match(err, isKilled ? /^killed after .* of 10s: .*--stop-grace-period$/ : /^$/);
+      assert.equal(container?.exitCode === 137, isKilled);
+    }));
+}
+
 test('worker: the agent stops while a container is being stopped → does not wait for it', () =>
   onNode(async (node) => {
     node.runtime.ignoresStopSignal = true;

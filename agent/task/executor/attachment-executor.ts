@@ -112,7 +112,7 @@ export class AttachmentExecutor implements TaskExecutor {
     return { kind: 'ended' };
   }
 
-  async shutdown(task: Task): Promise<void> {
+  async shutdown(task: Task): Promise<undefined> {
     await this.#disconnect(task);
   }
 

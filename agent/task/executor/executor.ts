@@ -31,6 +31,7 @@ import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { removedLogMs } from '#proto/model/logging/removed-log';
+import { killedText } from '#proto/model/replacement';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
 import { expandNames, expandTemplate, templateContextOf } from '#proto/model/template';
@@ -53,6 +54,8 @@ const containerOperationsMax = 8;
 const healthChecksMax = 4;
 /** Short, because a container gets no traffic from the mesh until its network is taken over. */
 const adoptRetryMs = 2_000;
+/** 128 plus the number of SIGKILL. */
+const killedExitCode = 137;
 
 /** The parts of the network that the executor uses. */
 export type TaskNetwork = Pick<
@@ -276,13 +279,18 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     };
   }
 
-  async shutdown(task: Task, signal: AbortSignal): Promise<void> {
+  async shutdown(task: Task, signal: AbortSignal): Promise<string | undefined> {
     // Do not drain an ended or unhealthy container: managers do not know about its state yet.
     if (task.desiredState >= TaskState.SHUTDOWN) {
       await this.#deps.network.waitForDrain(task.id, signal, task);
       if (signal.aborted) throw signal.reason;
     }
-    await this.#deps.runtime.containers.stop(containerIdOf(task.id), stopGraceMs(task.spec));
+    const { clock, runtime } = this.#deps;
+    const [startMs, graceMs] = [clock.monotonic(), stopGraceMs(task.spec)];
+    const { code } = await runtime.containers.stop(containerIdOf(task.id), graceMs);
+    // A user who allows no grace period expects the kill.
+    const isLate = graceMs > 0 && clock.monotonic() - startMs >= graceMs;
+    return isLate && code === killedExitCode ? killedText(graceMs) : undefined;
   }
 
   holdsNetwork({ id }: Task): boolean {

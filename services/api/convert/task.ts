@@ -14,7 +14,8 @@ import { taskSpec } from './spec/task-spec.ts';
 function withEviction(task: Task): Task {
   if (task.eviction === '' || task.status?.state !== TaskState.SHUTDOWN) return task;
   const message = 'task rejected by constraint enforcer';
-  const err = `assigned node no longer meets constraints: ${task.eviction}`;
+  const reason = `assigned node no longer meets constraints: ${task.eviction}`;
+  const err = task.status.err === '' ? reason : `${reason}; ${task.status.err}`;
   return { ...task, status: { ...task.status, state: TaskState.REJECTED, message, err } };
 }
 

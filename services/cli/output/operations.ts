@@ -2,10 +2,7 @@
 import type { BackupJson, OperationJson } from '#services/api-types/storage';
 import type { Context } from '../context.ts';
 import { humanSize } from './human.ts';
-import { Display } from './progress.ts';
-
-/** A log gets the number of bytes this often. */
-const pipePeriodMs = 10_000;
+import { Display, pipePeriodMs } from './progress.ts';
 
 export function isEnded({ Phase }: OperationJson): boolean {
   return Phase === 'succeeded' || Phase === 'failed';

@@ -1,7 +1,7 @@
 /** Waits for moves, backups and restores of volumes, and then for the tasks that use them. */
 import { messageOf } from '#lib/errors';
 import type { OperationJson, ReplicaJson } from '#services/api-types/storage';
-import { ApiError, hasStatus, path } from '../client.ts';
+import { ApiError, type Client, hasStatus, path } from '../client.ts';
 import type { Context } from '../context.ts';
 import { Exit, interruptedCode, withInterrupt } from '../exit.ts';
 import {
@@ -35,6 +35,7 @@ export class Follower {
   readonly display: StepDisplay;
   readonly #context: Context;
   readonly #interrupted: AbortSignal;
+  readonly #killed = new Set<string>();
 
   constructor(context: Context, flags: FollowFlags, interrupted: AbortSignal) {
     this.display = new StepDisplay(context, flags.quiet === true);
@@ -49,11 +50,11 @@ export class Follower {
   }
 
   /** The operations outlive a leader, so this tries again while there is none. */
-  async read<T>(route: string): Promise<T> {
+  async read<T>(route: string, query?: Parameters<Client['get']>[1]): Promise<T> {
     const startMs = this.#context.nowMs();
     for (;;) {
       try {
-        return await this.#context.client().get<T>(route);
+        return await this.#context.client().get<T>(route, query);
       } catch (error) {
         if (!isOutage(error)) throw error;
         if (this.#context.nowMs() - startMs >= outageMsMax) {
@@ -69,6 +70,14 @@ export class Follower {
   print(line: string): void {
     this.display.leave();
     this.#context.print(`${line}\n`);
+  }
+
+  /** Warns once for each replica that its task had to be killed. */
+  warnOfKill(replica: string, error: string): void {
+    if (this.#killed.has(replica)) return;
+    this.#killed.add(replica);
+    this.display.leave();
+    this.#context.note(`warning: task ${replica}: ${error}\n`);
   }
 
   /** Returns the operations as they have ended, and prints each success. */
@@ -102,6 +111,7 @@ export class Follower {
       for (const { ID } of stopping) {
         replicas.push(...(await this.read<ReplicaJson[]>(`${operationPath(ID)}/replicas`)));
       }
+      for (const { Name, StopError } of replicas) if (StopError) this.warnOfKill(Name, StopError);
       const { awaited, hopeless } = watch.judge(replicas, this.#context.nowMs());
       if (awaited.length === 0) return hopeless.map(notRunning);
       this.display.show(awaited.map(replicaStep));

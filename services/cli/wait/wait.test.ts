@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { killedText } from '#proto/model/replacement';
 import { settings } from '#proto/model/settings/table';
 import { ApiError, type Client } from '../client.ts';
 import type { Context } from '../context.ts';
@@ -13,6 +14,8 @@ interface Task {
   readonly State?: string;
   readonly Err?: string;
   readonly ExitCode?: number;
+  readonly Message?: string;
+  readonly UpdatedAt?: string;
   /** Made for an earlier spec. */
   readonly isOld?: boolean;
 }
@@ -41,12 +44,20 @@ function serviceJson(Name: string, service: Service): object {
   return {
     ID: Name,
     Spec: { Name, Labels, Mode, TaskTemplate: { ContainerSpec: { Image }, RestartPolicy } },
-    UpdateStatus: update && { State: update, Message: 'why' },
+    UpdateStatus: update && {
+      State: update,
+      Message: 'why',
+      StartedAt: '2026',
+      CompletedAt: '2026',
+    },
   };
 }
 
-function taskJson({ State = 'running', Err, ExitCode, ...task }: Task, index: number): object {
-  const Status = { State, Err, ContainerStatus: { ExitCode } };
+function taskJson(
+  { State = 'running', Err, ExitCode, Message, ...task }: Task,
+  index: number,
+): object {
+  const Status = { State, Err, Message, ContainerStatus: { ExitCode } };
   const CreatedAt = String(index).padStart(4, '0');
   return { Slot: 1, NodeID: 'n1', DesiredState: 'running', CreatedAt, ...task, Status };
 }
@@ -280,4 +291,31 @@ describe('waiting: a paused update', () => {
     const { errors, seconds } = await wait(cluster, [{ name: 'web', resume }]);
     assert.deepEqual([errors, resumed, seconds > 20], [[], 1, true]);
   });
+});
+
+test('wait: an old task is killed after the update → a warning; it stops for long → no long wait', async () => {
+  const old = { ID: 'old', isOld: true, DesiredState: 'shutdown', UpdatedAt: '2027' };
+  const killed = { ...old, State: 'shutdown', Err: killedText(10_000) };
+  const others = [{ ...killed, ID: 'earlier', UpdatedAt: '2025' }, { ID: 'new' }];
+  const killedAt =
+    (at: number): Cluster =>
+    (seconds) => ({
+      web: { update: 'completed', tasks: [seconds < at ? old : killed, ...others] },
+    });
+  const soon = await wait(killedAt(5), [{ name: 'web' }]);
+  assert.match(soon.err, /warning: old task web.1: killed .*--stop-grace-period\n$/);
+  const late = await wait(killedAt(500), [{ name: 'web' }]);
+  assert.match(late.err, /warning: old task web.1: still stopping/);
+  assert.deepEqual([soon.seconds, late.seconds, late.errors], [5, 12, []]);
+});
+
+test('wait: an image is copied for 25 s without a terminal → three lines about it', async () => {
+  const cluster: Cluster = (seconds) => {
+    const Message = `copying image from w1: ${Math.round(seconds * 20)} MB`;
+    return {
+      web: { tasks: [{ ID: 'a', State: seconds < 25 ? 'preparing' : 'running', Message }] },
+    };
+  };
+  const { err } = await wait(cluster, [{ name: 'web' }]);
+  assert.deepEqual(err.match(/\d+ MB/g), ['0 MB', '200 MB', '400 MB']);
 });

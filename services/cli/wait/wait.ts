@@ -10,6 +10,7 @@ import { Exit, interruptedCode, withInterrupt } from '../exit.ts';
 import { Display } from '../output/progress.ts';
 import { Dependencies } from './dependencies.ts';
 import { Observer } from './observe.ts';
+import { judgeOldTasks, type OldTasks, oldTasksMsMax } from './old-tasks.ts';
 import type { Problem } from './standing.ts';
 import type { Goal, Verdict } from './verdict.ts';
 import { Watch } from './watch.ts';
@@ -66,6 +67,8 @@ interface Watched {
   readonly display: Display;
   readonly note: Context['note'];
   verdict: Verdict;
+  /** Whether an update or rollback has replaced tasks for this command. */
+  hasReplaced?: boolean;
 }
 
 class Wait {
@@ -103,6 +106,7 @@ class Wait {
         const verdicts = this.#watched.map(({ verdict }) => verdict);
         if (verdicts.every(({ kind }) => kind === 'done')) {
           this.#warn();
+          await this.#warnOfOldTasks(startMs + (this.#timeoutMs ?? Infinity), interrupted);
           return true;
         }
         const nowMs = this.#context.nowMs();
@@ -132,7 +136,10 @@ class Wait {
         nowMs,
         judged,
       });
-      if (verdict.line !== watched.verdict.line) {
+      watched.hasReplaced =
+        !watched.target.isUnchanged && seen.service.UpdateStatus?.CompletedAt !== undefined;
+      if (verdict.kind === 'waiting') watched.display.update(verdict.line);
+      else if (verdict.line !== watched.verdict.line || watched.verdict.kind === 'waiting') {
         for (const line of verdict.line.split('\n')) watched.display.show(line);
       }
       watched.verdict = verdict;
@@ -145,6 +152,23 @@ class Wait {
       display.leave();
       for (const warning of verdict.warnings ?? []) note(`warning: ${warning}\n`);
       for (const advice of verdict.advice ?? []) note(`${advice}\n`);
+    }
+  }
+
+  async #warnOfOldTasks(deadlineMs: number, interrupted: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const untilMs = Math.min(deadlineMs, context.nowMs() + oldTasksMsMax);
+    for (const { target, display, note } of this.#watched.filter((it) => it.hasReplaced)) {
+      const look = async (): Promise<OldTasks> =>
+        judgeOldTasks(await new Observer(context.client()).observe(target.id, true));
+      let old = await look();
+      while (old.isStopping && context.nowMs() < untilMs && !interrupted.aborted) {
+        display.show('waiting for the old tasks to stop');
+        await context.sleep(pollMs, interrupted);
+        old = await look();
+      }
+      display.leave();
+      for (const warning of old.warnings) note(`warning: ${warning}\n`);
     }
   }
 

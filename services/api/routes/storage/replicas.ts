@@ -8,6 +8,7 @@ import {
   TaskState,
   type VolumeOperation,
 } from '#proto/gen/swarm';
+import { wasKilled } from '#proto/model/replacement';
 import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import { volumeNamesOf } from '#proto/model/volumes/operations';
@@ -33,8 +34,11 @@ function createdMs({ meta }: Task): number {
   return msOfTimestamp(meta?.createdAt);
 }
 
-/** `tasks` are those of one replica since the operation began, and `current` is the one to run. */
-export function replicaJson(name: string, current: Task, tasks: readonly Task[]) {
+/**
+ * `tasks` are those of one replica since the operation began, `current` is the one to run, and
+ * `stopped` the one that the operation has stopped.
+ */
+export function replicaJson(name: string, current: Task, tasks: readonly Task[], stopped?: Task) {
   const failed = tasks.findLast(hasFailed);
   const state = observedState(current);
   return {
@@ -46,6 +50,8 @@ export function replicaJson(name: string, current: Task, tasks: readonly Task[])
       'Problem',
       state === TaskState.RUNNING ? '' : current.status?.err || failed?.status?.err,
     ),
+    // Set if the stopped task had to be killed.
+    ...ifSet('StopError', wasKilled(stopped?.status?.err) ? stopped?.status?.err : ''),
   };
 }
 
@@ -53,8 +59,9 @@ function replicasOf(
   service: Service,
   records: readonly ReplicaVolumes[],
   tasks: readonly Task[],
-  sinceMs: number,
+  operation: VolumeOperation,
 ): ReturnType<typeof replicaJson>[] {
+  const sinceMs = msOfTimestamp(operation.createdAt);
   const name = service.spec?.annotations?.name ?? '';
   const byReplica = groupBy(tasks, ({ slot, nodeId }) => (slot === 0 ? nodeId : String(slot)));
   return records
@@ -65,7 +72,8 @@ function replicasOf(
       const recent = own.filter((task) => createdMs(task) >= sinceMs);
       // A replica that is scaled away has nothing to start, and one that is not restarted has failed.
       const shown = current ?? recent.slice(-1).find(hasFailed);
-      return shown === undefined ? [] : [replicaJson(`${name}.${replica}`, shown, recent)];
+      const stopped = own.find(({ stoppedFor }) => stoppedFor === operation.id);
+      return shown === undefined ? [] : [replicaJson(`${name}.${replica}`, shown, recent, stopped)];
     });
 }
 
@@ -85,8 +93,7 @@ export async function readReplicas(
   if (lasting.length === 0) return [];
   const tasks = await listTasks(control, request, { serviceIds: lasting.map(({ id }) => id) });
   const byService = groupBy(tasks, ({ serviceId }) => serviceId);
-  const sinceMs = msOfTimestamp(operation.createdAt);
   return lasting.flatMap((service) =>
-    replicasOf(service, records, byService.get(service.id) ?? [], sinceMs),
+    replicasOf(service, records, byService.get(service.id) ?? [], operation),
   );
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { killedText } from '#proto/model/replacement';
 import type { DrainedVolumeJson, OperationJson } from '#services/api-types/storage';
 import { on, operation, replica } from '../../testing/operations.ts';
 import { type Answer, type Outcome, shoal } from '../../testing/shoal.ts';
@@ -16,12 +17,15 @@ function state(TasksLeft: number, ...Volumes: readonly DrainedVolumeJson[]): Ans
 function drain(
   [begun = {}, ...states]: readonly Answer[],
   lists: readonly (readonly OperationJson[])[],
+  tasks: readonly (readonly object[])[] = [[]],
 ): Promise<Outcome> {
   const answers = {
     'POST /shoal/v1/nodes/w1/drain': begun,
     'GET /shoal/v1/nodes/id-w1/drain': states,
     'GET /shoal/v1/volume-operations': lists.map((body) => ({ body })),
     'GET /shoal/v1/volume-operations/op1/replicas': [replica('preparing'), replica('running')],
+    'GET /tasks': tasks.map((body) => ({ body })),
+    'GET /services': { body: [{ ID: 's1', Spec: { Name: 'web' } }] },
     'POST /shoal/v1/volumes/db/move': { body: operation() },
   };
   return shoal(['node', 'drain', 'w1'], { answers });
@@ -62,4 +66,11 @@ test('node drain: again after a failed move → repeats that move', async () => 
     [[failed], [failed, succeeded]],
   );
   assert.deepEqual([code, seen[2]?.body], [0, { From: 'id-w1' }]);
+});
+
+test('node drain: a task is killed → a warning, but none for an earlier kill', async () => {
+  const Status = { Err: killedText(10_000) };
+  const tasks = [1, 2].map((Slot) => ({ ID: `t${Slot}`, ServiceID: 's1', Slot, Status }));
+  const { code, err } = await drain([state(1), state(0)], [[]], [tasks.slice(0, 1), tasks]);
+  assert.deepEqual([code, err], [0, `warning: task web.2: ${Status.Err}\n`]);
 });

@@ -1,6 +1,9 @@
 /** `shoal node drain`: moves the tasks and volumes off a node, and waits until it is empty. */
+
+import { wasKilled } from '#proto/model/replacement';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
-import { ApiError, path } from '../../client.ts';
+import { ApiError, filtersParameter, path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { failureText, isEnded, type Step, stepOf, successText } from '../../output/operations.ts';
@@ -104,6 +107,28 @@ function judgeRest(context: Context, { Volumes, Hostname, NodeState }: DrainJson
   return [...new Set(messages)].map((message) => new Error(message));
 }
 
+async function killedTasks(follower: Follower, nodeId: string): Promise<TaskJson[]> {
+  const tasks = await follower.read<TaskJson[]>('/tasks', {
+    filters: filtersParameter([`node=${nodeId}`]),
+  });
+  return tasks.filter(({ Status }) => wasKilled(Status.Err));
+}
+
+/** `earlier` has the tasks that were killed before the drain. */
+async function warnOfKills(
+  follower: Follower,
+  nodeId: string,
+  earlier: readonly TaskJson[],
+): Promise<void> {
+  const known = new Set(earlier.map(({ ID }) => ID));
+  const killed = (await killedTasks(follower, nodeId)).filter(({ ID }) => !known.has(ID));
+  const services = killed.length === 0 ? [] : await follower.read<ServiceJson[]>('/services');
+  for (const { ServiceID, Slot = nodeId, Status } of killed) {
+    const name = services.find(({ ID }) => ID === ServiceID)?.Spec.Name ?? ServiceID;
+    follower.warnOfKill(`${name}.${Slot}`, Status.Err ?? '');
+  }
+}
+
 async function drainNode(context: Context, name: string, flags: FollowFlags): Promise<void> {
   const client = context.client();
   const before = await client.get<OperationJson[]>(operationsPath);
@@ -117,7 +142,9 @@ async function drainNode(context: Context, name: string, flags: FollowFlags): Pr
     `The drain goes on in the background: "shoal node drain ${Hostname}" waits again, and ` +
     `"shoal node update --availability active ${Hostname}" ends it.`;
   await following(context, flags, goesOn, async (follower) => {
+    const killed = await killedTasks(follower, NodeID);
     const { drain, moved } = await awaitDrain(follower, NodeID, earlier);
+    await warnOfKills(follower, NodeID, killed);
     const notRunning = await follower.awaitTasks(moved);
     follower.display.leave();
     const staying = judgeRest(context, drain);

@@ -1,4 +1,6 @@
 /** Says why a service of a stack does not run: which task, where, and what to do. */
+
+import { wasKilled } from '#proto/model/replacement';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { Context } from '../../context.ts';
 import { newestOf } from '../../output/convergence.ts';
@@ -25,7 +27,7 @@ export function adviceFor(reason: string): string | undefined {
 }
 
 function isFailure({ Status: { State, Err = '' } }: TaskJson): boolean {
-  return State === 'failed' || State === 'rejected' || Err !== '';
+  return State === 'failed' || State === 'rejected' || (Err !== '' && !wasKilled(Err));
 }
 
 /** Returns sentences about the newest failure of a service, or an empty text. */
