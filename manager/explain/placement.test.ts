@@ -26,6 +26,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { blockedByOldTask } from '#proto/model/replacement';
 import { type Finding, listedMax } from './finding.ts';
 import { explainPending } from './placement.ts';
 
@@ -178,5 +179,16 @@ test('placement: many nodes → counts all and lists the closest', async () => {
   assert.deepEqual(
     [first?.nodeCount, first?.nodes.length, first?.nodes[0]?.id],
     [50, listedMax, 'n42'],
+  );
+});
+
+test('placement: only the old task is in the way → the first remedy is stop-first', async () => {
+  const status = TaskStatus.create({ state: TaskState.PENDING, err: blockedByOldTask });
+  const service = Service.create({ id: 'web', spec: serviceSpec('web') });
+  const scope = { view: createTestStore().view, service, nowMs: 0 };
+  const [explained] = await explainPending(scope, [{ ...taskOf('web', '', {}), status }]);
+  assert.equal(
+    explained?.finding.hints?.[0]?.command,
+    'shoal service update --update-order stop-first web',
   );
 });

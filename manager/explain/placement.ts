@@ -37,7 +37,7 @@ export async function explainPending(scope: Scope, pending: readonly Task[]): Pr
   }));
 }
 
-/** Adds the remedy for tasks that wait for the room of those that they replace. */
+/** Adds the remedy for tasks that wait for the resources of those that they replace. */
 function withOrderHint(scope: Scope, tasks: readonly Task[], finding: Finding): Finding {
   if (!tasks.some(({ status }) => status?.err.endsWith(blockedByOldTask))) return finding;
   const { service } = scope;

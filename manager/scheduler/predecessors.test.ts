@@ -55,7 +55,7 @@ test('predecessor: its room would not be enough → not named', () => {
   }
 });
 
-test('predecessor: other room is about to become free → not named', () => {
+test('predecessor: other resources are about to become free → not named', () => {
   const stopping = { ...old(2, 'n2'), desiredState: TaskState.SHUTDOWN };
   assert.deepEqual(blocked([n1, n2], [old(1, 'n1'), stopping], next(1)), []);
   const unknown = makeNode('n2', { state: NodeStatusState.UNKNOWN });
@@ -69,7 +69,7 @@ test('predecessor: two on a node make room for one new task → only one is name
   assert.deepEqual(blocked([n1], running, next(1), next(2)), ['new1']);
 });
 
-test('predecessor: has stopped → its successor gets the room before a task that waited longer', () => {
+test('predecessor: has stopped → its successor gets its resources before a task that waited longer', () => {
   const status = TaskStatus.create({ state: TaskState.PENDING, err: awaitsOldTask });
   const pending = [makeTask('other', { ...big, serviceId: 'db' }), { ...next(1), status }];
   const decisions = planSchedule(pending, makeSet([n1]), 0);

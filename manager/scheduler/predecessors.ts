@@ -1,5 +1,5 @@
 /**
- * Finds the pending tasks that lack only the room of the task that they replace, and says so in their
+ * Finds the pending tasks that lack only the resources of the task that they replace, and says so in their
  * reasons. `manager/orchestrator/update/make-room.ts` may then stop the old task.
  */
 
@@ -14,7 +14,7 @@ import type { Homes } from './volumes/homes.ts';
 import { hostnameOf } from './volumes/places.ts';
 import { awaitedVolume } from './volumes/volume-plan.ts';
 
-/** Whether the task is placed before others, which would take the room that was made for it. */
+/** Whether the task is placed before others, which would take what was freed for it. */
 export function inheritsRoom({ status }: Task): boolean {
   return [blockedByOldTask, awaitsOldTask].some((note) => status?.err.endsWith(note));
 }

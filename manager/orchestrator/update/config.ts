@@ -8,7 +8,7 @@ import {
 } from '#proto/gen/swarm';
 import { isOrderOpen } from '#proto/model/edge/update-order';
 import { obstacleOf } from '#proto/model/release/obstacles';
-import { openRelease } from '#proto/model/release/release';
+import { openRelease, releasePolicyOf } from '#proto/model/release/release';
 import {
   type EffectiveUpdateConfig,
   rollbackConfigOf,
@@ -37,7 +37,8 @@ export function updateConfig(service: Service): EffectiveUpdateConfig {
 
 /** False if the user has asked for start-first, by the order or by a release. */
 export function mayStopFirst(service: Service): boolean {
-  if (openRelease(service) !== undefined) return false;
+  // A release whose steps the user has removed stays open until its tasks are replaced.
+  if (openRelease(service) && releasePolicyOf(service.spec)) return false;
   const config = isRollback(service) ? service.spec?.rollback : service.spec?.update;
   return isOrderOpen(config) || config?.order === UpdateConfigUpdateOrder.STOP_FIRST;
 }

@@ -12,7 +12,7 @@ import { deploy, findService, removeAll, specOf, update } from '../support/servi
 import { whyUnsettled } from '../support/settled.ts';
 
 const name = 'big';
-/** No other feature reserves memory, so this service is in nobody else's way. */
+/** No other feature reserves memory, so this service keeps no other task out. */
 const memoryShare = 0.6;
 
 async function deployBig(cluster: SimCluster, random: Random): Promise<void> {
