@@ -80,10 +80,10 @@ const running = createTask({ status: TaskStatus.create({ state: TaskState.RUNNIN
 
 function bench(
   all: readonly NetworkTable[] = [front],
-  deps: { readonly readProcNet?: () => Promise<string> } = {},
+  deps: { readonly readProcNet?: () => Promise<string>; readonly kernel?: ModelKernel } = {},
 ) {
   const clock = new FakeClock();
-  const kernel = new ModelKernel();
+  const { kernel = new ModelKernel() } = deps;
   const drained = new Set<string>();
   const listeners = new Set<() => void>();
   const tables = {
@@ -340,4 +340,26 @@ test('periodic check: an idle node → reads only containers; neighbours are del
   for (let ms = 0; ms < fullCheckPeriodMs; ms += idleCheckPeriodMs) await readsInPeriod();
   assert.deepEqual(neighbours(), before);
   await networks.stop();
+});
+
+test('restart: a container has the interfaces of 0.3.0 → it keeps names and prefixes', async () => {
+  const { networks, kernel } = bench([gateway, overlay]);
+  const back = { networkId: 'back', networkName: 'back', addresses: ['10.0.2.2'] };
+  const networking = { taskId: 't', kind: 'own', networks: [back], isInternal: false } as const;
+  await networks.start();
+  await networks.attach('old', { ...networking, gatewayDevice: 'eth0' });
+  await networks.stop();
+  const inside = kernel.namespace('test-c-old');
+  for (const { device, address } of inside.state.addresses.values()) {
+    inside.apply({ kind: 'delete-address', device, address });
+    inside.apply({ kind: 'replace-address', device, address: address.replace('/24', '/32') });
+  }
+  const before = [...inside.state.addresses.keys()];
+
+  const next = bench([gateway, overlay], { kernel }).networks;
+  await next.start();
+  await next.attach('old', networking);
+  assert.equal([...(await next.verify()).values()].join(''), '');
+  assert.deepEqual([...inside.state.addresses.keys()], before);
+  await next.stop();
 });

@@ -9,20 +9,21 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
 import { isOnLan } from './attachment/container-networking.ts';
 import { type StoppingTask, waitForDrain } from './attachment/draining.ts';
+import { freeInterface } from './attachment/interfaces.ts';
 import type {
   ContainerNetworksDeps,
   ContainerNetworksOptions,
 } from './attachment/networks-deps.ts';
 import { TablePace } from './attachment/table-pace.ts';
 import { bareAttachment, type TaskAttachment } from './attachment/task-attachment.ts';
-import { attachLinks } from './attachment/task-links.ts';
+import { attachLinks, connectLink, type LinksDeps } from './attachment/task-links.ts';
 import { EdgePaths } from './edge/paths.ts';
 import { NetworkExecutor } from './executor.ts';
 import type { PortRequest } from './host-ports.ts';
 import { ContainerLans } from './lan/lans.ts';
 import { NodeMesh } from './mesh/mesh.ts';
 import { NodeProbes } from './mesh/node-probes.ts';
-import { connectedInterface, containerNamespace, shortId, shortIdOfNamespace } from './names.ts';
+import { shortId, shortIdOfNamespace } from './names.ts';
 import { type Attachment, NodeNetwork } from './network.ts';
 import { Overlays } from './overlay/overlays.ts';
 import { RepairSchedule, type ScheduledRepair } from './repair-schedule.ts';
@@ -47,6 +48,7 @@ export class ContainerNetworks {
   readonly #wireguard: NodeWireguard;
   readonly #overlays: Overlays;
   readonly #lans: ContainerLans;
+  readonly #links: LinksDeps;
   readonly #mesh: NodeMesh;
   readonly #isolated: IsolatedNamespaces;
   readonly #probes: NodeProbes;
@@ -99,6 +101,7 @@ export class ContainerNetworks {
       executor,
       nodeName: () => this.#nodeName(),
     });
+    this.#links = { kernel: deps.kernel, overlays: this.#overlays, lans: this.#lans };
     this.#mesh = new NodeMesh(options, { ...shared, network: this.#gateway });
     this.#isolated = new IsolatedNamespaces(options, executor);
     this.#probes = new NodeProbes(options, {
@@ -199,18 +202,16 @@ export class ContainerNetworks {
     const { networkId } = network;
     const id = shortId(containerId);
     return this.#mutex.run(id, async () => {
-      const { kind } = this.#networking.get(id) ?? {};
-      if (kind === undefined)
+      const attachment = this.find(containerId);
+      if (attachment === undefined)
         throw new ShoalError('unavailable', `container ${id} is not attached to its networks yet`);
+      const { kind } = attachment.networking;
       if (kind !== 'own') {
         const message = `container ${id} uses network ${kind} and cannot join others`;
         throw new ShoalError('failed_precondition', message);
       }
       if (this.isConnected(containerId, networkId)) return;
-      const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
-      const device = connectedInterface(networkId);
-      // A failure leaves the interface: it may be from an earlier run and in use.
-      await this.#overlays.attach({ ...network, containerId, namespace, device });
+      await connectLink(attachment, network, this.#options, this.#links);
       this.#connections.set(id, [...(this.#connections.get(id) ?? []), network]);
       await this.#overlays.linkSettled({ containerId, networkId });
       await this.#attachmentsChanged();
@@ -421,16 +422,14 @@ export class ContainerNetworks {
       case 'own': {
         const { isInternal, isBridged = false, hardware, taskId } = networking;
         const source = taskId === '' ? 'local' : 'cluster';
+        const device = networking.gatewayDevice ?? freeInterface([], networking.networks.length);
         const attachment = await this.#gateway.attach(
           containerId,
-          { isInternal, isBridged, hardware },
+          { isInternal, isBridged, hardware, device },
           source,
           this.#mesh.addressOf(taskId),
         );
-        const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
-        const container = { containerId, namespace, address: attachment.address };
-        const deps = { overlays: this.#overlays, lans: this.#lans };
-        await attachLinks(container, networking.networks, deps);
+        await attachLinks({ ...attachment, networking }, this.#options, this.#links);
         await this.#overlays.joined(containerId);
         return attachment;
       }

@@ -24,8 +24,6 @@ export const uplinkPrefixLength6 = 126;
 /** The next hop of every container. */
 export const gatewayAddress = '169.254.1.1';
 export const gatewayAddress6 = 'fe80::1';
-/** The interface of the gateway network inside a container. */
-export const containerInterface = 'eth0';
 /** Our nftables tables in the node's own namespace and in the sandbox. */
 export const hostTable = 'shoal';
 export const sandboxTable = 'gateway';
@@ -56,8 +54,6 @@ export const queriesPerSecondMax = 5_000;
 
 /** Characters of a container id that fit an interface name. 48 bits are unique on one node. */
 const shortIdLength = 12;
-/** An interface name has at most 15 characters. */
-const connectedIdLength = 11;
 const linkPrefix = 'v-';
 
 export interface NamespaceOptions {
@@ -67,14 +63,6 @@ export interface NamespaceOptions {
 
 export function shortId(containerId: string): string {
   return containerId.slice(0, shortIdLength);
-}
-
-/**
- * The interface of a network that a running container was connected to. It is named after the
- * network, so its name does not depend on other networks that the container has or had.
- */
-export function connectedInterface(networkId: string): string {
-  return `eth-${networkId.slice(0, connectedIdLength)}`;
 }
 
 export function sandboxName(namespacePrefix: string): string {

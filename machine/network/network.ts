@@ -15,6 +15,7 @@ import {
   type NodeAddressesDeps,
   type TakeAddress,
 } from './addresses/node-addresses.ts';
+import { firstInterface } from './attachment/interfaces.ts';
 import type { ExecutorDeps } from './executor.ts';
 import { Gateway, type GatewayOptions } from './gateway/gateway.ts';
 import { findEndpoints } from './gateway/recover.ts';
@@ -64,6 +65,8 @@ export interface Attachment {
   readonly containerId: string;
   readonly netnsPath: string;
   readonly address: AddressPair;
+  /** The interface with that address inside the container. */
+  readonly device: string;
   readonly ports: readonly PublishedPort[];
 }
 
@@ -163,7 +166,7 @@ export class NodeNetwork {
     source: AddressSource = 'cluster',
     former?: string,
   ): Promise<Attachment> {
-    const all = { isInternal: false, isBridged: false, ...options };
+    const all = { isInternal: false, isBridged: false, device: firstInterface, ...options };
     const take: TakeAddress = () => this.#addresses.take(source, former);
     return this.#mutex.run(shortId(containerId), () => this.#attach(containerId, all, take));
   }
@@ -277,6 +280,8 @@ export class NodeNetwork {
       address: addressPair(v4, this.#options.hasIpv6),
       ports: leftover?.ports ?? [],
       ...own,
+      device: leftover?.device ?? own.device,
+      prefixLength: leftover?.prefixLength ?? this.#addresses.prefixLengthOf(v4),
       pid: undefined,
     };
     try {
@@ -397,9 +402,10 @@ export class NodeNetwork {
     return this.block !== undefined || this.#addresses.blockOf('local') !== undefined;
   }
 
-  #attachmentOf({ containerId, address, ports }: Endpoint): Attachment {
+  #attachmentOf({ containerId, address, device, ports }: Endpoint): Attachment {
     const name = containerNamespace(this.#options.namespacePrefix, containerId);
-    return { containerId, netnsPath: `${this.#options.netnsDirectory}/${name}`, address, ports };
+    const netnsPath = `${this.#options.netnsDirectory}/${name}`;
+    return { containerId, netnsPath, address, device, ports };
   }
 }
 

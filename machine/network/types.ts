@@ -31,6 +31,8 @@ export interface Reach {
 }
 
 export interface EndpointOptions extends Reach {
+  /** The interface inside the container. */
+  readonly device: string;
   /** The container's MAC address; absent to derive it from its IP address. */
   readonly hardware?: string | undefined;
 }
@@ -39,6 +41,8 @@ export interface EndpointOptions extends Reach {
 export interface Endpoint extends EndpointOptions {
   readonly containerId: string;
   readonly address: AddressPair;
+  /** Of the IPv4 address, as the container sees it. */
+  readonly prefixLength: number;
   readonly ports: readonly PublishedPort[];
   /** The container's first process, which keeps its namespace alive; undefined until it runs. */
   readonly pid: number | undefined;

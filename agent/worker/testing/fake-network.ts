@@ -29,6 +29,7 @@ export class FakeNetwork implements TaskNetwork, AttachmentNetwork {
       containerId,
       netnsPath: `/run/netns/${containerId.slice(0, 12)}`,
       address: { v4: `10.240.0.${this.#next++}` },
+      device: 'eth0',
       ports: [],
       networking: place,
     };

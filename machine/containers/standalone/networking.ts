@@ -13,6 +13,7 @@ import { networkName } from '#proto/model/network';
 import { isActive, isTerminal } from '#proto/model/task-state';
 import type { Bridges } from '../../network/bridge/bridges.ts';
 import { settingsOf } from '../../network/bridge/options.ts';
+import type { GatewayEnd } from '../../network/bridge/types.ts';
 import type { ContainerNetworks } from '../../network/container-networks.ts';
 import {
   parseResolvConf,
@@ -25,7 +26,13 @@ import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '../defaults
 import { readNodeResolvConf, replaceOwnAddress, writeEtcFiles } from '../etc-files.ts';
 import { connectedPollMs, connectedWaitMs, leaveWaitMs } from './limits.ts';
 import { localNamesOf } from './local-names.ts';
-import { type BridgeStatus, bridgesOf, endpointRequestOf } from './on-bridges.ts';
+import {
+  type BridgeStatus,
+  bridgeDevicesOf,
+  bridgesOf,
+  endpointRequestOf,
+  gatewayDeviceOf,
+} from './on-bridges.ts';
 import type { Records } from './records.ts';
 import { isOnBridge, type StandaloneRecord, type WantedNetwork } from './types.ts';
 
@@ -262,6 +269,8 @@ export class Networking {
       ...this.#reachOf(record, node),
       nameservers: dns.nameservers,
       hardware: defaultEndpoint?.hardware,
+      gatewayDevice: gatewayDeviceOf(record, bridges),
+      bridgeDevices: (device) => bridgeDevicesOf(records.get(record.id) ?? record, bridges, device),
       localNames: (addressOf) => {
         const now = records.get(record.id);
         return now && localNamesOf(now, { bridges, addressOf, records: () => records.all() });
@@ -273,10 +282,13 @@ export class Networking {
     const { bridges } = this.#deps;
     const { id, place } = record;
     const gatewayAddress = node.network.find(id)?.address.v4 ?? '';
-    for (const wanted of place.bridges ?? []) {
+    for (const { wanted } of bridgesOf(record, bridges)) {
       await bridges.join(wanted.target, endpointRequestOf(record, wanted, gatewayAddress));
     }
-    await bridges.containerSide.configureDefault(id, place.defaultEndpoint ?? {});
+    await bridges.containerSide.configureDefault(
+      gatewayEndOf(id, node),
+      place.defaultEndpoint ?? {},
+    );
   }
 
   async #leaveBridges(id: string, kept: readonly WantedNetwork[]): Promise<void> {
@@ -306,7 +318,7 @@ export class Networking {
       const tcp = place.ports.filter(({ protocol }) => protocol === 'tcp');
       const targets = [...new Set(tcp.map(({ targetPort }) => targetPort))];
       await this.#deps.bridges.containerSide.setPortTarget(
-        id,
+        gatewayEndOf(id, node),
         targets,
         bridge?.endpoint?.addresses[0],
       );
@@ -340,6 +352,10 @@ export class Networking {
       resolvConf: render(dnsWithDefaults(place.dns, defaults), fromNode),
     });
   }
+}
+
+function gatewayEndOf(containerId: string, { network }: NodeNetworking): GatewayEnd {
+  return { containerId, device: network.find(containerId)?.device ?? '' };
 }
 
 async function detach(attachmentId: string, { swarm, signal }: NodeNetworking): Promise<void> {

@@ -1,10 +1,17 @@
 /** What a standalone container's settings mean on the node's bridge networks. Changes nothing. */
 import { ShoalError } from '#lib/errors';
+import { freeInterface } from '../../network/attachment/interfaces.ts';
 import type { Bridges } from '../../network/bridge/bridges.ts';
 import { checkAddresses, endpointOn } from '../../network/bridge/endpoints.ts';
+import { requestedDevice } from '../../network/bridge/options.ts';
 import type { BridgeEndpoint, BridgeNetwork, EndpointRequest } from '../../network/bridge/types.ts';
 import { shortId } from '../../network/names.ts';
-import type { NetworkSettings, StandaloneRecord, WantedNetwork } from './types.ts';
+import {
+  isOnBridge,
+  type NetworkSettings,
+  type StandaloneRecord,
+  type WantedNetwork,
+} from './types.ts';
 
 type FindBridge = Pick<Bridges, 'find'>;
 
@@ -26,6 +33,34 @@ export function bridgesOf(record: StandaloneRecord, bridges: FindBridge): Bridge
       return { wanted, network, endpoint: record.phase === 'down' ? undefined : endpoint };
     })
     .sort((a, b) => (b.wanted.priority ?? 0) - (a.wanted.priority ?? 0));
+}
+
+/** One entry for each bridge network: its interface, or undefined if it may get any. */
+function fixedDevices(record: StandaloneRecord, bridges: FindBridge): (string | undefined)[] {
+  return bridgesOf(record, bridges).map(
+    ({ wanted, network }) =>
+      (network && endpointOn(network, record.id))?.device ?? requestedDevice(wanted),
+  );
+}
+
+/** The gateway network comes after the container's networks, unless it serves as `bridge`. */
+export function gatewayDeviceOf(record: StandaloneRecord, bridges: FindBridge): string {
+  const devices = fixedDevices(record, bridges);
+  const taken = devices.filter((name) => name !== undefined);
+  const others = devices.length - taken.length + record.place.networks.length;
+  return freeInterface(taken, isOnBridge(record.place) ? 0 : others);
+}
+
+/** The names that overlays must leave. After a reboot, the agent connects these at any moment. */
+export function bridgeDevicesOf(
+  record: StandaloneRecord,
+  bridges: FindBridge,
+  gatewayDevice: string,
+): string[] {
+  const devices = fixedDevices(record, bridges);
+  const names = devices.filter((name) => name !== undefined);
+  while (names.length < devices.length) names.push(freeInterface([gatewayDevice, ...names]));
+  return names;
 }
 
 /**

@@ -9,6 +9,7 @@ import { ShoalError } from '#lib/errors';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { Random } from '#lib/random';
 import { builtInDefaults, type DefaultsDeps } from '../../containers/defaults.ts';
+import { prefixLengthOf } from '../attachment/interfaces.ts';
 import type { FixedBlock } from '../subnet-pools.ts';
 import { AddressPool, ownAddress } from './address-pool.ts';
 
@@ -123,6 +124,11 @@ export class NodeAddresses {
       `node ${this.#nodeId} waits for its address block on the gateway network: ` +
         'a manager has not allocated it yet',
     );
+  }
+
+  prefixLengthOf(address: string): number {
+    const blocks = Object.values(this.#pools).flatMap((pool) => pool?.block ?? []);
+    return prefixLengthOf(address, blocks);
   }
 
   release(address: string): void {

@@ -45,11 +45,10 @@ export interface ContainerNetworking {
   readonly localNames?: (addressOf: (id: string) => string | undefined) => LocalNames | undefined;
   /** The MAC address that a standalone container wants on the gateway network. */
   readonly hardware?: string | undefined;
-}
-
-/** The interface of the network with this index in the spec. `eth0` is the gateway network. */
-export function interfaceNameAt(index: number): string {
-  return `eth${index + 1}`;
+  /** The name for a new interface on the gateway network. By default it follows `networks`. */
+  readonly gatewayDevice?: string;
+  /** The interfaces that a standalone container has or is about to get on bridge networks. */
+  readonly bridgeDevices?: (gatewayDevice: string) => readonly string[];
 }
 
 export function isOnLan({ networks }: ContainerNetworking): boolean {

@@ -13,5 +13,5 @@ export function bareAttachment(
   netnsPath: string,
 ): Attachment {
   const v4 = kind === 'none' ? '127.0.0.1' : '';
-  return { containerId, netnsPath, address: { v4 }, ports: [] };
+  return { containerId, netnsPath, address: { v4 }, device: '', ports: [] };
 }

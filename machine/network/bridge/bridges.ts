@@ -145,11 +145,12 @@ export class Bridges {
     const { containerId } = request;
     const { id } = this.#require(target);
     await this.#reclaim(id, request);
+    const present = await sandboxes.devicesOf(containerId);
     await this.#mutex.run(id, async () => {
       const network = this.#require(id);
       const devices = this.list().flatMap((each) => endpointOn(each, containerId)?.device ?? []);
       const known = endpointOn(network, containerId);
-      const endpoint = assignEndpoint(network, request, devices);
+      const endpoint = assignEndpoint(network, request, [...devices, ...present]);
       // The container may have another namespace than before.
       if (known !== undefined) sandboxes.doubt(id);
       if (isDeepStrictEqual(known, endpoint)) return;

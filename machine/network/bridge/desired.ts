@@ -164,8 +164,8 @@ export function planInterface(
   );
   if (operations.length > 0) {
     // The resolver's address is link-local, too, and must keep its route.
-    const hop = { via: names.gatewayAddress, device: names.containerInterface };
-    operations.push({ kind: 'replace-route', destination: names.hostAddress, ...hop });
+    const via = names.gatewayAddress;
+    operations.push({ kind: 'replace-route', destination: names.hostAddress, via });
   }
   operations.push(...setSysctls(requestedSysctls(wanted, device)));
   return operations.length === 0 ? [] : [{ namespace, operations }];
@@ -178,10 +178,11 @@ export function planInterface(
  */
 export function planPortTarget(
   namespace: string,
+  gatewayDevice: string,
   tcpPorts: readonly number[],
   address: string | undefined,
 ): NetworkStep[] {
-  const match = `iifname "${names.containerInterface}" tcp dport { ${tcpPorts.join(', ')} }`;
+  const match = `iifname "${gatewayDevice}" tcp dport { ${tcpPorts.join(', ')} }`;
   const rules = [
     'type nat hook prerouting priority dstnat; policy accept;',
     ...(address === undefined ? [] : [`${match} dnat to ${address}`]),
@@ -192,7 +193,7 @@ export function planPortTarget(
 }
 
 /**
- * Clustered programs often announce the address of `eth0`, which is on the gateway network. This
+ * Clustered programs may announce the address of their default route, on the gateway network. This
  * table of the gateway sandbox marks packets between containers that share a network, so they pass.
  */
 export function neighboursTable(networks: readonly BridgeNetwork[]): NftTable {

@@ -11,6 +11,7 @@ import {
 } from '#lib/ip/ip-block';
 import { EndpointState, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
 import { hardwareAddress } from '#proto/model/network';
+import { freeInterface } from '../attachment/interfaces.ts';
 import { requestedDevice } from './options.ts';
 import type { BridgeEndpoint, BridgeNetwork, BridgePool, EndpointRequest } from './types.ts';
 
@@ -103,9 +104,7 @@ function inUse({ name }: BridgeNetwork, address: string, owner: string): ShoalEr
 }
 
 function assignDevice(request: EndpointRequest, taken: readonly string[]): string {
-  let number = 1;
-  while (taken.includes(`eth${number}`)) number++;
-  const device = requestedDevice(request) ?? `eth${number}`;
+  const device = requestedDevice(request) ?? freeInterface(taken);
   if (!taken.includes(device)) return device;
   const message = `container ${request.containerName} has an interface ${device} already`;
   throw new ShoalError('already_exists', `${message}: choose another name`);

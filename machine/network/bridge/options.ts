@@ -7,7 +7,7 @@ import { ShoalError } from '#lib/errors';
 import { mtuOption } from '#proto/model/network';
 import { invalid } from '#proto/model/validate/common';
 import { validateMtu } from '#proto/model/validate/mtu';
-import { containerInterface, shortId } from '../names.ts';
+import { shortId } from '../names.ts';
 import type { BridgeNetwork, InterfaceSettings } from './types.ts';
 
 const prefix = 'com.docker.network.';
@@ -84,7 +84,7 @@ export function requestedDevice({ driverOptions }: InterfaceSettings): string | 
   if (name === undefined) return undefined;
   const path = `DriverOpts["${deviceOption}"]`;
   validateDevice(path, name);
-  if (name !== 'lo' && name !== containerInterface) return name;
+  if (name !== 'lo') return name;
   throw invalid(path, `every container has an interface ${name} already: choose another name`);
 }
 

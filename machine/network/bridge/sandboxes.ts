@@ -1,7 +1,6 @@
 /** Manages the namespaces of bridge networks, and the other ends of their links. */
 import {
   bridgeNamespace,
-  containerInterface,
   containerNamespace,
   linkName,
   type NamespaceOptions,
@@ -29,7 +28,7 @@ import {
   planNodeSide,
   planPortTarget,
 } from './desired.ts';
-import type { BridgeNetwork, InterfaceSettings, Sandboxes } from './types.ts';
+import type { BridgeNetwork, GatewayEnd, InterfaceSettings, Sandboxes } from './types.ts';
 
 export interface SandboxesDeps extends KernelDeps {
   /** Read again for every change. */
@@ -117,15 +116,25 @@ export class BridgeSandboxes implements Sandboxes {
     }
   }
 
-  configureDefault(containerId: string, settings: InterfaceSettings): Promise<void> {
-    return this.#configure(containerId, (name) =>
-      planInterface(settings, name, containerInterface),
-    );
+  async devicesOf(containerId: string): Promise<readonly string[]> {
+    const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
+    return (await this.#deps.kernel.read(namespace))?.links.map(({ name }) => name) ?? [];
   }
 
-  setPortTarget(containerId: string, tcpPorts: readonly number[], address?: string): Promise<void> {
+  configureDefault(
+    { containerId, device }: GatewayEnd,
+    settings: InterfaceSettings,
+  ): Promise<void> {
+    return this.#configure(containerId, (name) => planInterface(settings, name, device));
+  }
+
+  setPortTarget(
+    { containerId, device }: GatewayEnd,
+    tcpPorts: readonly number[],
+    address?: string,
+  ): Promise<void> {
     return this.#configure(containerId, (name) =>
-      tcpPorts.length === 0 ? [] : planPortTarget(name, tcpPorts, address),
+      tcpPorts.length === 0 ? [] : planPortTarget(name, device, tcpPorts, address),
     );
   }
 

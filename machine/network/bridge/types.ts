@@ -62,6 +62,12 @@ export interface BridgeEvent {
   readonly containerId?: string;
 }
 
+/** A container's interface on the gateway network. */
+export interface GatewayEnd {
+  readonly containerId: string;
+  readonly device: string;
+}
+
 /** Brings networks into the kernel; see machine/network/bridge/sandboxes.ts. */
 export interface Sandboxes {
   /** Makes the next `apply` read the network's state from the kernel. */
@@ -77,8 +83,10 @@ export interface Sandboxes {
   remove(networkId: string): Promise<void>;
   /** Removes the namespaces of networks whose removal was interrupted. */
   removeLeftovers(): Promise<void>;
+  /** The interfaces that the container has now, on any network. */
+  devicesOf(containerId: string): Promise<readonly string[]>;
   /** Applies the settings of a container on the predefined network `bridge`. */
-  configureDefault(containerId: string, settings: InterfaceSettings): Promise<void>;
-  /** Leads the container's published ports to `address`, or without one, to `eth0`. */
-  setPortTarget(containerId: string, tcpPorts: readonly number[], address?: string): Promise<void>;
+  configureDefault(end: GatewayEnd, settings: InterfaceSettings): Promise<void>;
+  /** Leads the container's published ports to `address`, or without one, to `end`. */
+  setPortTarget(end: GatewayEnd, tcpPorts: readonly number[], address?: string): Promise<void>;
 }

@@ -89,7 +89,7 @@ route replace 10.240.4.7 dev v-0123456789ab
 [shoal-c-0123456789ab]
 link set lo up
 link set eth0 up
-address replace 10.240.4.7/32 dev eth0
+address replace 10.240.4.7/23 dev eth0 brd + noprefixroute
 route replace 169.254.1.1 dev eth0
 route replace default via 169.254.1.1 dev eth0`,
   );

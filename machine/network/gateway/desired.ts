@@ -13,11 +13,12 @@ import { routerSysctls } from '../sandbox/sysctls.ts';
 import type { DesiredGateway, NetworkSettings } from '../types.ts';
 import { hostTables, sandboxTables } from './rules.ts';
 
-const devices = ['lo', names.hostLink, names.uplink, names.containerInterface];
+const devices = ['lo', names.hostLink, names.uplink];
 
-/** The same on the node, in the sandbox and in a container. */
+/** The same on the node, in the sandbox and in a container, where the name of the link varies. */
 export const ownership: Ownership = {
-  ownsDevice: (name) => devices.includes(name) || names.shortIdOfLink(name) !== undefined,
+  ownsDevice: (name) =>
+    devices.includes(name) || /^eth\d+$/.test(name) || names.shortIdOfLink(name) !== undefined,
   ownsLoopback: true,
   rules: 'none',
 };

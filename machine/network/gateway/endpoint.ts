@@ -1,7 +1,8 @@
 /** Says what the gateway network needs for one container: a namespace and a link. Pure. */
 import { hardwareAddress } from '#proto/model/network';
-import type { Route } from '../kernel/objects.ts';
-import type { Operation } from '../kernel/operations.ts';
+import { firstInterface } from '../attachment/interfaces.ts';
+import type { Address, Route } from '../kernel/objects.ts';
+import { type Operation, routedSubnet } from '../kernel/operations.ts';
 import * as names from '../names.ts';
 import type { Part, Removal } from '../sandbox/desired.ts';
 import { indexAddresses, indexNeighbours, indexRoutes, type LinkState } from '../sandbox/state.ts';
@@ -15,6 +16,11 @@ import type {
 } from '../types.ts';
 
 const up: LinkState = { isUp: true };
+/**
+ * Programs get their addresses in the order of the interfaces' indexes, on older kernels modulo 256.
+ * The gateway's interface is created first, but must come last.
+ */
+const lastIndex = 255;
 
 export interface EndpointSettings extends NetworkSettings {
   /** Further steps for each container's namespace, once its interface `device` exists. */
@@ -45,7 +51,7 @@ export function endpointParts(
  * Writing all other entries costs less than reading them.
  */
 export function assumedEndpoint(
-  { containerId }: Endpoint,
+  { containerId, device }: Endpoint,
   { namespacePrefix }: NetworkSettings,
   isLeftover: boolean,
 ): Known {
@@ -57,7 +63,7 @@ export function assumedEndpoint(
   });
   return [
     only(sandbox, names.linkName(containerId)),
-    only(names.containerNamespace(namespacePrefix, containerId), names.containerInterface),
+    only(names.containerNamespace(namespacePrefix, containerId), device),
   ];
 }
 
@@ -65,7 +71,13 @@ function sandboxEnd(endpoint: Endpoint, settings: NetworkSettings): Part {
   const link = names.linkName(endpoint.containerId);
   const hardware = hardwareOf(endpoint);
   const namespace = names.containerNamespace(settings.namespacePrefix, endpoint.containerId);
-  const veth = { namespace, device: names.containerInterface, hardware };
+  const { device } = endpoint;
+  const veth = {
+    namespace,
+    device,
+    hardware,
+    ...(device !== firstInterface && { index: lastIndex }),
+  };
   const own = addressesOf(endpoint.address);
   const addresses = [`${names.gatewayAddress}/32`];
   if (endpoint.address.v6 !== undefined) addresses.push(`${names.gatewayAddress6}/64`);
@@ -79,12 +91,11 @@ function sandboxEnd(endpoint: Endpoint, settings: NetworkSettings): Part {
 }
 
 function containerPart(
-  { containerId, address: { v4, v6 }, pid }: Endpoint,
+  { containerId, address: { v4, v6 }, device, prefixLength, pid }: Endpoint,
   { namespacePrefix, planContainer }: EndpointSettings,
   hardware: string | undefined,
 ): Part {
-  const device = names.containerInterface;
-  const addresses = [{ device, address: `${v4}/32` }];
+  const addresses: Address[] = [{ device, address: `${v4}/${prefixLength}`, ...routedSubnet }];
   const routes: Route[] = [
     { destination: names.gatewayAddress, device },
     { destination: 'default', via: names.gatewayAddress, device },

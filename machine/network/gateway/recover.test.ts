@@ -19,6 +19,8 @@ test('recover: endpoint of an earlier run → found with its ports and its reach
       { protocol: 'udp', publishedPort: 81, targetPort: 53, hostIp: '192.0.2.9' },
       { protocol: 'tcp', publishedPort: 82, targetPort: 80, hostIp: '2001:db8::9' },
     ],
+    device: 'eth2',
+    prefixLength: 23,
     isInternal: false,
     isBridged: true,
     pid: undefined,

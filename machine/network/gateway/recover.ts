@@ -1,11 +1,12 @@
 /** Finds the endpoints of an earlier run by the sandbox's routes and the node's published ports. */
 import { isIPv4 } from 'node:net';
+import { findInterface, firstInterface, prefixLengthIn } from '../attachment/interfaces.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import type { NamespaceName } from '../kernel/objects.ts';
+import type { NamespaceName, Snapshot } from '../kernel/objects.ts';
 import {
   addressPair,
-  containerInterface,
   containerNamespace,
+  gatewayAddress,
   hostTable,
   sandboxName,
   sandboxTable,
@@ -33,8 +34,11 @@ export async function findEndpoints(
   const [ports = [], ports6 = []] = tables.map(portsIn);
   const isIn = (set: string, address: string): boolean =>
     members?.maps.get(set)?.elements.has(address) === true;
-  const addresses = await findAddresses(observed, namespacePrefix, kernel);
-  return [...addresses].map(([destination, id]): Endpoint => {
+  const insides = new Map<string, Snapshot | undefined>();
+  for (const id of [...(observed?.links.keys() ?? [])].flatMap((link) => shortIdOfLink(link) ?? []))
+    insides.set(id, await kernel.read(containerNamespace(namespacePrefix, id)));
+  return [...findAddresses(observed, insides)].map(([destination, id]): Endpoint => {
+    const inside = insides.get(id);
     const pair = addressPair(destination, hasIpv6);
     const own = [
       ...ports.filter(({ address }) => address === pair.v4),
@@ -44,6 +48,8 @@ export async function findEndpoints(
     return {
       containerId: id,
       address: pair,
+      device: findInterface(inside, id, [destination]) ?? gatewayDeviceOf(inside),
+      prefixLength: prefixLengthIn(inside, destination) ?? 32,
       ports: own.map(({ port }) => port),
       isInternal: isIn('closed', destination),
       isBridged: isIn('bridged', destination),
@@ -56,28 +62,31 @@ export async function findEndpoints(
  * Returns the short id of each container by its address. If a route was deleted, the container's own
  * interface has the address: without it, a running container would count as a new one.
  */
-async function findAddresses(
+function findAddresses(
   sandbox: ObservedState | undefined,
-  namespacePrefix: string,
-  kernel: Kernel,
-): Promise<ReadonlyMap<string, string>> {
+  insides: ReadonlyMap<string, Snapshot | undefined>,
+): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const [destination, { device }] of sandbox?.routes ?? []) {
     const id = shortIdOfLink(device ?? '');
     if (id !== undefined && isIPv4(destination)) found.set(destination, id);
   }
   const routed = new Set(found.values());
-  for (const link of sandbox?.links.keys() ?? []) {
-    const id = shortIdOfLink(link);
-    if (id === undefined || routed.has(id)) continue;
-    const inside = await kernel.read(containerNamespace(namespacePrefix, id));
+  for (const [id, inside] of insides) {
+    if (routed.has(id)) continue;
     const address = (inside?.addresses ?? [])
-      .filter(({ device }) => device === containerInterface)
+      .filter(({ device }) => device === gatewayDeviceOf(inside))
       .map((one) => one.address.split('/')[0] ?? '')
       .find((one) => isIPv4(one));
     if (address !== undefined && !found.has(address)) found.set(address, id);
   }
   return found;
+}
+
+/** Only the gateway network has a route to the next hop itself. */
+function gatewayDeviceOf(inside: Snapshot | undefined): string {
+  const route = inside?.routes.find(({ destination }) => destination === gatewayAddress);
+  return route?.device ?? firstInterface;
 }
 
 /** The node's table maps a port, or an address of the node and a port, to an address and a port. */

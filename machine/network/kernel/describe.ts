@@ -27,9 +27,10 @@ export function describeOperation(operation: Operation): string {
     case 'delete-link':
       return `link delete ${operation.name}`;
     case 'replace-address': {
-      const { address, device, hasBroadcast, isLinkLocal } = operation;
+      const { address, device, hasBroadcast, isLinkLocal, hasNoRoute } = operation;
       const option = address.includes(':') ? 'nodad' : hasBroadcast && 'brd +';
-      return words(`address replace ${address} dev ${device}`, option, isLinkLocal && 'scope link');
+      const flags = [isLinkLocal && 'scope link', hasNoRoute && 'noprefixroute'];
+      return words(`address replace ${address} dev ${device}`, option, ...flags);
     }
     case 'delete-address':
       return `address delete ${operation.address} dev ${operation.device}`;

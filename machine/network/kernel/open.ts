@@ -23,6 +23,7 @@ import type { Kernel } from './kernel.ts';
 import type { NamespaceName, Snapshot } from './objects.ts';
 import {
   isRouting,
+  type NewLink,
   type Operation,
   type RoutingOperation,
   type TableChange,
@@ -119,9 +120,10 @@ class LinuxKernel implements Kernel {
 
   async apply(namespace: NamespaceName, operations: readonly Operation[]): Promise<void> {
     for (const group of groupOperations(operations)) {
-      const refusal = await this.#applyGroup(this.#pathOf(namespace), group).catch(
-        (error: unknown) => ({ operation: group[0], error }),
-      );
+      const refusal = await this.#applyGroup(namespace, group).catch((error: unknown) => ({
+        operation: group[0],
+        error,
+      }));
       if (refusal !== undefined) throw refusalError(namespace, refusal);
     }
   }
@@ -130,8 +132,16 @@ class LinuxKernel implements Kernel {
     return namespace === undefined ? undefined : `${this.#directory}/${namespace}`;
   }
 
-  async #applyGroup(path: string | undefined, group: Group): Promise<Refusal | undefined> {
+  async #applyGroup(namespace: NamespaceName, group: Group): Promise<Refusal | undefined> {
     const [first] = group;
+    const path = this.#pathOf(namespace);
+    const peer = indexedPeerOf(first);
+    if (first.kind === 'add-link' && peer !== undefined) {
+      // The kernel ignores an index that only the peer has, so the pair is created from that end.
+      const type = { kind: 'veth', peer: { ...first, namespace } } as const;
+      const turned = { ...peer, kind: 'add-link', namespace: undefined, type } as const;
+      return this.#applyGroup(peer.namespace, [turned]);
+    }
     if (first.kind === 'delete-link') {
       const names = group.flatMap((each) => (each.kind === 'delete-link' ? each.name : []));
       const refusals = await this.#links.add(path ?? '', names);
@@ -229,6 +239,11 @@ interface Refusal {
   readonly error: unknown;
 }
 
+function indexedPeerOf(operation: Operation): NewLink | undefined {
+  if (operation.kind !== 'add-link' || operation.type.kind !== 'veth') return undefined;
+  return operation.type.peer.index === undefined ? undefined : operation.type.peer;
+}
+
 /** Puts neighbouring deletions of links together, and other neighbouring routing operations. */
 function groupOperations(operations: readonly Operation[]): Group[] {
   const groups: Group[] = [];
@@ -238,6 +253,7 @@ function groupOperations(operations: readonly Operation[]): Group[] {
       last !== undefined &&
       isRouting(last[0]) &&
       isRouting(operation) &&
+      (indexedPeerOf(last[0]) ?? indexedPeerOf(operation)) === undefined &&
       (last[0].kind === 'delete-link') === (operation.kind === 'delete-link');
     if (fits) last.push(operation);
     else groups.push([operation]);

@@ -5,6 +5,8 @@ export interface NewLink {
   readonly name: string;
   readonly mtu?: number | undefined;
   readonly hardware?: string | undefined;
+  /** By default the next free one. If the peer of a veth has one, both namespaces need names. */
+  readonly index?: number | undefined;
   /** Where the link goes. Its socket or parent stays in the namespace of the operation. */
   readonly namespace?: string | undefined;
 }
@@ -33,7 +35,12 @@ export interface NewAddress extends Address {
   /** Whether an IPv4 address gets the broadcast address of its subnet. */
   readonly hasBroadcast?: boolean;
   readonly isLinkLocal?: boolean;
+  /** Keeps the kernel from adding a route to the subnet. */
+  readonly hasNoRoute?: boolean;
 }
+
+/** Shows programs an address as on a LAN, although a router leads to the rest of its subnet. */
+export const routedSubnet = { hasBroadcast: true, hasNoRoute: true } as const;
 
 /** The operations of rtnetlink. To delete what does not exist is not an error. */
 export type RoutingOperation =

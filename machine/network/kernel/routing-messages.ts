@@ -49,7 +49,7 @@ export const macvlanModes: Readonly<Record<string, number>> = {
   passthru: 8,
   source: 16,
 };
-export const ifa = { address: 1, local: 2, broadcast: 4 } as const;
+export const ifa = { address: 1, local: 2, broadcast: 4, flags: 8 } as const;
 export const rta = {
   destination: 1,
   device: 4,
@@ -76,6 +76,7 @@ const bootProtocol = 3;
 const lookUpAction = 1;
 const upFlag = 1;
 const noDadFlag = 2;
+const noRouteFlag = 0x200;
 const selfFlag = 2;
 const onlinkFlag = 4;
 const upsert = flag.create | flag.replace;
@@ -128,17 +129,17 @@ export function encodeGroupDeletion(links: readonly string[]): Buffer[] {
 }
 
 /** struct ifinfomsg: family and type, index, flags, and the mask of flags to change. */
-function linkHeader(flags: number): Buffer {
-  return concat([0, 0, flags, flags].map((value) => littleEndian(value)));
+function linkHeader(flags: number, index = 0): Buffer {
+  return concat([0, index, flags, flags].map((value) => littleEndian(value)));
 }
 
-function linkNamed(name: string, flags = 0): Buffer {
-  return concat([linkHeader(flags), attribute(ifla.name, terminated(name))]);
+function linkNamed(name: string, flags = 0, index = 0): Buffer {
+  return concat([linkHeader(flags, index), attribute(ifla.name, terminated(name))]);
 }
 
-function newLink({ name, mtu, hardware, namespace }: NewLink, names: Names): Buffer {
+function newLink({ name, mtu, hardware, index, namespace }: NewLink, names: Names): Buffer {
   return concat([
-    linkNamed(name),
+    linkNamed(name, 0, index),
     optional(ifla.mtu, mtu, littleEndian),
     optional(ifla.address, hardware, hardwareOf),
     optional(ifla.netns, namespace, (each) => littleEndian(names.descriptorOf(each))),
@@ -195,16 +196,18 @@ function linkChange(change: LinkChange, names: Names): Buffer {
 function addressBody(wanted: NewAddress, names: Names): Buffer {
   const { family, address, length } = prefixOf(wanted.address);
   const isIpv4 = family === inet;
+  const flags = isIpv4 ? 0 : noDadFlag;
   const usualScope = isIpv4 && address[0] === 127 ? scope.host : scope.universe;
   // Subnets of one or two addresses have no broadcast address.
   const hasBroadcast = isIpv4 && wanted.hasBroadcast === true && length <= 30;
   const last = (address.readUInt32BE() | (0xff_ff_ff_ff >>> length)) >>> 0;
   return concat([
-    octets(family, length, isIpv4 ? 0 : noDadFlag, wanted.isLinkLocal ? scope.link : usualScope),
+    octets(family, length, flags, wanted.isLinkLocal ? scope.link : usualScope),
     littleEndian(names.indexOf(wanted.device)),
     attribute(ifa.local, address),
     attribute(ifa.address, address),
     hasBroadcast && attribute(ifa.broadcast, bigEndian(last)),
+    wanted.hasNoRoute === true && attribute(ifa.flags, littleEndian(flags | noRouteFlag)),
   ]);
 }
 

@@ -25,7 +25,7 @@ function link(device: string, init: Partial<LanLink> = {}): LanLink {
 
 function container(...links: readonly LanLink[]): LanContainer {
   const address = { v4: '10.240.4.2' };
-  return { containerId: 'c0ffee'.repeat(10), namespace, address, links };
+  return { gatewayDevice: 'eth0', containerId: 'c0ffee'.repeat(10), namespace, address, links };
 }
 
 const privateLink = 'address 02:67:c0:a8:07:09 type macvlan mode private';

@@ -6,13 +6,7 @@
 import { isIPv6 } from 'node:net';
 import type { LanAttachment } from '../attachment/container-networking.ts';
 import type { Route, Rule } from '../kernel/objects.ts';
-import {
-  containerHardware,
-  containerInterface,
-  gatewayAddress,
-  gatewayAddress6,
-  hostAddress,
-} from '../names.ts';
+import { containerHardware, gatewayAddress, gatewayAddress6, hostAddress } from '../names.ts';
 import type { Part, Removal } from '../sandbox/desired.ts';
 import {
   canonicalIp,
@@ -48,6 +42,7 @@ export interface LanContainer {
   readonly namespace: string;
   /** The container's addresses on the gateway network. */
   readonly address: AddressPair;
+  readonly gatewayDevice: string;
   readonly links: readonly LanLink[];
 }
 
@@ -62,7 +57,7 @@ export function lanRemoval(namespace: string): Removal {
 }
 
 function partFor(container: LanContainer, link: LanLink, hasIpv6: boolean): Part {
-  const { containerId, namespace, links, address } = container;
+  const { containerId, namespace, links, address, gatewayDevice } = container;
   const { device, parent, mode } = link;
   const state: LinkState = {
     isUp: true,
@@ -85,27 +80,31 @@ function partFor(container: LanContainer, link: LanLink, hasIpv6: boolean): Part
     links: new Map([[device, state]]),
     addresses: indexAddresses(link.addresses.map((each) => ({ device, address: each }))),
     routes: indexRoutes([
-      ...defaultRoutes(links, link, false),
-      ...defaultRoutes(links, link, true),
-      ...sources.map((source) => returnRoute(isIPv6(source))),
+      ...defaultRoutes(container, link, false),
+      ...defaultRoutes(container, link, true),
+      ...sources.map((source) => returnRoute(isIPv6(source), gatewayDevice)),
     ]),
     rules: indexRules(rules),
   };
 }
 
 /** Routes through the first LAN with a router. The node's resolver stays on the gateway network. */
-function defaultRoutes(links: readonly LanLink[], link: LanLink, isV6: boolean): Route[] {
+function defaultRoutes(
+  { links, gatewayDevice }: LanContainer,
+  link: LanLink,
+  isV6: boolean,
+): Route[] {
   const routerOf = ({ gateways }: LanLink): string | undefined =>
     gateways.find((each) => isIPv6(each) === isV6);
   const router = routerOf(link);
   if (router === undefined || links.find(routerOf) !== link) return [];
   const out = (isV6 ? halves6 : halves4).map((to) => routeBy(to, canonicalIp(router), link.device));
-  return isV6 ? out : [...out, routeBy(hostAddress, gatewayAddress, containerInterface)];
+  return isV6 ? out : [...out, routeBy(hostAddress, gatewayAddress, gatewayDevice)];
 }
 
-function returnRoute(isV6: boolean): Route {
+function returnRoute(isV6: boolean, device: string): Route {
   const [destination, via] = isV6 ? ['::/0', gatewayAddress6] : ['default', gatewayAddress];
-  return { ...routeBy(destination, via, containerInterface), table: returnTable };
+  return { ...routeBy(destination, via, device), table: returnTable };
 }
 
 function routeBy(destination: string, via: string, device: string): Route {

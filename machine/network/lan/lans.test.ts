@@ -26,7 +26,13 @@ function link(init: Partial<LanLink> = {}): LanLink {
 }
 
 function container(init: Partial<LanLink> = {}): LanContainer {
-  return { containerId, namespace, address: { v4: '10.240.4.2' }, links: [link(init)] };
+  return {
+    containerId,
+    namespace,
+    address: { v4: '10.240.4.2' },
+    gatewayDevice: 'eth0',
+    links: [link(init)],
+  };
 }
 
 function bench() {

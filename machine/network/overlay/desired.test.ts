@@ -239,8 +239,8 @@ test('overlay container: IPv4 and IPv6 → an address and a route for each', () 
     renderSteps(planContainerSide(both, ['10.0.1.0/24', 'fd00::/64'])),
     `[c1]
 link set eth1 up
-address replace 10.0.1.2/32 dev eth1
-address replace fd00::2/128 dev eth1 nodad
+address replace 10.0.1.2/24 dev eth1 brd + noprefixroute
+address replace fd00::2/64 dev eth1 nodad noprefixroute
 route replace 10.0.1.0/24 via 169.254.1.1 dev eth1 onlink src 10.0.1.2
 route replace fd00::/64 via fe80::1 dev eth1 onlink src fd00::2`,
   );

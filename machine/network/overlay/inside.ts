@@ -3,8 +3,9 @@
  * subnets. The default route stays on the gateway network.
  */
 import { isIPv6 } from 'node:net';
+import { prefixLengthIn, prefixLengthOf } from '../attachment/interfaces.ts';
 import type { Snapshot } from '../kernel/objects.ts';
-import type { Operation } from '../kernel/operations.ts';
+import { type Operation, routedSubnet } from '../kernel/operations.ts';
 import { gatewayAddress, gatewayAddress6, shortId } from '../names.ts';
 import type { NetworkStep } from '../types.ts';
 import type { OverlayEndpoint } from './desired.ts';
@@ -13,12 +14,13 @@ import type { OverlayEndpoint } from './desired.ts';
 export function lossesInside(
   endpoint: OverlayEndpoint,
   subnets: readonly string[],
-  { addresses, routes }: Snapshot,
+  inside: Snapshot,
 ): { readonly steps: NetworkStep[]; readonly faults: string[] } {
+  const { addresses, routes } = inside;
   const has = (address: string): boolean => addresses.some((each) => each.address === address);
   // A container may disable IPv6 for itself.
   const usable = endpoint.addresses.filter((address) => !isIPv6(address) || has('::1/128'));
-  const steps = planContainerSide({ ...endpoint, addresses: usable }, subnets);
+  const steps = planContainerSide({ ...endpoint, addresses: usable }, subnets, inside);
   const lost = steps
     .flatMap(({ operations }) => operations)
     .flatMap((step) => {
@@ -31,16 +33,17 @@ export function lossesInside(
   return { steps, faults: lost.map((what) => `missing ${what} ${place}`) };
 }
 
-/** All operations can be repeated. */
+/** All operations can be repeated. Addresses that are `inside` already keep their prefix length. */
 export function planContainerSide(
   endpoint: OverlayEndpoint,
   subnets: readonly string[],
+  inside?: Snapshot,
 ): NetworkStep[] {
   const { device, addresses, namespace } = endpoint;
   const operations: Operation[] = [{ kind: 'set-link', name: device, isUp: true }];
   for (const each of addresses) {
-    const address = `${each}/${isIPv6(each) ? 128 : 32}`;
-    operations.push({ kind: 'replace-address', device, address });
+    const address = `${each}/${prefixLengthIn(inside, each) ?? prefixLengthOf(each, subnets)}`;
+    operations.push({ kind: 'replace-address', device, address, ...routedSubnet });
   }
   for (const destination of subnets) {
     const source = addresses.find((address) => isIPv6(address) === destination.includes(':'));

@@ -55,6 +55,8 @@ export class OverlayNetwork {
   readonly #endpoints: ReadonlyMap<string, OverlayEndpoint>;
   /** Short ids of the containers whose end has been configured. */
   readonly #joined = new Set<string>();
+  /** Short ids of the containers whose link is new, so that their end need not be read. */
+  readonly #blank = new Set<string>();
   /** The table of the running write, and whether the namespace exists after it. */
   #writing: { readonly version: number | undefined; readonly hasSandbox: boolean } | undefined;
   /** Those of the last write. The table may be withdrawn before a container has its routes. */
@@ -102,6 +104,10 @@ export class OverlayNetwork {
     return this.#endpoints.has(shortId(containerId));
   }
 
+  deviceOf(containerId: string): string | undefined {
+    return this.#endpoints.get(shortId(containerId))?.device;
+  }
+
   /** Resolves when the container has its interface. Idempotent. */
   async attach(endpoint: OverlayEndpoint): Promise<void> {
     const id = shortId(endpoint.containerId);
@@ -115,6 +121,7 @@ export class OverlayNetwork {
   async detach(containerId: string): Promise<void> {
     const id = shortId(containerId);
     this.#joined.delete(id);
+    this.#blank.delete(id);
     if (!this.#endpoints.has(id)) return;
     this.#revisions.set(id, undefined);
     await this.reconciler.change();
@@ -148,10 +155,10 @@ export class OverlayNetwork {
   }
 
   async #configureContainer(endpoint: OverlayEndpoint): Promise<void> {
-    await this.#deps.executor.submit(
-      shortId(endpoint.containerId),
-      planContainerSide(endpoint, this.#subnets),
-    );
+    const { kernel, executor } = this.#deps;
+    const id = shortId(endpoint.containerId);
+    const inside = this.#blank.delete(id) ? undefined : await kernel.read(endpoint.namespace);
+    await executor.submit(id, planContainerSide(endpoint, this.#subnets, inside));
   }
 
   #desired(): Desired | Revision {
@@ -180,6 +187,7 @@ export class OverlayNetwork {
     this.hasSandbox = hasSandbox;
     // When the kernel lost a veth pair, the container's end needs its configuration again.
     const ids = newLinks.flatMap((name) => shortIdOfLink(name) ?? []);
+    for (const id of ids) this.#blank.add(id);
     const lost = ids.flatMap((id) => (this.#joined.has(id) && this.#endpoints.get(id)) || []);
     await Promise.all(lost.map((port) => this.#configureContainer(port)));
     this.appliedVersion = version;

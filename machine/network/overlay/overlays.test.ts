@@ -174,7 +174,7 @@ test('verify: a container has lost its address and route → reported and restor
   const { state } = kernel.namespace('c1');
   await kernel.apply('c1', [
     { kind: 'delete-route', destination: '10.0.2.0/24' },
-    { kind: 'delete-address', device: 'eth1', address: '10.0.2.2/32' },
+    { kind: 'delete-address', device: 'eth1', address: '10.0.2.2/24' },
   ]);
   assert.match((await verify()) ?? '', /^repaired: missing address .*\nrepaired: missing route /);
   assert.deepEqual(kernel.namespace('c1').state, state);
@@ -185,7 +185,7 @@ test('verify: a container has disabled IPv6 → not a fault', async () => {
   const { kernel, verify } = await withContainer(['10.0.2.2', 'fd00::2']);
   await kernel.apply('c1', [
     { kind: 'delete-address', device: 'lo', address: '::1/128' },
-    { kind: 'delete-address', device: 'eth1', address: 'fd00::2/128' },
+    { kind: 'delete-address', device: 'eth1', address: 'fd00::2/64' },
   ]);
   assert.equal(await verify(), '');
 });

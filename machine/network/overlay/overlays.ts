@@ -198,6 +198,13 @@ export class Overlays {
     return [...this.#networks.values()].some((network) => network.has(containerId));
   }
 
+  /** The container's interfaces on the other overlays, also those that the kernel lacks now. */
+  devicesOf(containerId: string, exceptId: string): string[] {
+    return [...this.#networks].flatMap(([id, network]) =>
+      id === exceptId ? [] : (network.deviceOf(containerId) ?? []),
+    );
+  }
+
   /** Whether the namespace is that of a network with containers on this node. */
   hasContainersIn(namespace: string): boolean {
     const { namespacePrefix } = this.#options;

@@ -164,7 +164,8 @@ function createFromNode(name: string, link: LinkState, namespace: string): Opera
 function createInSandbox(name: string, { veth, mtu, isBridge }: LinkState): Operation[] {
   if (isBridge === true) return [{ kind: 'add-link', name, mtu, type: { kind: 'bridge' } }];
   if (veth === undefined) return [];
-  const peer = { name: veth.device, mtu, hardware: veth.hardware, namespace: veth.namespace };
+  const { device, ...end } = veth;
+  const peer = { ...end, name: device, mtu };
   return [{ kind: 'add-link', name, mtu, type: { kind: 'veth', peer } }];
 }
 

@@ -14,6 +14,8 @@ export interface Tunnel extends Vxlan {
 export interface VethPair {
   readonly namespace: string;
   readonly device: string;
+  /** See `NewLink`. */
+  readonly index?: number;
   readonly hardware: string;
 }
 

@@ -60,7 +60,7 @@ async function sendAll(cases: readonly Case[], target: string): Promise<void> {
   const list = cases.map(({ source }, index) => [source, firstPort + index]);
   const program = `
     const send = ([source, port]) => new Promise((done, fail) => {
-      const scope = source.startsWith('fe80:') ? '%eth1' : '';
+      const scope = source.startsWith('fe80:') ? '%eth0' : '';
       const s = require('dgram').createSocket('${target.includes(':') ? 'udp6' : 'udp4'}');
       s.on('error', fail);
       s.bind(0, source + scope, () => s.send('x', port, '${target}', (error) => {
@@ -92,7 +92,7 @@ for (const [family, cases] of [
     const suffix = family === 'IPv4' ? '' : ' nodad';
     await ipIn(
       sender,
-      ...forged.map((source) => `address add ${source}/${length} dev eth1${suffix}`),
+      ...forged.map((source) => `address add ${source}/${length} dev eth0${suffix}`),
     );
     try {
       // One target on the same node, one behind the tunnel.
@@ -116,7 +116,7 @@ for (const [family, cases] of [
         await inside(netns, 'nft', 'delete', 'table', 'inet', 'watch');
       }
     } finally {
-      await ipIn(sender, ...forged.map((source) => `address delete ${source}/${length} dev eth1`));
+      await ipIn(sender, ...forged.map((source) => `address delete ${source}/${length} dev eth0`));
     }
   });
 
@@ -136,9 +136,9 @@ for (const [family, cases] of [
 }
 
 test('overlay, IPv6: neighbour discovery of the gateway → answered', options, async () => {
-  await must('ip', ['-6', '-netns', sender, 'neighbour', 'flush', 'dev', 'eth1']);
+  await must('ip', ['-6', '-netns', sender, 'neighbour', 'flush', 'dev', 'eth0']);
   assert.deepEqual(await ask(sender, address6(webs[1]), 80), [`task12 ${address6(clientTask)}`]);
-  const found = await must('ip', ['-6', '-netns', sender, 'neighbour', 'show', 'dev', 'eth1']);
+  const found = await must('ip', ['-6', '-netns', sender, 'neighbour', 'show', 'dev', 'eth0']);
   assert.match(found, /^fe80::1 lladdr /m);
 });
 

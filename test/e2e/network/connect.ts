@@ -134,7 +134,7 @@ export function networkConnect(): void {
     assert.equal(tasks.length, 1, 'nothing was replaced');
     assert.notEqual((await inside(lab, peer, 'nslookup -type=a db')).code, 0);
     const links = await mustInside(lab, app, 'ip -o link');
-    assert.ok(!links.includes(extraId.slice(0, 11)), links);
+    assert.doesNotMatch(links, /eth2/);
     assert.equal(await containerOf('w1', 'app'), container);
     await waitFor('the namespace to go', deadlineMs, async () => {
       const names = await overlays('w1');

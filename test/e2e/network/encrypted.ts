@@ -242,7 +242,7 @@ export function encryptedNetworks(): void {
 
   test('packets of the full MTU → fit into the tunnel', async () => {
     const [from, to] = [at(clients, 'w1'), at(web, 'm1')];
-    const mtu = Number(await mustInside(lab, from, 'cat /sys/class/net/eth1/mtu'));
+    const mtu = Number(await mustInside(lab, from, 'cat /sys/class/net/eth0/mtu'));
     assert.equal(mtu, 1370);
     const outer = Number(await on('w1', `cat /sys/class/net/${link}/mtu`));
     assert.equal(outer, mtu + 50, 'with its VXLAN headers a packet fits the interface');

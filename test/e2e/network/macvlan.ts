@@ -136,9 +136,9 @@ export function macvlanNetworks(): void {
     const given = web.map(({ address }) => address).sort();
     assert.deepEqual(given, ['10.77.0.128', '10.77.0.129', '10.77.0.131']);
     for (const container of web) {
-      const shown = await net(container, 'ip -4 -o address show dev eth1');
+      const shown = await net(container, 'ip -4 -o address show dev eth0');
       assert.match(shown, new RegExp(`inet ${container.address}/24 `));
-      assert.match(await net(container, 'ip -d link show eth1'), /macvlan mode bridge/);
+      assert.match(await net(container, 'ip -d link show eth0'), /macvlan mode bridge/);
     }
   });
 
@@ -174,9 +174,9 @@ export function macvlanNetworks(): void {
   test('default route → the router of the LAN', async () => {
     const container = at('w1');
     const route = await net(container, 'ip route get 192.0.2.1');
-    assert.match(route, /via 10\.77\.0\.254 dev eth1 src 10\.77\.0\.1/);
-    assert.match(await net(container, 'ip route show default'), /via 169\.254\.1\.1 dev eth0/);
-    assert.match(await net(container, 'ip -6 route get 2001:db8::1'), /via fd77::1 dev eth1/);
+    assert.match(route, /via 10\.77\.0\.254 dev eth0 src 10\.77\.0\.1/);
+    assert.match(await net(container, 'ip route show default'), /via 169\.254\.1\.1 dev eth1/);
+    assert.match(await net(container, 'ip -6 route get 2001:db8::1'), /via fd77::1 dev eth0/);
     // The lab's switch is the router, so it must see the container's own address.
     await mustInside(lab, container, 'ping -c 1 -W 5 10.77.0.254');
     assert.match(await on('switch', 'ip neighbour show'), new RegExp(`${container.address} `));
@@ -214,7 +214,7 @@ export function macvlanNetworks(): void {
     const { NetworksAttachments } = await lab.get<TaskAddresses>('m1', `/tasks/${first.taskId}`);
     const order = NetworksAttachments.map(({ Network }) => Network.Spec.Name);
     assert.deepEqual([...order].sort(), ['back', 'lan']);
-    const device = (name: string): string => `eth${order.indexOf(name) + 1}`;
+    const device = (name: string): string => `eth${order.indexOf(name)}`;
     const shown = await net(first, `ip -o -4 address show dev ${device('lan')}`);
     assert.match(shown, new RegExp(`inet ${first.address}/24 `));
     const back = onBack.find(({ taskId }) => taskId === second.taskId)?.address ?? '';
@@ -254,7 +254,7 @@ export function macvlanNetworks(): void {
     const before = new Map<string, string>();
     for (const container of web) {
       before.set(container.host, await kernelState(lab, container.host));
-      before.set(`${container.host} link`, await net(container, 'ip -o link show eth1'));
+      before.set(`${container.host} link`, await net(container, 'ip -o link show eth0'));
     }
     const traffic = startTraffic(lab, 'w2', `http://${at('w1').address}/`);
     for (const host of ['w1', 'm1']) await lab.lab('kill', host);
@@ -271,7 +271,7 @@ export function macvlanNetworks(): void {
       const state = await kernelState(lab, container.host);
       assert.deepEqual(state.split('\n'), before.get(container.host)?.split('\n'), container.host);
       assert.equal(
-        await net(container, 'ip -o link show eth1'),
+        await net(container, 'ip -o link show eth0'),
         before.get(`${container.host} link`),
       );
     }
@@ -279,16 +279,16 @@ export function macvlanNetworks(): void {
 
   test('link deleted → reported by `network verify` and repaired', async () => {
     const container = at('w1');
-    await net(container, 'ip link delete eth1');
+    await net(container, 'ip link delete eth0');
     await waitFor('the difference is told', deadlineMs, async () => {
       const { Networks } = await verifyNetworks(lab);
       const nodes = Networks.find(({ Name }) => Name === 'lan')?.Nodes ?? [];
       const differences = nodes.find(({ Hostname }) => Hostname === 'w1')?.Differences ?? '';
-      assert.match(differences, /^repaired: container [0-9a-f]{12}: missing link eth1$/);
+      assert.match(differences, /^repaired: container [0-9a-f]{12}: missing link eth0$/);
       return true;
     });
     assert.equal(await clientSeen('w2', `http://${container.address}/`), addresses.w2);
-    assert.match(await net(container, 'ip route get 192.0.2.1'), /dev eth1/);
+    assert.match(await net(container, 'ip route get 192.0.2.1'), /dev eth0/);
     await awaitVerified(lab);
   });
 
@@ -319,7 +319,7 @@ export function macvlanNetworks(): void {
     await lab.awaitRunning('m1', 'lone', 1, deadlineMs);
     const [container] = await containersOf(lab, 'lone', 'second');
     assert.ok(container !== undefined);
-    assert.match(await net(container, 'ip -d link show eth1'), /macvlan mode private/);
+    assert.match(await net(container, 'ip -d link show eth0'), /macvlan mode private/);
     // The network is internal: neither the LAN nor the node gives a route to the outside.
     assert.notEqual((await inside(lab, container, 'ping -c 1 -W 1 10.77.0.254')).code, 0);
     await mustInside(lab, container, 'nslookup lone');

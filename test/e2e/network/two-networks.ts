@@ -46,6 +46,14 @@ function urlOf(address: string): string {
   return `http://${address.includes(':') ? `[${address}]` : address}/`;
 }
 
+/** The interfaces in the output of `ip -o -4 address`, each with its subnet if a test has chosen it. */
+function interfacesIn(text: string): string[] {
+  return [...text.matchAll(/(eth\S+) +inet (\S+)\.\d+(\/\d+) brd/g)].map(
+    ([, name, start, length]) =>
+      start?.startsWith('10.98.') ? `${name} ${start}.0${length}` : `${name} gateway`,
+  );
+}
+
 export function twoNetworks(): void {
   let servers: Container[];
   let clients: Container[];
@@ -53,12 +61,49 @@ export function twoNetworks(): void {
   before(async () => {
     const six = ['--ipv6', '--subnet', 'fd00:5e::/64'];
     await docker('network', 'create', '-d', 'overlay', '--subnet', '10.98.1.0/24', ...six, 'front');
-    await docker('network', 'create', '-d', 'overlay', '--subnet', '10.98.2.0/24', 'back');
+    await docker(
+      'network',
+      'create',
+      '-d',
+      'overlay',
+      '--attachable',
+      '--subnet',
+      '10.98.2.0/24',
+      'back',
+    );
     servers = await onEveryHost('server', ['front', 'back'], ['whoami:1']);
     clients = await onEveryHost('client', ['front', 'back'], ['busybox', 'sleep', '100000']);
     for (const server of servers) serveDatagrams(lab, server, udpPort);
   });
   after(() => lab.clear());
+
+  test('interfaces of a task → its networks from eth0 with their prefixes, then the gateway', async () => {
+    const [task] = await lab.tasks('m1', 'client');
+    const own = (task?.NetworksAttachments ?? []).map(
+      ({ Network }, at) => `eth${at} 10.98.${Network?.Spec.Name === 'front' ? 1 : 2}.0/24`,
+    );
+    for (const client of clients) {
+      const shown = await mustInside(lab, client, 'ip -o -4 address');
+      assert.deepEqual(interfacesIn(shown), [...own, 'eth2 gateway']);
+    }
+  });
+
+  test('interfaces of a container → its network is eth0; a later one gets a free name', async (t) => {
+    await docker('network', 'create', '--subnet', '10.98.3.0/25', 'near');
+    t.after(() => docker('network', 'rm', 'near'));
+    const subnets = { back: '10.98.2.0/24', near: '10.98.3.0/25' };
+    for (const [first, later] of [
+      ['back', 'near'],
+      ['near', 'back'],
+    ] as const) {
+      await docker('run', '-d', '--name', 'solo', '--network', first, 'busybox', 'sleep', '1000');
+      await docker('network', 'connect', later, 'solo');
+      const shown = await docker('exec', 'solo', 'ip', '-o', '-4', 'address');
+      await docker('rm', '-f', 'solo');
+      const own = [`eth0 ${subnets[first]}`, `eth2 ${subnets[later]}`];
+      assert.deepEqual(interfacesIn(shown), [...own, 'eth1 gateway']);
+    }
+  });
 
   test('ping, TCP and UDP to each address of every task → answered', async () => {
     for (const network of ['front', 'back']) {

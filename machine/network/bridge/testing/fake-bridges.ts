@@ -12,6 +12,7 @@ const succeed = (): Promise<void> => Promise.resolve();
 export const idleSandboxes: BridgesDeps['sandboxes'] = {
   doubt: () => undefined,
   verify: async () => [],
+  devicesOf: async () => [],
   apply: succeed,
   remove: succeed,
   removeLeftovers: succeed,

@@ -9,6 +9,8 @@ export const endpoint: Endpoint = {
     { protocol: 'tcp', publishedPort: 8080, targetPort: 80 },
     { protocol: 'udp', publishedPort: 5353, targetPort: 53 },
   ],
+  device: 'eth0',
+  prefixLength: 23,
   isInternal: false,
   isBridged: false,
   pid: undefined,

@@ -9,7 +9,7 @@ function named(name: string): RequestedEndpoint {
 
 test('an interface name → taken, unless it is in use or the network is predefined', () => {
   assert.equal(requestedDevice(named('lan0')), 'lan0');
-  assert.throws(() => named('eth0'), /has an interface eth0 already/);
+  assert.throws(() => named('lo'), /has an interface lo already/);
   assert.throws(
     () => checkPredefinedEndpoint(named('lan0'), 'Endpoint'),
     /interface name is supported only on user defined networks/,

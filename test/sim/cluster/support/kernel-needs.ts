@@ -147,7 +147,7 @@ export function interfacesOf(cluster: SimCluster, guest: Guest): Need[] {
   };
   const hostPorts = portsOf(task?.endpoint, 'HOST').filter((port) => port.publishedPort !== 0);
   return [
-    ...[inside.route('default', 'eth0'), ...ends(gatewayNamespace, gatewayAddress)],
+    ...[inside.route('default'), ...ends(gatewayNamespace, gatewayAddress)],
     ...places.flatMap(({ networkId, address }) => [
       ...ends(overlayNamespace(networkId), address),
       ...subnetsOf(cluster, networkId).map((subnet) => inside.route(subnet)),

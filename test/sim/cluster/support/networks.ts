@@ -96,7 +96,7 @@ const lastAddresses = new WeakMap<ModelNamespace, string>();
 function gatewayAddressIn(inside: ModelNamespace | undefined): string {
   if (inside === undefined) return '';
   for (const { device, address } of inside.state.addresses.values()) {
-    if (device === 'eth0' && !address.includes(':'))
+    if (device === inside.state.routes.get('default')?.device && !address.includes(':'))
       lastAddresses.set(inside, withoutPrefix(address));
   }
   return lastAddresses.get(inside) ?? '';
