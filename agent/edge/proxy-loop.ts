@@ -58,6 +58,8 @@ export class ProxyLoop {
   #isChanged = true;
   #outcome: Outcome | undefined;
   #confirmed: Confirmed | undefined;
+  /** The tasks that may have requests. Undefined if any may, as after a start of the daemon. */
+  #taskIds: ReadonlySet<string> | undefined;
   #busyPollMs = busyPoll.firstMs;
   /** These three are times of the monotonic clock. */
   #applyAtMs = Number.POSITIVE_INFINITY;
@@ -158,6 +160,7 @@ export class ProxyLoop {
     }
     this.#outcome = outcome;
     this.#deps.onOutcome(outcome, keys);
+    if (table !== undefined) await this.#endRequestsOfGoneTasks(table);
     if (table === undefined || (outcome.failure !== undefined && this.#mayRun)) {
       await this.#watchBusyTasks();
       return;
@@ -197,6 +200,21 @@ export class ProxyLoop {
 
   #isRunning(): Promise<boolean> {
     return this.#deps.proxy.isRunning().catch(() => true);
+  }
+
+  /** A task without a row is gone for good. If its node is lost, nobody else ends its requests. */
+  async #endRequestsOfGoneTasks({ endpoints }: NetworkTable): Promise<void> {
+    if (!this.#mayRun) return;
+    const { clock, log, proxy } = this.#deps;
+    const before = this.#taskIds;
+    const taskIds = new Set(endpoints.map(({ taskId }) => taskId));
+    this.#taskIds = taskIds;
+    if (before !== undefined && [...before].every((id) => taskIds.has(id))) return;
+    await proxy.endRequestsExcept(taskIds).catch((error: unknown) => {
+      log.warn('cannot end the requests of tasks that are gone', { reason: explain(error) });
+      this.#taskIds = undefined;
+      this.#applyAtMs = Math.min(this.#applyAtMs, clock.monotonic() + retryPeriodMs);
+    });
   }
 
   /** A task that has had no request since its weight fell to 0 gets none later. */

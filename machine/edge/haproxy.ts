@@ -129,6 +129,12 @@ export class Haproxy implements EdgeProxy {
     });
   }
 
+  endRequestsExcept(taskIds: ReadonlySet<string>): Promise<void> {
+    return this.#inTurn(async (isRunning) => {
+      if (isRunning) await this.#workers.endRequestsExcept(taskIds);
+    });
+  }
+
   takeTraffic(): Promise<readonly BackendTraffic[]> {
     return this.#inTurn(async (isRunning) => {
       if (isRunning) {

@@ -1,6 +1,6 @@
 /** Reads the counters of the current worker and of the old ones that still have connections. */
 import { identify } from '#lib/process-identity';
-import { type Layout, parseServerName } from './layout.ts';
+import { type Layout, parseServerName, slotName } from './layout.ts';
 import type { Master } from './master.ts';
 import {
   Meter,
@@ -13,6 +13,11 @@ import {
   TrafficSums,
 } from './stats.ts';
 import type { BackendTraffic } from './types.ts';
+
+interface BusyServer extends Pick<Row, 'slot' | 'server'> {
+  readonly pid: number;
+  readonly taskId: string;
+}
 
 export class Workers {
   readonly #master: Master;
@@ -67,22 +72,42 @@ export class Workers {
 
   /** The tasks that have a request in flight in any worker. */
   async busyTasks(): Promise<Set<string>> {
-    const busy = new Set<string>();
+    return new Set((await this.#busyServers()).map(({ taskId }) => taskId));
+  }
+
+  async endRequestsExcept(taskIds: ReadonlySet<string>): Promise<void> {
+    for (const busy of await this.#busyServers()) {
+      if (!taskIds.has(busy.taskId)) await this.#unlessEnded(busy.pid, () => this.#end(busy));
+    }
+  }
+
+  /** An old worker refuses all commands for servers, so its requests are ended one by one. */
+  async #end({ pid, slot, server }: BusyServer): Promise<void> {
+    const ask = (command: string): Promise<string> => this.#master.askWorker(command, pid);
+    const refusal = await ask(`shutdown sessions server ${slotName(slot)}/${server}`);
+    if (refusal.trim() === '') return;
+    for (const line of (await ask('show sess')).split('\n')) {
+      if (line.includes(` srv=${server} `)) await ask(`shutdown session ${line.split(':')[0]}`);
+    }
+  }
+
+  async #busyServers(): Promise<BusyServer[]> {
+    const busy: BusyServer[] = [];
     for (const pid of (await this.#master.processes()).workers) {
       const rows = await this.#unlessEnded(pid, async () =>
         parseRows(await this.#master.askWorker(showServers, pid)),
       );
-      for (const { server, inFlight } of rows ?? []) {
-        if (inFlight > 0) busy.add(parseServerName(server).taskId);
+      for (const { slot, server, inFlight } of rows ?? []) {
+        if (inFlight > 0) busy.push({ pid, slot, server, taskId: parseServerName(server).taskId });
       }
     }
     return busy;
   }
 
   /** An old worker may end at any moment. One that runs and does not answer is an error. */
-  async #unlessEnded(pid: number, read: () => Promise<Row[]>): Promise<Row[] | undefined> {
+  async #unlessEnded<T>(pid: number, ask: () => Promise<T>): Promise<T | undefined> {
     try {
-      return await read();
+      return await ask();
     } catch (error) {
       if ((await identify(pid)) === undefined) return undefined;
       throw error;

@@ -60,6 +60,26 @@ test('edge: a task drains → the table is confirmed after the proxy has it, wit
   assert.deepEqual(world.report().busyTasks, []);
 });
 
+test('edge: a task leaves the table → its requests end, also after a failure or a restart', async (t) => {
+  const world = await servingWorld(t);
+  const draining = (...ids: string[]): Promise<void> =>
+    world.setTasks(ids.map((taskId) => ({ taskId, state: EndpointState.ENDPOINT_DRAINING })));
+  const { busy } = world.proxy;
+  busy.add('t1').add('t2').add('t3');
+  await draining('t1', 't2', 't3');
+  await draining('t2', 't3');
+  assert.deepEqual([...busy], ['t2', 't3']);
+  const fail = (): Promise<void> => Promise.reject(new Error('no answer'));
+  t.mock.method(world.proxy, 'endRequestsExcept', fail, { times: 1 });
+  await draining('t3');
+  await world.clock.advanceAsync(3_000);
+  assert.deepEqual([...busy], ['t3']);
+  await world.node.stop();
+  await draining();
+  await world.startNode();
+  assert.deepEqual([...busy], []);
+});
+
 test('edge: a reboot without managers → the node serves with its saved keys', async (t) => {
   const world = await servingWorld(t);
   world.isConnected = false;

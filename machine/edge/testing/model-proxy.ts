@@ -43,6 +43,10 @@ export class ModelProxy implements EdgeProxy {
     return this.served === undefined ? [] : taskIds.filter((id) => this.busy.has(id));
   }
 
+  async endRequestsExcept(taskIds: ReadonlySet<string>): Promise<void> {
+    for (const id of this.busy) if (!taskIds.has(id)) this.busy.delete(id);
+  }
+
   async takeTraffic(): Promise<readonly BackendTraffic[]> {
     return this.#traffic.splice(0);
   }

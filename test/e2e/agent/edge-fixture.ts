@@ -131,13 +131,14 @@ export class Edge {
     return http2.connect(`https://${name}`, { ...http2Limits, createConnection });
   }
 
-  /** Opens a WebSocket. The function sends text through it and resolves to the echo. */
+  /** Opens a WebSocket. The function sends text through it and resolves to the echo or `closed`. */
   async webSocket(t: TestContext, name: string): Promise<(text: string) => Promise<string>> {
     const socket = this.#tls(name).on('error', () => undefined);
     t.after(() => socket.destroy());
+    const closed = new Promise((resolve) => socket.once('close', () => resolve('closed')));
     const exchange = async (text: string): Promise<string> => {
       socket.write(text);
-      return String(await once(socket, 'data'));
+      return String(await Promise.race([once(socket, 'data'), closed]));
     };
     const key = 'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13';
     const upgrade = `Connection: Upgrade\r\nUpgrade: websocket\r\n${key}`;
@@ -197,6 +198,8 @@ export async function startApp(t: TestContext, taskId: string): Promise<App> {
       if (url === '/drop') socket.destroy();
       else if (url === '/hint-and-drop') response.writeEarlyHints(hints, () => socket.destroy());
       else if (url === '/hold') plain.emit('held', answer);
+      else if (url === '/stream') response.write('event');
+      else if (url === '/break') response.write('half', () => socket.destroy());
       else answer();
     });
   });

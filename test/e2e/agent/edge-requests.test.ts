@@ -130,3 +130,26 @@ test('edge: large headers → 32 KiB pass both ways, more get their cause', opti
     }
   }
 });
+
+test('edge: a task is gone → its requests end in all workers, others stay', options, async (t) => {
+  const edge = await Edge.open(t);
+  const [lost, kept] = await Promise.all([startApp(t, 'lost'), startApp(t, 'kept')]);
+  const routes = [routeOf('lost.test', [lost.backend]), routeOf('kept.test', [kept.backend])];
+  const checks: (() => Promise<void>)[] = [];
+  for (const trustedProxies of [['10.0.0.0/8'], []]) {
+    await edge.proxy.apply(desiredOf(routes, { trustedProxies }));
+    const waiting = clientsOf(t, edge).http2('lost.test/hold', { method });
+    await lost.held();
+    const stream = edge.call('lost.test/stream').catch(() => 'broken');
+    const toLost = await edge.webSocket(t, 'lost.test');
+    const toKept = await edge.webSocket(t, 'kept.test');
+    checks.push(async () => {
+      const ends = [(await waiting).status, await stream, await toLost(''), await toKept('open')];
+      assert.deepEqual(ends, [502, 'broken', 'closed', 'open']);
+    });
+  }
+  await edge.proxy.apply(desiredOf([routeOf('lost.test')]));
+  await edge.proxy.endRequestsExcept(new Set(['kept']));
+  for (const check of checks) await check();
+  assert.equal(edge.reloads, 1);
+});
