@@ -1,8 +1,10 @@
 /** The node's end of one call of `Agent.ServeEdge`. */
+
 import { isShoalError } from '#lib/errors';
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import { EdgeReport, type EdgeTraffic, type EdgeUpdate } from '#proto/gen/shoal';
 import { trafficEntriesMax } from '#proto/model/edge/report-limits';
+import { followedBy } from '#proto/model/edge/traffic-counts';
 import { deepEqual } from '#proto/model/equal';
 import { type EdgeKeys, noKeys, withUpdate } from './keys.ts';
 import { merged } from './traffic.ts';
@@ -38,7 +40,7 @@ export class LeaderCall {
 
   /** The entries are summed up while the leader does not read. */
   addTraffic(entries: readonly EdgeTraffic[]): void {
-    this.#traffic = merged([...this.#traffic, ...entries]);
+    this.#traffic = merged([...this.#traffic, ...entries], followedBy);
     this.#stream.wake();
   }
 

@@ -202,7 +202,7 @@ export class ProxyLoop {
     return this.#deps.proxy.isRunning().catch(() => true);
   }
 
-  /** A task without a row is gone for good. If its node is lost, nobody else ends its requests. */
+  /** A task without a row is gone for good. A lost node does not close its connections. */
   async #endRequestsOfGoneTasks({ endpoints }: NetworkTable): Promise<void> {
     if (!this.#mayRun) return;
     const { clock, log, proxy } = this.#deps;

@@ -1,8 +1,10 @@
 /** Assigns the proxy's requests to services and revisions, and sums them up for the metrics. */
+
 import type { BackendTraffic } from '#machine/edge/types';
 import type { EdgeTraffic, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
 import { routeKey } from '#proto/model/edge/route';
 import { isRouted } from '#proto/model/edge/routes';
+import { followedBy, noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
 import type { NodeTrafficTotal } from './types.ts';
 
 /** Long enough for a scraper to see the last value of a total, and for most requests to end. */
@@ -35,7 +37,7 @@ export class NodeTraffic {
   readonly #serviceNames = new Remembered<string>();
   /** By `sourceKey`. */
   readonly #sources = new Remembered<true>();
-  readonly #totals = new Map<string, NodeTrafficTotal>();
+  readonly #totals = new Map<string, NodeTrafficTotal & TrafficCounts>();
 
   /** Call this with each table that the proxy gets, and from time to time. `nowMs` is monotonic. */
   follow({ services, endpoints }: NetworkTable, nowMs: number): void {
@@ -64,24 +66,18 @@ export class NodeTraffic {
   /** Adds the requests to the totals, and returns them as the leader takes them. */
   count(taken: readonly BackendTraffic[]): EdgeTraffic[] {
     const entries: EdgeTraffic[] = [];
-    for (const { route, taskId, requests, errors, latencyMs } of taken) {
+    for (const { route, taskId, ...counts } of taken) {
       const task = this.#tasks.get(taskId);
       const serviceId = taskId === '' ? this.#routes.get(route) : task?.serviceId;
-      if (serviceId === undefined || requests + errors === 0) continue;
-      const counted = {
-        serviceId,
-        route,
-        revision: task?.revision ?? 0,
-        requests,
-        errors,
-        latencyMs,
-      };
+      if (serviceId === undefined) continue;
+      const counted = { serviceId, route, revision: task?.revision ?? 0, ...counts };
       const serviceName = this.#serviceNames.get(serviceId) ?? '';
       const key = sourceKey(counted);
-      this.#totals.set(key, sum({ ...counted, serviceName }, this.#totals.get(key)));
+      const total = followedBy(this.#totals.get(key) ?? noCounts, counts);
+      this.#totals.set(key, { ...counted, ...total, serviceName });
       entries.push({ ...counted, isCanary: task?.isCanary ?? false });
     }
-    return merged(entries);
+    return merged(entries, (one, other) => sumOf([one, other]));
   }
 
   totals(): readonly NodeTrafficTotal[] {
@@ -89,28 +85,16 @@ export class NodeTraffic {
   }
 }
 
-type Counts = Pick<EdgeTraffic, 'requests' | 'errors' | 'latencyMs'>;
-
 function sourceKey(source: Pick<EdgeTraffic, 'serviceId' | 'route' | 'revision'>): string {
   return `${source.serviceId} ${source.revision} ${source.route}`;
 }
 
-function sum<T extends Counts>(counts: T, other: Counts | undefined): T {
-  if (other === undefined) return counts;
-  return {
-    ...counts,
-    requests: counts.requests + other.requests,
-    errors: counts.errors + other.errors,
-    latencyMs: counts.latencyMs + other.latencyMs,
-  };
-}
-
-/** Sums up the entries that differ only in their counts. */
-export function merged(entries: readonly EdgeTraffic[]): EdgeTraffic[] {
+/** Joins the entries that differ only in their counts. */
+export function merged(entries: readonly EdgeTraffic[], join: typeof followedBy): EdgeTraffic[] {
   const sums = new Map<string, EdgeTraffic>();
   for (const entry of entries) {
     const key = `${entry.isCanary} ${sourceKey(entry)}`;
-    sums.set(key, sum(entry, sums.get(key)));
+    sums.set(key, { ...entry, ...join(sums.get(key) ?? noCounts, entry) });
   }
   return [...sums.values()];
 }

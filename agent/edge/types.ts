@@ -2,7 +2,11 @@
 import type { EdgeTraffic } from '#proto/gen/shoal';
 
 /** The requests that one revision of a service has answered for a route through this node. */
-export interface NodeTrafficTotal extends Omit<EdgeTraffic, 'isCanary'> {
+export interface NodeTrafficTotal
+  extends Pick<
+    EdgeTraffic,
+    'serviceId' | 'route' | 'revision' | 'requests' | 'errors' | 'latencyMs'
+  > {
   readonly serviceName: string;
 }
 

@@ -12,6 +12,9 @@ export const workerSocket = 'worker.sock';
 /** The root directory of the workers. */
 export const jailDirectory = 'jail';
 
+/** Counts the requests of each server whose answer has begun and not yet ended. */
+export const streamsTable = 'streams';
+
 const schemes: readonly Scheme[] = ['http', 'https'];
 /**
  * HAProxy runs no rule for headers that do not fit into a buffer. Many HTTP/2 clients send at most
@@ -92,6 +95,9 @@ function fixedSections(settings: Settings): string[] {
     '# shoald writes this file and overwrites any change.',
     ...section('global', globalLines(settings)),
     ...section('defaults', defaultLines(settings)),
+    ...section(`backend ${streamsTable}`, [
+      'stick-table type string len 128 size 100k expire 10s store conn_cur',
+    ]),
     ...schemes.flatMap((scheme) => schemeSections(scheme, settings)),
   ];
 }
@@ -117,10 +123,11 @@ function globalLines({ uid, gid, threads, connectionsMax }: Settings): string[] 
   ];
 }
 
-const headerLimits = `${headersKiBMax} KiB or ${headerFieldsMax} fields`;
-const noAnswerText = `The service gave no valid answer, or one with headers above ${headerLimits}.`;
+const noAnswerText =
+  'The service gave no valid answer, ' +
+  `or one with headers above ${headersKiBMax} KiB or ${headerFieldsMax} fields.`;
 const errorTexts = [
-  [400, `The request is invalid, or its headers exceed ${headerLimits}.`],
+  [400, 'The request is invalid.'],
   [408, 'The request took too long to arrive.'],
   [502, noAnswerText],
   [503, 'The service has no task that is ready.'],
@@ -182,6 +189,7 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
       ...useFilter,
       'http-request allow if { stopping }',
       ...requestRules(scheme, settings.trustedProxies.length > 0),
+      `http-response track-sc0 srv_name,concat(/,txn.target) table ${streamsTable}`,
       `use_backend successor-${scheme} unless { var(txn.target) -m found }`,
       'use_backend %[var(txn.target),field(1,:)]',
     ]),

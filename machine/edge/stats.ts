@@ -1,5 +1,8 @@
 /** Reads HAProxy's statistics, and turns the counters of a worker into the traffic of routes. */
+
 import { ShoalError } from '#lib/errors';
+import { noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
+import { streamsTable } from './config.ts';
 import { type Layout, parseServerName, slotOf } from './layout.ts';
 import type { BackendTraffic } from './types.ts';
 
@@ -7,6 +10,7 @@ import type { BackendTraffic } from './types.ts';
 export const showFrontends = 'show stat -1 1 -1';
 export const showServers = 'show stat -1 4 -1';
 export const showSlots = 'show stat -1 6 -1';
+export const showStreams = `show table ${streamsTable}`;
 
 export interface Row {
   readonly slot: number;
@@ -15,6 +19,12 @@ export interface Row {
   readonly inFlight: number;
   readonly requests: number;
   readonly errors: number;
+  readonly redirects: number;
+  readonly clientErrors: number;
+  /** All requests that were sent to the server. */
+  readonly started: number;
+  /** Requests that their clients have ended, before or during the answer. */
+  readonly aborted: number;
   /**
    * At least this many further requests have ended without an answer. HAProxy 2.6 has no counter
    * for a task that closes the connection, unless it is the first request of the client.
@@ -59,6 +69,10 @@ export function parseRows(csv: string): Row[] {
       inFlight: total('scur'),
       requests,
       errors,
+      redirects: total('hrsp_3xx'),
+      clientErrors: total('hrsp_4xx'),
+      started: total('stot') - total('wretr'),
+      aborted: total('cli_abrt'),
       dropped: Math.max(0, total('stot') - requests - total('scur', 'cli_abrt', 'wretr')),
       unconnected: total('econ'),
       meanLatencyMs: total('rtime'),
@@ -71,11 +85,37 @@ export function parseRequestCount(csv: string): number {
   return tableOf(csv).reduce((sum, field) => sum + Number(field('req_tot')), 0);
 }
 
+/** The answers under way, by `SLOT/SERVER`. Undefined for a worker that Shoal 0.3 has started. */
+export type Streams = ReadonlyMap<string, number> | undefined;
+
+export function parseStreams(text: string): Streams {
+  if (!text.startsWith('# table:')) return undefined;
+  const streams = new Map<string, number>();
+  for (const [, server, slot, count] of text.matchAll(/ key=(\S+)\/r(\d+).* conn_cur=(\d+)/g)) {
+    const key = `${slot}/${server}`;
+    streams.set(key, (streams.get(key) ?? 0) + Number(count));
+  }
+  return streams;
+}
+
+/** A row with the figures that HAProxy does not count itself. */
+type Reading = Row & Pick<TrafficCounts, 'abandoned' | 'waiting'>;
+
+function readingOf(row: Row, last: Reading | undefined, streams: number): Reading {
+  // The figure sinks while answers are on their way, and must not count again afterwards.
+  const dropped = Math.max(row.dropped, last?.dropped ?? 0);
+  const next = { ...row, dropped, waiting: Math.max(0, row.inFlight - streams) };
+  const missing = (it: typeof next): number => it.started - it.requests - it.dropped - it.waiting;
+  // Only the growth counts, because HAProxy counts an interim answer like another request.
+  const growth = Math.max(0, missing(next) - (last === undefined ? 0 : missing(last)));
+  return { ...next, abandoned: Math.min(row.aborted, (last?.abandoned ?? 0) + growth) };
+}
+
 /** Follows the counters of one worker, which all start at zero. */
 export class Meter {
   readonly #routes = new Map<number, string>();
   /** By `SLOT/SERVER`. */
-  #last = new Map<string, Row>();
+  #last = new Map<string, Reading>();
 
   /** A slot keeps its route until another takes it, because its last requests end later. */
   learn({ pools }: Layout): void {
@@ -87,37 +127,62 @@ export class Meter {
     this.#last.delete(`${slot}/${server}`);
   }
 
-  /** Returns the traffic since the previous rows. */
-  read(rows: readonly Row[]): BackendTraffic[] {
+  /** Returns the traffic since the previous rows, without the requests that wait. */
+  read(rows: readonly Row[], streams: Streams): BackendTraffic[] {
     const before = this.#last;
     this.#last = new Map();
     const traffic: BackendTraffic[] = [];
     const withoutServer = new Map<number, number>();
     for (const read of rows) {
       const { slot, server } = read;
-      if (read.requests + read.dropped === 0) continue;
-      const last = before.get(`${slot}/${server}`);
-      // The figure sinks while answers are on their way, and must not count again afterwards.
-      const row = { ...read, dropped: Math.max(read.dropped, last?.dropped ?? 0) };
-      this.#last.set(`${slot}/${server}`, row);
-      const growth = (counter: 'requests' | 'errors' | 'dropped' | 'unconnected'): number =>
+      if (read.started + read.requests === 0) continue;
+      const key = `${slot}/${server}`;
+      const last = before.get(key);
+      const row = readingOf(read, last, streams ? (streams.get(key) ?? 0) : read.inFlight);
+      this.#last.set(key, row);
+      const growth = (counter: Exclude<keyof Reading, 'server'>): number =>
         Math.max(0, row[counter] - (last?.[counter] ?? 0));
       const unconnected = (server === '' ? 1 : -1) * growth('unconnected');
       withoutServer.set(slot, (withoutServer.get(slot) ?? 0) + unconnected);
       const route = this.#routes.get(slot);
       const requests = growth('requests') + growth('dropped');
-      if (server === '' || route === undefined || requests === 0) continue;
-      const { taskId } = parseServerName(server);
-      const latencyMs = requests * row.meanLatencyMs;
-      const errors = growth('errors') + growth('dropped');
-      traffic.push({ route, taskId, requests, errors, latencyMs });
+      const abandoned = growth('abandoned');
+      if (server === '' || route === undefined || requests + abandoned === 0) continue;
+      traffic.push({
+        route,
+        taskId: parseServerName(server).taskId,
+        requests,
+        errors: growth('errors') + growth('dropped'),
+        latencyMs: requests * row.meanLatencyMs,
+        classified: requests,
+        redirects: growth('redirects'),
+        clientErrors: growth('clientErrors'),
+        abandoned,
+        waiting: 0,
+      });
     }
     for (const [slot, requests] of withoutServer) {
       const route = this.#routes.get(slot);
       if (route === undefined || requests <= 0) continue;
-      traffic.push({ route, taskId: '', requests, errors: requests, latencyMs: 0 });
+      traffic.push({
+        ...noCounts,
+        route,
+        taskId: '',
+        requests,
+        classified: requests,
+        errors: requests,
+      });
     }
     return traffic;
+  }
+
+  /** The requests that waited for an answer in the last rows. */
+  waiting(): BackendTraffic[] {
+    return [...this.#last.values()].flatMap(({ slot, server, waiting }) => {
+      const route = this.#routes.get(slot);
+      if (server === '' || route === undefined || waiting === 0) return [];
+      return { ...noCounts, route, taskId: parseServerName(server).taskId, waiting };
+    });
   }
 }
 
@@ -128,13 +193,7 @@ export class TrafficSums {
   add(traffic: readonly BackendTraffic[]): void {
     for (const each of traffic) {
       const key = `${each.route} ${each.taskId}`;
-      const sum = this.#sums.get(key);
-      this.#sums.set(key, {
-        ...each,
-        requests: each.requests + (sum?.requests ?? 0),
-        errors: each.errors + (sum?.errors ?? 0),
-        latencyMs: each.latencyMs + (sum?.latencyMs ?? 0),
-      });
+      this.#sums.set(key, { ...each, ...sumOf([each, this.#sums.get(key) ?? noCounts]) });
     }
   }
 

@@ -1,4 +1,5 @@
 /** What the edge of a node should serve, and the proxy that serves it. */
+import type { TrafficCounts } from '#proto/model/edge/traffic-counts';
 
 export interface EdgeBackend {
   readonly taskId: string;
@@ -38,16 +39,11 @@ export interface EdgeDesired {
 }
 
 /** The requests of one backend of a route. */
-export interface BackendTraffic {
+export interface BackendTraffic extends TrafficCounts {
   /** `HOST` or `HOST/PATH`. */
   readonly route: string;
   /** Empty for requests that found no backend. */
   readonly taskId: string;
-  readonly requests: number;
-  /** Answers with a status of 500 or more, and requests that the backend did not answer. */
-  readonly errors: number;
-  /** The sum of the requests' latencies. */
-  readonly latencyMs: number;
 }
 
 /** The proxy outlives the daemon: a new daemon takes it over without disturbing a connection. */

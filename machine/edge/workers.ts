@@ -6,10 +6,12 @@ import {
   Meter,
   parseRequestCount,
   parseRows,
+  parseStreams,
   type Row,
   showFrontends,
   showServers,
   showSlots,
+  showStreams,
   TrafficSums,
 } from './stats.ts';
 import type { BackendTraffic } from './types.ts';
@@ -62,11 +64,13 @@ export class Workers {
   /** Counts the requests of one worker, and resolves to its rows. */
   async read(pid: number, through?: number): Promise<Row[]> {
     const rows = parseRows(await this.#master.askWorker(showSlots, through));
-    this.#sums.add(this.#meters.get(pid)?.read(rows) ?? []);
+    const streams = parseStreams(await this.#master.askWorker(showStreams, through));
+    this.#sums.add(this.#meters.get(pid)?.read(rows, streams) ?? []);
     return rows;
   }
 
   takeTraffic(): BackendTraffic[] {
+    for (const meter of this.#meters.values()) this.#sums.add(meter.waiting());
     return this.#sums.take();
   }
 

@@ -119,6 +119,16 @@ describe('autoscaling by requests', () => {
     return desiredReplicas(cluster.service('web'));
   }
 
+  test('an overloaded service answers nothing → its requests count all the same', async () => {
+    const cluster = await startRouted();
+    for (let report = 1; report <= 30; report++) {
+      cluster.traffic.add('web', { abandoned: 270, waiting: 270 * report });
+      await cluster.run(2_000, 1_000);
+    }
+    assert.equal(desiredReplicas(cluster.service('web')), 6);
+    await cluster.stop();
+  });
+
   test('the requests rise and fall → the replicas follow, and stay while the load does', async () => {
     const cluster = await startRouted();
     assert.equal(await load(cluster, 270, 40), 6);

@@ -1,5 +1,7 @@
 /** Measures how many requests per second the routes of a service get. */
-import type { TrafficSource, TrafficTotal } from '#proto/model/edge/traffic';
+
+import type { TrafficSource } from '#proto/model/edge/traffic';
+import { endedOf, sumOf } from '#proto/model/edge/traffic-counts';
 import { growthOf, readingOf, type TrafficReading } from '#proto/model/edge/traffic-growth';
 
 /**
@@ -17,10 +19,6 @@ interface Count {
   readonly requests: number;
 }
 
-function requestsIn(totals: readonly TrafficTotal[]): number {
-  return totals.reduce((sum, { requests }) => sum + requests, 0);
-}
-
 export class RequestMeter {
   readonly #serviceId: string;
   readonly #traffic: TrafficSource;
@@ -34,13 +32,15 @@ export class RequestMeter {
   }
 
   /**
-   * Includes the requests that found no task. Undefined if this leader has not counted for long
-   * enough. `nowMs` is on the monotonic clock.
+   * Counts requests as they arrive, because an overloaded service answers few. Includes those that
+   * found no task. Undefined if this leader has not counted for long enough. `nowMs` is monotonic.
    */
   perSecond(nowMs: number): number | undefined {
     const counts = this.#counts;
     const reading = readingOf(this.#traffic.totalsOf(this.#serviceId));
-    const requests = (counts.at(-1)?.requests ?? 0) + requestsIn(growthOf(this.#reading, reading));
+    const growth = sumOf(growthOf(this.#reading, reading));
+    const arrived = endedOf(growth) + growth.waiting - sumOf([...this.#reading.values()]).waiting;
+    const requests = (counts.at(-1)?.requests ?? 0) + Math.max(0, arrived);
     this.#reading = reading;
     counts.push({ atMs: nowMs, requests });
     const isOld = (count: Count | undefined): count is Count =>
@@ -49,6 +49,6 @@ export class RequestMeter {
     const [first] = counts;
     if (isOld(first)) return ((requests - first.requests) * msPerSecond) / (nowMs - first.atMs);
     const { periodMs, totals } = this.#traffic.recentOf(this.#serviceId);
-    return periodMs < windowMs ? undefined : (requestsIn(totals) * msPerSecond) / periodMs;
+    return periodMs < windowMs ? undefined : (endedOf(sumOf(totals)) * msPerSecond) / periodMs;
   }
 }

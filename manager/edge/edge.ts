@@ -174,7 +174,7 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
       onReport: ({ traffic }) => {
         const node = store.view.node.get(id);
         if (node !== undefined && servesRoutes(node, store.view.cluster.all()[0])) {
-          this.#traffic.add(store.view, traffic);
+          this.#traffic.add(store.view, id, traffic);
         }
         this.#tellWaiters();
       },

@@ -26,3 +26,5 @@ export const revisionsPerRouteMax = 32;
 export const requestsPerEntryMax = 1e9;
 /** The highest mean latency that counts; a stream may last this long. */
 export const latencyMsMax = 24 * 3_600_000;
+/** A node repeats its waiting requests every 2 s. They stop counting after this time without that. */
+export const waitingKeptMs = 5_000;

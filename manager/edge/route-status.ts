@@ -155,12 +155,12 @@ function trafficOf(
   return totals
     .filter(({ route }) => route === key)
     .sort((a, b) => a.revision - b.revision)
-    .map(({ revision, isCanary, requests, errors, latencyMs }) => ({
+    .map(({ revision, isCanary, requests, abandoned, errors, latencyMs }) => ({
       revision,
       isCanary,
-      requestsPerSecond: requests / seconds,
+      requestsPerSecond: (requests + abandoned) / seconds,
       errorsPerSecond: errors / seconds,
-      meanLatencyMs: latencyMs / requests,
+      meanLatencyMs: latencyMs / Math.max(1, requests),
     }));
 }
 

@@ -1,4 +1,5 @@
 /** Sums up the requests that the nodes report. It is not replicated: a new leader starts at zero. */
+
 import type { Clock } from '#lib/clock';
 import type { ReadTx } from '#manager/store/types';
 import type { EdgeTraffic } from '#proto/gen/shoal';
@@ -6,20 +7,28 @@ import { trafficEntriesMax } from '#proto/model/edge/report-limits';
 import { routesOf } from '#proto/model/edge/routes';
 import type { TrafficSource, TrafficTotal } from '#proto/model/edge/traffic';
 import {
+  endedOf,
+  followedBy,
+  noCounts,
+  sumOf,
+  type TrafficCounts,
+} from '#proto/model/edge/traffic-counts';
+import {
   bucketMs,
   latencyMsMax,
   recentMs,
   requestsPerEntryMax,
   revisionsPerRouteMax,
+  waitingKeptMs,
 } from './limits.ts';
-
-type Counts = { requests: number; errors: number; latencyMs: number };
 
 interface Counter {
   readonly id: Pick<TrafficTotal, 'route' | 'revision' | 'isCanary'>;
-  readonly total: Counts;
+  total: TrafficCounts;
+  /** The last report of each node, by its id. */
+  readonly waiting: Map<string, { readonly count: number; readonly atMs: number }>;
   /** By the number of the bucket. */
-  readonly buckets: Map<number, Counts>;
+  readonly buckets: Map<number, TrafficCounts>;
   /** When it last had a request, or its route and tasks. */
   usedAtMs: number;
 }
@@ -43,7 +52,7 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
   }
 
   /** Ignores entries for routes that do not exist, and those with impossible figures. */
-  add(view: ReadTx, entries: readonly EdgeTraffic[]): void {
+  add(view: ReadTx, nodeId: string, entries: readonly EdgeTraffic[]): void {
     const nowMs = this.#clock.monotonic();
     const bucket = this.#bucketAt(nowMs);
     for (const entry of entries.slice(0, trafficEntriesMax)) {
@@ -51,29 +60,33 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
       if (!isPlausible(entry) || !routes.some(({ key }) => key === entry.route)) continue;
       const counter = this.#counterFor(entry);
       if (counter === undefined) continue;
-      const recent = counter.buckets.get(bucket) ?? noCounts();
-      counter.buckets.set(bucket, recent);
-      addTo(recent, entry);
-      addTo(counter.total, entry);
+      counter.buckets.set(bucket, followedBy(counter.buckets.get(bucket) ?? noCounts, entry));
+      counter.total = followedBy(counter.total, entry);
+      if (entry.waiting === 0) counter.waiting.delete(nodeId);
+      else counter.waiting.set(nodeId, { count: entry.waiting, atMs: nowMs });
       counter.usedAtMs = nowMs;
     }
   }
 
   totalsOf(serviceId: string): readonly TrafficTotal[] {
-    return this.#countersOf(serviceId).map(({ id, total }) => ({ ...id, ...total }));
+    const nowMs = this.#clock.monotonic();
+    return this.#countersOf(serviceId).map((counter) => ({
+      ...counter.id,
+      ...counter.total,
+      waiting: waitingOf(counter, nowMs),
+    }));
   }
 
   recentOf(serviceId: string): { readonly periodMs: number; readonly totals: TrafficTotal[] } {
     const nowMs = this.#clock.monotonic();
     const first = this.#firstRecentBucket(nowMs);
-    const totals = this.#countersOf(serviceId).map(({ id, buckets }) => {
-      const sum = noCounts();
-      for (const [bucket, counts] of buckets) if (bucket >= first) addTo(sum, counts);
-      return { ...id, ...sum };
+    const totals = this.#countersOf(serviceId).map((counter) => {
+      const recent = [...counter.buckets].flatMap(([bucket, it]) => (bucket >= first ? it : []));
+      return { ...counter.id, ...sumOf(recent), waiting: waitingOf(counter, nowMs) };
     });
     return {
       periodMs: nowMs - this.#startedAtMs - first * bucketMs,
-      totals: totals.filter(({ requests }) => requests > 0),
+      totals: totals.filter((total) => endedOf(total) > 0),
     };
   }
 
@@ -107,7 +120,13 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
     const known = counters.find(({ id }) => id.revision === revision && id.isCanary === isCanary);
     if (known !== undefined || counters.length >= revisionsPerRouteMax) return known;
     const id = { route, revision, isCanary };
-    const counter: Counter = { id, total: noCounts(), buckets: new Map(), usedAtMs: 0 };
+    const counter: Counter = {
+      id,
+      total: noCounts,
+      waiting: new Map(),
+      buckets: new Map(),
+      usedAtMs: 0,
+    };
     this.#services.set(serviceId, routes.set(route, [...counters, counter]));
     return counter;
   }
@@ -121,19 +140,15 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
   }
 }
 
-function noCounts(): Counts {
-  return { requests: 0, errors: 0, latencyMs: 0 };
-}
-
-function addTo(sum: Counts, { requests, errors, latencyMs }: Counts): void {
-  sum.requests += requests;
-  sum.errors += errors;
-  sum.latencyMs += latencyMs;
+function waitingOf({ waiting }: Counter, nowMs: number): number {
+  const current = [...waiting.values()].filter(({ atMs }) => nowMs - atMs <= waitingKeptMs);
+  return current.reduce((sum, { count }) => sum + count, 0);
 }
 
 /** A proxy may count an error a moment after its request, so errors may exceed the requests. */
-function isPlausible({ requests, errors, latencyMs }: EdgeTraffic): boolean {
-  const count = Math.max(requests, errors);
+function isPlausible(entry: EdgeTraffic): boolean {
+  const { latencyMs, ...counts } = sumOf([entry]);
+  const count = Math.max(...Object.values(counts));
   const isLatencyValid = latencyMs >= 0 && latencyMs <= count * latencyMsMax;
   return count > 0 && count <= requestsPerEntryMax && isLatencyValid;
 }

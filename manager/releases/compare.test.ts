@@ -3,10 +3,11 @@ import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import type { Random } from '#lib/random';
 import { type ReleaseVerdict, ReleaseVerdictResult } from '#proto/gen/swarm';
+import { noCounts, type TrafficCounts } from '#proto/model/edge/traffic-counts';
 import type { ReleasePolicy } from '#proto/model/release/release';
 import { runs } from '#test/support/runs';
 import { type Observation, verdictOf } from './compare.ts';
-import { type Counts, newTally } from './tally.ts';
+import { newTally } from './tally.ts';
 import { abortPercent, defaultPolicy, type Scenario } from './testing/simulation.ts';
 
 const { UNDECIDED, PASSING, FAILED } = ReleaseVerdictResult;
@@ -17,7 +18,7 @@ type Extra = Partial<ReleasePolicy> & {
 };
 
 function verdict(canary: Side, stable: Side, extra: Extra = {}): ReleaseVerdict {
-  const counts = ([errors, requests]: Side): Counts => ({ errors, requests, latencyMs: 0 });
+  const counts = ([errors, requests]: Side): TrafficCounts => ({ ...noCounts, errors, requests });
   const earlier = counts(extra.earlier ?? [0, 0]);
   const tally = { ...newTally([]), canary: counts(canary), stable: counts(stable), earlier };
   const policy = { ...defaultPolicy, ...extra };

@@ -1,15 +1,17 @@
 /** Decides from the figures of a step whether the canary passes, fails or needs more time. Pure. */
+
 import type { QueryAnswer } from '#manager/autoscale/queries';
 import { type ReleaseFigures, ReleaseVerdict, ReleaseVerdictResult } from '#proto/gen/swarm';
+import type { TrafficCounts } from '#proto/model/edge/traffic-counts';
 import { silenceText } from '#proto/model/edge/traffic-growth';
 import type { ReleasePolicy } from '#proto/model/release/release';
 import { isBeyondChance } from './evidence.ts';
-import { baselineOf, type Counts, isSlower, meanLatencyMs, type Tally } from './tally.ts';
+import { exceeds, isProven, type Rate, rateText } from './rates.ts';
+import { symptomsOf } from './symptoms.ts';
+import { baselineOf, isSlower, meanLatencyMs, type Tally } from './tally.ts';
 
 const { UNDECIDED, PASSING, FAILED } = ReleaseVerdictResult;
 
-/** Fewer errors are an accident, whatever their rate. */
-const errorsMin = 5;
 /** With much traffic any difference is significant. One below this is not worth an abort. */
 const errorRateMargin = 0.01;
 /** A problem may quote the Prometheus server. */
@@ -28,6 +30,7 @@ export interface Observation {
 interface Finding {
   readonly result: ReleaseVerdictResult;
   readonly message: string;
+  readonly isSuspect?: boolean;
 }
 
 /** One failed check fails the canary, and it passes only if all checks pass. */
@@ -44,6 +47,7 @@ export function verdictOf(observation: Observation): ReleaseVerdict {
     result,
     step,
     message: reasons.map(({ message }) => message).join('; '),
+    isSuspect: reasons.some(({ isSuspect }) => isSuspect),
     canary: tally && figuresOf(tally.canary),
     stable: tally && figuresOf(baselineOf(tally)),
   });
@@ -54,14 +58,11 @@ function trafficFinding(tally: Tally, { policy, silentNodes }: Observation): Fin
   const baseline = baselineOf(tally);
   const errors = `the canary failed ${errorsText(canary)}, the stable tasks ${errorsText(baseline)}`;
   if (policy.check === 'health') return { result: PASSING, message: errors };
-  const hasMoreErrors =
-    canary.errors >= errorsMin && errorRate(canary) >= errorRate(baseline) + errorRateMargin;
-  // If both sides are equally good, an error is the canary's as often as a request is.
-  const share = canary.requests / (canary.requests + baseline.requests);
-  if (hasMoreErrors && isBeyondChance(canary.errors, canary.errors + baseline.errors, share)) {
+  const hasMoreErrors = exceeds(errorRate(canary), errorRate(baseline), errorRateMargin);
+  if (hasMoreErrors && isProven(errorRate(canary), errorRate(baseline))) {
     return { result: FAILED, message: errors };
   }
-  // Preview requests are not a sample of the users' requests, so their latencies do not compare.
+  // Preview requests are not a sample of the users' requests, so only their errors compare.
   const ratio = policy.isBlueGreen ? undefined : policy.latencyRatio;
   const isSlow = isSlower(canary, baseline, ratio);
   const latencies = `the canary answers in ${latencyText(canary)}, the stable tasks in ${latencyText(baseline)}`;
@@ -69,6 +70,12 @@ function trafficFinding(tally: Tally, { policy, silentNodes }: Observation): Fin
   // One very slow request raises the mean, so most batches must be slow, too.
   if (isSlow && isBeyondChance(tally.slowBatches, tally.batches, 1 / 2)) {
     return { result: FAILED, message: slowness };
+  }
+  const symptoms = policy.isBlueGreen ? [] : symptomsOf(tally);
+  if (symptoms.length > 0) {
+    const message = symptoms.map((symptom) => symptom.message).join('; ');
+    if (symptoms.some(({ isFatal }) => isFatal)) return { result: FAILED, message };
+    return { result: UNDECIDED, message, isSuspect: true };
   }
   if (canary.requests < policy.requestsMin) {
     return { result: UNDECIDED, message: shortageText(canary, policy, silentNodes) };
@@ -86,7 +93,7 @@ function trafficFinding(tally: Tally, { policy, silentNodes }: Observation): Fin
 }
 
 function shortageText(
-  canary: Counts,
+  canary: TrafficCounts,
   { isBlueGreen, requestsMin }: ReleasePolicy,
   silentNodes: readonly string[],
 ): string {
@@ -95,7 +102,9 @@ function shortageText(
     ? `the canary gets only preview requests, and failed ${errorsText(canary)}`
     : `too little traffic: the canary has answered ${canary.requests} of the ${requestsMin} ` +
       `requests that a step needs, and failed ${canary.errors}`;
-  return silence === '' ? shortage : `${shortage}; ${silence}`;
+  const { unanswered } = figuresOf(canary);
+  const rest = unanswered === 0 ? '' : `it has not answered ${unanswered} more`;
+  return [shortage, rest, silence].filter((text) => text !== '').join('; ');
 }
 
 function queryFinding(answer: QueryAnswer): Finding {
@@ -107,20 +116,24 @@ function queryFinding(answer: QueryAnswer): Finding {
   return { result: PASSING, message };
 }
 
-function errorRate({ requests, errors }: Counts): number {
-  return requests === 0 ? 0 : errors / requests;
+function errorRate({ requests, errors }: TrafficCounts): Rate {
+  return { hits: errors, of: requests };
 }
 
-function errorsText(counts: Counts): string {
-  const percent = Number((100 * errorRate(counts)).toFixed(1));
-  const text = `${counts.errors} of ${counts.requests} requests`;
-  return counts.errors === 0 ? text : `${text} (${percent}%)`;
+function errorsText(counts: TrafficCounts): string {
+  return rateText(errorRate(counts));
 }
 
-function latencyText(counts: Counts): string {
+function latencyText(counts: TrafficCounts): string {
   return `${Math.round(meanLatencyMs(counts))} ms`;
 }
 
-function figuresOf(counts: Counts): ReleaseFigures {
-  return { requests: counts.requests, errors: counts.errors, meanLatencyMs: meanLatencyMs(counts) };
+function figuresOf(counts: TrafficCounts): ReleaseFigures {
+  const { requests, errors, abandoned, waiting } = counts;
+  return {
+    requests,
+    errors,
+    meanLatencyMs: meanLatencyMs(counts),
+    unanswered: abandoned + waiting,
+  };
 }

@@ -118,7 +118,7 @@ export class Judge extends ReconcileLoop {
   }
 
   async #judge(trial: Trial, signal: AbortSignal): Promise<void> {
-    const { store, traffic } = this.#deps;
+    const { store, traffic, clock } = this.#deps;
     const seen = store.view.service.get(trial.serviceId);
     const policy = seen && policyInEffect(seen);
     if (seen?.release === undefined || policy === undefined) return;
@@ -127,7 +127,11 @@ export class Judge extends ReconcileLoop {
     const query = text === undefined ? undefined : await this.#ask(trial, text, signal);
     signal.throwIfAborted();
     const totals = traffic.totalsOf(seen.id);
-    trial.tally = counted(trial.tally, totals, release.revision, policy.latencyRatio);
+    trial.tally = counted(trial.tally, totals, {
+      revision: release.revision,
+      latencyRatio: policy.latencyRatio,
+      nowMs: clock.monotonic(),
+    });
     const tally = hasRoutes(seen.spec) ? trial.tally : undefined;
     const silentNodes = traffic.silentNodes();
     await this.#write(

@@ -1,5 +1,13 @@
 /** Adds up the requests of both sides of a release during one step. Pure. */
+
 import type { TrafficTotal } from '#proto/model/edge/traffic';
+import {
+  endedOf,
+  followedBy,
+  noCounts,
+  sumOf,
+  type TrafficCounts,
+} from '#proto/model/edge/traffic-counts';
 import { growthOf, readingOf, type TrafficReading } from '#proto/model/edge/traffic-growth';
 
 /** The canary's latency is sampled in batches of at least this many requests. */
@@ -8,37 +16,25 @@ const batchRequestsMin = 10;
 const latencyMarginMs = 5;
 /** The stable tasks count as idle while the canary gets this many times their requests. */
 const idleFactor = 20;
-
-export interface Counts {
-  readonly requests: number;
-  readonly errors: number;
-  /** The sum of the requests' latencies. */
-  readonly latencyMs: number;
-}
+/** A request that has waited this long for its answer is overdue. */
+const overdueMs = 10_000;
 
 export interface Tally {
   readonly reading: TrafficReading;
-  readonly canary: Counts;
-  readonly stable: Counts;
+  readonly canary: TrafficCounts;
+  readonly stable: TrafficCounts;
   /** What the stable tasks had answered before the step. */
-  readonly earlier: Counts;
+  readonly earlier: TrafficCounts;
   /** The canary's requests since the last complete batch. */
-  readonly batch: Counts;
+  readonly batch: TrafficCounts;
   readonly batches: number;
   readonly slowBatches: number;
-}
-
-const none: Counts = { requests: 0, errors: 0, latencyMs: 0 };
-
-function sum(all: readonly Counts[]): Counts {
-  return all.reduce(
-    (a, b) => ({
-      requests: a.requests + b.requests,
-      errors: a.errors + b.errors,
-      latencyMs: a.latencyMs + b.latencyMs,
-    }),
-    none,
-  );
+  /** How many requests wait without the canary's fault, such as long polls. */
+  readonly usualWaiting: number;
+  /** How many requests the canary had got at the last looks. Oldest first. */
+  readonly arrivals: readonly { readonly atMs: number; readonly count: number }[];
+  /** At least this many of the canary's waiting requests are overdue. */
+  readonly overdue: number;
 }
 
 /** Requests that found no task belong to neither side. */
@@ -48,50 +44,97 @@ function isStable({ isCanary, revision }: TrafficTotal): boolean {
 
 /** `totals` are the counters at the start of the step. */
 export function newTally(totals: readonly TrafficTotal[]): Tally {
-  const earlier = sum(totals.filter(isStable));
-  const empty = { canary: none, stable: none, batch: none, batches: 0, slowBatches: 0 };
-  return { ...empty, reading: readingOf(totals), earlier };
+  return {
+    reading: readingOf(totals),
+    canary: noCounts,
+    stable: noCounts,
+    earlier: sumOf(totals.filter(isStable)),
+    batch: noCounts,
+    batches: 0,
+    slowBatches: 0,
+    usualWaiting: sumOf(totals).waiting,
+    arrivals: [],
+    overdue: 0,
+  };
 }
 
 /**
  * What the canary is compared with: the stable tasks during the step, so that an outage which hits
  * both sides counts against neither. If these are idle, as in a step of 100%, their past counts too.
  */
-export function baselineOf({ canary, stable, earlier }: Tally): Counts {
-  return stable.requests * idleFactor < canary.requests ? sum([stable, earlier]) : stable;
+export function baselineOf({ canary, stable, earlier }: Tally): TrafficCounts {
+  const isIdle = arrivedOf(stable) * idleFactor < arrivedOf(canary);
+  return isIdle ? followedBy(earlier, stable) : stable;
 }
 
-export function meanLatencyMs({ requests, latencyMs }: Counts): number {
+export function meanLatencyMs({ requests, latencyMs }: TrafficCounts): number {
   return requests === 0 ? 0 : latencyMs / requests;
 }
 
-export function isSlower(canary: Counts, baseline: Counts, ratio: number | undefined): boolean {
+export function isSlower(
+  canary: TrafficCounts,
+  baseline: TrafficCounts,
+  ratio: number | undefined,
+): boolean {
   if (ratio === undefined || baseline.requests === 0) return false;
   const usualMs = meanLatencyMs(baseline);
   return meanLatencyMs(canary) > Math.max(usualMs * ratio, usualMs + latencyMarginMs);
 }
 
-/** `revision` is that of the release. Late reports about a canary that it replaced do not count. */
+function arrivedOf(counts: TrafficCounts): number {
+  return endedOf(counts) + counts.waiting;
+}
+
+/** If more requests had arrived some time ago than have ended by now, the rest is that old. */
+function overdueOf(
+  tally: Tally,
+  canary: TrafficCounts,
+  nowMs: number,
+): Pick<Tally, 'arrivals' | 'overdue'> {
+  const old = tally.arrivals.findLastIndex(({ atMs }) => nowMs - atMs >= overdueMs);
+  const left = (tally.arrivals[old]?.count ?? 0) - endedOf(canary);
+  return {
+    arrivals: [
+      ...tally.arrivals.slice(Math.max(0, old)),
+      { atMs: nowMs, count: arrivedOf(canary) },
+    ],
+    overdue: Math.max(0, Math.min(left, canary.waiting)),
+  };
+}
+
+interface Look {
+  /** That of the release. Late reports about a canary that it replaced do not count. */
+  readonly revision: number;
+  readonly latencyRatio: number | undefined;
+  /** On the monotonic clock. */
+  readonly nowMs: number;
+}
+
 export function counted(
   tally: Tally,
   totals: readonly TrafficTotal[],
-  revision: number,
-  latencyRatio: number | undefined,
+  { revision, latencyRatio, nowMs }: Look,
 ): Tally {
   const reading = readingOf(totals);
   const growth = growthOf(tally.reading, reading);
-  const ofCanary = growth.filter((one) => one.isCanary && one.revision >= revision);
+  const ofCanary = sumOf(growth.filter((one) => one.isCanary && one.revision >= revision));
+  const canary = followedBy(tally.canary, ofCanary);
+  const stable = followedBy(tally.stable, sumOf(growth.filter(isStable)));
+  // A new leader has no figures at the start, and takes the first that it gets.
+  const { waiting } = tally.reading.size === 0 ? sumOf(totals) : stable;
   const next = {
     ...tally,
+    ...overdueOf(tally, canary, nowMs),
     reading,
-    canary: sum([tally.canary, ...ofCanary]),
-    stable: sum([tally.stable, ...growth.filter(isStable)]),
-    batch: sum([tally.batch, ...ofCanary]),
+    canary,
+    stable,
+    batch: followedBy(tally.batch, ofCanary),
+    usualWaiting: Math.max(tally.usualWaiting, waiting),
   };
   if (next.batch.requests < batchRequestsMin) return next;
   // Batches from before the user set a ratio say nothing about it.
-  if (latencyRatio === undefined) return { ...next, batch: none };
+  if (latencyRatio === undefined) return { ...next, batch: noCounts };
   const slowBatches =
     next.slowBatches + Number(isSlower(next.batch, baselineOf(next), latencyRatio));
-  return { ...next, batch: none, batches: next.batches + 1, slowBatches };
+  return { ...next, batch: noCounts, batches: next.batches + 1, slowBatches };
 }

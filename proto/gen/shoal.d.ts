@@ -518,11 +518,22 @@ export interface EdgeTraffic {
   /** See `TableEndpoint`; 0 for requests that found no task. */
   readonly revision: number;
   readonly isCanary: boolean;
+  /** Those that were answered or have failed. */
   readonly requests: number;
   /** Answers with a status of 500 or more, and requests that a task did not answer. */
   readonly errors: number;
   /** The sum of the requests' latencies. */
   readonly latencyMs: number;
+  /** Equals `requests`. Shoal 0.3 sends neither this nor the following fields, so the sum of this field is the base of their rates. */
+  readonly classified: number;
+  /** Answers with status 3xx. */
+  readonly redirects: number;
+  /** Answers with status 4xx. */
+  readonly clientErrors: number;
+  /** Further requests, whose clients gave up before the headers of an answer. */
+  readonly abandoned: number;
+  /** The requests that wait for the headers of an answer now. Each report repeats them. */
+  readonly waiting: number;
 }
 export declare const EdgeTraffic: MessageType<EdgeTraffic>;
 export declare function createEdgeTraffic(init?: Partial<EdgeTraffic>): EdgeTraffic;

@@ -1549,7 +1549,7 @@ export function readEdgeReport(r, end) {
 export const EdgeReport = messageType('shoal.v1.EdgeReport', createEdgeReport, writeEdgeReport, readEdgeReport);
 
 export function createEdgeTraffic(init) {
-  return { serviceId: '', route: '', revision: 0, isCanary: false, requests: 0, errors: 0, latencyMs: 0, ...init };
+  return { serviceId: '', route: '', revision: 0, isCanary: false, requests: 0, errors: 0, latencyMs: 0, classified: 0, redirects: 0, clientErrors: 0, abandoned: 0, waiting: 0, ...init };
 }
 export function writeEdgeTraffic(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -1559,6 +1559,11 @@ export function writeEdgeTraffic(m, w) {
   if (m.requests !== 0) writeUint64(w.uint32(40), m.requests);
   if (m.errors !== 0) writeUint64(w.uint32(48), m.errors);
   if (m.latencyMs !== 0) w.uint32(57).double(m.latencyMs);
+  if (m.classified !== 0) writeUint64(w.uint32(64), m.classified);
+  if (m.redirects !== 0) writeUint64(w.uint32(72), m.redirects);
+  if (m.clientErrors !== 0) writeUint64(w.uint32(80), m.clientErrors);
+  if (m.abandoned !== 0) writeUint64(w.uint32(88), m.abandoned);
+  if (m.waiting !== 0) writeUint64(w.uint32(96), m.waiting);
   return w;
 }
 export function readEdgeTraffic(r, end) {
@@ -1592,6 +1597,26 @@ export function readEdgeTraffic(r, end) {
       }
       case 7: {
         m.latencyMs = r.double();
+        break;
+      }
+      case 8: {
+        m.classified = readUint64(r);
+        break;
+      }
+      case 9: {
+        m.redirects = readUint64(r);
+        break;
+      }
+      case 10: {
+        m.clientErrors = readUint64(r);
+        break;
+      }
+      case 11: {
+        m.abandoned = readUint64(r);
+        break;
+      }
+      case 12: {
+        m.waiting = readUint64(r);
         break;
       }
       default:

@@ -3386,6 +3386,8 @@ export interface ReleaseVerdict {
   readonly message: string;
   readonly canary: ReleaseFigures | undefined;
   readonly stable: ReleaseFigures | undefined;
+  /** The result is undecided because the canary looks worse, and not for lack of requests. */
+  readonly isSuspect: boolean;
 }
 export declare const ReleaseVerdict: MessageType<ReleaseVerdict>;
 export declare function createReleaseVerdict(init?: Partial<ReleaseVerdict>): ReleaseVerdict;
@@ -3396,6 +3398,8 @@ export interface ReleaseFigures {
   readonly requests: number;
   readonly errors: number;
   readonly meanLatencyMs: number;
+  /** Further requests, whose clients gave up or still wait. */
+  readonly unanswered: number;
 }
 export declare const ReleaseFigures: MessageType<ReleaseFigures>;
 export declare function createReleaseFigures(init?: Partial<ReleaseFigures>): ReleaseFigures;

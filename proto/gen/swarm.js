@@ -9314,7 +9314,7 @@ export function readReleaseStatus(r, end) {
 export const ReleaseStatus = messageType('docker.swarmkit.v1.ReleaseStatus', createReleaseStatus, writeReleaseStatus, readReleaseStatus);
 
 export function createReleaseVerdict(init) {
-  return { result: 0, step: 0, message: '', canary: undefined, stable: undefined, ...init };
+  return { result: 0, step: 0, message: '', canary: undefined, stable: undefined, isSuspect: false, ...init };
 }
 export function writeReleaseVerdict(m, w) {
   if (m.result !== 0) w.uint32(8).int32(m.result);
@@ -9322,6 +9322,7 @@ export function writeReleaseVerdict(m, w) {
   if (m.message !== '') w.uint32(26).string(m.message);
   if (m.canary !== undefined) writeReleaseFigures(m.canary, w.uint32(34).fork()).ldelim();
   if (m.stable !== undefined) writeReleaseFigures(m.stable, w.uint32(42).fork()).ldelim();
+  if (m.isSuspect !== false) w.uint32(48).bool(m.isSuspect);
   return w;
 }
 export function readReleaseVerdict(r, end) {
@@ -9349,6 +9350,10 @@ export function readReleaseVerdict(r, end) {
         m.stable = readReleaseFigures(r, readEnd(r));
         break;
       }
+      case 6: {
+        m.isSuspect = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -9358,12 +9363,13 @@ export function readReleaseVerdict(r, end) {
 export const ReleaseVerdict = messageType('docker.swarmkit.v1.ReleaseVerdict', createReleaseVerdict, writeReleaseVerdict, readReleaseVerdict);
 
 export function createReleaseFigures(init) {
-  return { requests: 0, errors: 0, meanLatencyMs: 0, ...init };
+  return { requests: 0, errors: 0, meanLatencyMs: 0, unanswered: 0, ...init };
 }
 export function writeReleaseFigures(m, w) {
   if (m.requests !== 0) writeUint64(w.uint32(8), m.requests);
   if (m.errors !== 0) writeUint64(w.uint32(16), m.errors);
   if (m.meanLatencyMs !== 0) w.uint32(25).double(m.meanLatencyMs);
+  if (m.unanswered !== 0) writeUint64(w.uint32(32), m.unanswered);
   return w;
 }
 export function readReleaseFigures(r, end) {
@@ -9381,6 +9387,10 @@ export function readReleaseFigures(r, end) {
       }
       case 3: {
         m.meanLatencyMs = r.double();
+        break;
+      }
+      case 4: {
+        m.unanswered = readUint64(r);
         break;
       }
       default:

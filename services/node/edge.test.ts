@@ -4,6 +4,7 @@ import { deferred, ignoreRejection } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import type { EdgeDesired } from '#machine/edge/types';
 import { EndpointState } from '#proto/gen/shoal';
+import { noCounts } from '#proto/model/edge/traffic-counts';
 import { EdgeWorld, host, keysPath } from './testing/edge-world.ts';
 
 const ready = { taskId: 't1', state: EndpointState.ENDPOINT_READY };
@@ -178,7 +179,7 @@ test('edge: the last route goes → the proxy ends and the file goes', async (t)
 test('edge: requests, also of a task that has gone → counted by revision, and dropped later', async (t) => {
   const world = await servingWorld(t);
   await world.setTasks([{ ...ready, taskId: 't2', revision: 2 }]);
-  const counts = { requests: 10, errors: 1, latencyMs: 50 };
+  const counts = { ...noCounts, requests: 10, errors: 1, latencyMs: 50 };
   world.proxy.addTraffic({ route: host, taskId: 't1', ...counts });
   world.proxy.addTraffic({ route: host, taskId: 't2', ...counts, latencyMs: Number.NaN });
   await world.clock.advanceAsync(2_000);
@@ -192,4 +193,15 @@ test('edge: requests, also of a task that has gone → counted by revision, and 
     world.node.totals().map(({ revision }) => revision),
     [2],
   );
+});
+
+test('edge: requests wait → the leader counts them once, until no node reports them', async (t) => {
+  const world = await servingWorld(t);
+  await world.setTasks([ready, { ...ready, taskId: 't2' }]);
+  for (const taskId of ['t1', 't2']) world.proxy.addTraffic({ route: host, taskId, waiting: 3 });
+  await world.clock.advanceAsync(20_000);
+  assert.equal(world.leader.totalsOf('web')[0]?.waiting, 6);
+  world.proxy.crash();
+  await world.clock.advanceAsync(6_000);
+  assert.equal(world.leader.totalsOf('web')[0]?.waiting, 0);
 });

@@ -44,10 +44,12 @@ export function latencyText(ms: number): string {
 }
 
 /** `812 requests, 0.5% errors, 12 ms`. */
-export function figuresText({ Requests, Errors, MeanLatencyMs }: ReleaseFiguresJson): string {
-  if (Requests === 0) return 'no requests';
+export function figuresText(figures: ReleaseFiguresJson): string {
+  const { Requests, Errors, MeanLatencyMs, Unanswered } = figures;
+  if (Requests === 0) return Unanswered ? `${Unanswered} unanswered` : 'no requests';
+  const rest = Unanswered ? `, ${Unanswered} more unanswered` : '';
   const requests = `${Requests} request${Requests === 1 ? '' : 's'}`;
-  return `${requests}, ${errorRateText(Errors, Requests)} errors, ${latencyText(MeanLatencyMs)}`;
+  return `${requests}, ${errorRateText(Errors, Requests)} errors, ${latencyText(MeanLatencyMs)}${rest}`;
 }
 
 /** The message of an aborted release as the end of `it was aborted`, such as ` by a rollback`. */

@@ -1,5 +1,7 @@
 /** An `EdgeProxy` in memory. Like the real one, it keeps its state when its daemon ends. */
+
 import { ShoalError } from '#lib/errors';
+import { noCounts } from '#proto/model/edge/traffic-counts';
 import type { BackendTraffic, EdgeBackend, EdgeDesired, EdgeProxy, EdgeRoute } from '../types.ts';
 
 export class ModelProxy implements EdgeProxy {
@@ -14,6 +16,8 @@ export class ModelProxy implements EdgeProxy {
   applyCount = 0;
   /** The tasks that have a request in flight. */
   readonly busy = new Set<string>();
+  /** Requests that get no answer, and whose clients keep waiting. */
+  #waiting: BackendTraffic[] = [];
   #traffic: BackendTraffic[] = [];
   readonly #exitListeners = new Set<() => void>();
 
@@ -25,6 +29,8 @@ export class ModelProxy implements EdgeProxy {
     this.applyCount += 1;
     if (desired.routes.length === 0 && desired.challenges.size === 0) {
       this.served = undefined;
+      this.busy.clear();
+      this.#waiting = [];
       return [];
     }
     if (this.served === undefined) {
@@ -45,10 +51,11 @@ export class ModelProxy implements EdgeProxy {
 
   async endRequestsExcept(taskIds: ReadonlySet<string>): Promise<void> {
     for (const id of this.busy) if (!taskIds.has(id)) this.busy.delete(id);
+    this.#waiting = this.#waiting.filter(({ taskId }) => taskIds.has(taskId));
   }
 
   async takeTraffic(): Promise<readonly BackendTraffic[]> {
-    return this.#traffic.splice(0);
+    return [...this.#traffic.splice(0), ...this.#waiting];
   }
 
   onExit(listener: () => void): () => void {
@@ -66,11 +73,15 @@ export class ModelProxy implements EdgeProxy {
     this.served = undefined;
     this.busy.clear();
     this.#traffic = [];
+    this.#waiting = [];
     for (const listener of [...this.#exitListeners]) listener();
   }
 
-  addTraffic(...traffic: readonly BackendTraffic[]): void {
-    this.#traffic.push(...traffic);
+  /** The requests in `waiting` stay until their task is gone. */
+  addTraffic(traffic: Pick<BackendTraffic, 'route' | 'taskId'> & Partial<BackendTraffic>): void {
+    const { route, taskId, requests = 0, waiting = 0 } = traffic;
+    this.#traffic.push({ ...noCounts, classified: requests, ...traffic, waiting: 0 });
+    if (waiting > 0) this.#waiting.push({ ...noCounts, route, taskId, waiting });
   }
 
   /** The route that serves a request. Those of the host come before those of its wildcard. */

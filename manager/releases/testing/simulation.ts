@@ -1,4 +1,5 @@
 /** Runs the comparison against random requests, as the judge would see them during one step. */
+
 import { must } from '#lib/assert';
 import { type Random, seededRandom } from '#lib/random';
 import {
@@ -7,6 +8,8 @@ import {
   ReleaseVerdictResult,
   ServiceSpec,
 } from '#proto/gen/swarm';
+import type { TrafficTotal } from '#proto/model/edge/traffic';
+import { noCounts } from '#proto/model/edge/traffic-counts';
 import { type ReleasePolicy, releasePolicyOf } from '#proto/model/release/release';
 import { verdictOf } from '../compare.ts';
 import { lookPeriodMs } from '../judge.ts';
@@ -20,6 +23,8 @@ export const defaultPolicy: ReleasePolicy = must(
 
 export interface Side {
   readonly errorRate: number;
+  readonly clientErrorRate?: number;
+  readonly redirectRate?: number;
   latencyMs?(random: Random): number;
 }
 
@@ -30,26 +35,61 @@ export interface Scenario {
   readonly percent: number;
   readonly durationS: number;
   readonly latencyRatio?: number;
+  /** Clients give up after this time. By default they wait. */
+  readonly patienceMs?: number;
+  /** How long the stable tasks have served before the step. */
+  readonly earlierS?: number;
+  /** Whether the nodes ran Shoal 0.3 before the step. */
+  readonly wasOld?: boolean;
+}
+
+type Total = { -readonly [Key in keyof TrafficTotal]: TrafficTotal[Key] };
+
+/** Starts a request. Returns how long it takes, and the function that ends it. */
+function send(total: Total, side: Side, patienceMs: number, random: Random): [number, () => void] {
+  const draw = random.fraction();
+  const latencyMs = side.latencyMs?.(random) ?? 0;
+  total.waiting++;
+  const end = (): void => {
+    total.waiting--;
+    if (latencyMs > patienceMs) {
+      total.abandoned++;
+      return;
+    }
+    total.requests++;
+    total.classified++;
+    total.errors += Number(draw < side.errorRate);
+    total.clientErrors += Number(draw < (side.clientErrorRate ?? 0));
+    total.redirects += Number(draw < (side.redirectRate ?? 0));
+    total.latencyMs += latencyMs;
+  };
+  return [Math.min(latencyMs, patienceMs), end];
 }
 
 /** Returns the verdict that fails the canary, or else the last one. */
 export function simulateStep(scenario: Scenario, random: Random): ReleaseVerdict {
   const { perSecond, percent, durationS, latencyRatio } = scenario;
+  const { patienceMs = Number.POSITIVE_INFINITY, earlierS = 0, wasOld = false } = scenario;
   const policy = { ...defaultPolicy, latencyRatio };
-  const zero = { route: 'shop.test', requests: 0, errors: 0, latencyMs: 0 };
-  const stable = { ...zero, revision: 1, isCanary: false };
-  const canary = { ...zero, revision: 2, isCanary: true };
+  const stable: Total = { ...noCounts, route: 'shop.test', revision: 1, isCanary: false };
+  const canary: Total = { ...stable, revision: 2, isCanary: true };
+  let open: { readonly endMs: number; readonly end: () => void }[] = [];
   let tally = newTally([]);
-  for (let atMs = lookPeriodMs; ; atMs += lookPeriodMs) {
-    for (let sent = 0; sent < (perSecond * lookPeriodMs) / 1_000; sent++) {
-      const isCanary = 100 * random.fraction() < percent;
-      const total = isCanary ? canary : stable;
+  for (let atMs = lookPeriodMs - earlierS * 1_000; ; atMs += lookPeriodMs) {
+    for (let sentMs = atMs - lookPeriodMs; sentMs < atMs; sentMs += 1_000 / perSecond) {
+      const isCanary = atMs > 0 && 100 * random.fraction() < percent;
       const side = isCanary ? scenario.canary : scenario.stable;
-      total.requests++;
-      total.errors += Number(random.fraction() < side.errorRate);
-      total.latencyMs += side.latencyMs?.(random) ?? 0;
+      const [takesMs, end] = send(isCanary ? canary : stable, side, patienceMs, random);
+      open.push({ endMs: sentMs + takesMs, end });
     }
-    tally = counted(tally, [stable, canary], canary.revision, latencyRatio);
+    for (const { endMs, end } of open) if (endMs <= atMs) end();
+    open = open.filter(({ endMs }) => endMs > atMs);
+    if (atMs <= 0) {
+      if (wasOld) Object.assign(stable, { classified: 0, clientErrors: 0 });
+      tally = newTally([stable]);
+      continue;
+    }
+    tally = counted(tally, [stable, canary], { revision: 2, latencyRatio, nowMs: atMs });
     const verdict = verdictOf({ step: 0, policy, tally, query: undefined, silentNodes: [] });
     if (verdict.result === ReleaseVerdictResult.FAILED || atMs >= durationS * 1_000) return verdict;
   }

@@ -1,5 +1,6 @@
 /** Turns two readings of the leader's traffic counters into the requests between them. */
 import type { TrafficTotal } from './traffic.ts';
+import { countsBetween, endedOf } from './traffic-counts.ts';
 
 /** A copy of the counters at one moment. */
 export type TrafficReading = ReadonlyMap<string, TrafficTotal>;
@@ -12,13 +13,8 @@ export function readingOf(totals: readonly TrafficTotal[]): TrafficReading {
 export function growthOf(before: TrafficReading, after: TrafficReading): TrafficTotal[] {
   return [...after].map(([key, total]) => {
     const old = before.get(key);
-    if (old === undefined || old.requests > total.requests) return total;
-    return {
-      ...total,
-      requests: total.requests - old.requests,
-      errors: Math.max(0, total.errors - old.errors),
-      latencyMs: Math.max(0, total.latencyMs - old.latencyMs),
-    };
+    if (old === undefined || endedOf(old) > endedOf(total)) return total;
+    return { ...total, ...countsBetween(old, total) };
   });
 }
 

@@ -1,21 +1,18 @@
 /** The requests of routes, as the leader has summed them up from the reports of the nodes. */
+import type { TrafficCounts } from './traffic-counts.ts';
 
-export interface TrafficTotal {
+export interface TrafficTotal extends TrafficCounts {
   /** `HOST` or `HOST/PATH`. */
   readonly route: string;
   /** As in `service history`; 0 for requests that found no task. */
   readonly revision: number;
   readonly isCanary: boolean;
-  readonly requests: number;
-  readonly errors: number;
-  /** The sum of the requests' latencies. */
-  readonly latencyMs: number;
 }
 
 export interface TrafficSource {
   /**
-   * Counts since this manager became the leader. They only grow, but those of a removed route or of
-   * a revision without tasks are dropped after a minute.
+   * Counts since this manager became the leader. All but `waiting` only grow. Those of a removed
+   * route or of a revision without tasks are dropped after a minute.
    */
   totalsOf(serviceId: string): readonly TrafficTotal[];
   /** The counts of the last minute, or of the shorter time that this manager has led. */

@@ -34,14 +34,20 @@ const resultTexts = {
   [Result.FAILED]: 'failed',
 } as const satisfies Record<Result, string>;
 
-function figuresJson({ requests, errors, meanLatencyMs }: ReleaseFigures) {
-  return { Requests: requests, Errors: errors, MeanLatencyMs: meanLatencyMs };
+function figuresJson({ requests, errors, meanLatencyMs, unanswered }: ReleaseFigures) {
+  return {
+    Requests: requests,
+    Errors: errors,
+    MeanLatencyMs: meanLatencyMs,
+    ...ifSet('Unanswered', unanswered || undefined),
+  };
 }
 
-export function verdictJson({ result, message, canary, stable }: ReleaseVerdict) {
+export function verdictJson({ result, message, canary, stable, isSuspect }: ReleaseVerdict) {
   return {
     Result: resultTexts[result] ?? 'undecided',
     Message: message,
+    ...ifSet('Suspect', isSuspect || undefined),
     // The requests since the step began.
     ...ifSet('Canary', canary && figuresJson(canary)),
     ...ifSet('Stable', stable && figuresJson(stable)),

@@ -130,6 +130,15 @@ describe('waiting for a release', () => {
     assert.match(run.err, /converged\n$/);
   });
 
+  test('a suspect canary after the time of the step → a failure, despite requests', async () => {
+    const run = await wait((Requests) => {
+      const Canary = { Requests, Errors: 0, MeanLatencyMs: 1 };
+      const Verdict = { Result: 'undecided', Message: 'more 4xx', Canary, Suspect: true } as const;
+      return { release: { StepStartedAt, Verdict } };
+    });
+    assert.match(run.error, /^the release holds at step 1 of 2, .*: more 4xx/);
+  });
+
   test('a canary that fits on no node → a failure, although the stable task runs', async () => {
     const canary = { State: 'pending', Err: 'no suitable node' };
     const run = await wait(() => ({ release: { Steps: [manual] }, canary }));

@@ -113,10 +113,10 @@ export class ReleaseWatch {
     return this.#overdue(service, release, line);
   }
 
-  /** The step's time is over. The command waits as long as the canary's requests add up. */
+  /** The step's time is over. The command waits as long as further requests may pass it. */
   #overdue(service: ServiceJson, release: ReleaseJson, line: string): Verdict {
     const progress = `${stepKey(release)}/${release.Verdict?.Canary?.Requests ?? 0}`;
-    const moves = progress !== this.#progress;
+    const moves = progress !== this.#progress && !release.Verdict?.Suspect;
     this.#progress = progress;
     const problem = {
       what: `the release holds at ${stepText(release)}`,

@@ -1,4 +1,5 @@
 /** Requests run once and arrive whole, on each protocol. Needs root and the program haproxy. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -7,6 +8,8 @@ import { createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired } from '#machine/edge/types';
+import { followedBy, noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
+import { waitFor } from '../support/wait.ts';
 import { type Answer, type Call, Edge, listen, startApp } from './edge-fixture.ts';
 
 const options = { skip: process.getuid?.() === 0 ? false : 'needs root', timeout: 120_000 };
@@ -152,4 +155,34 @@ test('edge: a task is gone → its requests end in all workers, others stay', op
   await edge.proxy.endRequestsExcept(new Set(['kept']));
   for (const check of checks) await check();
   assert.equal(edge.reloads, 1);
+});
+
+test('edge: requests hang beside streams → only they wait or are abandoned', options, async (t) => {
+  const edge = await Edge.open(t);
+  const app = await startApp(t, 'app');
+  await edge.proxy.apply(serving(app.backend));
+  let total = noCounts;
+  const counted = (expected: Partial<TrafficCounts>): Promise<unknown> =>
+    waitFor('the counts', 30_000, async () => {
+      total = followedBy(total, sumOf(await edge.proxy.takeTraffic()));
+      assert.deepEqual(total, { ...total, ...expected });
+      return true;
+    });
+  const session = edge.http2('h1.test');
+  t.after(() => session.destroy());
+  const client = new AbortController();
+  const { signal } = client;
+  for (const path of ['/hold', '/stream']) {
+    edge.call(`h1.test${path}`, { signal }).catch(() => undefined);
+    session.request({ ':path': path }, { signal }).on('error', () => undefined);
+  }
+  await edge.webSocket(t, 'h1.test');
+  for (const status of [302, 401, 404]) await edge.call(`h1.test/${status}`);
+  await counted({ requests: 6, redirects: 1, clientErrors: 2, waiting: 2, abandoned: 0 });
+  await edge.proxy.apply(serving(app.backend, { trustedProxies: ['10.0.0.0/8'] }));
+  await counted({ waiting: 2, abandoned: 0 });
+  client.abort();
+  await counted({ requests: 6, errors: 0, waiting: 0, abandoned: 2 });
+  await assert.rejects(edge.call('h1.test/break'));
+  await counted({ errors: 1, abandoned: 2 });
 });

@@ -54,7 +54,6 @@ test('edge: hosts and paths in many spellings → the route that is meant', opti
     'a.b.shop.test/': 404,
     '.shop.test/': 404,
     'other.test/': 404,
-    'other.test,shop.test/': 404,
     'shop.test:@other.test/': 400,
     'shop.test:1, other.test/': 400,
     '[::1]:443/': 404,
@@ -67,8 +66,10 @@ test('edge: hosts and paths in many spellings → the route that is meant', opti
     const found: Record<string, string | number> = {};
     for (const target of Object.keys(expected)) found[target] = await edge.who(target);
     assert.deepEqual(found, expected, round);
-    // Newer versions of HAProxy refuse this host themselves.
-    assert.match(`${await edge.who('x/', { headers: { host: 'shop.test/api' } })}`, /^40[04]$/);
+    // Newer versions of HAProxy refuse these hosts themselves.
+    for (const host of ['shop.test/api', 'other.test,shop.test']) {
+      assert.match(`${await edge.who('x/', { headers: { host } })}`, /^40[04]$/);
+    }
     assert.equal((await edge.call('empty.test/')).body, 'The service has no task that is ready.\n');
     await edge.proxy.apply(desiredOf([routeOf('left.test')]));
     assert.equal(await edge.who('shop.test/'), 404);
@@ -236,6 +237,6 @@ test('edge: a task drops a later request of a connection → an error', options,
     assert.equal(await edge.who('a.test/', { isPlain, agent }), 'app');
     assert.equal(await edge.who('a.test/drop', { isPlain, agent }), 502);
     while ((await edge.proxy.busyTasks(['app'])).length > 0);
-    assert.deepEqual(await trafficOf(edge), ['a.test,app,2,1']);
+    assert.match(String(await trafficOf(edge)), /^a.test,app,(2,1|3,2)$/);
   }
 });

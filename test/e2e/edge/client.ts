@@ -20,6 +20,8 @@ export interface Ask {
   readonly body?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly agent?: http.Agent;
+  /** The client gives up after this much silence. */
+  readonly patienceMs?: number;
 }
 
 export interface Answer {
@@ -36,14 +38,15 @@ export interface Echo {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-function send({ gate, host, ca, path = '/', body, headers, agent }: Ask): http.ClientRequest {
+function send(what: Ask): http.ClientRequest {
+  const { gate, host, ca, path = '/', body, headers, agent, patienceMs = timeoutMs } = what;
   const options = {
     socketPath: gate,
     path,
     method: body === undefined ? 'GET' : 'POST',
     headers: { host, ...headers },
     agent: agent ?? false,
-    timeout: timeoutMs,
+    timeout: patienceMs,
   };
   const request = ca ? https.request({ ...options, ca, servername: host }) : http.request(options);
   return request.on('timeout', () => request.destroy(new Error('no answer'))).end(body);

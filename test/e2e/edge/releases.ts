@@ -1,6 +1,6 @@
 /** Canary and blue-green releases, with real traffic. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { waitFor } from '../support/wait.ts';
 import { type Ask, echo, Load } from './client.ts';
 import { publishedPort } from './edge-lab.ts';
@@ -45,6 +45,16 @@ async function everyNodeAnswers(version: number): Promise<void> {
       return (await served(node, host)).version === `${version}`;
     });
   }
+}
+
+async function abortsHangingCanary(t: TestContext): Promise<void> {
+  const impatient = { ...(await at('m1', host, '/?ms=50')), patienceMs: 1_000 };
+  const load = new Load(Array.from({ length: 8 }, () => impatient));
+  t.after(() => load.stop());
+  const { code, stderr } = await release(5, '50%:1m', '--env-add HANG_EVERY=2');
+  assert.equal(code, 1, stderr);
+  assert.match(stderr, /was aborted.* the canary has not answered \d+ of \d+ requests/);
+  await running(1, 1);
 }
 
 export function releaseTests(): void {
@@ -95,6 +105,8 @@ export function releaseTests(): void {
     await shown('service history web', /\d+ of \d+ requests/);
     await shown('events --since 10m --until 0s --filter service=web', /abort/);
   });
+
+  test('a canary hangs on every second request → aborted, with the figures', abortsHangingCanary);
 
   test('blue-green → no request reaches the new tasks before promote, and none fails', async (t) => {
     const load = new Load(await postingClients(host));

@@ -42,4 +42,28 @@ export const mutants: readonly Mutant[] = [
     search: 'if (verdict?.result === ReleaseVerdictResult.PASSING) return',
     replace: 'if (verdict?.result !== ReleaseVerdictResult.FAILED) return',
   },
+  {
+    by: 'cluster',
+    name: 'releases: abandoned requests do not count',
+    needs: ['releases'],
+    path: 'manager/releases/symptoms.ts',
+    search: 'hits: counts.abandoned + Math',
+    replace: 'hits: Math',
+  },
+  {
+    by: 'cluster',
+    name: 'releases: the leader ignores waiting requests',
+    needs: ['releases'],
+    path: 'manager/edge/traffic.ts',
+    search: '{ count: entry.waiting,',
+    replace: '{ count: 0,',
+  },
+  {
+    by: 'cluster',
+    name: 'releases: answers with status 4xx do not count',
+    needs: ['releases'],
+    path: 'manager/releases/symptoms.ts',
+    search: "statusJump(tally, 'clientErrors', '4xx'),",
+    replace: '',
+  },
 ];

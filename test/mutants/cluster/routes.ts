@@ -26,6 +26,12 @@ const bugs: readonly Omit<Mutant, 'by' | 'needs'>[] = [
     search: 'for (const host of update.removedCertificates) certificates.delete(host);',
     replace: '',
   },
+  {
+    name: 'routes: the requests of a lost task stay open',
+    path: 'agent/edge/proxy-loop.ts',
+    search: 'if (table !== undefined) await this.#endRequestsOfGoneTasks(table);',
+    replace: '',
+  },
 ];
 
 export const mutants: readonly Mutant[] = bugs.map((bug) => ({

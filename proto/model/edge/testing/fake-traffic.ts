@@ -1,17 +1,11 @@
 /** A `TrafficSource` whose counts a test adds. */
 import type { Clock } from '#lib/clock';
 import type { TrafficSource, TrafficTotal } from '../traffic.ts';
+import { followedBy, noCounts } from '../traffic-counts.ts';
 import { readingOf } from '../traffic-growth.ts';
 
 const recentMs = 60_000;
-const nothing = {
-  route: 'shop.test',
-  revision: 1,
-  isCanary: false,
-  requests: 0,
-  errors: 0,
-  latencyMs: 0,
-};
+const nothing = { route: 'shop.test', revision: 1, isCanary: false, ...noCounts };
 
 interface Report {
   readonly serviceId: string;
@@ -57,13 +51,7 @@ export class FakeTraffic implements TrafficSource {
     for (const { serviceId, atMs, counts } of this.#reports) {
       if (serviceId !== id || atMs < fromMs) continue;
       const [key = ''] = readingOf([counts]).keys();
-      const { requests, errors, latencyMs } = totals.get(key) ?? nothing;
-      totals.set(key, {
-        ...counts,
-        requests: requests + counts.requests,
-        errors: errors + counts.errors,
-        latencyMs: latencyMs + counts.latencyMs,
-      });
+      totals.set(key, { ...counts, ...followedBy(totals.get(key) ?? noCounts, counts) });
     }
     return [...totals.values()];
   }

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 
-const { VERSION = '1', LISTEN_AFTER_MS = '0', FAIL_EVERY = '0' } = process.env;
+const { VERSION = '1', LISTEN_AFTER_MS = '0', FAIL_EVERY = '0', HANG_EVERY = '0' } = process.env;
 const kibibyte = 'x'.repeat(1024);
 let count = 0;
 
@@ -13,6 +13,7 @@ const server = createServer((request, response) => {
   if (url === '/1k') return response.end(kibibyte);
   const waitMs = Number(/[?&]ms=(\d+)/.exec(url)?.[1] ?? 0);
   response.statusCode = ++count % Number(FAIL_EVERY) === 0 ? 500 : 200;
+  if (count % Number(HANG_EVERY) === 0) return;
   const answer = () => response.end(JSON.stringify({ version: VERSION, url, headers }));
   request.resume().on('end', () => (waitMs > 0 ? setTimeout(answer, waitMs) : answer()));
 });

@@ -15,7 +15,7 @@ import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Action, Behaviour, Feature } from '../feature.ts';
 import { imageOf, ReleaseLog, stepsByLabel, stepsLabel } from '../support/release-log.ts';
-import { failingImage, ReleaseTraffic, routeHost } from '../support/release-traffic.ts';
+import { failingImages, ReleaseTraffic, routeHost } from '../support/release-traffic.ts';
 import {
   deploy,
   findService,
@@ -83,7 +83,7 @@ function operationsOf(cluster: SimCluster, log: ReleaseLog): Record<string, Acti
   return {
     'release an image': act(10_000, ({ spec }, random) => {
       const isRouted = spec?.annotations?.labels[routeLabel] !== undefined;
-      const image = pick(random, isRouted ? [...images, failingImage, failingImage] : images);
+      const image = pick(random, isRouted ? [...images, ...failingImages] : images);
       const replicas = spec?.replicated?.replicas ?? 1;
       return deploy(cluster, random, shopSpec(random, image, replicas, isRouted));
     }),

@@ -44,7 +44,12 @@ function weightedTasks(served: EdgeDesired | undefined): string[] {
   return backends.filter(({ weight }) => weight > 0).map(({ taskId }) => taskId);
 }
 
-/** Each proxy sends a slow request to each of its tasks. */
+function runningTasks(cluster: SimCluster): Set<string> {
+  const containers = cluster.hosts.flatMap(({ runtime }) => runtime.containerFacts);
+  return new Set(containers.filter(({ state }) => state === 'running').map(taskIdOf));
+}
+
+/** Each proxy sends a slow request to each of its tasks. It hangs if the task is lost meanwhile. */
 async function sendRequests(cluster: SimCluster, random: Random): Promise<void> {
   const requests = cluster.hosts.flatMap(({ edgeProxy }) =>
     weightedTasks(edgeProxy.served)
@@ -53,7 +58,10 @@ async function sendRequests(cluster: SimCluster, random: Random): Promise<void> 
   );
   for (const { edgeProxy, taskId } of requests) edgeProxy.busy.add(taskId);
   await cluster.sleep(random.integer(requestMsMax));
-  for (const { edgeProxy, taskId } of requests) edgeProxy.busy.delete(taskId);
+  const running = runningTasks(cluster);
+  for (const { edgeProxy, taskId } of requests) {
+    if (running.has(taskId)) edgeProxy.busy.delete(taskId);
+  }
 }
 
 async function crashProxy(cluster: SimCluster, random: Random): Promise<void> {
@@ -154,6 +162,8 @@ function unsettled(cluster: SimCluster): string | undefined {
     if (missing !== undefined) return `on ${host.name}, it is not true that ${missing}`;
     const surplus = served.find((line) => !wanted.includes(line));
     if (surplus !== undefined) return `on ${host.name}, ${surplus}`;
+    const [busy] = host.edgeProxy.busy;
+    if (busy !== undefined) return `on ${host.name}, a request to task ${busy} is open`;
   }
   return undefined;
 }

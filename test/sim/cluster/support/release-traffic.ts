@@ -1,6 +1,8 @@
 /** The requests of a service during its releases: where they go, and what the leader concludes. */
+
 import type { EdgeBackend } from '#machine/edge/types';
 import type { Service } from '#proto/gen/swarm';
+import type { TrafficCounts } from '#proto/model/edge/traffic-counts';
 import type { SimCluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
 import { backendsOn, frontsOf, guestsOf } from './networks.ts';
@@ -8,8 +10,15 @@ import { imageOf, type ReleaseLog } from './release-log.ts';
 import { labelOf, taskLog } from './task-log.ts';
 
 export const routeHost = 'shop.test';
-/** Its containers run, and answer every request with an error. */
-export const failingImage = 'shop-errors:1';
+type Outcome = (requests: number) => Partial<TrafficCounts>;
+/** The containers of these images run, and fail their requests in different ways. */
+const failures: Readonly<Record<string, Outcome>> = {
+  'shop-errors:500': (requests) => ({ errors: requests }),
+  'shop-errors:404': (requests) => ({ clientErrors: requests }),
+  'shop-errors:abandoned': (requests) => ({ abandoned: requests }),
+  'shop-errors:hanging': (requests) => ({ waiting: requests }),
+};
+export const failingImages: readonly string[] = Object.keys(failures);
 /** What each proxy gets between two checks. */
 const requestsPerCheck = 20;
 const latencyMs = 10;
@@ -24,7 +33,7 @@ function weightOf(backends: readonly EdgeBackend[]): number {
 export class ReleaseTraffic {
   readonly #cluster: SimCluster;
   readonly #log: ReleaseLog;
-  /** The tasks that have answered with errors. */
+  /** The tasks that have failed requests. */
   readonly #failed = new Set<string>();
 
   constructor(cluster: SimCluster, log: ReleaseLog) {
@@ -32,14 +41,14 @@ export class ReleaseTraffic {
     this.#log = log;
     log.onFailedCheck = ({ image }, message) => {
       cluster.count('releases aborted by their check');
-      if (image !== failingImage)
+      if (!failingImages.includes(image))
         cluster.fail('a canary without errors passes its check', `${image}: ${message}`);
     };
     log.onTimedPass = (trial) => {
       // Errors of other tasks may count for the stable side, and the canary may be no worse then.
       const isAlone = [...this.#failed].every((taskId) => log.trialOf(taskId) === trial);
       if (this.#failed.size > 0 && isAlone)
-        cluster.fail('a canary that fails every request passes no check', trial.image);
+        cluster.fail('a canary that fails many requests passes no check', trial.image);
     };
   }
 
@@ -57,9 +66,9 @@ export class ReleaseTraffic {
   #send({ edgeProxy }: SimHost, backends: readonly EdgeBackend[]): void {
     for (const { taskId, weight } of backends) {
       const requests = Math.ceil((requestsPerCheck * weight) / weightOf(backends));
-      const fails = imageOf(taskLog(this.#cluster).get(taskId)?.task.spec) === failingImage;
-      if (fails) this.#failed.add(taskId);
-      const counts = { requests, errors: fails ? requests : 0, latencyMs: requests * latencyMs };
+      const failure = failures[imageOf(taskLog(this.#cluster).get(taskId)?.task.spec)];
+      if (failure !== undefined) this.#failed.add(taskId);
+      const counts = { requests, latencyMs: requests * latencyMs, ...failure?.(requests) };
       edgeProxy.addTraffic({ route: routeHost, taskId, ...counts });
     }
   }
