@@ -34,7 +34,7 @@ packages_buildah() {
 packages_test() {
   printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server \
     mkfs.ext4:e2fsprogs ssh-add:openssh-client conntrack:conntrack pebble:pebble \
-    sqlite3:sqlite3 fusermount3:fuse3 setfattr:attr setfacl:acl
+    sqlite3:sqlite3 fusermount3:fuse3 setfattr:attr setfacl:acl mmdebstrap:mmdebstrap
 }
 
 # Only for a lab with Docker Engines: what the unpacked dockerd needs.
@@ -131,6 +131,15 @@ policy_restore() {
   rm -f "$POLICY"
   [[ ! -e $POLICY.before-shoal ]] || mv "$POLICY.before-shoal" "$POLICY"
 }
+
+# Prints the Debian mirror that this machine's apt uses.
+debian_mirror() {
+  # shellcheck disable=SC2016 # a placeholder of apt
+  apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sed -n 1p
+}
+
+# The settings with which this machine's apt reaches its mirror, such as a proxy.
+apt_settings() { apt-config dump | sed -n -E '/^Acquire::(https?::|Check-)/p'; }
 
 # The stock client is optional, because `shoal` has the same commands.
 mention_docker_client() {

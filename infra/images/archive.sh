@@ -5,6 +5,8 @@
 # The time stamp of everything in an image, by default 2026-01-01. SOURCE_DATE_EPOCH is the
 # convention of reproducible builds.
 IMAGE_EPOCH=${SOURCE_DATE_EPOCH:-1767225600}
+# All files of an image belong to root. A caller that empties this list keeps their owners.
+IMAGE_OWNERS=(--owner=0 --group=0)
 
 image_architecture() {
   case $(uname -m) in
@@ -15,11 +17,10 @@ image_architecture() {
   esac
 }
 
-# image_tar FOLDER FILE [OPTION...]: packs a folder reproducibly: sorted, with fixed owners and
-# times.
+# image_tar FOLDER FILE [OPTION...]: packs a folder reproducibly: sorted, with fixed times.
 image_tar() {
   tar --create --file "$2" --directory "$1" --sort=name --format=ustar --mtime="@$IMAGE_EPOCH" \
-    --owner=0 --group=0 --numeric-owner "${@:3}" .
+    "${IMAGE_OWNERS[@]}" --numeric-owner "${@:3}" .
 }
 
 sha256_of() {

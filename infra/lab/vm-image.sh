@@ -23,23 +23,14 @@ image_dir() {
   printf '%s/%s-%s' "$IMAGE_CACHE" "$GUEST_RELEASE" "${sum:0:12}"
 }
 
-# Prints the Debian mirror that this machine's apt uses.
-image_mirror() {
-  # shellcheck disable=SC2016 # a placeholder of apt
-  apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sed -n 1p
-}
-
-# The settings with which this machine's apt reaches its mirror, such as a proxy.
-image_apt_settings() { apt-config dump | sed -n -E '/^Acquire::(https?::|Check-)/p'; }
-
 # image_build DIR: writes disk.raw, vmlinuz, initrd.img and root's ssh key.
 image_build() {
-  local dir=$1 mirror=${SHOAL_VM_MIRROR:-$(image_mirror)}
+  local dir=$1 mirror=${SHOAL_VM_MIRROR:-$(debian_mirror)}
   [[ -n $mirror ]] ||
     die "apt knows no Debian mirror on this machine: run 'apt-get update', or set SHOAL_VM_MIRROR"
   mkdir -m 700 "$dir"
   ssh-keygen -q -t ed25519 -N '' -C shoal-lab -f "$dir/key"
-  image_apt_settings >"$dir/apt.conf"
+  apt_settings >"$dir/apt.conf"
   # In its own mount namespace, so that a killed build leaves no mounts in the cache.
   # shellcheck disable=SC2016 # expanded by mmdebstrap's shell
   unshare --mount --propagation private mmdebstrap --variant=minbase --architectures=amd64 \

@@ -1,0 +1,9 @@
+# shellcheck shell=bash disable=SC2034
+TAG=balabit/syslog-ng:4.8.1
+PACKAGES=(syslog-ng-core)
+CONFIG='{
+  "Entrypoint": ["/usr/sbin/syslog-ng", "-F"], "Env": ["PATH='$PATH_IN_IMAGE'"],
+  "ExposedPorts": {"514/udp": {}, "601/tcp": {}}
+}'
+
+finish() { mkdir -p var/lib/syslog-ng; }
