@@ -1,7 +1,7 @@
 /**
- * `npm run e2e [-- --jobs N] [PREFIX ...]`: runs the end-to-end tests, each file in its own
- * process. Tests mostly wait, so by default two files more than there are processors run in
- * parallel. Needs root.
+ * `npm run e2e [-- --jobs N] [--once] [PREFIX ...]`: runs the end-to-end tests, each file in
+ * its own process. Tests mostly wait, so by default two files more than there are processors run
+ * in parallel. Needs root.
  */
 import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -16,6 +16,7 @@ import { type Result, runFile } from './runner/run-file.ts';
  * the order from the table that each run prints at its end.
  */
 const longest = [
+  'apps/stories/shop',
   'network/suite',
   'cluster/suite',
   'network/overlay',
@@ -26,13 +27,19 @@ const longest = [
 ];
 /** These files need no cluster and are short. They run last, so that all jobs end together. */
 const shortFile = /^(agent|runtime|smoke)\//;
+/** The stories of the examples take long, and run only if a prefix names them. */
+const longStory = /^apps\/stories\//;
 const suffix = '.test.ts';
 
 function selectFiles(prefixes: readonly string[]): string[] {
   const names = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith(suffix))
     .map((name) => name.slice(0, -suffix.length))
-    .filter((name) => prefixes.length === 0 || prefixes.some((prefix) => name.startsWith(prefix)))
+    .filter((name) =>
+      prefixes.length === 0
+        ? !longStory.test(name)
+        : prefixes.some((prefix) => name.startsWith(prefix)),
+    )
     .sort();
   const first = longest.filter((name) => names.includes(name));
   const last = names.filter((name) => shortFile.test(name));
@@ -58,7 +65,10 @@ function fail(message: string): never {
 }
 
 const { values, positionals } = parseArgs({
-  options: { jobs: { type: 'string', default: `${availableParallelism() + 2}` } },
+  options: {
+    jobs: { type: 'string', default: `${availableParallelism() + 2}` },
+    once: { type: 'boolean' },
+  },
   allowPositionals: true,
 });
 const jobs = Number(values.jobs);
@@ -74,25 +84,22 @@ const began = performance.now();
 const first = await runFiles(selected, 1, jobs);
 /**
  * Tests with real daemons can fail because the machine is busy. A failed file therefore runs once
- * more, alone, and is reported as flaky if it passes then.
+ * more, alone, and is reported as flaky if it passes then. With `--once`, each failure counts.
  */
 const failedOnce = first.filter(({ passed }) => !passed);
-const second = await runFiles(
-  failedOnce.map(({ name }) => name),
-  2,
-  1,
-);
+const second = await runFiles(values.once ? [] : failedOnce.map(({ name }) => name), 2, 1);
 await removeLeftovers();
 
-const failed = second.filter(({ passed }) => !passed);
+const failedAgain = second.filter(({ passed }) => !passed);
+const failed = values.once ? failedOnce : failedAgain;
 const seconds = Math.round((performance.now() - began) / 1000);
 process.stdout.write(`\n${durations([...first, ...second])}`);
 for (const result of failedOnce) {
   const isBroken = failed.some(({ name }) => name === result.name);
-  const verdict = isBroken ? 'FAILED twice' : 'FLAKY, passed at the second attempt';
+  const verdict = isBroken ? 'FAILED' : 'FLAKY, passed at the second attempt';
   process.stdout.write(`${verdict}: ${result.name}\n${failuresOf(result)}`);
 }
-for (const result of failed) {
+for (const result of failedAgain) {
   process.stdout.write(`The second failure of ${result.name}:\n${failuresOf(result)}`);
 }
 const passed = selected.length - failed.length;

@@ -200,6 +200,14 @@ export class Lab {
     return this.get(host, '/nodes');
   }
 
+  awaitState(host: string, state: 'ready' | 'down'): Promise<unknown> {
+    return waitFor(`${host} is ${state}`, 120_000, async () =>
+      (await this.nodes('m1')).some(
+        ({ Description, Status }) => Description.Hostname === host && Status.State === state,
+      ),
+    );
+  }
+
   /** All containers of a host, including stopped ones. */
   async containers(host: string): Promise<readonly ContainerSummaryJson[]> {
     return this.get(host, '/containers/json?all=1');

@@ -69,14 +69,6 @@ export class VolumesLab extends Lab {
     const { Volumes } = await this.get<{ Volumes: { Name: string }[] }>(host, '/volumes');
     return Volumes.map(({ Name }) => Name).sort();
   }
-
-  awaitState(host: string, state: 'ready' | 'down'): Promise<unknown> {
-    return waitFor(`${host} is ${state}`, deadlineMs, async () =>
-      (await this.nodes('m1')).some(
-        ({ Description, Status }) => Description.Hostname === host && Status.State === state,
-      ),
-    );
-  }
 }
 
 export const lab = new VolumesLab();

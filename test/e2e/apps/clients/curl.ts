@@ -1,0 +1,56 @@
+/**
+ * Requests to the site through the manager's edge. Like a browser, and unlike Node.js, curl repeats
+ * a POST if the server seems not to have read it.
+ */
+import assert from 'node:assert/strict';
+import { type AppsLab, deadlineMs, domain } from '../lab.ts';
+import type { Write, Writer } from './writers.ts';
+
+export const protocols = ['--http1.1', '--http2'] as const;
+type Protocol = (typeof protocols)[number];
+
+const requestsPerConnection = 10;
+const exitCodeOfTimeout = '28';
+
+interface Form {
+  readonly path: string;
+  /** The body, to which the item is appended. */
+  readonly fields: string;
+  /** The status that acknowledges the item. */
+  readonly status: number;
+  /** The file with the cookies of a login. */
+  readonly cookies?: string;
+}
+
+/** The options of one request. */
+export function request(lab: AppsLab, path: string): string[] {
+  const target = `--noproxy * --resolve ${domain}:443:${lab.address('m1')}`;
+  const options = `-sS --max-time ${deadlineMs / 2_000} ${target}`.split(' ');
+  return [...options, '--cacert', lab.rootFile, `https://${domain}${path}`];
+}
+
+/** Posts one form after the other on a kept-alive connection. */
+export function postingWriter(
+  lab: AppsLab,
+  protocol: Protocol,
+  form: Form,
+  perSecond: number,
+): Writer {
+  const report = ['-o', '/dev/null', '-w', '%{exitcode} %{http_code} %{errormsg}\n'];
+  const options = [...request(lab, form.path), protocol, '--cookie', form.cookies ?? '', ...report];
+  return async (nextItem) => {
+    const items = Array.from({ length: requestsPerConnection }, nextItem);
+    const posts = items.flatMap((item) => ['--next', ...options, '-d', form.fields + item]);
+    const curl = ['curl', '--fail-early', '--rate', `${perSecond}/s`, ...posts.slice(1)];
+    const { stdout, stderr } = await lab.exec('switch', ...curl);
+    const lines = stdout.trim().split('\n');
+    return lines.map((line, index): Write => {
+      const [code, status] = line.split(' ');
+      const item = items[index] ?? assert.fail(stdout);
+      const detail = `${protocol} ${code === '0' ? `status ${status}` : stderr.trim()}`;
+      if (code === exitCodeOfTimeout) return { item, detail, outcome: 'hung' };
+      const isGood = code === '0' && Number(status) === form.status;
+      return { item, detail, outcome: isGood ? 'acknowledged' : 'failed' };
+    });
+  };
+}

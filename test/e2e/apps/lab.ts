@@ -1,0 +1,142 @@
+/** A lab for real applications. They run on the workers, and their clients on the one manager. */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { EdgeLab } from '../edge/edge-lab.ts';
+import { mustRun } from '../support/command.ts';
+import type { TaskJson } from '../support/lab.ts';
+import { waitFor } from '../support/wait.ts';
+
+/** A client hangs if it has neither an answer nor an error after this time. */
+export const deadlineMs = 120_000;
+export const domain = 'site.test';
+export const password = 'open-sesame';
+
+const root = join(import.meta.dirname, '..', '..', '..');
+/** Builds and first deployments unpack hundreds of megabytes. */
+const timeoutMs = 15 * 60_000;
+
+function exampleFile(name: string): string {
+  return join(root, 'examples', name, 'compose.yml');
+}
+
+/** The arguments of the `shoal` command with this word in the text at the head of an example. */
+export function exampleCommand(name: string, word: string): string {
+  const commands = readFileSync(exampleFile(name), 'utf8').match(/(?<=^# +shoal ).*/gm) ?? [];
+  const command = commands.find((line) => line.includes(word));
+  return command?.replaceAll("'", '') ?? assert.fail(`${name} has no command with ${word}`);
+}
+
+export class AppsLab extends EdgeLab {
+  /** The root of the routes' certificates, once `trustRoutes` has run. */
+  readonly rootFile = join(this.directory, 'root.pem');
+
+  constructor(workers: number) {
+    super(1, workers);
+  }
+
+  /** Starts the swarm. Only the manager gets the images, and the workers copy them. */
+  async startWith(...images: readonly string[]): Promise<void> {
+    const build = join(import.meta.dirname, 'images', 'build.sh');
+    const archives: string[] = [];
+    for (const name of images) archives.push((await mustRun(build, [name], { timeoutMs })).trim());
+    await this.start();
+    for (const archive of archives) await this.cli('image load --input', archive);
+    await this.cli('node update --availability pause m1');
+  }
+
+  /** Runs `shoal` on the manager, with the variables of the examples. Throws if it fails. */
+  cli(line: string, ...args: readonly string[]): Promise<string> {
+    const main = join(root, 'dist', 'services', 'cli', 'main.js');
+    const words = [main, '-H', `unix://${this.socket('m1')}`, ...line.split(' '), ...args];
+    return mustRun('node', words, { env: { DOMAIN: domain }, timeoutMs });
+  }
+
+  async createPassword(secret: string): Promise<void> {
+    const file = join(this.directory, 'password');
+    writeFileSync(file, `${password}\n`);
+    await this.cli(`secret create ${secret}`, file);
+  }
+
+  /** The hosts share this machine's files, so a directory serves as the repository. */
+  async createBackupTarget(): Promise<void> {
+    await this.createPassword('backups');
+    const url = join(this.directory, 'backups');
+    await this.cli('backup target create share --password-secret backups --url', url);
+  }
+
+  async trustRoutes(): Promise<void> {
+    writeFileSync(this.rootFile, await this.cli('route ca'));
+  }
+
+  deploy(example: string, stack: string): Promise<string> {
+    return this.cli(`stack deploy ${stack} -c`, exampleFile(example));
+  }
+
+  /** Gives the image a new layer, as the next build or pull would. */
+  async changeImage(image: string): Promise<void> {
+    const container = (await this.mustDocker('m1', 'create', image)).trim();
+    await this.mustDocker('m1', 'cp', join(root, 'LICENSE'), `${container}:/${container}`);
+    await this.mustDocker('m1', 'commit', container, image);
+    await this.mustDocker('m1', 'rm', '--volumes', container);
+  }
+
+  /** Starts an idle task on the manager. Returns the start of a command line that runs in it. */
+  async startClient(image: string, network: string): Promise<string[]> {
+    await this.cli('node update --availability active m1');
+    const place = `--network ${network} --constraint node.role==manager --update-monitor 0s`;
+    const logins = `--env PGPASSWORD=${password} --env MYSQL_PWD=${password}`;
+    await this.cli(`service create --name client ${place} ${logins} ${image} sleep 1d`);
+    await this.cli('node update --availability pause m1');
+    const { container } = await this.placeOf('client');
+    return ['docker', '-H', `unix://${this.socket('m1')}`, 'exec', '-i', container];
+  }
+
+  /** Waits until a replica runs, and returns where. */
+  placeOf(service: string, slot = 1): Promise<{ host: string; container: string }> {
+    return waitFor(`${service}.${slot} runs`, deadlineMs, async () => {
+      const task = (await this.tasks('m1', service)).find((t) => t.Slot === slot && isServing(t));
+      const node = (await this.nodes('m1')).find(({ ID }) => ID === task?.NodeID);
+      const container = task?.Status.ContainerStatus?.ContainerID ?? '';
+      return node && { host: node.Description.Hostname, container };
+    });
+  }
+
+  /** Does planned work, and checks that it has stopped tasks, each of them with exit code 0. */
+  async planned(work: () => Promise<unknown>): Promise<void> {
+    const list = (): Promise<TaskJson[]> => this.get('m1', '/tasks');
+    const before = new Set((await list()).filter(isServing).map(({ ID }) => ID));
+    await work();
+    const stopped = await waitFor('the former tasks have ended', deadlineMs, async () => {
+      const tasks = (await list()).filter((task) => before.has(task.ID) && !isServing(task));
+      return tasks.every(({ Status }) => Status.State !== 'running') && tasks;
+    });
+    assert.notEqual(stopped.length, 0, 'no task was stopped');
+    for (const { Spec, Status } of stopped) {
+      const found = `${Spec.ContainerSpec.Image}: ${JSON.stringify(Status)}`;
+      assert.equal(Status.ContainerStatus?.ExitCode, 0, found);
+    }
+  }
+
+  /** Cuts a host off until the leader has declared it down. */
+  async cutShortly(host: string): Promise<void> {
+    await this.lab('partition', host);
+    await this.awaitState(host, 'down');
+    await this.lab('heal');
+    await this.awaitState(host, 'ready');
+  }
+
+  async powerOff(host: string): Promise<void> {
+    await this.lab('power-off', host);
+    await this.awaitState(host, 'down');
+  }
+
+  async powerOn(host: string): Promise<void> {
+    await this.lab('power-on', host);
+    await this.awaitState(host, 'ready');
+  }
+}
+
+function isServing({ DesiredState, Status }: TaskJson): boolean {
+  return DesiredState === 'running' && Status.State === 'running';
+}

@@ -1,0 +1,18 @@
+#!/usr/bin/env bash
+# `npm run e2e:apps [-- STORY]`: installs what is missing, builds the images, and runs the stories of
+# the examples. A failed story is not repeated, because a row that is lost only once is still lost.
+# shellcheck source-path=SCRIPTDIR/../../../infra
+set -euo pipefail
+PATH=$PATH:/usr/sbin:/sbin
+ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../..")
+cd "$ROOT"
+source "$ROOT/infra/packages.sh"
+source "$ROOT/infra/node.sh"
+
+ensure_packages
+ensure_test_packages
+ensure_node_modules
+for recipe in test/e2e/apps/images/*/; do
+  test/e2e/apps/images/build.sh "$(basename "$recipe")"
+done
+exec npm run --silent e2e -- --once --jobs 2 "apps/stories/${1:-}"
