@@ -26,8 +26,12 @@ function isSelected({ task, nodeName }: PlacedTask, selector: string): boolean {
   return places.some((each) => selector === each || selector === `${each}.${task.id}`);
 }
 
-function isRunning({ task }: PlacedTask): boolean {
-  return task.desiredState === TaskState.RUNNING && observedState(task) === TaskState.RUNNING;
+/** The desired state of a job's task is COMPLETE. */
+function inState(state: TaskState, tasks: readonly PlacedTask[]): PlacedTask[] {
+  const desired = [TaskState.RUNNING, TaskState.COMPLETE];
+  return tasks.filter(
+    ({ task }) => desired.includes(task.desiredState) && observedState(task) === state,
+  );
 }
 
 /** The version tells which task changed last, whatever the clocks of their nodes say. */
@@ -56,7 +60,10 @@ function noneRuns(wanted: string, tasks: readonly PlacedTask[]): ShoalError {
   );
 }
 
-/** The running tasks by slot; at least one. Errors: not_found, failed_precondition. */
+/**
+ * The running tasks by slot; at least one. If none runs, it returns those that are starting, so that
+ * users can see why a container does not become healthy. Errors: not_found, failed_precondition.
+ */
 export function chooseRunning(
   wanted: string,
   selector: string,
@@ -66,7 +73,9 @@ export function chooseRunning(
   const selected = tasks
     .map((task) => place(task, nodes))
     .filter((task) => isSelected(task, selector));
-  const [first, ...others] = selected.filter(isRunning).sort(compare);
+  const running = inState(TaskState.RUNNING, selected);
+  const chosen = running.length > 0 ? running : inState(TaskState.STARTING, selected);
+  const [first, ...others] = chosen.sort(compare);
   if (first === undefined) throw noneRuns(wanted, selected);
   return [first, ...others];
 }

@@ -41,7 +41,7 @@ describe('work inside the tasks of a service', () => {
         const service = must(tx.service.get(ID), 'created before');
         return tx.create('task', makeTask(service, index + 1, state, clock.now()));
       });
-      if (state === TaskState.RUNNING) await worker.addTask(task.id);
+      if (state <= TaskState.RUNNING) await worker.addTask(task.id);
       tasks.push(task);
     }
     return tasks;
@@ -105,6 +105,22 @@ describe('work inside the tasks of a service', () => {
       err,
       /web\.1 has no running task: the last one, web\.1 on node w1, is failed: exit 1/,
     );
+  });
+
+  test("exec reaches a job's task, and a task that waits for its health check", async () => {
+    const [starting, job] = await createService(TaskState.STARTING, TaskState.RUNNING);
+    await harness.backend.store.update((tx) => {
+      const task = must(tx.task.get(job?.id ?? ''), 'created before');
+      tx.update('task', { ...task, desiredState: TaskState.COMPLETE });
+    });
+    worker.onProcess = (process) => process.end(0);
+    for (const [wanted, task] of [
+      ['web', job],
+      ['web.1', starting],
+    ] as const) {
+      assert.equal((await run(['exec', wanted, 'true'])).code, 0);
+      assert.ok(worker.logged.at(-1)?.includes(task?.id ?? '?'));
+    }
   });
 
   test('exec: no such program; node lost meanwhile → the reason, and an exit code', async () => {
