@@ -74,7 +74,7 @@ describe('a Galera cluster', () => {
     const places = await Promise.all(slots.map((slot) => lab.placeOf('galera_db', slot)));
     await survives(async () => {
       await Promise.all(places.map(({ host }) => lab.powerOff(host)));
-      const since = new Date().toISOString();
+      const since = Math.floor(Date.now() / 1000);
       await Promise.all(places.map(({ host }) => lab.powerOn(host)));
       const newest = await waitFor('three positions', deadlineMs, async () => {
         const log = await lab.cli(`service logs --since ${since} galera_db`);

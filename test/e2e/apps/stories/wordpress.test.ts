@@ -1,6 +1,5 @@
 /** `examples/wordpress` with an author who uploads a file and writes comments. */
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -12,7 +11,7 @@ import { AppsLab, password } from '../lab.ts';
 const lab = new AppsLab(3);
 const comments = new Writers('comment');
 const cookies = join(lab.directory, 'cookies');
-const upload = { text: randomBytes(500_000).toString('hex'), path: '' };
+const upload = { text: [...Array(150_000).keys()].join(' '), path: '' };
 let database: string[] = [];
 /** The comments between the last backup and the loss of the database's node. */
 let unsaved = new Set<string>();
