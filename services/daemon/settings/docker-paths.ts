@@ -14,13 +14,13 @@ const usualPaths = {
   pidfile: '/run/docker.pid',
 };
 
+/**
+ * Each of these is in a data directory that shoald has used, and dockerd creates none of them.
+ * Version 0.1.0 wrote no `format.json`. Both programs write `engine-id`, so it proves nothing.
+ */
+const ownMarks = ['format.json', 'containerd/config.toml', 'worker/tasks'];
 /** Each of these is in a directory that dockerd has used, and shoald creates none of them. */
-const dataMarks = [
-  'engine-id',
-  'volumes/metadata.db',
-  'network/files/local-kv.db',
-  'buildkit/cache.db',
-];
+const dataMarks = ['volumes/metadata.db', 'network/files/local-kv.db', 'buildkit/cache.db'];
 const execMarks = ['libnetwork', 'containerd/containerd.toml', 'runtime-runc'];
 
 /** Follows the symbolic links in the part of the path that exists. */
@@ -50,7 +50,7 @@ export function checkPaths(
   usual = usualPaths,
 ): void {
   // Earlier releases took every path, so a node that has run before keeps Docker's usual names.
-  const isInUse = existsSync(join(dataRoot, 'format.json'));
+  const isInUse = hasMark(dataRoot, ownMarks);
   const isReserved = (path: string, usualPath: string): boolean =>
     !isInUse && realPath(path) === realPath(usualPath);
   read.check('data-root', () => {

@@ -63,3 +63,15 @@ test('settings: a node that has run with Docker’s usual paths → starts, unle
   await mkdir(join(execRoot, 'libnetwork'), { recursive: true });
   assert.throws(check, /a problem:\n.*--exec-root: .* belongs to Docker Engine/);
 });
+
+test('settings: the data of version 0.1.0 → accepted, also at Docker’s usual path', async (context) => {
+  const { folder, load } = await machine(context);
+  await writeFile(join(folder, 'engine-id'), '');
+  assert.equal((await load({ 'data-root': folder })).flags.dataRoot, folder);
+  await mkdir(join(folder, 'containerd'));
+  await writeFile(join(folder, 'containerd', 'config.toml'), '');
+  const read = new OptionReader({ values: {} });
+  const paths = { dataRoot: folder, execRoot: join(folder, 'run'), pidfile: join(folder, 'pid') };
+  checkPaths(read, paths, paths);
+  assert.deepEqual(read.problems, []);
+});
