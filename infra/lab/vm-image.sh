@@ -7,10 +7,10 @@ GUEST_RELEASE=trixie
 GUEST_DISK_SIZE=8G
 IMAGE_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/shoal/vm
 
-# Prints the packages of a guest. Version 0.2.0 depends on conntrack, and a takeover needs Docker.
+# Prints the packages of a guest. A takeover needs Docker.
 image_packages() {
   printf '%s\n' linux-image-amd64 initramfs-tools e2fsprogs systemd-sysv udev dbus kmod apparmor \
-    ufw openssh-server sudo curl nfs-kernel-server netbase conntrack docker.io docker-cli
+    ufw openssh-server sudo curl nfs-kernel-server netbase docker.io docker-cli
   # Of each dependency of the package, the first alternative without its version.
   sed -n -E 's/^(Depends|Recommends): (@NODE@)?//p' "$ROOT/infra/debian/control" | tr , '\n' |
     awk '{ print $1 }'
