@@ -87,7 +87,7 @@ checks_and_unit_tests() {
   local checks='checks of the sources' failed=0
   start_job "$checks" check_sources
   step 'unit tests, fast and slow'
-  npm test --silent -- --all --retry || failed=1
+  npm test --silent -- --all || failed=1
   finish_job "$checks" || failed=1
   return "$failed"
 }

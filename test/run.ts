@@ -7,7 +7,6 @@
  *   npm test -- --all               both kinds side by side, each file once
  *   npm test -- lib manager/store   of these, only the files below the given paths
  *   npm run test:slow -- --seed N   property tests with other random histories
- *   npm test -- --retry             runs the files that failed once more, and reports them as flaky
  *   npm test -- --mutant TEXT       with the mutant whose name contains the text
  *
  * A file that is named in full runs in both. With paths, an uncaught error is reported with the name
@@ -15,7 +14,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { editsOf, findMutant } from './mutants/mutant.ts';
@@ -46,7 +45,6 @@ const { values, positionals: wanted } = parseArgs({
   options: {
     slow: { type: 'boolean', default: false },
     all: { type: 'boolean', default: false },
-    retry: { type: 'boolean', default: false },
     mutant: { type: 'string' },
     seed: { type: 'string', default: '1' },
   },
@@ -81,8 +79,8 @@ async function bundle({ files }: Group): Promise<string> {
   return folder;
 }
 
-/** Returns the files that failed, with '' for a failure that belongs to no file. */
-async function run({ isSlow }: Group, folder: string): Promise<readonly string[]> {
+/** Returns whether all tests passed. */
+async function run({ isSlow }: Group, folder: string): Promise<boolean> {
   const flags = [
     '--disable-warning=ExperimentalWarning',
     '--single-threaded-gc',
@@ -100,33 +98,11 @@ async function run({ isSlow }: Group, folder: string): Promise<readonly string[]
   });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
   const [code] = await once(child, 'exit');
-  if (code === 0) return [];
-  const report = join(folder, bundled.failures);
-  const hasReport = !child.killed && existsSync(report);
-  const failed: string[] = hasReport ? JSON.parse(readFileSync(report, 'utf8')) : [];
-  return failed.length > 0 ? failed : [''];
-}
-
-/**
- * Tests with real processes and sockets can lose a race on a busy machine. Property tests keep
- * their seed, so they fail again.
- */
-async function passesAgain(group: Group, failed: readonly string[]): Promise<boolean> {
-  if (!values.retry || !failed.every((name) => group.files.includes(name))) return false;
-  const again = { ...group, files: failed };
-  if ((await run(again, await bundle(again))).length > 0) return false;
-  process.stdout.write(`FLAKY, passed at the second attempt: ${failed.join(', ')}\n`);
-  return true;
+  return code === 0;
 }
 
 // One bundle after the other, because each stops the compiler at its end.
 const bundles: (readonly [Group, string])[] = [];
 for (const group of groups) bundles.push([group, await bundle(group)]);
-const results = await Promise.all(
-  bundles.map(async ([group, folder]) => ({ group, failed: await run(group, folder) })),
-);
-let hasPassed = true;
-for (const { group, failed } of results) {
-  if (failed.length > 0 && !(await passesAgain(group, failed))) hasPassed = false;
-}
-process.exit(hasPassed ? 0 : 1);
+const passed = await Promise.all(bundles.map(([group, folder]) => run(group, folder)));
+process.exit(passed.includes(false) ? 1 : 0);

@@ -147,16 +147,15 @@ test('restore: interrupted while files are exchanged → the next user of the vo
     assert.deepEqual((await readdir(dirname(mountpoint))).sort(), ['_data', 'volume.json']);
   }));
 
-test('restore: device files → left out and named', { skip: process.getuid?.() !== 0 }, () =>
+test('restore: device files → left out and named', (t) =>
   withBench(async (bench) => {
     const { mountpoint } = await bench.create('db');
     const made = await run('mknod', [join(mountpoint, 'null'), 'c', '1', '3']).catch(
       () => undefined,
     );
-    if (made === undefined) return;
+    if (made === undefined) return t.skip('this process may not create devices');
     const notes = await bench.restore('copy', await bench.backup('db'));
     assert.deepEqual(notes, ['null: device left out']);
     const copy = await bench.volumes.inspect('copy');
     assert.deepEqual(await readdir(copy.mountpoint), []);
-  }),
-);
+  }));

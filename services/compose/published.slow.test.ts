@@ -6,14 +6,11 @@ import { join, resolve } from 'node:path';
 import { describe, test } from 'node:test';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { publishedData } from '#test/support/published-data';
 import { loadCompose } from './load.ts';
 import { stackSpecs } from './specs/stack-specs.ts';
 
-const root = join(import.meta.dirname, '../../../shared/oracle/stacks');
-const folder = existsSync(root)
-  ? root
-  : join(import.meta.dirname, '../../../../shared/oracle/stacks');
-const skip = existsSync(folder) ? false : `the published stack files are not at ${folder}`;
+const { folder, skip } = publishedData('stacks');
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { publishedData } from '../support/published-data.ts';
 import { replay } from './stack-replay.ts';
 
-const folder = join(import.meta.dirname, '../../../shared/oracle/stacks');
-const skip = existsSync(folder) ? false : `the published stack files are not at ${folder}`;
+const { folder, skip } = publishedData('stacks');
 
 interface Cause {
   readonly problem: RegExp;

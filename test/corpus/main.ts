@@ -2,10 +2,10 @@
  * `npm run corpus -- [DIR] [--verbatim]`: runs the published Raft test files in DIR. Exits with 1
  * if a case differs in more than log lines, or if there are no files.
  */
-import { join } from 'node:path';
+
 import { parseArgs } from 'node:util';
+import { publishedData } from '../support/published-data.ts';
 import { type Difference, type FileResult, runCorpus } from './corpus.ts';
-import { defaultCorpusFolder } from './folder.ts';
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
@@ -30,7 +30,7 @@ const { values, positionals } = parseArgs({
   options: { verbatim: { type: 'boolean', default: false } },
   allowPositionals: true,
 });
-const folder = positionals[0] ?? defaultCorpusFolder(join(import.meta.dirname, '../..'));
+const folder = positionals[0] ?? publishedData('etcd-raft').folder;
 const results = runCorpus(folder);
 for (const result of results) printFile(result, values.verbatim);
 const sum = (pick: (result: FileResult) => number) =>

@@ -1,12 +1,9 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
+import { publishedData } from '../support/published-data.ts';
 import { runCorpus } from './corpus.ts';
-import { defaultCorpusFolder } from './folder.ts';
 
-const folder = defaultCorpusFolder(join(import.meta.dirname, '../..'));
-const skip = existsSync(folder) ? false : `the published raft files are not at ${folder}`;
+const { folder, skip } = publishedData('etcd-raft');
 
 test('corpus: published Raft files → every case passes', { skip }, () => {
   const results = runCorpus(folder);

@@ -2,9 +2,10 @@
  * `npm run lin -- [DIR]`: checks the recorded histories in DIR against their published verdicts.
  * Exits with 1 if a verdict differs or is unknown, or if there are no histories.
  */
-import { join } from 'node:path';
+
 import { systemClock } from '#lib/clock';
-import { checkHistories, defaultHistoriesFolder } from './published/run.ts';
+import { publishedData } from '../support/published-data.ts';
+import { checkHistories } from './published/run.ts';
 
 /** Time limit per history; the longest takes far less than a second. */
 const limitMs = 60_000;
@@ -13,7 +14,7 @@ function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-const folder = process.argv[2] ?? defaultHistoriesFolder(join(import.meta.dirname, '../..'));
+const folder = process.argv[2] ?? publishedData('porcupine').folder;
 let passed = 0;
 let failed = 0;
 function limits(): { isOverdue: () => boolean } {

@@ -4,6 +4,4 @@ export const bundled = {
   start: 'start.js',
   tests: 'tests.js',
   reporter: 'reporter.js',
-  /** Written when all tests have ended: the source file of each failure, as JSON; '' if unknown. */
-  failures: 'failures.json',
 } as const;

@@ -2,7 +2,6 @@
  * Reporter for node:test: prints failed tests with their errors, a line per skipped test, and the
  * counts at the end. Passed tests are only counted.
  */
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestEvent } from 'node:test/reporters';
 import { bundled } from './bundled.ts';
@@ -32,31 +31,25 @@ export default async function* summary(source: AsyncIterable<TestEvent>): AsyncG
   let passed = 0;
   let failed = 0;
   let skipped = 0;
-  const files = new Set<string>();
   for await (const { type, data } of source) {
     if (type === 'test:pass') {
-      if (data.details.type === 'suite') continue;
-      if (data.skip === undefined) passed++;
-      else {
+      if (data.skip !== undefined) {
+        // A skipped suite counts as one, because it never declares its tests.
         skipped++;
         const reason = data.skip === true ? '' : data.skip;
         yield positions.translate(`skipped: ${title(data)}: ${reason}\n`);
-      }
+      } else if (data.details.type !== 'suite') passed++;
     } else if (type === 'test:fail') {
       if (data.details.type !== 'suite') failed++;
-      const place = positions.translate(`${data.file}:${data.line}:${data.column}`);
-      files.add(place.split(':')[0] ?? '');
       const error = describe(causeOf(data.details.error));
       yield positions.translate(`FAILED: ${title(data)}\n${error}\n\n`);
     } else if (type === 'test:diagnostic' && /^(Error|Warning):/.test(data.message)) {
       // An error that belongs to no test, or to one that had ended.
       failed++;
-      files.add('');
       yield positions.translate(`FAILED: ${data.message}\n\n`);
     } else if (type === 'test:stderr' || type === 'test:stdout') {
       yield positions.translate(data.message);
     }
   }
-  writeFileSync(join(import.meta.dirname, bundled.failures), JSON.stringify([...files]));
   yield `${passed} passed, ${failed} failed, ${skipped} skipped\n`;
 }

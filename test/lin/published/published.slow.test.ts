@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { checkHistories, defaultHistoriesFolder } from './run.ts';
+import { publishedData } from '../../support/published-data.ts';
+import { checkHistories } from './run.ts';
 
-const folder = defaultHistoriesFolder(join(import.meta.dirname, '../../..'));
-const skip = existsSync(folder) ? false : `the published histories are not at ${folder}`;
+const { folder, skip } = publishedData('porcupine');
 
 test('published histories: all except the longest → published verdict', { skip }, () => {
   // Histories with fifty clients on ten keys take seconds; `npm run lin` includes them.

@@ -7,11 +7,6 @@ import { registerModel } from '../models/register.ts';
 import { parseJepsenLog } from './jepsen-log.ts';
 import { parseKeyValueLog } from './key-value-log.ts';
 
-/** The default folder of the published histories, next to the checkout at `root`. */
-export function defaultHistoriesFolder(root: string): string {
-  return join(root, '../shared/oracle/porcupine');
-}
-
 export interface HistoryResult extends CheckResult {
   readonly name: string;
   readonly expected: Verdict;

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { parseEnv, promisify } from 'node:util';
 import { Harness, type Loose } from '#services/api/testing/harness';
+import { publishedData } from '#test/support/published-data';
 import { shoal } from '../../testing/shoal.ts';
 
-const folder = join(import.meta.dirname, '../../../../../../shared/oracle/stacks');
-const skip = existsSync(folder) ? false : `the published stack files are not at ${folder}`;
+const { folder, skip } = publishedData('stacks');
 const hasDocker = spawnSync('docker', ['--version']).status === 0;
 
 /** Creates the networks, secrets and configs that the recorded services use and do not define. */
@@ -62,8 +62,9 @@ const refused: readonly string[] = ['full-example', 'tailscale'];
 describe('published stack files, deployed twice', { skip }, () => {
   const names = skip === false ? readdirSync(folder).sort() : [];
   for (const stack of names.filter((name) => existsSync(join(folder, name, 'requests.json')))) {
-    for (const client of hasDocker ? ['shoal', 'docker'] : ['shoal']) {
-      test(`${stack}, by ${client} → the second time changes nothing`, async (t) => {
+    for (const client of ['shoal', 'docker']) {
+      const options = { skip: client === 'docker' && !hasDocker && 'docker is not installed' };
+      test(`${stack}, by ${client} → the second time changes nothing`, options, async (t) => {
         const harness = await Harness.start();
         t.after(() => harness.stop());
         await createExternals(harness, stack);
