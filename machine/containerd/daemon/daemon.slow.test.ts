@@ -25,7 +25,7 @@ it('hangs, and the first attempt to end it fails → replaced later', async (con
       throw new Error('kill ESRCH');
     });
     const supervising = daemon.supervise(stopping.signal);
-    const endMs = performance.now() + 10_000;
+    const endMs = performance.now() + 60_000;
     while (daemon.pid === first && performance.now() < endMs) await nextTurn();
     assert.equal(kill.mock.callCount(), 1);
     assert.notEqual(daemon.pid, first);

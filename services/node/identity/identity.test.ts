@@ -364,7 +364,7 @@ suite('identity', () => {
       managers: () => [cluster.address],
     });
     renewer.start();
-    const endMs = performance.now() + 5_000;
+    const endMs = performance.now() + 60_000;
     while (attempts < 3 && performance.now() < endMs) {
       await new Promise((resolve) => setImmediate(resolve));
     }

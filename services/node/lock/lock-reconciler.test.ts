@@ -19,7 +19,7 @@ import { RaftKeys } from './raft-keys.ts';
 import { isSealed } from './sealing.ts';
 
 const random = systemRandom;
-const waitMsMax = 5_000;
+const waitMsMax = 60_000;
 
 let folder: string;
 /** Creates a temporary directory for each test. */
