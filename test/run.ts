@@ -97,7 +97,10 @@ async function run({ isSlow }: Group, folder: string): Promise<boolean> {
     env: isSlow ? { ...process.env, [allRuns]: '1' } : process.env,
   });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
-  const [code] = await once(child, 'exit');
+  const [code, signal] = await once(child, 'exit');
+  if (signal !== null) {
+    process.stdout.write(`FAILED: ${signal} ended the ${isSlow ? 'slow' : 'fast'} tests\n`);
+  }
   return code === 0;
 }
 
