@@ -33,6 +33,7 @@ import { readNodeState } from '#services/node/node-state';
 import { pathsOf } from '#services/node/paths';
 import { openBackup } from '#services/node/recovery/backup-file';
 import { restoredState } from '#services/node/recovery/restored-state';
+import { assertKept } from './assert-kept.ts';
 import { SavedCluster, type SavedStore } from './saved-cluster.ts';
 
 const random = seededRandom(1);
@@ -54,19 +55,6 @@ function plain(value: unknown): unknown {
     return type === 'Buffer' && data !== undefined ? Buffer.from(data).toString('base64') : each;
   });
   return JSON.parse(text);
-}
-
-/** Everything in `saved` must be in `actual`, which may have fields that are new since then. */
-function assertKept(actual: unknown, saved: unknown, path: string): void {
-  if (typeof saved !== 'object' || saved === null) {
-    assert.deepEqual(actual, saved, path);
-    return;
-  }
-  assert.ok(typeof actual === 'object' && actual !== null, `${path} is lost`);
-  if (Array.isArray(saved)) assert.equal((actual as unknown[]).length, saved.length, path);
-  for (const [name, value] of Object.entries(saved)) {
-    assertKept((actual as Record<string, unknown>)[name], value, `${path}.${name}`);
-  }
 }
 
 type Tables = Readonly<Record<string, readonly { readonly id: string }[]>>;

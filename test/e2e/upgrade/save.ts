@@ -1,0 +1,193 @@
+/**
+ * `npm run save-release -- VERSION`: builds a released version from its commit, uses its features
+ * in a lab, and saves what it has stored. Needs root and the history of the repository.
+ */
+import { X509Certificate } from 'node:crypto';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { startPebble } from '../edge/pebble.ts';
+import { mustRun } from '../support/command.ts';
+import { waitFor } from '../support/wait.ts';
+import {
+  type Answer,
+  archived,
+  archiveOf,
+  commits,
+  deadlineMs,
+  isAtLeast,
+  ports,
+  root,
+  type Saved,
+  UpgradeLab,
+  type Version,
+  versions,
+} from './lab.ts';
+
+const busybox = '--mount type=bind,src=/run/busybox,dst=/busybox,readonly';
+const onWorker = '--constraint node.role==worker';
+const buildMs = 600_000;
+/** Random bytes, a cache, and a log that describes the machine. */
+const leftOut = ['*/data/reserve', '*/data/restic', 'containerd.log'];
+
+const stack = `
+services:
+  front:
+    image: files:1
+    ports: ['${ports.front}:80']
+    volumes: ['/run/busybox:/busybox:ro']
+    secrets: [token]
+    configs: [motd]
+    deploy: { restart_policy: { delay: 0s }, placement: { constraints: [node.role == worker] } }
+secrets: { token: { file: token } }
+configs: { motd: { file: motd } }
+`;
+
+const wanted = versions.find((each) => each === process.argv[2]);
+if (wanted === undefined) throw new Error(`name one of the versions ${versions.join(', ')}`);
+if (existsSync(archiveOf(wanted))) throw new Error(`${archiveOf(wanted)} exists, and must stay`);
+const build = join(root, 'infra/commit-build.sh');
+const checkout = (await mustRun(build, [commits[wanted]], { timeoutMs: buildMs })).trim();
+const lab = new UpgradeLab();
+
+/** Runs the command line of the released version. */
+function shoal(line: string, ...args: readonly string[]): Promise<string> {
+  const cli = [join(checkout, 'dist/services/cli/main.js'), '-H', `unix://${lab.socket('m1')}`];
+  return mustRun('node', [...cli, ...line.split(' '), ...args]);
+}
+
+function docker(host: string, line: string, ...args: readonly string[]): Promise<string> {
+  return lab.mustDocker(host, ...line.split(' '), ...args);
+}
+
+function createService(name: string, flags: string, ...args: readonly string[]): Promise<string> {
+  const quick = '--no-resolve-image --restart-delay 0s';
+  return shoal(`service create --name ${name} ${quick} ${busybox} ${flags}`, ...args, 'files:1');
+}
+
+function userFile(name: string, text: string): string {
+  writeFileSync(lab.path('user', name), text);
+  return lab.path('user', name);
+}
+
+function writeNote(host: string, volume: string, text: string): void {
+  writeFileSync(lab.path(host, 'data/volumes', volume, '_data/note'), text);
+}
+
+async function useServices(): Promise<void> {
+  const image = join(lab.directory, 'image.tar');
+  await mustRun(join(import.meta.dirname, 'image.sh'), [image]);
+  for (const host of lab.hosts) await docker(host, 'load -i', image);
+  await docker('m1', 'swarm update --autolock --snapshot-interval 30 --dispatcher-heartbeat 20s');
+  await docker('m1', 'node update --label-add zone=a w1');
+  await docker('m1', 'network create -d overlay --attachable --subnet 10.20.0.0/24 back');
+  await createService('web', `--mode global --network back -p ${ports.web}:80 -e VERSION=1`);
+  await shoal('service update --env-add VERSION=2 --label-add team=shop web');
+  await createService(
+    'db',
+    `${onWorker} --network back -p ${ports.db}:80 --mount src=db,dst=/data`,
+  );
+  writeNote('w1', 'db', 'rows');
+  await docker('w1', `run -d --name single --restart always --network back ${busybox} files:1`);
+}
+
+async function useStacksAndUsers(): Promise<void> {
+  userFile('token', 'a secret');
+  userFile('motd', 'a config');
+  await shoal('stack deploy --resolve-image never shop -c', userFile('stack.yml', stack));
+  await createService('report', '-d --mode replicated-job --schedule', '0 0 29 2 *');
+  await shoal('user add olga --role operator --stack shop -o', lab.path('user', 'olga.tar'));
+  await docker('w1', 'network create --subnet 172.30.0.0/24 private');
+  await docker('w1', 'volume create --label kept=yes spare');
+}
+
+/** Returns a certificate of each kind: of the swarm's authority, by ACME, and from a secret. */
+async function useRoutes(): Promise<Record<string, string>> {
+  await shoal(`swarm update ${(await startPebble(lab, 'w1')).flags}`);
+  const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -days 90';
+  const subject = '-subj /CN=own -addext subjectAltName=DNS:own.example.com';
+  const pem = await mustRun('openssl', `${request} ${subject}`.split(' '));
+  await shoal('secret create own', userFile('own.pem', pem));
+  await shoal('service update --route-add own.example.com:80 --route-certificate own web');
+  const routes = '--route site.internal:80 --route www.example.com:80';
+  await createService('site', `${onWorker} ${routes} -e VERSION=1`);
+  await shoal('service update --env-add VERSION=2 --release 50%:manual site');
+  await waitFor('the order', deadlineMs, async () =>
+    /pebble/i.test(new X509Certificate(await lab.certificate('w1', 'www.example.com')).issuer),
+  );
+  const certificates: Record<string, string> = {};
+  for (const name of ['site.internal', 'www.example.com', 'own.example.com']) {
+    certificates[name] = await lab.certificate('w1', name);
+  }
+  return certificates;
+}
+
+/** The volume `moved` has one text in its backup, one on its former node, and one on its owner. */
+async function useBackupsAndMoves(): Promise<void> {
+  await shoal('secret create password', lab.path('user', 'passphrase'));
+  await shoal('backup target create share --url /run/backups --password-secret password');
+  const mount = 'src=moved,dst=/data,volume-label=shoal.backup.schedule=0 0 29 2 *';
+  await docker('m1', 'node update --availability pause w1');
+  await createService('moved', `-p ${ports.moved}:80 --mount`, mount);
+  await docker('m1', 'node update --availability active w1');
+  writeNote('m1', 'moved', 'in the backup');
+  await shoal('backup run moved');
+  await shoal('backup run --state');
+  writeNote('m1', 'moved', 'before the move');
+  await shoal('volume move moved --to w1');
+  writeNote('w1', 'moved', 'after the move');
+}
+
+async function createPlugin(): Promise<void> {
+  const folder = join(lab.directory, 'plugin');
+  mkdirSync(join(folder, 'rootfs'), { recursive: true });
+  const api = { types: ['docker.volumedriver/1.0'], socket: 'files.sock' };
+  const config = { entrypoint: ['/files'], interface: api, network: { type: 'host' } };
+  writeFileSync(join(folder, 'config.json'), JSON.stringify(config));
+  await docker('w1', 'plugin create files', folder);
+}
+
+async function answersOf(version: Version): Promise<Answer[]> {
+  const m1 = ['/swarm', '/nodes', '/services', '/networks/back', '/networks/ingress'];
+  const w1 = ['/images/files:1/json', '/volumes/db', '/containers/single/json'];
+  if (isAtLeast(version, '0.2.0')) {
+    m1.push('/secrets', '/configs', '/shoal/v1/users', '/shoal/v1/services/web/history');
+    w1.push('/networks/private', '/volumes/spare');
+  }
+  if (isAtLeast(version, '0.3.0')) {
+    const lists = ['volumes', 'volume-operations', 'backup-targets', 'routes/ca'];
+    m1.push(...lists.map((list) => `/shoal/v1/${list}`));
+    w1.push('/plugins');
+  }
+  const answers: Answer[] = [];
+  for (const [host, paths] of Object.entries({ m1, w1 })) {
+    for (const path of paths) answers.push({ host, path, body: await lab.get(host, path) });
+  }
+  return answers;
+}
+
+async function save(version: Version): Promise<void> {
+  lab.useDaemon(checkout, Date.now());
+  await lab.up('--managers', '1', '--workers', '1');
+  mkdirSync(lab.path('user'));
+  const passphrase = userFile('passphrase', 'correct horse battery');
+  let certificates: Saved['certificates'] = {};
+  await useServices();
+  if (isAtLeast(version, '0.2.0')) await useStacksAndUsers();
+  if (isAtLeast(version, '0.3.0')) {
+    await createPlugin();
+    await useBackupsAndMoves();
+    certificates = await useRoutes();
+  }
+  await shoal('cluster backup --passphrase-file', passphrase, lab.path('user', 'backup'));
+  const unlockKey = (await docker('m1', 'swarm unlock-key -q')).trim();
+  const answers = await answersOf(version);
+  // The manager stops first, so that it does not take the worker for lost.
+  for (const host of lab.hosts) await lab.lab('stop', host);
+  await lab.onAllHosts('power-off');
+  const saved: Saved = { timeMs: Date.now(), unlockKey, answers, certificates };
+  userFile('saved.json', JSON.stringify(saved));
+  const options = ['--numeric-owner', '--sparse', ...leftOut.map((name) => `--exclude=${name}`)];
+  await mustRun('tar', ['-czf', archiveOf(version), '-C', lab.path('.'), ...options, ...archived]);
+}
+
+await save(wanted).finally(() => lab.down());

@@ -1,0 +1,163 @@
+/** This version's daemons start on the data of each released version. See testdata/README.md. */
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync } from 'node:fs';
+import { after, before, describe, test } from 'node:test';
+import { assertKept } from '../../upgrade/assert-kept.ts';
+import { mustRun } from '../support/command.ts';
+import { waitFor } from '../support/wait.ts';
+import {
+  archived,
+  archiveOf,
+  deadlineMs,
+  isAtLeast,
+  root,
+  type Saved,
+  UpgradeLab,
+  type Version,
+  versions,
+} from './lab.ts';
+
+const lab = new UpgradeLab();
+let saved: Saved;
+
+/** Fields that describe the machine or the moment. All others must stay. */
+const changing: ReadonlySet<string> = new Set([
+  ...['Index', 'UpdatedAt', 'Description', 'Message', 'Verdict', 'LastStateBackup'],
+  ...['Containers', 'Peers', 'IPsInUse', 'DynamicIPsAvailable'],
+  ...['NetworkSettings', 'Pid', 'StartedAt', 'FinishedAt', 'RestartCount', 'AppArmorProfile'],
+]);
+
+function lasting(name: string, value: unknown): unknown {
+  // As an object the list may grow: since 0.3.0, services also have an address on `ingress`.
+  if (name === 'VirtualIPs') return { ...(value as readonly unknown[]) };
+  // An empty field has no data to lose, and versions spell it differently.
+  const isEmpty = ['null', '""', '{}'].includes(JSON.stringify(value));
+  return isEmpty || changing.has(name) ? undefined : value;
+}
+
+/** Boots both hosts with the archive's data, at the time of the archive. */
+async function boot(version: Version): Promise<void> {
+  await lab.onAllHosts('power-off');
+  for (const name of archived) rmSync(lab.path(name), { recursive: true, force: true });
+  await mustRun('tar', ['-xzf', archiveOf(version), '-C', lab.path('.')]);
+  saved = JSON.parse(readFileSync(lab.path('user', 'saved.json'), 'utf8'), lasting);
+  lab.useDaemon(root, saved.timeMs);
+  await lab.onAllHosts('power-on');
+  await waitFor('the manager asks for its key', deadlineMs, async () =>
+    (await lab.http('m1', 'GET', '/swarm')).body.includes('needs to be unlocked'),
+  );
+}
+
+async function assertCertificates(host: string): Promise<void> {
+  assert.equal(Object.keys(saved.certificates).length, 3);
+  for (const [name, pem] of Object.entries(saved.certificates)) {
+    assert.equal(await lab.certificate(host, name), pem, `${name} on ${host}`);
+  }
+}
+
+async function awaitBothVersions(host: string): Promise<void> {
+  const answered = new Set<string>();
+  await waitFor('the stable task and the canary answer', deadlineMs, async () => {
+    answered.add(await lab.routed(host, 'site.internal'));
+    return answered.has('1') && answered.has('2');
+  });
+}
+
+function startTests(version: Version): void {
+  if (isAtLeast(version, '0.3.0')) {
+    // A node restarts its tasks in place only while no manager answers. Otherwise the canary would
+    // count as failed, and abort the release. In a real upgrade its container never stops.
+    test('the manager is still locked → the worker serves from its own files', async () => {
+      await assertCertificates('w1');
+      assert.equal(await lab.read('front', '/run/secrets/token'), 'a secret');
+      await awaitBothVersions('w1');
+    });
+  }
+
+  test('unlocked with the old key → the API answers as the released version did', async () => {
+    const { status, body } = await lab.http('m1', 'POST', '/swarm/unlock', {
+      UnlockKey: saved.unlockKey,
+    });
+    assert.equal(status, 200, body);
+    for (const answer of saved.answers) {
+      await waitFor(answer.path, deadlineMs, async () => {
+        assertKept(await lab.get(answer.host, answer.path), answer.body, answer.path);
+        return true;
+      });
+    }
+  });
+
+  test('services → run from the stored image, with their ports, data and secrets', async () => {
+    await lab.awaitRunning('m1', 'web', 2, deadlineMs);
+    assert.equal(await lab.read('web', '/version'), '2');
+    assert.equal(await lab.read('db', '/data/note'), 'rows');
+    if (isAtLeast(version, '0.2.0')) {
+      assert.equal(await lab.read('front', '/run/secrets/token'), 'a secret');
+      assert.equal(await lab.read('front', '/motd'), 'a config');
+    }
+  });
+
+  test('the container of docker run → reaches a service and its volume by name', async () => {
+    const wget = 'exec single /busybox wget -qO- db/data/note'.split(' ');
+    assert.equal(await waitFor('db', deadlineMs, () => lab.mustDocker('w1', ...wget)), 'rows');
+  });
+}
+
+function routeAndVolumeTests(): void {
+  test('routes → all nodes serve them with the same certificates', async () => {
+    for (const host of lab.hosts) {
+      for (const name of Object.keys(saved.certificates)) await lab.routed(host, name);
+      await assertCertificates(host);
+    }
+  });
+
+  test('a release that held → both versions answer, until a promotion finishes it', async () => {
+    await awaitBothVersions('m1');
+    await lab.mustShoal('m1', 'service promote site');
+    const [task] = await lab.awaitRunning('m1', 'site', 1);
+    assert.match(JSON.stringify(task?.Spec), /VERSION=2/);
+    assert.match(await lab.mustShoal('m1', 'service inspect site'), /"State": "completed"/);
+  });
+
+  test('a moved volume → its owner serves it, and its backup restores', async () => {
+    assert.equal(await lab.read('moved', '/data/note'), 'after the move');
+    await lab.mustShoal('m1', 'backup restore --yes moved');
+    assert.equal(await lab.read('moved', '/data/note'), 'in the backup');
+  });
+}
+
+function lastTests(): void {
+  test('the logs → no error, and no file was taken for damaged', () => {
+    for (const host of lab.hosts) {
+      const lines = readFileSync(lab.path(host, 'shoald.log'), 'utf8').split('\n');
+      assert.deepEqual(
+        lines.filter((line) => /"level":[56]0|damaged/.test(line)),
+        [],
+      );
+    }
+  });
+
+  test('the backup of the swarm → restores all services', async () => {
+    const services = await lab.mustDocker('m1', 'service', 'ls', '-q');
+    await lab.mustDocker('m1', 'swarm', 'leave', '--force');
+    const files = ['passphrase', 'backup'].map((name) => lab.path('user', name));
+    await lab.mustShoal('m1', 'cluster restore --passphrase-file', ...files);
+    assert.equal(await lab.mustDocker('m1', 'service', 'ls', '-q'), services);
+  });
+}
+
+const skip = process.arch !== 'x64' && 'the saved image is for x86-64';
+
+describe('released data', { skip }, () => {
+  before(() => lab.up('--managers', '1', '--workers', '1', '--bare'));
+  after(() => lab.down());
+
+  for (const version of versions) {
+    describe(`of ${version}`, () => {
+      before(() => boot(version));
+      startTests(version);
+      if (isAtLeast(version, '0.3.0')) routeAndVolumeTests();
+      lastTests();
+    });
+  }
+});
