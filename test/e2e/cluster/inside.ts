@@ -65,6 +65,18 @@ export function insideContainers(): void {
     assert.equal(await readFile(join(directory, 'back'), 'utf8'), 'hello');
   });
 
+  test('/.dockerenv and /etc/mtab → also with a read-only root, but not in diff or commit', async () => {
+    const docker = (line: string): Promise<string> => lab.mustDocker('m1', ...line.split(' '));
+    const output = await docker('run --name marked --read-only busybox cat /.dockerenv /etc/mtab');
+    assert.match(output, /^proc \/proc /m);
+    assert.equal(await docker('diff marked'), '');
+    await docker('commit marked marked:1');
+    const layers = 'image inspect -f {{.RootFS.Layers}}';
+    assert.equal(await docker(`${layers} marked:1`), await docker(`${layers} busybox`));
+    await docker('rm marked');
+    await docker('rmi marked:1');
+  });
+
   test('a few MB in both directions → unchanged, also in tasks of other nodes', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'shoal-bytes-'));
     const file = join(folder, 'bytes');
