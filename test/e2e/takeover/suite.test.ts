@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { DockerLab, shoalCommand } from '../support/docker-lab.ts';
 import { waitFor } from '../support/wait.ts';
+import { compareInside } from './inside.ts';
 import {
   binarySecret,
   configText,
@@ -251,6 +252,7 @@ describe(`takeover of a Docker Swarm with ${managers} of 3 hosts as managers`, (
 
   test('check → names only the service with awslogs, and changes no file', testCheck);
   test('start → the same nodes, labels and tokens, and no container restarts', testStart);
+  test('a container from inside → differs from Docker as documented', (t) => compareInside(lab, t));
   test('move → names, the volume in place and ports work; other groups run on', testMove);
   test('undo → Docker runs the group with the data that Shoal has written', testUndo);
   test('a move is killed and repeated → two databases never run', testKilledMove);
