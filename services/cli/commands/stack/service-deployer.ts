@@ -80,6 +80,7 @@ export async function deployService(
 ): Promise<Deployed> {
   const { withRegistryAuth, dryRun } = deployment.flags;
   const client = context.client();
+  const named: Context = { ...context, note: (text) => context.note(`${spec.Name}: ${text}`) };
   const { Image } = spec.TaskTemplate.ContainerSpec;
   const headers = withRegistryAuth === true ? await registryHeaders(context, Image) : {};
   const complete = await withReferenceIds(client, withNetworkIds(spec, networkIds));
@@ -87,7 +88,7 @@ export async function deployService(
   if (before === undefined) {
     const answer = await client.post<Answer>('/services/create', { body, headers });
     context.print(`Creating service ${spec.Name}\n`);
-    showWarnings(context, answer);
+    showWarnings(named, answer);
     return { id: answer.ID ?? spec.Name, spec };
   }
   const { ForceUpdate } = before.Spec.TaskTemplate;
@@ -96,7 +97,7 @@ export async function deployService(
   const ports = chooseRoutePorts(body, before.Spec);
   if (ports !== undefined) {
     body.Labels = ports.labels;
-    showWarnings(context, { Warnings: ports.warnings });
+    showWarnings(named, { Warnings: ports.warnings });
   }
   if (isSameService(body, before.Spec)) return { id: before.ID, spec, unchanged: before };
   const query = { version: String(before.Version.Index), registryAuthFrom: 'spec' };
@@ -109,6 +110,6 @@ export async function deployService(
       context.print(`  ${changeText(change)}\n`);
     }
   }
-  showWarnings(context, answer);
+  showWarnings(named, answer);
   return { id: before.ID, spec };
 }

@@ -111,3 +111,13 @@ test('volume ls: backups, moves and copies → further columns, and the warnings
   ]);
   assert.equal(err, 'WARNING: b on w1: no space\n');
 });
+
+test('volume move: the task had to be killed → one warning, and exit code 0', async () => {
+  const running = { Name: 'pg.1', TaskID: 't2', State: 'running', StopError: 'killed' };
+  const answers = {
+    'POST /shoal/v1/volumes/db/move': { body: operation({ Phase: 'succeeded' }) },
+    'GET /shoal/v1/volume-operations/op1/replicas': { body: [running] },
+  };
+  const { code, err } = await shoal(['volume', 'move', '-q', 'db'], { answers });
+  assert.deepEqual([code, err], [0, 'warning: task pg.1: killed\n']);
+});
