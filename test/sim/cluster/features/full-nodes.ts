@@ -14,6 +14,8 @@ import { whyUnsettled } from '../support/settled.ts';
 const name = 'big';
 /** No other feature reserves memory, so this service keeps no other task out. */
 const memoryShare = 0.6;
+/** After the faults, a user checks so often that the service has no more replicas than nodes. */
+const repairPeriodMs = 5_000;
 
 async function deployBig(cluster: SimCluster, random: Random): Promise<void> {
   const stored = findService(cluster, name)?.spec;
@@ -39,16 +41,21 @@ async function rollBack(cluster: SimCluster, random: Random): Promise<void> {
 
 function unsettled(cluster: SimCluster): string | undefined {
   const service = findService(cluster, name);
-  // With fewer nodes than replicas, a task must wait.
-  if (service === undefined || replicasOf(service.spec) > cluster.view.node.size) return undefined;
-  return whyUnsettled(cluster, service, () => false);
+  return service && whyUnsettled(cluster, service, () => false);
 }
 
 function start(cluster: SimCluster): Behaviour {
   cluster.publish(name);
   const run = (random: Random): Promise<void> => deployBig(cluster, random);
+  let repairMs = 0;
   return {
     setUp: run,
+    check: () => {
+      if (!cluster.isCalm || cluster.nowMs < repairMs) return;
+      repairMs = cluster.nowMs + repairPeriodMs;
+      const replicas = replicasOf(findService(cluster, name)?.spec);
+      if (replicas > cluster.view.node.size) void run(cluster.world.random);
+    },
     operations: {
       'update on full nodes': { everyMs: 12_000, isAlways: true, run },
       'roll back on full nodes': { everyMs: 25_000, run: (random) => rollBack(cluster, random) },
