@@ -28,7 +28,7 @@ function isSelected({ task, nodeName }: PlacedTask, selector: string): boolean {
 
 /** The desired state of a job's task is COMPLETE. */
 function inState(state: TaskState, tasks: readonly PlacedTask[]): PlacedTask[] {
-  const desired = [TaskState.RUNNING, TaskState.COMPLETE];
+  const desired: readonly TaskState[] = [TaskState.RUNNING, TaskState.COMPLETE];
   return tasks.filter(
     ({ task }) => desired.includes(task.desiredState) && observedState(task) === state,
   );
