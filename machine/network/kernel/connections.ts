@@ -41,26 +41,45 @@ export async function changeConnections(
 ): Promise<void> {
   if (!hasFlows(netnsPath)) return;
   const isTarget = oneOf(addresses);
-  const leadsToTarget = (flow: Flow): boolean => isTarget(flow.tuple('reply').source);
-  // The mesh marks connections that came in at another node. That node tells their clients.
-  const isRelayed = (flow: Flow): boolean => (flow.mark & ~ended) !== 0 && leadsToTarget(flow);
-  const isOpen = (flow: Flow): boolean =>
-    flow.tcpState === tcpState.established && !isRelayed(flow);
-  const changeOf = (flow: Flow): Buffer | [] => {
-    if (kind === 'check-connections') return [];
-    if (kind === 'rebalance-flows' && !isMovable(flow)) return [];
-    if (isOpen(flow)) return flow.request('change', attribute(cta.mark, bigEndian(ended)));
-    return leadsToTarget(flow) ? flow.request('delete') : [];
-  };
   await withNetlink('netfilter', netnsPath, async (socket) => {
     const flows = await listFlows(socket, (flow) => involves(flow, isTarget));
-    await changeFlows(socket, flows.flatMap(changeOf));
-    if (kind === 'rebalance-flows') return;
-    const packets = flows.filter(isOpen).map((flow) => challengeOf(flow, isTarget));
-    await sendPackets(netnsPath, packets);
-    if (kind === 'end-connections' && packets.length > 0 && clock !== undefined)
-      void repeatChallenges(netnsPath, isTarget, clock);
+    const those = (action: Action): Flow[] =>
+      flows.filter((flow) => actionFor(kind, flow, isTarget) === action);
+    const reset = those('reset');
+    await changeFlows(socket, [
+      ...reset.map((flow) => flow.request('change', attribute(cta.mark, bigEndian(ended)))),
+      ...those('forget').map((flow) => flow.request('delete')),
+    ]);
+    await sendPackets(netnsPath, [
+      ...(kind === 'end-balanced' ? reset.map(challengeOfServer) : []),
+      ...[...reset, ...those('challenge')].map((flow) => challengeOf(flow, isTarget)),
+    ]);
+    if (reset.length > 0 && clock !== undefined) void repeatChallenges(netnsPath, isTarget, clock);
   });
+}
+
+type Action = 'keep' | 'forget' | 'challenge' | 'reset';
+
+/** The flow comes from a target or leads to one. */
+function actionFor(kind: ConnectionsOperation['kind'], flow: Flow, isTarget: AddressTest): Action {
+  const { protocol, source: server } = flow.tuple('reply');
+  if (flow.tcpState !== tcpState.established) {
+    if (kind === 'check-connections' || !isTarget(server)) return 'keep';
+    const isMovable = protocol === udp || flow.tcpState === tcpState.synSent;
+    return kind !== 'rebalance-flows' || isMovable ? 'forget' : 'keep';
+  }
+  switch (kind) {
+    case 'end-connections':
+      return 'reset';
+    case 'end-balanced':
+      return isTarget(server) && !flow.tuple('original').destination.equals(server)
+        ? 'reset'
+        : 'keep';
+    case 'check-connections':
+      return 'challenge';
+    case 'rebalance-flows':
+      return 'keep';
+  }
 }
 
 /** Runs in the background. If it fails, a marked connection is still reset by its next packet. */
@@ -92,10 +111,6 @@ function involves(flow: Flow, isTarget: AddressTest): boolean {
   return isTarget(source) || isTarget(destination);
 }
 
-function isMovable(flow: Flow): boolean {
-  return flow.tcpState === tcpState.synSent || flow.tuple('original').protocol === udp;
-}
-
 /**
  * Repeats the target's part of the handshake. Connection tracking on the way translates these
  * packets whatever their sequence number is, and would take any other for invalid.
@@ -104,7 +119,12 @@ function challengeOf(flow: Flow, isTarget: AddressTest): RawPacket {
   const [original, reply] = [flow.tuple('original'), flow.tuple('reply')];
   return isTarget(reply.source)
     ? { receiver: original.source, data: encodePacket(reply, tcpFlags.synAck) }
-    : { receiver: reply.source, data: encodePacket(original, tcpFlags.syn) };
+    : challengeOfServer(flow);
+}
+
+function challengeOfServer(flow: Flow): RawPacket {
+  const data = encodePacket(flow.tuple('original'), tcpFlags.syn);
+  return { receiver: flow.tuple('reply').source, data };
 }
 
 /** The kernel fills in the length and the checksum of an IPv4 header. */

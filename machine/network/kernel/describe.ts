@@ -59,6 +59,8 @@ export function describeOperation(operation: Operation): string {
       return operation.changes.map(describeTableChange).join('\n');
     case 'delete-flows':
       return `forget ${operation.addresses.join(' ')}`;
+    case 'end-balanced':
+      return `end balanced connections of ${operation.addresses.join(' ')}`;
     case 'end-connections':
     case 'check-connections':
     case 'rebalance-flows':

@@ -174,6 +174,7 @@ class LinuxKernel implements Kernel {
       case 'delete-flows':
         return this.#flows.add(path ?? '', operation.addresses);
       case 'end-connections':
+      case 'end-balanced':
       case 'check-connections':
       case 'rebalance-flows':
         return changeConnections(path, operation, this.#clock);

@@ -133,11 +133,13 @@ export interface ConnectionsOperation {
   /**
    * - `end-connections` resets open TCP connections at their other end, and forgets all other flows
    *   to the addresses. The sandbox must have `resetRules`.
+   * - `end-balanced` is for addresses that may still be in use. Of the open connections, it resets
+   *   only those that a balancer has led there, at both ends.
    * - `check-connections` makes the other end send an acknowledgement. That changes nothing if both
    *   ends have the connection, and otherwise brings a reset.
    * - `rebalance-flows` forgets UDP flows and unanswered TCP attempts, so they choose a backend again.
    */
-  readonly kind: 'end-connections' | 'check-connections' | 'rebalance-flows';
+  readonly kind: 'end-connections' | 'end-balanced' | 'check-connections' | 'rebalance-flows';
   readonly addresses: readonly string[];
 }
 

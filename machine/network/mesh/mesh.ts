@@ -237,7 +237,8 @@ export class NodeMesh {
     const sandbox = desiredMesh(table, own, silentNodes, this.#options, members);
     const part = wholePart(sandboxName(this.#options.namespacePrefix), sandbox);
     if (!this.#options.hasConntrack) return part;
-    return { ...part, backends: backendsOf(table, silentNodes) };
+    // A running task leaves this table with its last published port or route.
+    return { ...part, backends: backendsOf(table, silentNodes), mayBackendsRunOn: true };
   }
 
   /** Undefined unless the node shares its tunnel port with a Docker Engine. */

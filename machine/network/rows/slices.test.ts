@@ -60,7 +60,8 @@ async function open(table: NetworkTable, silent = new Set<string>()) {
   const state = { table, silent, announcements: 0, failures: [] as boolean[] };
   const forgotten: string[] = [];
   kernel.onApplied = (operation) => {
-    if (operation.kind === 'end-connections') forgotten.push(...operation.addresses);
+    if (operation.kind === 'end-connections' || operation.kind === 'end-balanced')
+      forgotten.push(...operation.addresses);
     if (state.failures.shift()) throw new Error('no memory');
   };
   const deps = { kernel, executor: new NetworkExecutor({ kernel }) };

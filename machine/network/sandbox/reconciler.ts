@@ -200,7 +200,7 @@ export class Reconciler {
       submit: (steps) => this.#deps.executor.submit(this.#options.name, steps),
     });
     try {
-      const written = await write.run(items, flowSteps(attempt.backends, backendsIn(items)));
+      const written = await write.run(items, flowSteps(attempt.backends, items));
       this.#known = written && isRevision(desired) ? 'revision' : written;
     } finally {
       for (const name of write.newLinks) this.#newLinks.add(name);
@@ -249,12 +249,12 @@ function backendsIn(items: Desired): Backends {
 }
 
 /** Connections to removed backends would hang, or reach the next owner of the address. */
-function flowSteps(before: Backends, now: Backends): NetworkStep[] {
-  return [...now].flatMap(([namespace, backends]): NetworkStep[] => {
+function flowSteps(before: Backends, now: Desired): NetworkStep[] {
+  return now.filter(isPart).flatMap(({ namespace, backends, mayBackendsRunOn }): NetworkStep[] => {
+    if (backends === undefined) return [];
+    const kind = mayBackendsRunOn ? 'end-balanced' : 'end-connections';
     const addresses = [...(before.get(namespace) ?? [])].filter((each) => !backends.has(each));
-    return addresses.length === 0
-      ? []
-      : [{ namespace, operations: [{ kind: 'end-connections', addresses }] }];
+    return addresses.length === 0 ? [] : [{ namespace, operations: [{ kind, addresses }] }];
   });
 }
 

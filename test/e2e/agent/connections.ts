@@ -5,7 +5,17 @@ import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
 import { EndpointState, type TableEndpoint } from '#proto/gen/shoal';
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
-import { ask, askUdp, client, must, netnsDirectory, realKernel, setCable } from './fake-hosts.ts';
+import {
+  ask,
+  askUdp,
+  client,
+  clientAddress,
+  must,
+  netnsDirectory,
+  realKernel,
+  serve,
+  setCable,
+} from './fake-hosts.ts';
 import {
   address6,
   clientTask,
@@ -99,7 +109,11 @@ async function expectAnswers(all: readonly Clients[]): Promise<void> {
 /** Waits until the clients, which send nothing, are reset, and `local` has no client any more. */
 async function expectResets(all: readonly Clients[]): Promise<void> {
   for (const each of all) await each.expect(/ECONNRESET/);
-  const list = ['-N', namespaceOf(local), '-Htn', 'state', 'established'];
+  await expectNoClient(namespaceOf(local));
+}
+
+async function expectNoClient(netns: string): Promise<void> {
+  const list = ['-N', netns, '-Htn', 'state', 'established', 'sport = :80'];
   await until('the server has no client', async () => (await must('ss', list)) === '');
 }
 
@@ -108,6 +122,18 @@ function connectFromRemote(t: TestContext): Promise<Clients> {
 }
 
 export function openConnections(): void {
+  test('last port removed → reset at both ends; outgoing ones stay', options, async (t) => {
+    t.after((await serve(client, 'task outside', 80)).stop);
+    t.after(() => publish());
+    await publishRemote({});
+    const incoming = await connect(t, client, [one.address, 8080], [two.address, 8080]);
+    const outgoing = await connect(t, namespaceOf(remote), [clientAddress, 80]);
+    await publish((table) => (table.gateway ? { ...table, endpoints: [], services: [] } : table));
+    await incoming.expect(/ECONNRESET/);
+    await expectNoClient(namespaceOf(remote));
+    await expectAnswers([outgoing]);
+  });
+
   test('no ready task → only new ones refused; task ends → idle ones reset', options, async (t) => {
     const tcp = await connectAll(t);
     const udp = await connect(

@@ -80,6 +80,41 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
     search: '!base.neighbours.has(key) && !isNew(device, base, to)',
     replace: 'base.neighbours.has(key) && !isNew(device, base, to)',
   },
+  {
+    name: 'connections: a service without a ready task refuses open ones, too',
+    needs: ['networks'],
+    path: 'machine/network/overlay/desired.ts',
+    search: "'ct status dnat accept',",
+    replace: '',
+  },
+  {
+    name: 'connections: they end as soon as a node is silent',
+    needs: ['networks'],
+    path: 'machine/network/rows/backends.ts',
+    search: 'endpoint.isGivenUp && silentNodes',
+    replace: 'silentNodes',
+  },
+  {
+    name: 'connections: those of a task that has ended are forgotten without a reset',
+    needs: ['networks'],
+    path: 'machine/network/sandbox/reconciler.ts',
+    search: "'end-connections'",
+    replace: "'delete-flows'",
+  },
+  {
+    name: 'connections: they outlast the replacement of a lost task',
+    needs: ['networks', 'power cut'],
+    path: 'manager/network-tables/entries.ts',
+    search: "isGivenUp: fate === 'given up',",
+    replace: '',
+  },
+  {
+    name: 'connections: a task loses all of them with its last published port',
+    needs: ['change ports'],
+    path: 'machine/network/mesh/mesh.ts',
+    search: 'mayBackendsRunOn: true',
+    replace: 'mayBackendsRunOn: false',
+  },
 ];
 
 export const mutants: readonly Mutant[] = bugs.map((bug) => ({ ...bug, by: 'cluster' }));

@@ -1,6 +1,6 @@
 /**
  * A kernel in memory, for tests. test/e2e/agent/netlink.test.ts holds it to the real one. It does
- * not model the effect of sysctls, tracked connections, sockets and what the kernel adds by itself.
+ * not model the effect of sysctls, UDP flows, sockets and what the kernel adds by itself.
  */
 import { constants } from 'node:os';
 import { must } from '#lib/assert';

@@ -28,6 +28,7 @@ import type {
   TableName,
 } from '../operations.ts';
 import type { KernelEvent } from '../watch.ts';
+import { applyToConnections, isRejected, type ModelConnection } from './model-connections.ts';
 
 interface Table {
   readonly hooks: Map<string, string[]>;
@@ -77,6 +78,8 @@ function tableEvent(kind: 'table' | 'tablePart', table: TableName, isDeleted: bo
 export class ModelNamespace {
   readonly id = ++namespaceCount;
   readonly watchers = new Set<(event: KernelEvent) => void>();
+  /** Tests add and remove them. */
+  readonly connections = new Set<ModelConnection>();
   state: SandboxState = emptyState;
   #tables = new Map<string, Table>();
 
@@ -142,7 +145,14 @@ export class ModelNamespace {
     return found;
   }
 
+  /** Whether the next packet of the connection passes the rules. */
+  carries(connection: ModelConnection): boolean {
+    const tables = [...this.#tables.values()];
+    return connection.state === 'open' && !tables.some((table) => isRejected(table, connection));
+  }
+
   apply(operation: Operation): void {
+    applyToConnections(this.connections, operation);
     const { kind, ...entry } = operation;
     const isDeletion = kind.startsWith('delete-');
     if ('device' in entry && entry.device !== undefined && entry.device !== 'lo' && !isDeletion)
