@@ -30,15 +30,14 @@ core.register_filter("answer", Answer, function(class) return class end)
 }
 
 /** For the global section. Each thread has its own interpreter, so that none waits for a lock. */
-export const loadFilter: readonly string[] = ifSupported([`lua-load-per-thread ${filterFile}`]);
+export const loadFilter: readonly string[] = [`lua-load-per-thread ${filterFile}`];
 
 /** For a frontend. An interim answer, such as 103, does not count. */
-export const useFilter: readonly string[] = ifSupported([
+export const useFilter: readonly string[] = [
   'filter lua.answer',
   'http-after-response set-var(txn.answered) int(1) if { status 101 200: }',
-]);
+];
 
-/** HAProxy 2.4 has no filters in Lua, and cannot join two conditions. */
-function ifSupported(lines: readonly string[]): string[] {
-  return ['.if version_atleast(2.5)', '.if feature(LUA)', ...lines, '.endif', '.endif'];
-}
+export const noFilterWarning =
+  'this HAProxy has no Lua filters, so clients may repeat a request that a task has dropped: ' +
+  'install HAProxy 2.6 or newer, built with Lua';

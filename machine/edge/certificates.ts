@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { messageOf } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { sha256Hex } from '#lib/sha256';
-import { createRoot, parseCertificate } from '#lib/tls/certificate';
-import { generateKey } from '#lib/tls/keys';
+import { createRoot, issueLeaf, parseCertificate } from '#lib/tls/certificate';
+import { generateKey, publicKeyDer } from '#lib/tls/keys';
 import { dersOf, pemOf } from '#lib/tls/pem';
 import { isHost, quoted } from './accept.ts';
 import { certificateDirectory, certificateFile } from './config.ts';
@@ -37,13 +37,13 @@ export function bundleOf({ chain, key }: Pair): string {
 
 /** A certificate for unknown names, which no client trusts. */
 export function throwAwayBundle(nowMs: number, random: Random): string {
-  const { certPem, keyPem } = createRoot(
-    generateKey(),
-    { commonName: 'Shoal has no certificate for this name' },
-    { notBeforeMs: nowMs - dayMs, notAfterMs: nowMs + defaultLifetimeMs },
-    random,
-  );
-  return certPem + keyPem;
+  const validity = { notBeforeMs: nowMs - dayMs, notAfterMs: nowMs + defaultLifetimeMs };
+  const root = createRoot(generateKey(), { commonName: 'Shoal' }, validity, random);
+  const subject = { commonName: 'Shoal has no certificate for this name' };
+  const key = generateKey();
+  const publicKey = publicKeyDer(createPrivateKey(key));
+  // For a root's own certificate, Chromium shows a protocol error instead of its usual warning.
+  return issueLeaf({ ...validity, subject, names: [], publicKey }, root, random) + key;
 }
 
 interface Entry {

@@ -2,7 +2,7 @@
 import { sha256Hex } from '#lib/sha256';
 import { filterFile, filterSource, loadFilter, useFilter } from './answer-filter.ts';
 import { type Layout, mapFiles, parseServerName, slotName } from './layout.ts';
-import { headersKiBMax, requestRules, type Scheme } from './rules.ts';
+import { awaitSmallBody, headersKiBMax, requestRules, type Scheme } from './rules.ts';
 
 export const configFile = 'haproxy.cfg';
 export const certificateList = 'certificates.list';
@@ -37,6 +37,7 @@ export interface Listen {
 
 /** A change of any of these needs a reload. */
 export interface Settings extends Features, Listen {
+  readonly hasFilters: boolean;
   readonly uid: number;
   readonly gid: number;
   readonly threads: number;
@@ -102,7 +103,7 @@ function fixedSections(settings: Settings): string[] {
   ];
 }
 
-function globalLines({ uid, gid, threads, connectionsMax }: Settings): string[] {
+function globalLines({ uid, gid, threads, connectionsMax, hasFilters }: Settings): string[] {
   return [
     `uid ${uid}`,
     `gid ${gid}`,
@@ -119,7 +120,7 @@ function globalLines({ uid, gid, threads, connectionsMax }: Settings): string[] 
     'ssl-load-extra-files none',
     `tune.bufsize ${bufferBytes}`,
     `tune.http.maxhdr ${headerFieldsMax}`,
-    ...loadFilter,
+    ...(hasFilters ? loadFilter : []),
   ];
 }
 
@@ -186,7 +187,8 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
       // One line for all addresses: each line would have its own copy of every certificate.
       `bind ${addresses.join(',')} v6only${tls}`,
       `bind unix@${jailDirectory}/${scheme}.sock uid ${settings.uid} mode 600 accept-proxy`,
-      ...useFilter,
+      ...(settings.hasFilters ? useFilter : []),
+      awaitSmallBody,
       'http-request allow if { stopping }',
       ...requestRules(scheme, settings.trustedProxies.length > 0),
       `http-response track-sc0 srv_name,concat(/,txn.target) table ${streamsTable}`,

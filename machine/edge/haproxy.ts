@@ -12,6 +12,7 @@ import { keepHeapTight } from '#lib/memory/collector';
 import type { Random } from '#lib/random';
 import { runCommand } from '#machine/network/command';
 import { type Accepted, accept } from './accept.ts';
+import { noFilterWarning } from './answer-filter.ts';
 import { throwAwayBundle } from './certificates.ts';
 import { type Command, commandsFor, deleteServer, hasSucceeded } from './commands.ts';
 import {
@@ -102,11 +103,11 @@ export class Haproxy implements EdgeProxy {
         await this.#end(isRunning);
         return [];
       }
-      const { path, hasIdleClose, hasWebSocketOption } = await this.#program.require(isRunning);
+      const { path, version: _, ...features } = await this.#program.require(isRunning);
       this.#machine ??= await readMachineSettings(this.#options.listen);
       const accepted = accept(desired);
       const { trustedProxies } = accepted;
-      const settings = { ...this.#machine, hasIdleClose, hasWebSocketOption, trustedProxies };
+      const settings = { ...this.#machine, ...features, trustedProxies };
       if (!isRunning) {
         // Also removes keys that are no longer wanted, should the start fail.
         await this.#end(false);
@@ -268,6 +269,7 @@ export class Haproxy implements EdgeProxy {
         this.#startWatching();
         const fields = { worker, routes: accepted.routes.length, slots: layout.slotCount };
         log.info(isReload ? 'reloaded HAProxy' : 'started HAProxy', fields);
+        if (!settings.hasFilters) log.warn(noFilterWarning);
         return { worker, layout };
       }
       const alerts = await this.#master.alerts();

@@ -21,6 +21,8 @@ const fallbackId = 65_534;
 export interface Installed extends Features {
   readonly path: string;
   readonly version: string;
+  /** Whether it runs filters that are written in Lua. */
+  readonly hasFilters: boolean;
 }
 
 export function notInstalled(): ShoalError {
@@ -49,6 +51,11 @@ export class Program {
     return (await this.#finder.find())?.version ?? '';
   }
 
+  /** False if the program is missing. */
+  async lacksFilters(): Promise<boolean> {
+    return (await this.#finder.find())?.hasFilters === false;
+  }
+
   /** With `isRunning`, a program that was removed since still counts. */
   async require(isRunning: boolean): Promise<Installed> {
     const found = await this.#finder.find();
@@ -63,17 +70,17 @@ export class Program {
       this.#accepts(path, 'option idle-close-on-response'),
       this.#accepts(path, 'server probe unix@/probe proto h2 ws h1'),
     ]);
-    this.#installed = { path, version, hasIdleClose, hasWebSocketOption };
+    this.#installed = { ...found, hasIdleClose, hasWebSocketOption };
     return this.#installed;
   }
 
   async #examine(path: string): Promise<Omit<Installed, keyof Features> | undefined> {
-    const { stdout } = requireFinished('haproxy', await this.#run(path, ['-v'], ''));
+    const { stdout } = requireFinished('haproxy', await this.#run(path, ['-vv'], ''));
     const version = /^HA-?Proxy version (\d+\.\d+(\.\d+)?)/.exec(stdout)?.[1];
     if (version === undefined) return undefined;
     // The new program may have other features.
     this.#installed = undefined;
-    return { path, version };
+    return { path, version, hasFilters: isAtLeast(version, '2.5') && stdout.includes('+LUA') };
   }
 
   /** A check of a configuration opens no socket. */
@@ -84,7 +91,7 @@ export class Program {
   }
 }
 
-export type MachineSettings = Omit<Settings, keyof Features | 'trustedProxies'>;
+export type MachineSettings = Omit<Settings, keyof Features | 'hasFilters' | 'trustedProxies'>;
 
 export async function readMachineSettings(listen: Listen | undefined): Promise<MachineSettings> {
   const read = (path: string): Promise<string | undefined> => unlessMissing(readFile(path, 'utf8'));

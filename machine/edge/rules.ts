@@ -15,6 +15,13 @@ const trustedHopsMax = 4;
 const orderlyClosesPerSecondMax = 100;
 /** A body of this size reaches the task together with its headers. */
 const smallBodyBytesMax = 8_192;
+const isSmall = `{ req.hdr_val(content-length) le ${smallBodyBytesMax} }`;
+
+/**
+ * Waits for a small body, as long as for any silent client. HAProxy resets an HTTP/2 stream that it
+ * answers before the end of the request, and curl then reports that instead of the answer.
+ */
+export const awaitSmallBody = `http-request wait-for-body time 10m if ${isSmall} !{ req.fhdr(expect) -m found }`;
 
 /** Applications behind CGI cannot tell an underscore from a hyphen. */
 const forwardedHeaders = '^(x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$';
@@ -90,7 +97,6 @@ function redirect(hasTrustedProxies: boolean): string {
  */
 function announceClose(): string {
   const isUsual = `{ fe_req_rate lt ${orderlyClosesPerSecondMax} } !{ req.fhdr(upgrade) -m found }`;
-  const isSmall = `{ req.hdr_val(content-length) le ${smallBodyBytesMax} }`;
   const hasNoBody = '{ method GET HEAD OPTIONS DELETE }';
   return `set-header connection close if ${isUsual} ${hasNoBody} || ${isUsual} ${isSmall}`;
 }

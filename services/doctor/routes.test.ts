@@ -61,3 +61,8 @@ test('doctor: certificates → advice in time for a renewal, a problem once expi
   assert.equal(findings[1]?.message, 'a.test: DNS 0');
   assert.equal(findings.at(-1)?.message, '3 more routes need attention');
 });
+
+test('doctor: HAProxy without filters → says that requests may run twice', () => {
+  const [finding] = check({ edge: { ...healthyMachine.edge, lacksFilters: true } }, []);
+  assert.match(finding?.message ?? '', /clients may repeat a request.*install HAProxy 2.6/);
+});

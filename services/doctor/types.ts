@@ -74,6 +74,7 @@ export interface Entrance {
 /** What the machine has for serving routes. */
 export interface Edge {
   readonly hasHaproxy: boolean;
+  readonly lacksFilters?: boolean;
   /** Whether the HAProxy of shoald runs. */
   readonly isRunning: boolean;
   /** The ports of routes on which something else listens. */

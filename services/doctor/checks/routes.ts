@@ -1,4 +1,5 @@
 /** Checks whether the node can serve routes and, on managers, the routes' certificates. Pure. */
+import { noFilterWarning } from '#machine/edge/answer-filter';
 import type { RouteJson } from '#services/api-types/edge';
 import { edgePorts } from '../ports.ts';
 import type { Facts, Finding } from '../types.ts';
@@ -21,7 +22,7 @@ function dutyOf({ machine, info, routes }: Facts): 'serving' | 'unneeded' | 'pos
 function checkNode(facts: Facts): Finding[] {
   const duty = dutyOf(facts);
   if (duty === 'unneeded') return [];
-  const { hasHaproxy, takenPorts } = facts.machine.edge;
+  const { hasHaproxy, lacksFilters, takenPorts } = facts.machine.edge;
   const isRequired = duty === 'serving';
   const level = isRequired ? 'problem' : 'advice';
   const use = isRequired ? 'this node does not serve routes' : 'this node could not serve routes';
@@ -29,6 +30,7 @@ function checkNode(facts: Facts): Finding[] {
   const missing = { message: `HAProxy is not installed: ${use}`, fix: 'apt-get install haproxy' };
   return [
     ...(hasHaproxy ? [] : [{ topic, level, ...missing } as const]),
+    ...(lacksFilters ? [{ topic, level: 'advice', message: noFilterWarning } as const] : []),
     ...takenPorts.map(
       ({ port, owner }): Finding => ({
         topic,

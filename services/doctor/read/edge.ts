@@ -35,6 +35,7 @@ export async function readEdge(run: RunCommand): Promise<Edge> {
     const owner = await portOwner(port);
     if (owner !== undefined) takenPorts.push({ port, owner });
   }
-  const hasHaproxy = (await new Program(programPaths(), run).version()) !== '';
-  return { hasHaproxy, isRunning, takenPorts };
+  const program = new Program(programPaths(), run);
+  const hasHaproxy = (await program.version()) !== '';
+  return { hasHaproxy, lacksFilters: await program.lacksFilters(), isRunning, takenPorts };
 }

@@ -76,6 +76,20 @@ test('edge: a task drops a request → 502, which no client repeats', options, a
   assert.deepEqual([throughOldWorker, seen], [502, ['GET /', 'POST /drop']]);
 });
 
+test('edge: no task, and a small body comes late → 503 without a reset', options, async (t) => {
+  const edge = await Edge.open(t);
+  await edge.proxy.apply(desiredOf([routeOf('a.test')]));
+  const session = edge.http2('a.test');
+  t.after(() => session.destroy());
+  const stream = session.request({ ':method': method, 'content-length': 4 }).resume();
+  const ended = Promise.all([once(stream, 'response'), once(stream, 'close')]);
+  await once(session.request().resume(), 'close');
+  await edge.call('a.test/');
+  if (!stream.closed) stream.end('late');
+  const [[headers]] = await ended;
+  assert.deepEqual([headers[':status'], stream.rstCode], [503, 0]);
+});
+
 test('edge: a task closes idle connections as requests arrive → none lost', options, async (t) => {
   const edge = await Edge.open(t);
   const server = createServer((socket) => {
