@@ -120,8 +120,8 @@ export function counted(
   const ofCanary = sumOf(growth.filter((one) => one.isCanary && one.revision >= revision));
   const canary = followedBy(tally.canary, ofCanary);
   const stable = followedBy(tally.stable, sumOf(growth.filter(isStable)));
-  // A new leader has no figures at the start, and takes the first that it gets.
-  const { waiting } = tally.reading.size === 0 ? sumOf(totals) : stable;
+  // A new leader has no figures at the start, and takes the first if the stable tasks wait, too.
+  const { waiting } = tally.reading.size === 0 && stable.waiting > 0 ? sumOf(totals) : stable;
   const next = {
     ...tally,
     ...overdueOf(tally, canary, nowMs),

@@ -7,6 +7,7 @@ import type { Random } from '#lib/random';
 import {
   EndpointSpec,
   PortConfig,
+  ReleaseStatusState,
   type Service,
   type ServiceSpec,
   UpdateServiceRequestRollback,
@@ -15,7 +16,12 @@ import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Action, Behaviour, Feature } from '../feature.ts';
 import { imageOf, ReleaseLog, stepsByLabel, stepsLabel } from '../support/release-log.ts';
-import { failingImages, ReleaseTraffic, routeHost } from '../support/release-traffic.ts';
+import {
+  failingImage,
+  ReleaseTraffic,
+  routeHost,
+  subtleImages,
+} from '../support/release-traffic.ts';
 import {
   deploy,
   findService,
@@ -38,6 +44,10 @@ const endpoint = EndpointSpec.create({
 });
 /** After the faults, a user looks at the service so often. */
 const lookPeriodMs = 5_000;
+/** Without faults, tasks start and their routes are served within this time. */
+const startMs = 5_000;
+/** Enough for hanging requests to become overdue. */
+const abortMsMax = 45_000;
 
 function shopSpec(random: Random, image: string, replicas: number, isRouted: boolean): ServiceSpec {
   const labels = {
@@ -48,7 +58,11 @@ function shopSpec(random: Random, image: string, replicas: number, isRouted: boo
   return specOf(name, { image, replicas, labels, service: { endpoint } });
 }
 
-function labelled({ spec }: Service, label: string, value: string): { spec: ServiceSpec } {
+function labelled(
+  { spec }: Pick<Service, 'spec'>,
+  label: string,
+  value: string,
+): { spec: ServiceSpec } {
   const whole = must(spec, 'a service has a spec');
   const annotations = must(whole.annotations, 'a service has a name');
   const labels = { ...annotations.labels, [label]: value };
@@ -67,6 +81,24 @@ async function promote(
   if (error?.code === 'failed_precondition') takeBack();
 }
 
+/** Runs before the faults, which could take away the stable tasks that the judge compares with. */
+async function releaseSubtleImage(
+  cluster: SimCluster,
+  random: Random,
+  replicas: number,
+): Promise<void> {
+  await cluster.sleep(startMs);
+  if (runningContainers(cluster, name).length < replicas) return;
+  const image = pick(random, subtleImages);
+  const spec = shopSpec(random, image, replicas, true);
+  await deploy(cluster, random, labelled({ spec }, stepsLabel, '30%:manual').spec);
+  const endMs = cluster.nowMs + abortMsMax;
+  const holds = (): boolean =>
+    findService(cluster, name)?.release?.state === ReleaseStatusState.HOLDING;
+  while (holds() && cluster.nowMs < endMs) await cluster.sleep(1_000);
+  if (holds()) cluster.fail('a canary that hangs or refuses its requests is aborted', image);
+}
+
 function operationsOf(cluster: SimCluster, log: ReleaseLog): Record<string, Action> {
   const act = (
     everyMs: number,
@@ -83,7 +115,7 @@ function operationsOf(cluster: SimCluster, log: ReleaseLog): Record<string, Acti
   return {
     'release an image': act(10_000, ({ spec }, random) => {
       const isRouted = spec?.annotations?.labels[routeLabel] !== undefined;
-      const image = pick(random, isRouted ? [...images, ...failingImages] : images);
+      const image = pick(random, isRouted ? [...images, failingImage, failingImage] : images);
       const replicas = spec?.replicated?.replicas ?? 1;
       return deploy(cluster, random, shopSpec(random, image, replicas, isRouted));
     }),
@@ -124,7 +156,7 @@ function strayContainer(cluster: SimCluster, { restoredImage }: ReleaseLog): str
 function start(cluster: SimCluster): Behaviour {
   cluster.publish(name);
   cluster.publish('shop-fixed');
-  cluster.publish('shop-errors');
+  for (const image of [failingImage, ...subtleImages]) cluster.publish(image.replace(':1', ''));
   cluster.publish('shop-crash', () => ({ exitAfterMs: 1_500, code: 1 }));
   const log = new ReleaseLog(cluster, name);
   const traffic = new ReleaseTraffic(cluster, log);
@@ -140,6 +172,7 @@ function start(cluster: SimCluster): Behaviour {
     setUp: async (random) => {
       const [replicas, isRouted] = [1 + random.integer(3), random.integer(3) > 0];
       await deploy(cluster, random, shopSpec(random, 'shop:1', replicas, isRouted));
+      if (isRouted) await releaseSubtleImage(cluster, random, replicas);
     },
     operations: operationsOf(cluster, log),
     check: () => {

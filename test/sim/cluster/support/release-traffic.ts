@@ -10,15 +10,19 @@ import { imageOf, type ReleaseLog } from './release-log.ts';
 import { labelOf, taskLog } from './task-log.ts';
 
 export const routeHost = 'shop.test';
+export const failingImage = 'shop-errors:1';
 type Outcome = (requests: number) => Partial<TrafficCounts>;
 /** The containers of these images run, and fail their requests in different ways. */
 const failures: Readonly<Record<string, Outcome>> = {
-  'shop-errors:500': (requests) => ({ errors: requests }),
-  'shop-errors:404': (requests) => ({ clientErrors: requests }),
-  'shop-errors:abandoned': (requests) => ({ abandoned: requests }),
-  'shop-errors:hanging': (requests) => ({ waiting: requests }),
+  [failingImage]: (requests) => ({ errors: requests }),
+  'shop-404:1': (requests) => ({ clientErrors: requests }),
+  'shop-abandoned:1': (requests) => ({ abandoned: requests }),
+  'shop-hanging:1': (requests) => ({ waiting: requests }),
 };
-export const failingImages: readonly string[] = Object.keys(failures);
+/** Their failures show only beside stable tasks that get requests. */
+export const subtleImages: readonly string[] = Object.keys(failures).filter(
+  (image) => image !== failingImage,
+);
 /** What each proxy gets between two checks. */
 const requestsPerCheck = 20;
 const latencyMs = 10;
@@ -33,7 +37,7 @@ function weightOf(backends: readonly EdgeBackend[]): number {
 export class ReleaseTraffic {
   readonly #cluster: SimCluster;
   readonly #log: ReleaseLog;
-  /** The tasks that have failed requests. */
+  /** The tasks that have answered with errors. */
   readonly #failed = new Set<string>();
 
   constructor(cluster: SimCluster, log: ReleaseLog) {
@@ -41,14 +45,14 @@ export class ReleaseTraffic {
     this.#log = log;
     log.onFailedCheck = ({ image }, message) => {
       cluster.count('releases aborted by their check');
-      if (!failingImages.includes(image))
+      if (failures[image] === undefined)
         cluster.fail('a canary without errors passes its check', `${image}: ${message}`);
     };
     log.onTimedPass = (trial) => {
       // Errors of other tasks may count for the stable side, and the canary may be no worse then.
       const isAlone = [...this.#failed].every((taskId) => log.trialOf(taskId) === trial);
       if (this.#failed.size > 0 && isAlone)
-        cluster.fail('a canary that fails many requests passes no check', trial.image);
+        cluster.fail('a canary that fails every request passes no check', trial.image);
     };
   }
 
@@ -66,9 +70,9 @@ export class ReleaseTraffic {
   #send({ edgeProxy }: SimHost, backends: readonly EdgeBackend[]): void {
     for (const { taskId, weight } of backends) {
       const requests = Math.ceil((requestsPerCheck * weight) / weightOf(backends));
-      const failure = failures[imageOf(taskLog(this.#cluster).get(taskId)?.task.spec)];
-      if (failure !== undefined) this.#failed.add(taskId);
-      const counts = { requests, latencyMs: requests * latencyMs, ...failure?.(requests) };
+      const image = imageOf(taskLog(this.#cluster).get(taskId)?.task.spec);
+      if (image === failingImage) this.#failed.add(taskId);
+      const counts = { requests, latencyMs: requests * latencyMs, ...failures[image]?.(requests) };
       edgeProxy.addTraffic({ route: routeHost, taskId, ...counts });
     }
   }
