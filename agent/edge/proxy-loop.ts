@@ -10,7 +10,7 @@ import { nothingToServe } from '#machine/edge/nothing';
 import type { EdgeProxy } from '#machine/edge/types';
 import type { EdgeNetworks } from '#machine/network/edge/paths';
 import type { NetworkReport } from '#machine/network/table-source';
-import type { EdgeTraffic, NetworkTable } from '#proto/gen/shoal';
+import type { EdgeTraffic, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
 import type { EdgeKeys } from './keys.ts';
 import { type EdgePlan, hasRoutes, noPlan, planEdge } from './plan.ts';
@@ -59,7 +59,7 @@ export class ProxyLoop {
   #outcome: Outcome | undefined;
   #confirmed: Confirmed | undefined;
   /** The tasks that may have requests. Undefined if any may, as after a start of the daemon. */
-  #taskIds: ReadonlySet<string> | undefined;
+  #tasks: readonly TableEndpoint[] | undefined;
   #busyPollMs = busyPoll.firstMs;
   /** These three are times of the monotonic clock. */
   #applyAtMs = Number.POSITIVE_INFINITY;
@@ -202,17 +202,26 @@ export class ProxyLoop {
     return this.#deps.proxy.isRunning().catch(() => true);
   }
 
-  /** A task without a row is gone for good. A lost node does not close its connections. */
-  async #endRequestsOfGoneTasks({ endpoints }: NetworkTable): Promise<void> {
+  /**
+   * Ends the requests of tasks without a row, because a lost node does not close its connections.
+   * A running task loses its row with its service's last route, and may finish its requests.
+   */
+  async #endRequestsOfGoneTasks({ endpoints, services }: NetworkTable): Promise<void> {
     if (!this.#mayRun) return;
-    const { clock, log, proxy } = this.#deps;
-    const before = this.#taskIds;
+    const { clock, log, proxy, networks } = this.#deps;
     const taskIds = new Set(endpoints.map(({ taskId }) => taskId));
-    this.#taskIds = taskIds;
-    if (before !== undefined && [...before].every((id) => taskIds.has(id))) return;
+    const left = this.#tasks?.filter(({ taskId }) => !taskIds.has(taskId));
+    const unrouted = (left ?? []).filter(
+      ({ serviceId, nodeId }) =>
+        !networks.silentNodes.has(nodeId) &&
+        !services.some((it) => it.serviceId === serviceId && it.routes.length > 0),
+    );
+    for (const id of await this.#busyOf(unrouted.map(({ taskId }) => taskId))) taskIds.add(id);
+    this.#tasks = [...endpoints, ...unrouted.filter(({ taskId }) => taskIds.has(taskId))];
+    if (left?.length === unrouted.length) return;
     await proxy.endRequestsExcept(taskIds).catch((error: unknown) => {
       log.warn('cannot end the requests of tasks that are gone', { reason: explain(error) });
-      this.#taskIds = undefined;
+      this.#tasks = undefined;
       this.#applyAtMs = Math.min(this.#applyAtMs, clock.monotonic() + retryPeriodMs);
     });
   }

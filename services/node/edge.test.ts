@@ -81,6 +81,15 @@ test('edge: a task leaves the table → its requests end, also after a failure o
   assert.deepEqual([...busy], []);
 });
 
+test('edge: a service loses its last route → its tasks finish their requests', async (t) => {
+  const world = await servingWorld(t);
+  await world.setTasks([ready, { taskId: 't2', serviceId: 'unrouted' }]);
+  world.proxy.busy.add('t1').add('t2');
+  await world.setTasks([ready]);
+  await world.setTasks([]);
+  assert.deepEqual([...world.proxy.busy], ['t2']);
+});
+
 test('edge: a reboot without managers → the node serves with its saved keys', async (t) => {
   const world = await servingWorld(t);
   world.isConnected = false;

@@ -16,6 +16,7 @@ import { isSick } from '../support/containers.ts';
 import { nodeChangesSince } from '../support/members.ts';
 import { guestsOf, isServing, memberHosts } from '../support/networks.ts';
 import { deploy, remove, removeAll, servicesNamed, specOf, taskIdOf } from '../support/services.ts';
+import { taskLog } from '../support/task-log.ts';
 
 const prefix = 'site';
 const names = ['site1', 'site2'];
@@ -154,6 +155,11 @@ function servedLines(served: EdgeDesired | undefined): string[] {
   ];
 }
 
+function hasRoute(cluster: SimCluster, taskId: string): boolean {
+  const service = cluster.view.service.get(taskLog(cluster).get(taskId)?.task.serviceId ?? '');
+  return service?.spec?.annotations?.labels[routeLabel] !== undefined;
+}
+
 function unsettled(cluster: SimCluster): string | undefined {
   const wanted = expectedLines(cluster);
   for (const host of memberHosts(cluster)) {
@@ -162,7 +168,7 @@ function unsettled(cluster: SimCluster): string | undefined {
     if (missing !== undefined) return `on ${host.name}, it is not true that ${missing}`;
     const surplus = served.find((line) => !wanted.includes(line));
     if (surplus !== undefined) return `on ${host.name}, ${surplus}`;
-    const [busy] = host.edgeProxy.busy;
+    const busy = [...host.edgeProxy.busy].find((taskId) => hasRoute(cluster, taskId));
     if (busy !== undefined) return `on ${host.name}, a request to task ${busy} is open`;
   }
   return undefined;
