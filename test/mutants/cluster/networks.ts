@@ -103,14 +103,14 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
   },
   {
     name: 'connections: they outlast the replacement of a lost task',
-    needs: ['networks', 'power cut'],
+    needs: ['networks', 'lost backend'],
     path: 'manager/network-tables/entries.ts',
     search: "isGivenUp: fate === 'given up',",
     replace: '',
   },
   {
     name: 'connections: a task loses all of them with its last published port',
-    needs: ['change ports'],
+    needs: ['networks', 'change ports'],
     path: 'machine/network/mesh/mesh.ts',
     search: 'mayBackendsRunOn: true',
     replace: 'mayBackendsRunOn: false',

@@ -2,11 +2,13 @@
  * Each node holds idle connections to each task: by virtual addresses, published ports and directly.
  * An open connection lasts as long as its task, and is reset when that is gone.
  */
+import type { Random } from '#lib/random';
 import type { ModelConnection } from '#machine/network/kernel/testing/model-connections';
 import type { ModelNamespace } from '#machine/network/kernel/testing/model-namespace';
 import { type ReadTx, slotKey } from '#manager/store/types';
 import { NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
+import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
@@ -26,11 +28,13 @@ import {
 import { hasUsableCertificates } from '../support/silences.ts';
 
 /** For missed probes, the table and the write. */
-const resetMs = 8_000;
+const resetMs = 7_000;
 /** After a fault, for an election and for the longest pause before a node connects again. */
 const recoveryMs = 30_000;
 /** The manual: connections wait about a minute for a lost node. */
 const patienceMs = 60_000;
+/** Faults of containers and their runtime. They delay no table. */
+const harmless = /^(crash|unhealthy|hang)$|container|runtime|pulls|proxy/;
 
 interface Held extends ModelConnection {
   readonly host: SimHost;
@@ -179,17 +183,35 @@ class Connections {
     if (this.#leader === undefined || this.#electedAtMs > Math.max(0, sinceMs)) return false;
     return [host, this.#leader].every(
       (each) =>
-        cluster.faultsSince(sinceMs, each).length +
-          nodeChangesSince(cluster, sinceMs, each).length ===
-          0 && hasUsableCertificates(cluster, each),
+        cluster.faultsSince(sinceMs, each).every(({ kind }) => harmless.test(kind)) &&
+        nodeChangesSince(cluster, sinceMs, each).length === 0 &&
+        hasUsableCertificates(cluster, each),
     );
   }
+}
+
+/** Cuts the power of a backend's host until its task is replaced and the resets are due. */
+async function loseBackend(cluster: SimCluster, random: Random): Promise<void> {
+  // Other faults would excuse a missing reset.
+  const recent = cluster.faultsSince(cluster.nowMs - recoveryMs);
+  if (!recent.every(({ kind }) => harmless.test(kind))) return;
+  const backends = guestsOf(cluster).filter(
+    ({ host, task, places }) => isServing(task) && places.length > 0 && host !== cluster.leader,
+  );
+  if (backends.length === 0 || cluster.isCalm) return;
+  const { host } = pick(random, backends);
+  if (host.daemon === undefined) return;
+  const over = cluster.fault('power cut', [host], 3 * resetMs);
+  host.powerCut();
+  await over;
+  host.start();
 }
 
 function start(cluster: SimCluster): Behaviour {
   const connections = new Connections(cluster);
   let checks = 0;
   return {
+    faults: { 'lost backend': { everyMs: 3_000, run: (random) => loseBackend(cluster, random) } },
     check: () => {
       if (checks++ % 2 === 0) connections.check();
     },
@@ -197,7 +219,7 @@ function start(cluster: SimCluster): Behaviour {
 }
 
 export const feature: Feature = {
-  drivenBy: ['networks', 'crashes'],
+  drivenBy: ['networks'],
   mustBeSeen: ['connections to retired tasks that still run', 'connections reset'],
   start,
 };
