@@ -61,6 +61,17 @@ describe('resolve', () => {
     }
   });
 
+  test('a task in its grace period → its own name leads to it until its successor starts', () => {
+    const old = { ...webTask(1, EndpointState.ENDPOINT_DRAINING), started: true };
+    const next = { ...webTask(2, ENDPOINT_STARTING), names: ['only-1'] };
+    const find = (name: string, ...endpoints: TableEndpoint[]): unknown =>
+      resultOf(ask(name, 'A', {}, [makeTable({ endpoints })]));
+    assert.deepEqual(find('only-1', old, next), ['10.0.1.11']);
+    assert.deepEqual(find('only-1', old, { ...next, started: true }), ['10.0.1.12']);
+    assert.deepEqual(find('only-1', { ...old, isGivenUp: true }), []);
+    assert.deepEqual(find('tasks.web', old), []);
+  });
+
   test('reverse lookup of a container with an invalid name → the start of its id', () => {
     for (const name of ['x'.repeat(64), 'a..b', 'a.']) {
       const container = TableEndpoint.create({
@@ -94,7 +105,7 @@ describe('resolve', () => {
     ['a slot', 'web.2', 'A', ['10.0.1.12']],
     ['an alias of a task', 'only-2', 'A', ['10.0.1.12']],
     ['a task that starts', 'web.3', 'A', []],
-    ['a task that drains', 'web.4.t4', 'A', []],
+    ['a task that drains before its start', 'web.4.t4', 'A', []],
     ['another name', 'example.com', 'A', 'forward'],
     ['tasks of an unknown service', 'tasks.other', 'A', 'forward'],
     ['the address of a task', '11.1.0.10.in-addr.arpa', 'PTR', ['web.1.t1.backend']],

@@ -52,6 +52,11 @@ function isStarting({ state, started }: TableEndpoint): boolean {
   return started && state === EndpointState.ENDPOINT_STARTING;
 }
 
+/** A member of a clustered program needs its name until it has left. */
+function isStopping({ state, started, isGivenUp }: TableEndpoint): boolean {
+  return started && state === EndpointState.ENDPOINT_DRAINING && !isGivenUp;
+}
+
 /** The container's names, also without the task's id at the end: `web.1` for `web.1.4x…`. */
 function shortNames(endpoint: TableEndpoint): string[] {
   const suffix = `.${endpoint.taskId.toLowerCase()}`;
@@ -124,9 +129,10 @@ class NameIndex implements NetworkNames {
     }
     const tasks = ready();
     // A container that is not healthy yet counts only if no service or healthy container has the
-    // name.
+    // name, and one that stops only until its successor starts.
     const isTaken = tasks.length + services.length > 0;
-    const entry = entryOfTasks(isTaken ? tasks : containers.filter(isStarting));
+    const isNext = containers.some(isStarting) ? isStarting : isStopping;
+    const entry = entryOfTasks(isTaken ? tasks : containers.filter(isNext));
     return { ...entry, canaryPercent: canaryPercentOf(services) };
   }
 

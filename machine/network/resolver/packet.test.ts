@@ -187,6 +187,15 @@ describe('renderAnswer', () => {
     );
   });
 
+  test('a long name, and a client without EDNS → 28 addresses fit', () => {
+    const name = 'tasks.production_elasticsearch';
+    const { answers = [] } = decode(renderAnswer(read(queryBytes(name)), 0, addresses(28)));
+    assert.deepEqual(
+      answers.map((answer) => [answer.name, answer.type === 'A' && answer.data]),
+      addresses(28).map(({ data }) => [name, data]),
+    );
+  });
+
   test('TCP → a thousand records', () => {
     const bytes = renderAnswer(read(queryBytes('tasks.web'), 'tcp'), 0, addresses(1000));
     assert.equal(decode(bytes).answers?.length, 1000);

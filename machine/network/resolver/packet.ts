@@ -173,7 +173,7 @@ function encodeRecords(
 ): Buffer {
   const { question } = query;
   const extras = withAddresses ? records.flatMap(addressesOfTarget) : [];
-  return encode({
+  const message = encode({
     type: 'response',
     id: query.id,
     flags:
@@ -185,6 +185,28 @@ function encodeRecords(
     answers: records.map((record) => toAnswer(question.name, record)),
     additionals: query.hasEdns ? [...extras, ednsRecord] : extras,
   });
+  // A single record always fits.
+  return records.length < 2 ? message : compressed(message, records.length);
+}
+
+/**
+ * Replaces the name of each answer by a pointer to the question (RFC 1035, 4.1.4), which dns-packet
+ * does not do. musl before 1.2.4 has no TCP, and sees only the records that fit into 512 bytes.
+ */
+function compressed(message: Buffer, answers: number): Buffer {
+  let root = headerBytes;
+  while (message[root] !== 0) root += 1 + message.readUInt8(root);
+  const nameBytes = root + 1 - headerBytes;
+  const pointer = Buffer.of(0xc0, headerBytes);
+  // Type and class follow each name. In an answer, the TTL and the length of the data follow these.
+  let at = headerBytes + nameBytes + 4;
+  const parts = [message.subarray(0, at)];
+  for (let left = answers; left > 0; left--) {
+    const start = at + nameBytes;
+    at = start + 10 + message.readUInt16BE(start + 8);
+    parts.push(pointer, message.subarray(start, at));
+  }
+  return Buffer.concat([...parts, message.subarray(at)]);
 }
 
 function toAnswer(name: string, record: ResolvedRecord): Answer {
