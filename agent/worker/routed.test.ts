@@ -57,7 +57,7 @@ test('routes: a user corrects the port or removes the route → the same contain
     await onNode(async (node) => {
       listen(node, [3000]);
       await node.complete([routed(80)]);
-      await untilWaiting(node, /it listens on 3000; name the port in the route, as in HOST:3000/);
+      await untilWaiting(node, /it listens on 3000; .* name it in the route, as in HOST:3000/);
       await node.change([corrected], []);
       await node.until('running', () => node.stateOf('a') === RUNNING);
       assert.deepEqual([...node.runtime.starts.values()], [1]);

@@ -62,7 +62,8 @@ export function findClosedPort(
   const others = [...open].filter((port) => !ports.includes(port)).sort((a, b) => a - b);
   const shown = others.slice(0, portsShownMax).join(', ');
   const advice =
-    shown && `it listens on ${shown}; name the port in the route, as in HOST:${others[0]}`;
+    shown &&
+    `it listens on ${shown}; if that is the right port, name it in the route, as in HOST:${others[0]}`;
   return { closedPort, advice };
 }
 
