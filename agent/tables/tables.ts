@@ -225,9 +225,12 @@ export class NodeTables implements TableSource {
       if (!signal.aborted) throw error;
       return this.#deps.clock.now();
     } finally {
-      if (this.isConnected) this.#disconnectedAtMs = this.#deps.clock.monotonic();
-      this.#reports = undefined;
       client.close();
+      if (this.isConnected) {
+        this.#disconnectedAtMs = this.#deps.clock.monotonic();
+        this.#reports = undefined;
+        this.#notify([]);
+      }
     }
   }
 

@@ -444,6 +444,7 @@ export class ContainerNetworks {
   }
 
   #tablesChanged(networkIds: readonly string[]): void {
+    this.#probes.setConnected(this.#deps.tables.isConnected);
     if (networkIds.length === 0) return;
     this.#overlays.changed(networkIds);
     for (const id of networkIds) this.#pace.changed(id, this.#deps.tables.table(id));

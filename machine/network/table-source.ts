@@ -22,7 +22,7 @@ export interface NetworkTablesView {
 }
 
 export interface TableSource extends NetworkTablesView {
-  /** Whether the tables come from the leader now. `onChange` also fires when they begin to. */
+  /** Whether the tables come from the leader now. `onChange` also fires when that changes. */
   readonly isConnected: boolean;
   /** Whether no node sends new connections to the task any more. */
   isDrained(taskId: string): boolean;

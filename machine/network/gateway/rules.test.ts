@@ -111,6 +111,7 @@ table ip gateway {
     meta mark 0x04000000 ip saddr != @closed accept
     iifname "v-*" oifname { "v-*", "vx*" } ct state new reject
     iifname "v-*" oifname "upl" ip saddr @closed ct state new reject
+    iifname "vx*" oifname "upl" ct state new meta l4proto tcp reject with tcp reset
   }
 }`,
   );
@@ -217,6 +218,7 @@ table ip6 gateway {
     iifname "v-*" oifname "v-*" meta mark 0x02000000 accept
     iifname "v-*" oifname { "v-*", "vx*" } ct state new reject
     iifname "v-*" oifname "upl" ip6 saddr @closed ct state new reject
+    iifname "vx*" oifname "upl" ct state new meta l4proto tcp reject with tcp reset
   }
 }`,
   );

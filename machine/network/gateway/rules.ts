@@ -261,6 +261,8 @@ export function sandboxTables(desired: DesiredGateway): NftTable[] {
         ...(family === ipv4 ? [`meta mark ${taskPortMark} ip saddr != @closed accept`] : []),
         'iifname "v-*" oifname { "v-*", "vx*" } ct state new reject',
         `iifname "v-*" oifname "${uplink}" ${family.name} saddr @closed ct state new reject`,
+        // A task on another node answers a client whose connection has ended here.
+        `iifname "vx*" oifname "${uplink}" ct state new meta l4proto tcp reject with tcp reset`,
       ],
     }),
   );

@@ -52,19 +52,21 @@ export async function changeConnections(
     ]);
     await sendPackets(netnsPath, [
       ...(kind === 'end-balanced' ? reset.map(challengeOfServer) : []),
+      ...those('challenge server').map(challengeOfServer),
       ...[...reset, ...those('challenge')].map((flow) => challengeOf(flow, isTarget)),
     ]);
     if (reset.length > 0 && clock !== undefined) void repeatChallenges(netnsPath, isTarget, clock);
   });
 }
 
-type Action = 'keep' | 'forget' | 'challenge' | 'reset';
+type Action = 'keep' | 'forget' | 'challenge' | 'challenge server' | 'reset';
 
 /** The flow comes from a target or leads to one. */
 function actionFor(kind: ConnectionsOperation['kind'], flow: Flow, isTarget: AddressTest): Action {
   const { protocol, source: server } = flow.tuple('reply');
   if (flow.tcpState !== tcpState.established) {
-    if (kind === 'check-connections' || !isTarget(server)) return 'keep';
+    if (kind === 'check-connections' || kind === 'check-relayed' || !isTarget(server))
+      return 'keep';
     const isMovable = protocol === udp || flow.tcpState === tcpState.synSent;
     return kind !== 'rebalance-flows' || isMovable ? 'forget' : 'keep';
   }
@@ -77,6 +79,9 @@ function actionFor(kind: ConnectionsOperation['kind'], flow: Flow, isTarget: Add
         : 'keep';
     case 'check-connections':
       return 'challenge';
+    case 'check-relayed':
+      // The mesh marks a connection with the node that has passed it on.
+      return isTarget(server) && flow.mark !== 0 ? 'challenge server' : 'keep';
     case 'rebalance-flows':
       return 'keep';
   }

@@ -63,6 +63,7 @@ export function describeOperation(operation: Operation): string {
       return `end balanced connections of ${operation.addresses.join(' ')}`;
     case 'end-connections':
     case 'check-connections':
+    case 'check-relayed':
     case 'rebalance-flows':
       return `${verb} connections of ${operation.addresses.join(' ')}`;
     case 'delete-udp-flows':

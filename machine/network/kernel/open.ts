@@ -176,6 +176,7 @@ class LinuxKernel implements Kernel {
       case 'end-connections':
       case 'end-balanced':
       case 'check-connections':
+      case 'check-relayed':
       case 'rebalance-flows':
         return changeConnections(path, operation, this.#clock);
       case 'delete-udp-flows':

@@ -137,9 +137,15 @@ export interface ConnectionsOperation {
    *   only those that a balancer has led there, at both ends.
    * - `check-connections` makes the other end send an acknowledgement. That changes nothing if both
    *   ends have the connection, and otherwise brings a reset.
+   * - `check-relayed` does that at the addresses' own end, if the client came in at another node.
    * - `rebalance-flows` forgets UDP flows and unanswered TCP attempts, so they choose a backend again.
    */
-  readonly kind: 'end-connections' | 'end-balanced' | 'check-connections' | 'rebalance-flows';
+  readonly kind:
+    | 'end-connections'
+    | 'end-balanced'
+    | 'check-connections'
+    | 'check-relayed'
+    | 'rebalance-flows';
   readonly addresses: readonly string[];
 }
 

@@ -43,7 +43,7 @@ export class NodeProbes {
   readonly #paths: PathProber;
   readonly #pathTargets = new ByNodes<ReadonlyMap<string, PathTarget>>();
 
-  constructor(options: SilencesOptions & { readonly nodeId: string }, deps: NodeProbesDeps) {
+  constructor(options: SilencesOptions, deps: NodeProbesDeps) {
     const { nodeId } = options;
     const { clock, openProbe: open } = deps;
     this.#nodeId = nodeId;
@@ -83,6 +83,11 @@ export class NodeProbes {
     const condition = createNodeCondition({ type: conditionType, summary: 'small MTU', message });
     this.#deps.conditions?.set(conditionType, message === '' ? undefined : condition);
     this.#deps.onPathsChange();
+  }
+
+  /** Says whether this node hears from the leader. */
+  setConnected(isConnected: boolean): void {
+    this.#silences.setConnected(isConnected);
   }
 
   /** Probes the nodes that the tables name, and no others. */

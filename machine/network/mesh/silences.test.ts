@@ -21,7 +21,7 @@ test('silence: short, long, over → datagrams move; connections end; they are c
   await kernel.apply(undefined, [{ kind: 'add-namespace', name: 'gw' }]);
   const tables = { tables: () => [NetworkTable.create({ gateway: true, endpoints })] };
   const deps = { clock, kernel, tables, log: nullLogger };
-  const silences = new Silences({ namespacePrefix: '', hasConntrack: true }, deps);
+  const silences = new Silences({ nodeId: 'a', namespacePrefix: '', hasConntrack: true }, deps);
   const during = async (ms: number): Promise<string[]> => {
     kernel.applied.length = 0;
     await clock.advanceAsync(ms);
@@ -33,5 +33,9 @@ test('silence: short, long, over → datagrams move; connections end; they are c
   silences.follow(new Set(['up']));
   assert.deepEqual(await during(patienceMs), ['check connections of dns@down db@down']);
   assert.deepEqual(await during(10 * patienceMs), []);
+  silences.setConnected(true);
+  assert.deepEqual(await during(patienceMs), ['check connections of dns@a']);
+  silences.setConnected(true);
+  assert.deepEqual(await during(patienceMs), []);
   silences.stop();
 });

@@ -21,6 +21,7 @@ const firstLookMs = 1_000;
 export const patienceMs = 64_000;
 
 export interface SilencesOptions extends NamespaceOptions {
+  readonly nodeId: string;
   readonly hasConntrack: boolean;
 }
 
@@ -53,12 +54,23 @@ export function planConnections(
   });
 }
 
+/**
+ * What a sandbox must do when its own node is back. The nodes at which clients came in may have
+ * reset them meanwhile, and could not tell the tasks here. Pure.
+ */
+function planReturn({ gateway, endpoints }: NetworkTable, nodeId: string): ConnectionsOperation[] {
+  const own = gateway ? endpoints.filter((each) => each.nodeId === nodeId) : [];
+  const addresses = own.flatMap((each) => each.addresses);
+  return addresses.length === 0 ? [] : [{ kind: 'check-relayed', addresses }];
+}
+
 export class Silences {
   readonly #options: SilencesOptions;
   readonly #deps: SilencesDeps;
   /** The next look at each group of nodes whose last change was at the same moment. */
   readonly #looks = new Map<Set<string>, Timer>();
   #silent: ReadonlySet<string> = new Set();
+  #isConnected = false;
 
   constructor(options: SilencesOptions, deps: SilencesDeps) {
     this.#options = options;
@@ -69,6 +81,16 @@ export class Silences {
   follow(silent: ReadonlySet<string>): void {
     const changed = inOnlyOne(this.#silent, silent);
     this.#silent = silent;
+    this.#begin(changed);
+  }
+
+  /** A node that hears from the leader again may have been silent for the others. */
+  setConnected(isConnected: boolean): void {
+    if (isConnected && !this.#isConnected) this.#begin([this.#options.nodeId]);
+    this.#isConnected = isConnected;
+  }
+
+  #begin(changed: readonly string[]): void {
     for (const group of this.#looks.keys()) for (const id of changed) group.delete(id);
     if (this.#options.hasConntrack) this.#schedule(new Set(changed), 0);
   }
@@ -94,11 +116,14 @@ export class Silences {
   /** A failure is logged and left to the next look. */
   async #look(table: NetworkTable, group: ReadonlySet<string>, ageMs: number): Promise<void> {
     const { kernel, log } = this.#deps;
-    const prefix = this.#options.namespacePrefix;
+    const { nodeId, namespacePrefix: prefix } = this.#options;
     const sandbox = table.gateway ? sandboxName(prefix) : overlayNamespace(prefix, table.networkId);
     try {
       if (!(await kernel.listNamespaces(sandbox)).has(sandbox)) return;
-      await kernel.apply(sandbox, planConnections(table, this.#silent, group, ageMs));
+      const operations = group.has(nodeId)
+        ? planReturn(table, nodeId)
+        : planConnections(table, this.#silent, group, ageMs);
+      await kernel.apply(sandbox, operations);
     } catch (error) {
       if (!isShoalError(error)) throw error;
       const fields = { network: table.name, err: explain(error) };

@@ -24,6 +24,7 @@ import {
   options,
   publish,
   sandboxOf,
+  tables,
   two,
   until,
   vip,
@@ -109,12 +110,18 @@ async function expectAnswers(all: readonly Clients[]): Promise<void> {
 /** Waits until the clients, which send nothing, are reset, and `local` has no client any more. */
 async function expectResets(all: readonly Clients[]): Promise<void> {
   for (const each of all) await each.expect(/ECONNRESET/);
-  await expectNoClient(namespaceOf(local));
+  await expectClients(namespaceOf(local), 0);
 }
 
-async function expectNoClient(netns: string): Promise<void> {
+async function expectClients(netns: string, count: number, peer = /./): Promise<void> {
   const list = ['-N', netns, '-Htn', 'state', 'established', 'sport = :80'];
-  await until('the server has no client', async () => (await must('ss', list)) === '');
+  const found = async (): Promise<string[]> =>
+    (await must('ss', list)).split('\n').filter((line) => peer.test(line));
+  await until(
+    `the server has ${count} clients`,
+    async () => (await found()).length === count,
+    40_000,
+  );
 }
 
 function connectFromRemote(t: TestContext): Promise<Clients> {
@@ -130,7 +137,7 @@ export function openConnections(): void {
     const outgoing = await connect(t, namespaceOf(remote), [clientAddress, 80]);
     await publish((table) => (table.gateway ? { ...table, endpoints: [], services: [] } : table));
     await incoming.expect(/ECONNRESET/);
-    await expectNoClient(namespaceOf(remote));
+    await expectClients(namespaceOf(remote), 0);
     await expectAnswers([outgoing]);
   });
 
@@ -176,5 +183,33 @@ export function openConnections(): void {
     const peers = [local.address, address6(local)];
     await realKernel.apply(sandboxOf(two), [{ kind: 'check-connections', addresses: peers }]);
     await outgoing.expect(/ECONNRESET/);
+  });
+
+  test('published port reset in a cut → its task learns that on return', options, async (t) => {
+    const ports: Target[] = [
+      [one.address, 8080],
+      [one.address6, 8080],
+    ];
+    const inClient = ['netns', 'exec', client, 'nft'];
+    t.after(() => publish());
+    await publishRemote({});
+    const lost = await connect(t, client, ...ports);
+    await setCut(true);
+    await publishRemote({ ...draining, isGivenUp: true });
+    await lost.expect(/ECONNRESET/);
+    // Minutes later the node has forgotten the connection, and the client's firewall has, too.
+    await must('ip', ['netns', 'exec', `${one.prefix}gw`, 'conntrack', '--flush']);
+    const firewall = 'chain input { type filter hook input priority 0; tcp sport 80 drop; }';
+    await must('ip', [...inClient, `table inet firewall { ${firewall}; }`]);
+    t.after(() => must('ip', [...inClient, 'delete table inet firewall']));
+    await setCut(false);
+    await publishRemote({});
+    const kept = await connect(t, client, ...ports);
+    for (const isConnected of [false, true]) {
+      tables.isConnected = isConnected;
+      tables.notify();
+    }
+    await expectClients(namespaceOf(remote), ports.length, /[.:]77\]?:/);
+    await expectAnswers([kept]);
   });
 }

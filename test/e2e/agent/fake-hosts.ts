@@ -73,7 +73,7 @@ export async function ipIn(netns: string, ...lines: readonly string[]): Promise<
 
 /** The network tables that managers would stream to the nodes, set by the test. */
 export class SharedTables {
-  readonly isConnected = true;
+  isConnected = true;
   readonly drained = new Set<string>();
   #tables: readonly NetworkTable[] = [];
   readonly #listeners = new Set<(networkIds: readonly string[]) => void>();
