@@ -6,6 +6,7 @@ import { type Change, type Commit, type ReadTx, slotKey } from '#manager/store/t
 import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { waitsForNode } from '#proto/model/node/conditions';
+import { blockedByOldTask } from '#proto/model/replacement';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { isActive } from './task.ts';
 
@@ -49,7 +50,8 @@ export function taskMatters(
     if (isTerminal(state)) return true;
     return state === TaskState.RUNNING && (isUpdating() || sharesSlot(view, task));
   }
-  if (errOf(task) !== errOf(previous)) return isUpdating();
+  if (errOf(task) !== errOf(previous))
+    return isUpdating() || errOf(task).endsWith(blockedByOldTask);
   return !deepEqual(task.status?.ranFor, previous.status?.ranFor) && isUpdating();
 }
 

@@ -39,7 +39,10 @@ export function updateConfig(service: Service): EffectiveUpdateConfig {
 export function mayStopFirst(service: Service): boolean {
   // A release whose steps the user has removed stays open until its tasks are replaced.
   if (openRelease(service) && releasePolicyOf(service.spec)) return false;
-  const config = isRollback(service) ? service.spec?.rollback : service.spec?.update;
+  const { ROLLBACK_PAUSED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
+  const state = service.updateStatus?.state;
+  const wasRollback = state === ROLLBACK_PAUSED || state === ROLLBACK_COMPLETED;
+  const config = isRollback(service) || wasRollback ? service.spec?.rollback : service.spec?.update;
   return isOrderOpen(config) || config?.order === UpdateConfigUpdateOrder.STOP_FIRST;
 }
 

@@ -4,15 +4,25 @@ import { blockedByOldTask } from '#proto/model/replacement';
 import type { Draft } from '../draft.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
 import { mayStopFirst } from './config.ts';
-import type { Progress } from './progress.ts';
-import { stoppedFirst } from './status.ts';
+import { isDirty } from './dirty.ts';
+import { isPaused, stoppedFirst } from './status.ts';
 
-/** Stops the slot's old task if the scheduler has found that the new one needs its room. */
-export function makeRoom(draft: Draft, key: SlotKey, progress: Progress): void {
-  if (progress.kind !== 'starting' || !progress.replaces) return;
-  const { id, status } = progress.task;
-  if (!status?.err.endsWith(blockedByOldTask) || !mayStopFirst(draft.service)) return;
-  const old = activeTasks(draft.slotAt(key)).filter((task) => task.id !== id);
+/**
+ * Stops the slot's old task if the scheduler has found that the new one needs its room. This may
+ * happen after the update, if that has tolerated a failure in the slot. A paused update removes the
+ * new task instead, because it must not stop a working task for a spec that has failed.
+ */
+export function makeRoom(draft: Draft, key: SlotKey): void {
+  const active = activeTasks(draft.slotAt(key));
+  const next = active.find(({ status }) => status?.err.endsWith(blockedByOldTask));
+  if (next === undefined || isDirty(draft, next) || !mayStopFirst(draft.service)) return;
+  const old = active.filter((task) => isDirty(draft, task));
+  if (old.length === 0) return;
+  if (isPaused(draft.service)) {
+    draft.setDesired([next], TaskState.REMOVE);
+    return;
+  }
   draft.setDesired(old, TaskState.SHUTDOWN);
-  draft.patchService(stoppedFirst(draft.service));
+  const { updateStatus } = draft.service;
+  if (updateStatus !== undefined) draft.patchService(stoppedFirst(updateStatus));
 }

@@ -3,7 +3,6 @@
  * with a reason added at the end.
  */
 
-import { must } from '#lib/assert';
 import type { Timestamp } from '#proto/gen/google';
 import { type Service, type Task, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { openRelease } from '#proto/model/release/release';
@@ -108,8 +107,7 @@ export function waitingPatch(service: Service, reason: string): ServicePatch | u
 }
 
 /** Adds to the status that an old task was stopped first. The note outlasts the update. */
-export function stoppedFirst({ updateStatus }: Service): ServicePatch {
-  const status = must(updateStatus, 'the update is under way');
+export function stoppedFirst(status: UpdateStatus): ServicePatch {
   const [base = ''] = status.message.replace(stoppedFirstMark, '').split(waitingMark);
   return { updateStatus: { ...status, message: base + stoppedFirstMark } };
 }

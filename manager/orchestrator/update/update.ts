@@ -81,7 +81,6 @@ export function advanceUpdate(draft: Draft, keys: readonly SlotKey[]): void {
   finishSlots(draft, states);
   if (!isUnderWay(draft.service)) return;
   const after = slotStates(draft, keys, config);
-  for (const { key, progress } of after) makeRoom(draft, key, progress);
   // A rollback restores what ran before, so it waits for nothing.
   const isFree = isRollback(draft.service) || !after.some(isPending);
   const awaited = isFree ? '' : awaitedByUpdate(draft.service, draft.info.others);
@@ -91,8 +90,9 @@ export function advanceUpdate(draft: Draft, keys: readonly SlotKey[]): void {
 }
 
 function finishSlots(draft: Draft, states: readonly SlotState[]): void {
-  for (const { progress } of states) {
+  for (const { key, progress } of states) {
     if (progress.kind === 'finish') draft.setDesired(progress.extra, TaskState.SHUTDOWN);
+    makeRoom(draft, key);
   }
 }
 
