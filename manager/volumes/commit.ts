@@ -10,8 +10,12 @@ import {
 } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { volumeNamesOf } from '#proto/model/volumes/operations';
-import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
-import { movedCopyKeptMs } from './limits.ts';
+import {
+  movedCopyKeptMs,
+  putTracked,
+  trackedOn,
+  trackedVolumes,
+} from '#proto/model/volumes/tracked';
 
 /** Gives the volumes to the operation's target, each with a generation above all of its copies. */
 export function changeOwner(tx: WriteTx, operation: VolumeOperation, nowMs: number): void {

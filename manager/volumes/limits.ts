@@ -59,8 +59,6 @@ export const releaseWaitMsMax = 30_000;
 /** Waits end at once when their nodes' tasks change. This covers changes of services. */
 export const recheckPeriodMs = 1_000;
 
-/** How long the copy that a move leaves behind is kept. */
-export const movedCopyKeptMs = 24 * 3_600_000;
 /** A node reports its volumes within seconds. A record that it still contradicts then is wrong. */
 export const reportDelayMsMax = 60_000;
 /** A chore that has succeeded is not repeated until the node's report can show that. */

@@ -113,3 +113,13 @@ test('holds: the copy of a move that was given back appears late → no task may
   await cluster.data.store.update((tx) => putTracked(tx, record));
   assert.equal(isOutdated(cluster, { name: 'db', trackedId, generation: 2 }, 'b'), true);
 });
+
+test('holds: a schedule has recorded a volume before it existed → a report from before its move is outdated', async (t) => {
+  const cluster = await started(t);
+  const nowMs = cluster.data.clock.now();
+  await cluster.run(1);
+  await cluster.finish(cluster.move('b'));
+  const record = { ...cluster.record(), createdAt: timestampOfMs(nowMs - 500) };
+  await cluster.data.store.update((tx) => putTracked(tx, record));
+  assert.equal(isOutdated(cluster, { name: 'db', createdAt: timestampOfMs(nowMs) }, 'a'), true);
+});

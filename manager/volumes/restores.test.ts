@@ -4,7 +4,7 @@ import { must } from '#lib/assert';
 import { sleep } from '#lib/clock';
 import { VolumeOperationPhase } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { movedCopyKeptMs, trackedVolumes } from '#proto/model/volumes/tracked';
 import * as limits from './limits.ts';
 import { assertWhole, backUp, failing, hanging, started } from './testing/checks.ts';
 import type { StorageCluster } from './testing/storage-cluster.ts';
@@ -111,7 +111,7 @@ test('restore: in place and elsewhere → the present data is set aside for good
     assertRestored(cluster, toNodeId, backup.id);
     assert.deepEqual([...cluster.trusted], [toNodeId]);
     assert.deepEqual([cluster.record().id, cluster.record().generation], [backup.volumeId, 2]);
-    await cluster.jump(2 * limits.movedCopyKeptMs);
+    await cluster.jump(2 * movedCopyKeptMs);
     assert.deepEqual(kindsOn(cluster, 'a'), left);
   }
 });
@@ -177,7 +177,7 @@ test('recovery: the owner returns afterwards → it sets its copy aside, with or
     assertRestored(cluster, 'b', backup.id);
     await cluster.data.connect('a', true);
     await cluster.run();
-    await cluster.jump(2 * limits.movedCopyKeptMs);
+    await cluster.jump(2 * movedCopyKeptMs);
     const [aside = ''] = cluster.node('a').names;
     assert.match(aside, /^db\.outdated-/);
     assert.deepEqual(cluster.node('a').find(aside)?.writes, lost);
@@ -246,7 +246,7 @@ test('recovery: after a move → the moved copy, which may be newer than the bac
   await cluster.finish(cluster.move('c'));
   await cluster.data.connect('c', false);
   await cluster.finish(cluster.restore(backup, { ...recovery, fromNodeId: 'c' }));
-  await cluster.jump(2 * limits.movedCopyKeptMs);
+  await cluster.jump(2 * movedCopyKeptMs);
   assert.deepEqual(kindsOn(cluster, 'a'), ['db.moved']);
 });
 

@@ -9,7 +9,7 @@ import {
 } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { putOperation, volumeOperations } from '#proto/model/volumes/operations';
-import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
+import { movedCopyKeptMs, putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import * as limits from '../limits.ts';
 import { assertWhole, backUp, failing, started } from '../testing/checks.ts';
 import type { StorageCluster } from '../testing/storage-cluster.ts';
@@ -33,7 +33,7 @@ test('chores: a cluster without operations → no calls and no commits', async (
 test('chores: a moved copy → it goes after a day, and only while the new owner has the volume', async (t) => {
   const cluster = await started(t);
   await cluster.finish(cluster.move('b'));
-  await cluster.jump(limits.movedCopyKeptMs - 60_000);
+  await cluster.jump(movedCopyKeptMs - 60_000);
   await cluster.data.connect('b', false);
   await cluster.skip(120_000);
   assert.equal(cluster.node('a').names.length, 1);

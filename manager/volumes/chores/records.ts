@@ -13,7 +13,12 @@ import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { recordOfReported } from '#proto/model/volumes/holds';
 import { isOpen, openOperations, volumeOperations } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
-import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
+import {
+  movedCopyKeptMs,
+  putTracked,
+  trackedOn,
+  trackedVolumes,
+} from '#proto/model/volumes/tracked';
 import { isPlausible, isReportedGone, mayOwn } from '../identity.ts';
 import * as limits from '../limits.ts';
 import { hostnameOf, isReady } from '../nodes.ts';
@@ -118,7 +123,7 @@ export function noteSetAside(tx: WriteTx, chore: SetAside, asideName: string, no
     nodeId,
     generation: volume.generation,
     asideName,
-    expiresAt: expires ? timestampOfMs(nowMs + limits.movedCopyKeptMs) : undefined,
+    expiresAt: expires ? timestampOfMs(nowMs + movedCopyKeptMs) : undefined,
   });
   const copies = [
     ...record.formerCopies.filter((copy) => !isThis(copy)),

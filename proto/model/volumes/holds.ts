@@ -12,7 +12,7 @@ import { msOfTimestamp } from '../time.ts';
 import { holdsTasks, openOperations, volumeNamesOf } from './operations.ts';
 import { reportedRemoval, reportedVolume } from './report.ts';
 import type { ResourceView } from './resources.ts';
-import { trackedVolumes } from './tracked.ts';
+import { movedCopyKeptMs, trackedVolumes } from './tracked.ts';
 
 const activities: Readonly<Record<VolumeOperationKind, string>> = {
   [VolumeOperationKind.MOVE]: 'moved',
@@ -124,7 +124,7 @@ function isUnreported(node: Node, { record, copy: { asideName, expiresAt } }: Fo
   if (expiresAt === undefined || node.description?.hasUnlistedVolumes === true) return false;
   const reported = reportedVolume(node, record.name);
   if (reported?.trackedId !== '') return false;
-  // A volume that is younger than the record is another one, even if the node has forgotten the copy.
-  if (msOfTimestamp(reported.createdAt) > msOfTimestamp(record.createdAt)) return false;
+  // A volume that is younger than the move is another one, even if the node has forgotten the copy.
+  if (msOfTimestamp(reported.createdAt) >= msOfTimestamp(expiresAt) - movedCopyKeptMs) return false;
   return (reportedVolume(node, asideName) ?? reportedRemoval(node, asideName)) === undefined;
 }

@@ -2,6 +2,9 @@
 import { TrackedVolume } from '#proto/gen/swarm';
 import { type ResourceView, type ResourceWriter, StoredKind } from './resources.ts';
 
+/** How long the copy that a move leaves behind is kept. */
+export const movedCopyKeptMs = 24 * 3_600_000;
+
 export const trackedVolumes = new StoredKind('shoal.volume', TrackedVolume);
 
 export function putTracked(tx: ResourceWriter, volume: TrackedVolume): void {
