@@ -42,6 +42,7 @@ interface Held extends ModelConnection {
   readonly sandbox: ModelNamespace;
   readonly server: Guest;
   readonly taskId: string;
+  readonly openedAtMs: number;
   /** When it was last seen with a reason not to be reset yet. */
   excusedAtMs: number;
 }
@@ -63,8 +64,8 @@ class Connections {
   readonly #held = new Map<string, Held>();
   /** Tasks that the managers have given up at some time. A node may learn that much later. */
   readonly #givenUp = new Set<string>();
-  /** Tasks that had no published port at some time. Its removal closes a port's connections. */
-  readonly #unpublished = new Set<string>();
+  /** When each task last had no published port. Its removal closes a port's connections. */
+  readonly #unpublishedAtMs = new Map<string, number>();
   #leader: SimHost | undefined;
   #electedAtMs = 0;
 
@@ -73,7 +74,7 @@ class Connections {
     cluster.on('commit', (_, view) => {
       for (const task of view.task.all()) {
         if (isServing(task) && portsOf(task.endpoint, 'INGRESS').length === 0)
-          this.#unpublished.add(task.id);
+          this.#unpublishedAtMs.set(task.id, cluster.nowMs);
         if (task.desiredState <= TaskState.RUNNING || !isDown(view, task)) continue;
         if (!task.isLost || successorsOf(view, task).length > 0) this.#givenUp.add(task.id);
       }
@@ -110,13 +111,14 @@ class Connections {
     }
   }
 
-  #hold(path: Omit<Held, 'sandbox' | 'state' | 'excusedAtMs'>): void {
+  #hold(path: Omit<Held, 'sandbox' | 'state' | 'openedAtMs' | 'excusedAtMs'>): void {
     const { host, namespace, dialled, server, address } = path;
     const name = `from ${host.name} by ${dialled} to ${server.request.name} at ${address}`;
     // With old tables, the host may mean an earlier owner of the address.
     if (this.#held.has(name) || !this.#isInformed(host)) return;
     const sandbox = host.kernel.namespace(namespace);
-    const held: Held = { ...path, sandbox, state: 'open', excusedAtMs: this.#cluster.nowMs };
+    const { nowMs } = this.#cluster;
+    const held: Held = { ...path, sandbox, state: 'open', openedAtMs: nowMs, excusedAtMs: nowMs };
     sandbox.connections.add(held);
     this.#held.set(name, held);
   }
@@ -148,16 +150,25 @@ class Connections {
     return 'open';
   }
 
-  #mayEnd({ host, server, namespace, address, dialled }: Held, task: Task): boolean {
+  #mayEnd({ host, server, namespace, address, dialled, openedAtMs }: Held, task: Task): boolean {
     const cluster = this.#cluster;
     if (hasEnded(task) || this.#givenUp.has(task.id)) return true;
     const isByPort = namespace === gatewayNamespace && dialled !== address;
-    if (isByPort && this.#unpublished.has(task.id)) return true;
+    const unpublishedAtMs = this.#unpublishedAtMs.get(task.id) ?? -Infinity;
+    if (isByPort && unpublishedAtMs >= openedAtMs - resetMs) return true;
     return [host, server.host].some(
       (each) =>
         nodeChangesSince(cluster, 0, each).some(({ kind }) => /remove|leave/.test(kind)) ||
-        cluster.faultsSince(0, each).some(({ fromMs }) => cluster.nowMs - fromMs >= patienceMs),
+        this.#mayBeLongSilent(each),
     );
+  }
+
+  /** Whether the host had a fault a minute ago, or was still recovering from one. */
+  #mayBeLongSilent(host: SimHost): boolean {
+    const thenMs = this.#cluster.nowMs - patienceMs;
+    return this.#cluster
+      .faultsSince(thenMs - recoveryMs, host)
+      .some(({ kind, fromMs }) => !harmless.test(kind) && fromMs <= thenMs);
   }
 
   /** During a release, the other task of a slot is not a replacement. */

@@ -93,10 +93,10 @@ async function releaseSubtleImage(
   const spec = shopSpec(random, image, replicas, true);
   await deploy(cluster, random, labelled({ spec }, stepsLabel, '30%:manual').spec);
   const endMs = cluster.nowMs + abortMsMax;
-  const holds = (): boolean =>
-    findService(cluster, name)?.release?.state === ReleaseStatusState.HOLDING;
-  while (holds() && cluster.nowMs < endMs) await cluster.sleep(1_000);
-  if (holds()) cluster.fail('a canary that hangs or refuses its requests is aborted', image);
+  const isAborted = (): boolean =>
+    findService(cluster, name)?.release?.state === ReleaseStatusState.ABORTED;
+  while (!isAborted() && cluster.nowMs < endMs) await cluster.sleep(1_000);
+  if (!isAborted()) cluster.fail('a canary that hangs or refuses its requests is aborted', image);
 }
 
 function operationsOf(cluster: SimCluster, log: ReleaseLog): Record<string, Action> {
