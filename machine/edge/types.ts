@@ -61,7 +61,7 @@ export interface EdgeProxy {
   isRunning(): Promise<boolean>;
   /** Those of the tasks that have a request in flight, also in a worker from before a reload. */
   busyTasks(taskIds: readonly string[]): Promise<readonly string[]>;
-  /** Ends the requests, streams and WebSockets of all other tasks, also in old workers. */
+  /** Ends the requests, streams and WebSockets that have reached other tasks, also in old workers. */
   endRequestsExcept(taskIds: ReadonlySet<string>): Promise<void>;
   /** The requests since the previous call, including those of backends that have gone since. */
   takeTraffic(): Promise<readonly BackendTraffic[]>;

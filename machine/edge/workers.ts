@@ -16,6 +16,9 @@ import {
 } from './stats.ts';
 import type { BackendTraffic } from './types.ts';
 
+/** The states of a request's server side before it is connected. HAProxy 2.4 calls that side `s1`. */
+const connecting = / (scb|s1)=\[[0-6],/;
+
 interface BusyServer extends Pick<Row, 'slot' | 'server'> {
   readonly pid: number;
   readonly taskId: string;
@@ -85,14 +88,23 @@ export class Workers {
     }
   }
 
-  /** An old worker refuses all commands for servers, so its requests are ended one by one. */
+  /**
+   * Ends the requests that have reached the server. Those that still connect stay, because HAProxy
+   * tries them on another task. An old worker refuses all commands for servers, so its requests are
+   * always ended one by one.
+   */
   async #end({ pid, slot, server }: BusyServer): Promise<void> {
     const ask = (command: string): Promise<string> => this.#master.askWorker(command, pid);
-    const refusal = await ask(`shutdown sessions server ${slotName(slot)}/${server}`);
-    if (refusal.trim() === '') return;
-    for (const line of (await ask('show sess')).split('\n')) {
-      if (line.includes(` srv=${server} `)) await ask(`shutdown session ${line.split(':')[0]}`);
+    const name = slotName(slot);
+    const requests = (await ask('show sess'))
+      .split('\n')
+      .filter((line) => line.includes(` be=${name} srv=${server} `));
+    const connected = requests.filter((line) => !connecting.test(line));
+    if (connected.length === requests.length) {
+      const refusal = await ask(`shutdown sessions server ${name}/${server}`);
+      if (refusal.trim() === '') return;
     }
+    for (const line of connected) await ask(`shutdown session ${line.split(':')[0]}`);
   }
 
   async #busyServers(): Promise<BusyServer[]> {

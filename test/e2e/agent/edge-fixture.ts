@@ -1,4 +1,5 @@
 /** A real HAProxy on free ports of the loopback interface, with applications and clients. */
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp } from 'node:fs/promises';
 import * as http from 'node:http';
@@ -245,4 +246,20 @@ export async function startApp(t: TestContext, taskId: string): Promise<App> {
     for (const socket of sockets) socket.destroy();
   });
   return app;
+}
+
+/**
+ * Answers no SYN, like a task on a lost node: its queue of connections is full. Node.js cannot
+ * listen without accepting.
+ */
+export async function startSilentTask(t: TestContext, taskId: string): Promise<EdgeBackend> {
+  const script = `
+    my $server = IO::Socket::INET->new(LocalAddr => "${host}", Listen => 1);
+    my @queue = map { IO::Socket::INET->new("${host}:" . $server->sockport) } 1, 2;
+    syswrite STDOUT, $server->sockport;
+    <STDIN>`;
+  const child = spawn('perl', ['-MIO::Socket::INET', '-e', script]);
+  t.after(() => child.kill());
+  const [port] = await once(child.stdout, 'data', { signal: t.signal });
+  return backendOf(taskId, { port: Number(String(port)) });
 }

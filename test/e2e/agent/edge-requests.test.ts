@@ -10,7 +10,7 @@ import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired } from '#machine/edge/types';
 import { followedBy, noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
 import { waitFor } from '../support/wait.ts';
-import { type Answer, type Call, Edge, listen, startApp } from './edge-fixture.ts';
+import { type Answer, type Call, Edge, listen, startApp, startSilentTask } from './edge-fixture.ts';
 
 const options = { skip: process.getuid?.() === 0 ? false : 'needs root', timeout: 120_000 };
 const method = 'POST';
@@ -169,6 +169,18 @@ test('edge: a task is gone → its requests end in all workers, others stay', op
   await edge.proxy.endRequestsExcept(new Set(['kept']));
   for (const check of checks) await check();
   assert.equal(edge.reloads, 1);
+});
+
+test('edge: a task is gone while a request connects → another task answers', options, async (t) => {
+  const edge = await Edge.open(t);
+  const [lost, kept] = await Promise.all([startSilentTask(t, 'lost'), startApp(t, 'kept')]);
+  await edge.proxy.apply(serving(lost));
+  const answer = edge.who('h1.test/', { method });
+  await waitFor('it connects', 30_000, async () => (await edge.proxy.busyTasks(['lost']))[0]);
+  await edge.proxy.apply(serving(kept.backend));
+  await edge.proxy.endRequestsExcept(new Set(['kept']));
+  assert.equal(await answer, 'kept');
+  assert.deepEqual(kept.seen, ['POST /']);
 });
 
 test('edge: requests hang beside streams → only they wait or are abandoned', options, async (t) => {
