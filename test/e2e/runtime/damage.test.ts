@@ -36,9 +36,9 @@ const blobPath = (digest: string): string =>
 /** The path of a file in the one layer that has it. */
 function unpacked(file: string): string {
   const snapshots = stored('io.containerd.snapshotter.v1.overlayfs/snapshots');
-  const paths = readdirSync(snapshots, { recursive: true, encoding: 'utf8' });
-  const found = paths.find((path) => path.endsWith(`/fs/${file}`));
-  return join(snapshots, must(found, file));
+  // A recursive listing would fail on a snapshot that containerd is just removing.
+  const paths = readdirSync(snapshots).map((id) => join(snapshots, id, 'fs', file));
+  return must(paths.find(existsSync), file);
 }
 
 /** Version 0.2.0 set no label on its layers. */
