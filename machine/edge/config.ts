@@ -152,6 +152,9 @@ function defaultLines({ hasIdleClose }: Settings): string[] {
     ...(hasIdleClose ? ['option idle-close-on-response'] : []),
     // Long enough for one lost SYN.
     'timeout connect 2s',
+    // Finds the connections that a task has lost in a reboot while this node's daemon was away.
+    'option srvtcpka',
+    'srvtcpka-idle 30s',
     'timeout http-request 15s',
     // Older versions give a TLS handshake as long as `timeout client`.
     '.if version_atleast(2.9)',

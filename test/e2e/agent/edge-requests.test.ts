@@ -126,6 +126,20 @@ test('edge: many requests → a connection each, and no port stays taken', optio
   assert.ok(taken < 10, `${taken} ports are in TIME_WAIT`);
 });
 
+test('edge: a request waits → the kernel probes its connection to the task', options, async (t) => {
+  const edge = await Edge.open(t);
+  const app = await startApp(t, 'app');
+  await edge.proxy.apply(serving(app.backend));
+  const status = edge.who('h1.test/hold');
+  const answer = await app.held();
+  // Timer 2 is that of keepalives, and the ticks left have at most three digits below 41 s.
+  const port = app.backend.port.toString(16).toUpperCase();
+  const probed = new RegExp(`:${port} 01 \\S+ 02:00000`);
+  await waitFor('a timer', 30_000, async () => probed.test(readFileSync('/proc/net/tcp', 'utf8')));
+  answer();
+  assert.equal(await status, 'app');
+});
+
 test('edge: large headers → 32 KiB pass both ways, more get their cause', options, async (t) => {
   const edge = await Edge.open(t);
   await edge.proxy.apply(serving((await startApp(t, 'app')).backend));

@@ -162,13 +162,15 @@ function hasRoute(cluster: SimCluster, taskId: string): boolean {
 
 function unsettled(cluster: SimCluster): string | undefined {
   const wanted = expectedLines(cluster);
+  const running = runningTasks(cluster);
   for (const host of memberHosts(cluster)) {
     const served = servedLines(host.edgeProxy.served);
     const missing = wanted.find((line) => !served.includes(line));
     if (missing !== undefined) return `on ${host.name}, it is not true that ${missing}`;
     const surplus = served.find((line) => !wanted.includes(line));
     if (surplus !== undefined) return `on ${host.name}, ${surplus}`;
-    const busy = [...host.edgeProxy.busy].find((taskId) => hasRoute(cluster, taskId));
+    // A container that has started again answers the proxy's keepalive with a reset.
+    const busy = [...host.edgeProxy.busy].find((id) => hasRoute(cluster, id) && !running.has(id));
     if (busy !== undefined) return `on ${host.name}, a request to task ${busy} is open`;
   }
   return undefined;
