@@ -216,8 +216,15 @@ export class Catalog {
     const refusal = await refusalOf(driver.remove(record));
     if (refusal === undefined) return;
     const absence = await refusalOf(driver.get(record));
-    if (absence !== undefined && saysMissing(absence)) return;
+    if (absence !== undefined && (saysMissing(absence) || (await isUnlisted(record, driver))))
+      return;
     if (!(await mounter.releaseAllIds(record.id, driver))) throw refusal;
     await driver.remove(record);
   }
+}
+
+/** For plugins that have no words of their own for a missing volume. A failed list proves nothing. */
+async function isUnlisted({ name }: PluginVolumeRecord, driver: VolumeDriver): Promise<boolean> {
+  const listed = await driver.list().catch(ignoreRefusal);
+  return listed?.every((volume) => volume.name !== name) === true;
 }

@@ -130,6 +130,19 @@ describe('volumes of plugins', () => {
     assert.equal(node.pluginVolumes.recorded().length, 1);
   });
 
+  test('removal after that on another node, in unknown words → forgotten once the list lacks it', async () => {
+    await node.create('a', data);
+    plugin.volumes.delete('data');
+    const remove = () => node.finish(node.pluginVolumes.remove('data', [], false));
+    for (const call of ['Remove', 'Get', 'List']) {
+      plugin.overrides.set(call, refusal('getting cloud volume "data": %!w(<nil>)'));
+    }
+    await assert.rejects(remove(), /getting cloud volume/);
+    plugin.overrides.delete('List');
+    assert.equal(await remove(), true);
+    assert.deepEqual(node.pluginVolumes.recorded(), []);
+  });
+
   test('an anonymous volume whose plugin hangs → removed later, also after a restart', async () => {
     await node.run('a', mountOf('', 'cloud'));
     plugin.hang();
