@@ -274,3 +274,22 @@ test('stack deploy: no file, or an unknown --resolve-image → refused', async (
   const wrong = await shoal(['stack', 'deploy', '--resolve-image', 'x', '-c', '-', 'a']);
   assert.match(wrong.err, /Invalid option x for flag --resolve-image/);
 });
+
+test('stack deploy: a network of the former stack is being removed → waits for that first', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'shoal-stack-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const file = join(folder, 'compose.yml');
+  await writeFile(file, 'services: {web: {image: nginx}}');
+  const gone = { status: 404, body: { message: 'network shop_default not found' } };
+  const going = { status: 404, body: { message: `${gone.body.message}: it is being removed` } };
+  const asked = 'GET /networks/shop_default';
+  const waitsOf = async (answers: readonly (typeof gone)[]): Promise<number> => {
+    const words = ['stack', 'deploy', '--detach', '-c', file, 'shop'];
+    const { seen, err } = await shoal(words, { answers: { [asked]: answers } });
+    assert.equal(/Waiting for the removal of network shop_default/.test(err), answers[0] === going);
+    const before = seen.findIndex(({ request }) => request.startsWith('POST'));
+    return seen.slice(0, before).filter(({ request }) => request === asked).length;
+  };
+  assert.equal(await waitsOf([gone]), 1);
+  assert.equal(await waitsOf([going, going, going, gone]), 4);
+});

@@ -12,6 +12,7 @@ import { readPolicy } from '../service/policy.ts';
 import { readStack } from './compose-files.ts';
 import { refuseAmbiguousNames } from './data.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
+import { awaitRemovals } from './networks.ts';
 import { checkStackName } from './objects.ts';
 import { type ImageWork, planImages } from './own-images.ts';
 import { idsUsedBy, pruneOthers } from './prune.ts';
@@ -107,6 +108,7 @@ export async function deployStack(
     ownImages: work.pending,
     isChecked: false,
   };
+  await awaitRemovals(context, specs);
   if (flags.dryRun === true) {
     return showPlan(context, { ...deployment, ownImages: await work.finish() });
   }

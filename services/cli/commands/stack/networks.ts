@@ -4,10 +4,37 @@ import type { NetworkJson } from '#services/api-types/node';
 import type { NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
+import { ApiError, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { networkIdOrName } from '../network/service-networks.ts';
 import { attempt } from './attempt.ts';
 import { otherStackOf } from './objects.ts';
+
+const removalPollMs = 200;
+/** Far longer than most tasks take to stop. After it, the deployment fails with the reason. */
+const removalWaitMs = 120_000;
+
+async function isBeingRemoved(context: Context, name: string): Promise<boolean> {
+  try {
+    await context.client().get(path`/networks/${name}`);
+    return false;
+  } catch (error) {
+    return error instanceof ApiError && error.message.includes('is being removed');
+  }
+}
+
+/** After `stack rm`, a network keeps its name until its last task has stopped. */
+export async function awaitRemovals(context: Context, { networks }: StackSpecs): Promise<void> {
+  const endMs = context.nowMs() + removalWaitMs;
+  const { signal } = new AbortController();
+  const waits = networks.map(async ({ Name }) => {
+    if (!(await isBeingRemoved(context, Name))) return;
+    context.note(`Waiting for the removal of network ${Name}: its last tasks are stopping\n`);
+    do await context.sleep(removalPollMs, signal);
+    while (context.nowMs() < endMs && (await isBeingRemoved(context, Name)));
+  });
+  await Promise.all(waits);
+}
 
 /** Networks never change, so other settings in the file have no effect. */
 function differences(network: NetworkJson, spec: NetworkSpecJson): string[] {
