@@ -4,8 +4,11 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
+import { modelPlaces } from '#machine/testing/model-host';
 import { createNode, TaskState } from '#proto/gen/swarm';
+import { suspectRefusal } from '#proto/model/node/clones';
 import { Bench, complete, onOverlay, overlay, stop, withBench, withTask } from './testing/bench.ts';
+import { managersWaitMs } from './worker/worker.ts';
 
 test('agent: the leader assigns a task → it runs, and the leader gets its status', () =>
   withBench(async (bench) => {
@@ -23,6 +26,37 @@ test('agent: the leader assigns a task → it runs, and the leader gets its stat
     assert.equal(networks.status('unknown'), undefined);
     await stop(bench, agent);
     assert.equal((await bench.runtime.containers.list())[0]?.state, 'running', 'it keeps running');
+  }));
+
+test('agent: starts as a known clone → removes the saved tasks and never asks for a session', () =>
+  withBench(async (bench) => {
+    await stop(bench, await withTask(bench));
+    bench.clone = { ...bench.clone, isSet: true };
+    bench.connections.length = 0;
+    const clone = await bench.agent(['m1']);
+    await bench.finish(clone.start());
+    await bench.until('no task is left', () => clone.tasks().length === 0);
+    await bench.pass(10);
+    assert.deepEqual(await bench.runtime.containers.list(), []);
+    assert.ok(bench.connections.length > 1, 'it keeps telling the leader');
+    for (const { sessions, heartbeats } of bench.connections) {
+      assert.deepEqual([sessions.length, heartbeats], [0, 1]);
+    }
+    await stop(bench, clone);
+  }));
+
+test('agent: may be a clone, says the leader → starts no container after a reboot', () =>
+  withBench(async (bench) => {
+    await stop(bench, await withTask(bench));
+    bench.runtime.powerOff();
+    await bench.host.deps.disk.remove(`${modelPlaces.execRoot}/managers-answered`);
+    const suspect = await bench.agent(['m1']);
+    await bench.finish(suspect.start());
+    await bench.until('asked', () => bench.connections[1]?.sessions.length === 1);
+    bench.connections[1]?.sessions[0]?.fail(suspectRefusal('node1', '192.0.2.1', '192.0.2.9'));
+    await bench.pass(managersWaitMs / 1_000 + 10);
+    assert.ok(bench.runtime.containerFacts.every(({ state }) => state !== 'running'));
+    await stop(bench, suspect);
   }));
 
 test('agent: restarted without managers → resumes its tasks and keeps its address block', () =>

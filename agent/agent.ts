@@ -16,9 +16,10 @@ import type { Runtime } from '#machine/runtime/types';
 import type { LocalVolumes } from '#machine/volumes/volumes';
 import { AgentService, type CallNotice } from '#proto/gen/shoal';
 import type { Node, NodeDescription, Task } from '#proto/gen/swarm';
-import { AssignmentsMessageType } from '#proto/gen/swarm';
+import { AssignmentsMessageType, createAssignmentsMessage } from '#proto/gen/swarm';
 import { managerCalls } from './calls/manager-calls.ts';
 import { Relay } from './calls/relay.ts';
+import { bootIdOf } from './description/boot-id.ts';
 import { Describer } from './description/describer.ts';
 import { describeNode } from './description/node-description.ts';
 import { NodeEdge } from './edge/edge.ts';
@@ -236,6 +237,14 @@ export class Agent {
     this.edge.start(networks.edge);
     this.#describer.start();
     if (this.#session.state.manager !== undefined) this.#reportToSession(parts);
+    if (this.#deps.clone?.isSet === true) await this.dropTasks();
+  }
+
+  /** Stops and removes all tasks: they belong to the machine of which this one is a clone. */
+  async dropTasks(): Promise<void> {
+    const nothing = createAssignmentsMessage({ type: AssignmentsMessageType.COMPLETE });
+    await this.#parts?.worker.apply(nothing);
+    this.#orphans.wake();
   }
 
   /** Runs once there are both a session and the parts that report to it. */
@@ -458,6 +467,7 @@ export class Agent {
     const { cgroupVersion } = this.#deps.runtime.features;
     return {
       ...description,
+      bootId: bootIdOf(this.#deps.readKernelFile),
       cgroupVersion,
       edge: this.edge.support,
       tlsInfo: this.#deps.tlsInfo?.(),

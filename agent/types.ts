@@ -18,7 +18,7 @@ import type { EngineSettings, MachineResources } from './description/node-descri
 import type { ImageCopier } from './images/image-copier.ts';
 import type { Sealing } from './secrets/saved-dependencies.ts';
 import type { ManagerAddress } from './session/remotes.ts';
-import type { Connect } from './session/types.ts';
+import type { CloneState, Connect } from './session/types.ts';
 import type { TablesClient } from './tables/tables.ts';
 
 export interface AgentOptions {
@@ -61,6 +61,7 @@ export interface AgentDeps extends DefaultsDeps {
   /** Calls of managers that other parts of the daemon than the agent answer. */
   readonly daemonCalls?: Handlers<typeof AgentService>;
   readonly connect: Connect;
+  readonly clone?: CloneState;
   /** Encrypts the secrets and configs that the agent keeps on disk. */
   readonly sealing: Sealing;
   /** Connects to a manager's service for network tables. */

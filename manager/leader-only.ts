@@ -4,7 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Method, Service } from '#lib/rpc/service';
-import type { Handlers } from '#lib/rpc/types';
+import type { CallContext, Handlers } from '#lib/rpc/types';
 
 /** Creates the error for a call that only the leader can handle. */
 export function notLeader(leaderAddress: string | undefined): ShoalError {
@@ -23,33 +23,33 @@ export function notLeader(leaderAddress: string | undefined): ShoalError {
  */
 export function delegate<S extends Service>(
   service: S,
-  current: () => Handlers<S> | undefined,
+  current: (context: CallContext) => Handlers<S> | undefined,
   refuse: () => ShoalError,
 ): Handlers<S> {
   const names = Object.keys(service.methods) as (keyof S['methods'])[];
   const entries = names.map((name) => {
     const method = service.methods[name as string] as Method<unknown, unknown>;
-    const target = (): ((request: unknown, context: unknown) => unknown) => {
-      const handlers = current();
+    const target: Target = (request, context) => {
+      const handlers = current(context);
       if (handlers === undefined) throw refuse();
       const handler = handlers[name];
       if (handler === undefined) {
         throw new ShoalError('unimplemented', `${method.path} is not offered by this version`);
       }
-      return handler as (request: unknown, context: unknown) => unknown;
+      return (handler as Target)(request, context);
     };
-    const unary = async (request: unknown, context: unknown) => target()(request, context);
+    const unary = async (request: unknown, context: CallContext) => target(request, context);
     return [name, method.responseStream ? streaming(target) : unary];
   });
   return Object.fromEntries(entries) as Handlers<S>;
 }
 
-type Target = () => (request: unknown, context: unknown) => unknown;
+type Target = (request: unknown, context: CallContext) => unknown;
 
 /** Hands out the handler's own iterator: a generator around it would slow down every message. */
 function streaming(target: Target) {
-  return (request: unknown, context: unknown): AsyncIterable<unknown> => ({
+  return (request: unknown, context: CallContext): AsyncIterable<unknown> => ({
     [Symbol.asyncIterator]: () =>
-      (target()(request, context) as AsyncIterable<unknown>)[Symbol.asyncIterator](),
+      (target(request, context) as AsyncIterable<unknown>)[Symbol.asyncIterator](),
   });
 }

@@ -59,6 +59,7 @@ export interface LeaderDeps
     Pick<NetworkTablesDeps, 'ownGatewayTable'> {
   /** `HOST:PORT` of this manager. */
   readonly advertiseAddr?: string;
+  readonly bootId?: string | undefined;
   readonly store: Store;
   readonly raft: Raft;
   readonly clock: Clock;
@@ -137,7 +138,7 @@ export class Leader {
       store: actingAs(deps.store, systemActor(part)),
     });
     this.dispatcher = new Dispatcher(
-      { nodeId },
+      { nodeId, bootId: deps.bootId },
       { ...as('dispatcher'), managers: () => this.#managers(), settleLostTasks },
     );
     const agentOf = (id: string, isStanding = false): Client<typeof AgentService> | undefined =>

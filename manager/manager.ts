@@ -9,7 +9,7 @@ import type { Standing } from '#lib/rpc/authorize';
 import { createClient } from '#lib/rpc/client';
 import type { Service } from '#lib/rpc/service';
 import type { Server } from '#lib/rpc/transport';
-import type { CallOptions, Client, Handlers } from '#lib/rpc/types';
+import type { CallContext, CallOptions, Client, Handlers } from '#lib/rpc/types';
 import {
   AgentService,
   type CallNotice,
@@ -220,8 +220,15 @@ export class Manager {
   /** Registers all services of a manager on the server. */
   serve(server: Pick<Server, 'handle'>): void {
     const refuse = () => notLeader(this.#leaderAddress());
-    const offer = <S extends Service>(service: S, current: () => Handlers<S> | undefined): void =>
-      server.handle(service, delegate(service, current, refuse));
+    const offer = <S extends Service>(
+      service: S,
+      current: (context: CallContext) => Handlers<S> | undefined,
+    ): void => server.handle(service, delegate(service, current, refuse));
+    const offerUnlessClone: typeof offer = (service, current) =>
+      offer(service, (context) => {
+        this.#serving?.dispatcher.refuseClone(context.peer);
+        return current(context);
+      });
     const leading = <T>(handlers: T): T | undefined =>
       this.raft.status().isLeader ? handlers : undefined;
     // Only the leader knows for certain that the caller is still a manager.
@@ -235,13 +242,13 @@ export class Manager {
     server.handle(RaftPeerService, this.raft.handlers, 'certificate');
     server.handle(HealthService, this.#health);
     offer(ControlService, () => leading(this.control));
-    offer(RaftMembershipService, () => leading(this.#membership.handlers));
+    offerUnlessClone(RaftMembershipService, () => leading(this.#membership.handlers));
     offer(DispatcherService, () => this.#serving?.dispatcher.handlers);
     server.handle(
       sharedTablesService,
       delegate(NetworkTablesService, () => this.#serving?.networkTables.handlers, refuse),
     );
-    offer(ResourceAllocatorService, () => this.#serving?.attachments.handlers);
+    offerUnlessClone(ResourceAllocatorService, () => this.#serving?.attachments.handlers);
     server.handle(ImagesService, {
       ...delegate(ImagesService, () => this.#serving && this.#images.handlers, refuse),
       fetch: (request, { peer, signal }) => this.blobs.fetch(request, peer.nodeId, signal),
@@ -338,6 +345,7 @@ export class Manager {
       releases: this.#releases,
       nodeCalls: this.#nodeCalls,
       advertiseAddr: this.#options.address,
+      bootId: this.#options.bootId,
       acmeNetwork: this.#deps.acmeNetwork,
       tagDigests: this.#deps.tagDigests,
       repositories: this.#deps.repositories,

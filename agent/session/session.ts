@@ -13,11 +13,12 @@ import { callLeader, redirectOf } from '#lib/rpc/leader-client';
 import { isProtocolRefusal } from '#lib/rpc/protocol';
 import { withEither } from '#lib/signal';
 import type { NodeDescription, SessionMessage, TaskStatus } from '#proto/gen/swarm';
-import { createUpdateTaskStatusRequest } from '#proto/gen/swarm';
+import { createHeartbeatRequest, createUpdateTaskStatusRequest } from '#proto/gen/swarm';
+import { isCloneRefusal, isSuspectRefusal } from '#proto/model/node/clones';
 import { Registration, type RegistrationDeps } from './registration.ts';
 import type { ManagerAddress } from './remotes.ts';
 import { Remotes } from './remotes.ts';
-import type { Connect, DispatcherClient, SessionListener } from './types.ts';
+import type { CloneState, Connect, DispatcherClient, SessionListener } from './types.ts';
 
 /** A broken stream usually means a new leader, so the first retry follows within this time. */
 const retryFirstMs = 100;
@@ -47,6 +48,7 @@ export interface SessionOptions {
 
 export interface SessionDeps extends Pick<RegistrationDeps, 'runningTasks' | 'startingTasks'> {
   readonly connect: Connect;
+  readonly clone?: CloneState;
   readonly listener: SessionListener;
   readonly clock: Clock;
   readonly random: Random;
@@ -117,9 +119,9 @@ export class Session {
     return this.#state.manager === undefined ? undefined : this.#client?.relay;
   }
 
-  /** Whether a manager has refused this node since its last registration. */
+  /** Whether a manager has refused this machine since its last registration. */
   get wasRefused(): boolean {
-    return this.#wasRefused;
+    return this.#wasRefused || this.#deps.clone?.isSet === true;
   }
 
   get managers(): readonly ManagerAddress[] {
@@ -246,6 +248,7 @@ export class Session {
     } catch (error) {
       return this.#afterFailure(address, error, false);
     }
+    if (this.#deps.clone?.isSet === true) return this.#reportClone(client, address, signal);
     this.#client = client;
     const describe = (): NodeDescription => this.#description as NodeDescription;
     const registration = new Registration(describe, this.#lastSessionId, {
@@ -289,6 +292,23 @@ export class Session {
     }
   }
 
+  /** Keeps the condition of the cloned node alive. Rejects only with a redirect. */
+  async #reportClone(
+    client: DispatcherClient,
+    address: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    try {
+      const request = createHeartbeatRequest({ isClone: true });
+      await client.heartbeat(request, { signal, deadlineMs: reportDeadlineMs });
+    } catch (error) {
+      if (redirectOf(error, address) !== undefined) throw error;
+      this.#lastFailed = address;
+    } finally {
+      client.close();
+    }
+  }
+
   #registered(address: string): void {
     this.#deps.log.info('session with the leader', { manager: address });
     this.#remotes.succeeded(address);
@@ -307,7 +327,8 @@ export class Session {
     const isRefused =
       isShoalError(error, 'permission_denied') ||
       (isShoalError(error) && error.details.root === foreignRoot.root);
-    if (isRefused) this.#wasRefused = true;
+    if (isRefused || isSuspectRefusal(error)) this.#wasRefused = true;
+    if (isCloneRefusal(error)) this.#deps.clone?.set(error.message);
     const isIncompatible = isProtocolRefusal(error);
     this.#disconnected(`manager ${address}: ${explain(error)}`, { isRefused, isIncompatible });
     if (redirectOf(error, address) !== undefined) throw error;

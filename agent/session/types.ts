@@ -20,6 +20,13 @@ export interface DispatcherClient extends Omit<Client<typeof DispatcherService>,
  */
 export type Connect = (address: string, queueMs: number) => DispatcherClient;
 
+/** Whether this machine is a clone of another node. It lasts until the machine leaves the swarm. */
+export interface CloneState {
+  readonly isSet: boolean;
+  /** `reason` is what the leader has said. */
+  set(reason: string): void;
+}
+
 export interface SessionListener {
   /** The node is registered with the leader, so task statuses can be sent. */
   onConnected(): void;

@@ -33,6 +33,7 @@ import {
 import { Agent } from '../agent.ts';
 import { noCopies } from '../images/testing/no-copies.ts';
 import { add, FakeManager } from '../session/testing/fake-manager.ts';
+import type { CloneState } from '../session/types.ts';
 import { FakeTables } from '../tables/testing/fake-tables.ts';
 
 const roundsMax = 20_000;
@@ -106,6 +107,7 @@ export class Bench {
   readonly tables = new FakeTables();
   readonly saved: string[] = [];
   tablesAsked = 0;
+  clone: CloneState = { isSet: false, set: () => assert.fail('no leader calls it a clone') };
   /** The machine of the last run. */
   machine!: MachineCore;
 
@@ -134,6 +136,7 @@ export class Bench {
       {
         ...this.host.deps,
         machine: this.machine,
+        clone: this.clone,
         attachments: { attach: () => assert.fail(), detach: () => assert.fail() },
         sealing: { seal: (plain) => plain, open: (sealed) => sealed },
         connect: (address) => add(this.connections, new FakeManager(address)).client(),

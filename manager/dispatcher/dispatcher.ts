@@ -30,18 +30,19 @@ import {
 import { formerHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
 import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
+import { type Claim, Clones, type ClonesOptions, setClones } from './clones.ts';
 import { Handover, type HandoverDeps } from './handover.ts';
 import {
   daemonWaitMs,
   handoverGraceMs,
   heartbeatPeriodMs,
   orphanDelayMs,
-  reportUpdatesMax,
   upgradeMs,
 } from './limits.ts';
 import { Liveness } from './liveness.ts';
 import { Machines, type MachinesDeps } from './machines.ts';
 import {
+  addressOf,
   announcesStops,
   awayMsOf,
   forgetFormerPeriod,
@@ -58,12 +59,7 @@ import {
 } from './node-writes.ts';
 import { Registrations } from './registrations.ts';
 import { fingerprint, Session, sessionMessage } from './session.ts';
-import { StatusBatch } from './status-batch.ts';
-
-export interface DispatcherOptions {
-  /** This manager's node id. */
-  readonly nodeId: string;
-}
+import { StatusBatch, statusesOf } from './status-batch.ts';
 
 export interface DispatcherDeps extends MachinesDeps {
   readonly store: Store;
@@ -93,6 +89,7 @@ export class Dispatcher {
   readonly #liveness: Liveness;
   readonly #registrations = new Registrations();
   readonly #handover: Handover;
+  readonly #clones: Clones;
   readonly #statuses: StatusBatch;
   /** When nodes were found to be down, on the monotonic clock. */
   readonly #downSince = new Map<string, number>();
@@ -104,10 +101,11 @@ export class Dispatcher {
   #tick: Timer | undefined;
   #stopped = false;
 
-  constructor(options: DispatcherOptions, deps: DispatcherDeps) {
+  constructor(options: ClonesOptions, deps: DispatcherDeps) {
     this.#deps = deps;
     this.#nodeId = options.nodeId;
     this.#machines = new Machines(deps);
+    this.#clones = new Clones(options);
     this.#liveness = new Liveness(deps.clock.monotonic());
     const write: HandoverDeps['write'] = (body) => this.#write('nodes marked unknown', body);
     this.#handover = new Handover({ clock: deps.clock, write });
@@ -127,6 +125,7 @@ export class Dispatcher {
     const { store } = this.#deps;
     this.#cluster = store.view.cluster.all()[0];
     this.#expectNodes();
+    this.#clones.start(store.view, this.#deps.clock.monotonic());
     void this.#awaitManagers();
     this.#unwatch = store.watch((commit) => this.#onCommit(commit));
     this.#scheduleTick();
@@ -242,6 +241,10 @@ export class Dispatcher {
     for (const [nodeId, since] of this.#downSince) {
       if (nowMs - since >= orphanDelayMs) this.#orphanTasks(nodeId, since);
     }
+    for (const [nodeId, addresses] of this.#clones.changes(this.#deps.store.view, nowMs)) {
+      if (addresses.length > 0) this.#deps.log.warn('node has clones', { nodeId, addresses });
+      this.#write('clones of a node', (tx) => setClones(tx, nodeId, addresses));
+    }
     const cluster = this.#cluster;
     if (cluster?.formerHeartbeatPeriod && !this.#liveness.hasPeriodAbove(this.#periodMs())) {
       this.#write('all nodes have the new period', (tx) => forgetFormerPeriod(tx, cluster));
@@ -311,33 +314,42 @@ export class Dispatcher {
     const { store, clock, random } = this.#deps;
     const { peer } = context;
     const { nodeId } = peer;
-    mustGetNode(store.view, nodeId);
+    const session = this.#sessions.get(nodeId);
+    const isAlive = session?.isEnded === false && !this.#liveness.isLate(nodeId, clock.monotonic());
+    const claim = { request, address: peer.address, session, isAlive };
+    this.#clones.admit(mustGetNode(store.view, nodeId), claim, clock.monotonic());
     this.#registrations.admit(nodeId, clock.monotonic());
     // Count this as a heartbeat, so the node is not declared down while its registration is being
     // committed. A node that only sends a new description does not learn a shorter period.
-    const isOpen = this.#sessions.get(nodeId)?.id === request.sessionId;
+    const isOpen = session?.id === request.sessionId;
     const keptMs = isOpen ? this.#liveness.periodMsOf(nodeId) : 0;
     this.#liveness.beat(nodeId, Math.max(keptMs, this.#periodMs()), clock.monotonic());
-    await this.#commitRegistration(request, context);
+    await this.#commitRegistration(claim, context);
     this.#checkLeading();
     const before = this.#sessions.get(nodeId);
     // The node only sent a new description, so its other streams go on.
     if (before?.id === request.sessionId && !before.isEnded) return before;
     const reason = new ShoalError('aborted', `node ${nodeId} opened another session`);
     before?.end(reason);
-    const session = new Session(newId(random), nodeId, peer.address);
-    this.#sessions.set(nodeId, session);
+    const opened = new Session(newId(random), nodeId, peer.address);
+    this.#sessions.set(nodeId, opened);
     this.#downSince.delete(nodeId);
     this.#liveness.beat(nodeId, this.#periodMs(), clock.monotonic());
     this.#deps.log.debug('session opened', { nodeId, address: peer.address });
-    return session;
+    return opened;
+  }
+
+  /** Throws if the caller may be a clone. For calls that change a node and need no session. */
+  refuseClone(peer: CallContext['peer']): void {
+    this.#clones.refuse(peer);
   }
 
   /** Marks the node as ready and settles its lost tasks, before it gets any assignment. */
-  async #commitRegistration(request: SessionRequest, { peer, signal }: CallContext): Promise<void> {
-    const { store, raft, settleLostTasks } = this.#deps;
+  async #commitRegistration(claim: Claim, { peer, signal }: CallContext): Promise<void> {
+    const { store, clock, raft, settleLostTasks } = this.#deps;
+    const { request } = claim;
     const { nodeId } = peer;
-    const address = this.#addressOf(peer);
+    const address = addressOf(peer, this.#nodeId, this.#deps.advertiseAddr);
     const running = runningTasksOf(request, store.view.node.get(nodeId));
     const starting = new Set(request.startingTaskIds);
     const settle = (tx: WriteTx): boolean => settleLostTasks(tx, nodeId, running, starting);
@@ -347,6 +359,8 @@ export class Dispatcher {
       // Without a commit, a deposed leader could give the node outdated assignments.
       if (isKnown) await raft.readIndex(signal);
       let hasMore = await store.update((tx) => {
+        // Another machine may have registered since the first check.
+        this.#clones.admit(mustGetNode(tx, nodeId), claim, clock.monotonic());
         const isSame = isKnown && isRegistered(tx, nodeId, request.description, address);
         if (!isSame) registerNode(tx, nodeId, request.description, address);
         return settle(tx);
@@ -355,13 +369,6 @@ export class Dispatcher {
     } finally {
       addCount(this.#registering, nodeId, -1);
     }
-  }
-
-  /** The agent of this manager connects locally. Other nodes reach it at the advertised address. */
-  #addressOf({ nodeId, address }: CallContext['peer']): string {
-    const { advertiseAddr } = this.#deps;
-    if (nodeId !== this.#nodeId || advertiseAddr === undefined) return address;
-    return advertiseAddr.replace(/^\[|\]?:\d+$/g, '');
   }
 
   #checkLeading(): void {
@@ -418,8 +425,13 @@ export class Dispatcher {
   }
 
   async #heartbeat(request: HeartbeatRequest, context: CallContext): Promise<HeartbeatResponse> {
+    if (request.isClone) {
+      this.#clones.report(context.peer, this.#deps.clock.monotonic());
+      return HeartbeatResponse.create();
+    }
     const session = this.#sessionOf(request.sessionId, context);
     const periodMs = this.#periodMs();
+    session.heartbeats++;
     this.#liveness.beat(session.nodeId, periodMs, this.#deps.clock.monotonic());
     if (request.stop !== undefined) await this.#handlePlannedStop(session, request.stop);
     const defaultPeriod = durationOfMs(heartbeatPeriodMs(this.#liveness.size));
@@ -473,24 +485,8 @@ export class Dispatcher {
     request: UpdateTaskStatusRequest,
     context: CallContext,
   ): Promise<UpdateTaskStatusResponse> {
-    const session = this.#sessionOf(request.sessionId, context);
-    if (request.updates.length > reportUpdatesMax) {
-      const message = `${request.updates.length} statuses in one report: at most ${reportUpdatesMax}`;
-      throw new ShoalError('invalid_argument', message);
-    }
-    const { view } = this.#deps.store;
-    const statuses = new Map(
-      request.updates.flatMap(({ taskId, status }) =>
-        status === undefined ? [] : [[taskId, status] as const],
-      ),
-    );
-    for (const taskId of statuses.keys()) {
-      const task = view.task.get(taskId);
-      if (task === undefined || task.nodeId === session.nodeId) continue;
-      const message = `task ${taskId} is not assigned to node ${session.nodeId}`;
-      throw new ShoalError('permission_denied', message);
-    }
-    await this.#statuses.report(statuses);
+    const { nodeId } = this.#sessionOf(request.sessionId, context);
+    await this.#statuses.report(statusesOf(request, nodeId, this.#deps.store.view));
     return UpdateTaskStatusResponse.create();
   }
 }

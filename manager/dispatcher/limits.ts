@@ -61,6 +61,11 @@ export const orphanDelayMs = 24 * 60 * 60_000;
 export const registrationsMax = 12;
 export const registrationWindowMs = 8_000;
 
+/** A clone that is silent this long is gone. Agents pause up to 20 s between two attempts. */
+export const cloneSilenceMs = 30_000;
+/** The addresses of clones in a node's object, which must stay small. */
+export const clonesStoredMax = 8;
+
 /** Status updates in one report. An agent has far fewer tasks, so a longer report is an error. */
 export const reportUpdatesMax = 10_000;
 /** Status updates in one transaction: a task takes about 2 KiB, a log entry at most 1.5 MiB. */

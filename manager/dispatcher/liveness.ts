@@ -79,6 +79,12 @@ export class Liveness {
     return this.#nodes.get(nodeId)?.periodMs ?? 0;
   }
 
+  /** Whether the node has been silent long enough for a probe, or is not known. */
+  isLate(nodeId: string, nowMs: number): boolean {
+    const entry = this.#nodes.get(nodeId);
+    return entry === undefined || this.#runningMs(nowMs) >= lateAtMs(entry);
+  }
+
   hasPeriodAbove(periodMs: number): boolean {
     return [...this.#nodes.values()].some((entry) => entry.periodMs > periodMs);
   }

@@ -1,5 +1,6 @@
 /** Changes that the dispatcher makes to stored objects, as functions on a transaction. */
 import { ShoalError } from '#lib/errors';
+import type { Peer } from '#lib/rpc/types';
 import type { WriteTx } from '#manager/store/types';
 import {
   type Cluster,
@@ -38,6 +39,16 @@ function refuseReplacedEngine(node: Node, description: NodeDescription | undefin
     return;
   const message = `shoald has taken over node ${node.id}: stop and disable its Docker Engine`;
   throw new ShoalError('failed_precondition', message);
+}
+
+/** The agent of the leader connects locally. Other nodes reach it at the advertised address. */
+export function addressOf(
+  { nodeId, address }: Peer,
+  leaderId: string,
+  advertised?: string,
+): string {
+  if (nodeId !== leaderId || advertised === undefined) return address;
+  return advertised.replace(/^\[|\]?:\d+$/g, '');
 }
 
 /** Whether the node is ready at this address, and with this description. */

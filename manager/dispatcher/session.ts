@@ -40,6 +40,8 @@ export class Session {
   /** The stream that sends session messages, and the one that sends assignments. */
   readonly messageStream = new ActiveStream();
   readonly assignmentsStream = new ActiveStream();
+  /** How many the node has sent in this session. */
+  heartbeats = 0;
   #isEnded = false;
   #isProbed = false;
 

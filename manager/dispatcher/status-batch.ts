@@ -5,11 +5,11 @@
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { type Deferred, deferred } from '#lib/signal';
-import type { Store, WriteTx } from '#manager/store/types';
-import { type Task, TaskStatus } from '#proto/gen/swarm';
+import type { ReadTx, Store, WriteTx } from '#manager/store/types';
+import { type Task, TaskStatus, type UpdateTaskStatusRequest } from '#proto/gen/swarm';
 import { isTerminal } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
-import { statusesPerTransactionMax } from './limits.ts';
+import { reportUpdatesMax, statusesPerTransactionMax } from './limits.ts';
 
 /** Status updates that may wait. Beyond this, agents are asked to report again later. */
 const waitingMax = 100_000;
@@ -26,6 +26,29 @@ export interface StatusBatchDeps {
 interface Report {
   readonly statuses: ReadonlyMap<string, TaskStatus>;
   readonly done: Deferred<void>;
+}
+
+/** The statuses of a node's report, by task. Throws if it is too long or names a foreign task. */
+export function statusesOf(
+  { updates }: UpdateTaskStatusRequest,
+  nodeId: string,
+  view: ReadTx,
+): ReadonlyMap<string, TaskStatus> {
+  if (updates.length > reportUpdatesMax) {
+    const message = `${updates.length} statuses in one report: at most ${reportUpdatesMax}`;
+    throw new ShoalError('invalid_argument', message);
+  }
+  const statuses = new Map(
+    updates.flatMap(({ taskId, status }) =>
+      status === undefined ? [] : [[taskId, status] as const],
+    ),
+  );
+  for (const taskId of statuses.keys()) {
+    const task = view.task.get(taskId);
+    if (task === undefined || task.nodeId === nodeId) continue;
+    throw new ShoalError('permission_denied', `task ${taskId} is not assigned to node ${nodeId}`);
+  }
+  return statuses;
 }
 
 /** Whether the report changes the task. States only move forward; other fields may change alone. */

@@ -12,6 +12,7 @@ import {
   type Task,
 } from '#proto/gen/swarm';
 import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
+import { cloneConditions } from '#proto/model/node/clones';
 import { summarize } from '#proto/model/node/conditions';
 import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -76,8 +77,8 @@ function roleText(node: Node): string {
   return node.spec?.desiredRole === NodeRole.MANAGER ? 'manager' : 'worker';
 }
 
-function conditionsText({ description }: Node): string {
-  return summarize(description?.conditions ?? []);
+function conditionsText(node: Node): string {
+  return summarize([...(node.description?.conditions ?? []), ...cloneConditions(node)]);
 }
 
 function nodeName(node: Node | undefined): string {

@@ -201,6 +201,8 @@ export interface RaftOptions {
    * a new address without a restart.
    */
   readonly address: string;
+  /** The boot of this machine, by which the others tell it from a clone when its address changes. */
+  readonly bootId?: string;
   /** Contains `wal/` and `snapshots/`. No other node may use it. */
   readonly directory: string;
   /** Default 100. */

@@ -1339,6 +1339,8 @@ export interface PeerBatch {
   readonly address: string;
   /** In the order in which they were created. */
   readonly messages: readonly Message[];
+  /** The boot of the sender's machine; set in the first batch of a stream, from version 0.4.0. */
+  readonly bootId: string;
 }
 export declare const PeerBatch: MessageType<PeerBatch>;
 export declare function createPeerBatch(init?: Partial<PeerBatch>): PeerBatch;

@@ -4005,7 +4005,7 @@ export function readSnapshotFooter(r, end) {
 export const SnapshotFooter = messageType('shoal.v1.SnapshotFooter', createSnapshotFooter, writeSnapshotFooter, readSnapshotFooter);
 
 export function createPeerBatch(init) {
-  return { clusterId: '', from: 0, to: 0, address: '', messages: emptyList, ...init };
+  return { clusterId: '', from: 0, to: 0, address: '', messages: emptyList, bootId: '', ...init };
 }
 export function writePeerBatch(m, w) {
   if (m.clusterId !== '') w.uint32(10).string(m.clusterId);
@@ -4013,6 +4013,7 @@ export function writePeerBatch(m, w) {
   if (m.to !== 0) writeUint64(w.uint32(24), m.to);
   if (m.address !== '') w.uint32(34).string(m.address);
   if (m.messages !== emptyList) for (const v of m.messages) writeMessage(v, w.uint32(42).fork()).ldelim();
+  if (m.bootId !== '') w.uint32(50).string(m.bootId);
   return w;
 }
 export function readPeerBatch(r, end) {
@@ -4038,6 +4039,10 @@ export function readPeerBatch(r, end) {
       }
       case 5: {
         m.messages = withElement(m.messages, readMessage(r, readEnd(r)));
+        break;
+      }
+      case 6: {
+        m.bootId = r.string();
         break;
       }
       default:

@@ -1603,6 +1603,8 @@ export interface NodeDescription {
   readonly edge: EdgeSupport | undefined;
   /** Absent for Docker Engines and for nodes before version 0.3.0, which cannot move volumes. */
   readonly volumeSupport: VolumeSupport | undefined;
+  /** Lasts until the machine reboots, and tells it from its clones. Empty for Docker Engines and for nodes before version 0.4.0. */
+  readonly bootId: string;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
@@ -3443,6 +3445,8 @@ export interface Node {
   readonly gatewaySubnet: string;
   /** A small number from 1, unique in the cluster. Tunnel addresses and packet marks are derived from it. The leader's allocator assigns it; 0 until then. It never changes while the node exists. */
   readonly number: number;
+  /** The addresses of other machines that have this node's certificate. The leader refuses them. */
+  readonly cloneAddrs: readonly string[];
 }
 export declare const Node: MessageType<Node>;
 export declare function createNode(init?: Partial<Node>): Node;
@@ -4720,6 +4724,8 @@ export interface HeartbeatRequest {
   readonly sessionId: string;
   /** Set in the last heartbeat of a daemon that stops on purpose. Managers that do not support it count the node as down after three missed heartbeats. */
   readonly stop: PlannedStop | undefined;
+  /** Shoal only. The caller knows that it is a clone of the node. It has no session and asks for none, which an older leader would grant. The leader shows a condition of the node while these arrive. */
+  readonly isClone: boolean;
 }
 export declare const HeartbeatRequest: MessageType<HeartbeatRequest>;
 export declare function createHeartbeatRequest(init?: Partial<HeartbeatRequest>): HeartbeatRequest;

@@ -3906,7 +3906,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -3930,6 +3930,7 @@ export function writeNodeDescription(m, w) {
   if (m.cgroupVersion !== 0) w.uint32(8800).uint32(m.cgroupVersion);
   if (m.edge !== undefined) writeEdgeSupport(m.edge, w.uint32(8882).fork()).ldelim();
   if (m.volumeSupport !== undefined) writeVolumeSupport(m.volumeSupport, w.uint32(8962).fork()).ldelim();
+  if (m.bootId !== '') w.uint32(9122).string(m.bootId);
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -4019,6 +4020,10 @@ export function readNodeDescription(r, end) {
       }
       case 1120: {
         m.volumeSupport = readVolumeSupport(r, readEnd(r));
+        break;
+      }
+      case 1140: {
+        m.bootId = r.string();
         break;
       }
       default:
@@ -9441,7 +9446,7 @@ export function readMeta(r, end) {
 export const Meta = messageType('docker.swarmkit.v1.Meta', createMeta, writeMeta, readMeta);
 
 export function createNode(init) {
-  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, ...init };
+  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, cloneAddrs: emptyList, ...init };
 }
 export function writeNode(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -9457,6 +9462,7 @@ export function writeNode(m, w) {
   if (m.vxlanudpport !== 0) w.uint32(88).uint32(m.vxlanudpport);
   if (m.gatewaySubnet !== '') w.uint32(8002).string(m.gatewaySubnet);
   if (m.number !== 0) w.uint32(8008).uint32(m.number);
+  if (m.cloneAddrs !== emptyList) for (const v of m.cloneAddrs) w.uint32(9122).string(v);
   return w;
 }
 export function readNode(r, end) {
@@ -9514,6 +9520,10 @@ export function readNode(r, end) {
       }
       case 1001: {
         m.number = r.uint32();
+        break;
+      }
+      case 1140: {
+        m.cloneAddrs = withElement(m.cloneAddrs, r.string());
         break;
       }
       default:
@@ -13303,11 +13313,12 @@ export function readHostAccessPolicy(r, end) {
 export const HostAccessPolicy = messageType('docker.swarmkit.v1.HostAccessPolicy', createHostAccessPolicy, writeHostAccessPolicy, readHostAccessPolicy);
 
 export function createHeartbeatRequest(init) {
-  return { sessionId: '', stop: undefined, ...init };
+  return { sessionId: '', stop: undefined, isClone: false, ...init };
 }
 export function writeHeartbeatRequest(m, w) {
   if (m.sessionId !== '') w.uint32(10).string(m.sessionId);
   if (m.stop !== undefined) writePlannedStop(m.stop, w.uint32(8002).fork()).ldelim();
+  if (m.isClone !== false) w.uint32(8008).bool(m.isClone);
   return w;
 }
 export function readHeartbeatRequest(r, end) {
@@ -13321,6 +13332,10 @@ export function readHeartbeatRequest(r, end) {
       }
       case 1000: {
         m.stop = readPlannedStop(r, readEnd(r));
+        break;
+      }
+      case 1001: {
+        m.isClone = r.bool();
         break;
       }
       default:

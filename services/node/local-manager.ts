@@ -3,6 +3,7 @@
  * secrets. Promotion starts it, demotion stops it and removes its state.
  */
 
+import { bootIdOf } from '#agent/description/boot-id';
 import type { ImageCalls } from '#agent/images/image-calls';
 import type { AcmeNetwork } from '#lib/acme/network';
 import type { Clock } from '#lib/clock';
@@ -57,6 +58,7 @@ export interface LocalManagerDeps {
   readonly raftLimits?: Pick<RaftOptions, 'snapshotEntries' | 'keepEntries'>;
   readonly disk: Disk;
   readonly readProcNet: ReadProcNet;
+  readonly readKernelFile: (path: string) => string;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -111,6 +113,7 @@ export class LocalManager {
     this.manager = new Manager(
       {
         ...{ ...deps.raftLimits, clusterId, nodeId, directory: paths.raft },
+        bootId: bootIdOf(deps.readKernelFile),
         get address(): string {
           return ports.advertiseAddr;
         },

@@ -17,6 +17,8 @@ export interface Paths {
   readonly raftKey: string;
   /** Whether this node's secrets are sealed, and the sealed key for them. */
   readonly lock: string;
+  /** Exists if this machine is a clone of another node. */
+  readonly cloneMark: string;
   readonly daemonId: string;
 }
 
@@ -31,6 +33,7 @@ export function pathsOf(dataRoot: string, execRoot: string): Paths {
     raft: join(swarm, 'raft'),
     raftKey: join(swarm, 'raft.key'),
     lock: join(swarm, 'lock.json'),
+    cloneMark: join(swarm, 'clone'),
     daemonId: join(dataRoot, 'engine-id'),
   };
 }

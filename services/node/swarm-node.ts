@@ -15,7 +15,6 @@ import type { Disks } from '#lib/disk/space';
 import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { askManagers } from '#lib/rpc/leader-client';
 import type { Transport } from '#lib/rpc/transport';
 import type { Handlers } from '#lib/rpc/types';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
@@ -27,13 +26,13 @@ import type { RunCommand } from '#machine/network/command';
 import type { ReadProcNet } from '#machine/network/listeners';
 import type { NetworkAttachments } from '#machine/network/table-source';
 import type { StartMode } from '#manager/raft/types';
-import type { AgentService } from '#proto/gen/shoal';
-import { NetworkTablesService, RelayService, type VerificationsResponse } from '#proto/gen/shoal';
+import { type AgentService, RelayService, type VerificationsResponse } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
 import { IssuanceStatusState, NodeRole, ResourceAllocatorService } from '#proto/gen/swarm';
 import { localAddressOf } from './address.ts';
 import { networkAttachments } from './attachments.ts';
 import { Connections } from './connections.ts';
+import { CloneMark } from './identity/clone-mark.ts';
 import type { IdentityFiles } from './identity/files.ts';
 import { expiryProblem, type Material, tlsInfoOf } from './identity/material.ts';
 import { nodeSealing } from './identity/node-sealing.ts';
@@ -55,9 +54,8 @@ import type { Paths } from './paths.ts';
 import { ManagerResumer } from './recovery/manager-resumer.ts';
 import { sessionClients } from './session-clients.ts';
 import { PortChange } from './takeover/port-change.ts';
+import { askVerifications } from './verifications.ts';
 
-/** The leader waits up to 10 s for the nodes. */
-const verificationsDeadlineMs = 15_000;
 /** How long the node keeps its tasks while its agent restarts, which a slow disk can delay. */
 const agentReturnMs = 120_000;
 
@@ -102,6 +100,7 @@ export class SwarmNode {
   readonly #roles: RoleFollower;
   readonly #resumer: ManagerResumer;
   readonly #file: NodeStateFile;
+  readonly #clone: CloneMark;
   #localManager: LocalManager | undefined;
   #unwatch: (() => void) | undefined;
 
@@ -114,6 +113,8 @@ export class SwarmNode {
     this.#options = options;
     this.#file = new NodeStateFile(deps.disk, options.paths.nodeState, state);
     this.#deps = deps;
+    const stepBack = (): Promise<void> => this.#stepBack().catch(deps.onBroken);
+    this.#clone = new CloneMark(options.paths.cloneMark, { ...deps, stepBack });
     const localManager = (): LocalManager | undefined => this.#localManager;
     this.portChange = new PortChange({ ...deps, file: this.#file, localManager });
     this.#renewer = new CertificateRenewer(material, {
@@ -172,25 +173,12 @@ export class SwarmNode {
 
   /** Whether this node is a manager or is becoming one. */
   get isManager(): boolean {
-    return this.material.role === NodeRole.MANAGER && !this.#roles.isDemoted;
+    return this.material.role === NodeRole.MANAGER && !this.#roles.isDemoted && !this.#clone.isSet;
   }
 
-  /**
-   * Asks the leader for the result of each node's last comparison of its kernel with its network
-   * tables.
-   */
   verifications(networkId: string, signal: AbortSignal): Promise<VerificationsResponse> {
-    const options = {
-      purpose: 'verify the networks',
-      addresses: () => this.#addresses(),
-      deadlineMs: verificationsDeadlineMs,
-      signal,
-    };
-    return askManagers(options, this.#deps, (address, deadlineMs) =>
-      this.#connections
-        .client(NetworkTablesService, address)
-        .verifications({ networkId }, { deadlineMs, signal }),
-    );
+    const deps = { connections: this.#connections, addresses: () => this.#addresses() };
+    return askVerifications(networkId, signal, { ...this.#deps, ...deps });
   }
 
   /** Attaches containers to networks, through the leader. */
@@ -204,6 +192,7 @@ export class SwarmNode {
   /** Why this node does not work as a member of the swarm; empty if it does. */
   get problem(): string {
     const { isRefused, isIncompatible, reason } = this.#agent.session;
+    if (this.#clone.problem !== undefined) return this.#clone.problem;
     if (isIncompatible === true) return reason;
     if (isRefused === true) {
       return `the managers refuse this node (${reason}): let it leave the swarm, then join again`;
@@ -259,7 +248,9 @@ export class SwarmNode {
 
   /** Starts the manager, if the node is one, and the agent. Neither waits for the other. */
   async start(agentPatienceMs = 0): Promise<void> {
-    this.#renewer.start();
+    await this.#clone.load();
+    if (this.#clone.isSet) await this.#stepBack();
+    else this.#renewer.start();
     this.portChange.watch();
     // A full disk may have refused the list of managers.
     this.#unwatch = this.#deps.conditions?.watch(({ hasEnded }) => {
@@ -270,6 +261,12 @@ export class SwarmNode {
     });
     this.#roles.follow();
     await this.#agent.start(agentPatienceMs);
+  }
+
+  /** A clone must not run the node's tasks, renew its certificate or vote in its name. */
+  async #stepBack(): Promise<void> {
+    const manager = this.#roles.stop().then(() => this.#stopManager());
+    await Promise.all([this.#agent.dropTasks(), this.#renewer.stop(), manager]);
   }
 
   /** Replaces the agent by a new one. Containers and the manager keep running. */
@@ -286,6 +283,7 @@ export class SwarmNode {
     this.portChange.stop();
     await this.#roles.stop();
     await this.#agent.stop();
+    await this.#clone.settled();
     await this.#localManager?.stop();
     this.#resumer.reset();
     await this.#renewer.stop();
@@ -332,6 +330,7 @@ export class SwarmNode {
     const status = this.#localManager?.manager.raft.status();
     const raftId = status?.raftId || this.state.raftId;
     const members = status?.members.length || this.state.managers.length;
+    if (this.#clone.isSet) return;
     if (raftId !== 0 && members > 1 && (status !== undefined || this.isManager)) {
       await announceLeave(() => this.#addresses(), raftId, this.#managerDeps());
     }
@@ -350,6 +349,7 @@ export class SwarmNode {
     return new Agent(options, {
       ...this.#deps,
       attachments: this.attachments,
+      clone: this.#clone,
       sealing: nodeSealing(() => this.material.keyPem, this.#deps.random),
       ...sessionClients((address, options) => {
         this.#shareMembers();

@@ -151,6 +151,7 @@ export class Driver {
     const self = {
       clusterId: options.clusterId,
       raftId: identity.raftId,
+      bootId: options.bootId ?? '',
       get address(): string {
         return options.address;
       },

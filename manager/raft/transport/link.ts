@@ -5,7 +5,7 @@
  */
 import { Backoff } from '#lib/backoff';
 import { type Clock, sleep, type Timer } from '#lib/clock';
-import { explain, isShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Client } from '#lib/rpc/types';
@@ -37,6 +37,7 @@ export interface LinkOptions {
   readonly clusterId: string;
   readonly raftId: number;
   readonly address: string;
+  readonly bootId?: string;
 }
 
 export interface LinkDeps {
@@ -71,6 +72,8 @@ export class Link {
   /** True if a stream was established since the last call of `onLost`. */
   #wasConnected = false;
   #isRefusalLogged = false;
+  /** What the machine that was heard last has said about itself. */
+  #machine = { address: '', bootId: '' };
   /** The address that the peer reports for itself, if it differs from the one in the log. */
   claimedAddress: string | undefined;
 
@@ -201,6 +204,18 @@ export class Link {
     sender.end();
   }
 
+  /**
+   * Throws `unavailable` if the stream comes from a second machine while the first one is heard. A
+   * clone has the member's id and an old copy of its log, so it must neither vote nor acknowledge.
+   */
+  refuseClone({ address, bootId }: PeerBatch): void {
+    const known = this.#machine;
+    if (!this.isReachable || known.address === '' || address === known.address) return;
+    if (bootId !== '' && bootId === known.bootId) return;
+    const message = `raft member ${this.#member.raftId} is connected from ${known.address}`;
+    throw new ShoalError('unavailable', `${message}, so the one at ${address} may be a clone`);
+  }
+
   /** Serves a stream that the peer opened. Yields batches until it ends. */
   async *serve(requests: AsyncIterable<PeerBatch>, signal: AbortSignal): AsyncIterable<PeerBatch> {
     // React to the end of the stream here, not after the loop below: the loop may be blocked by a
@@ -253,7 +268,7 @@ export class Link {
       stream.heard();
       this.#wasConnected = true;
       if (isFirst) this.#chooseSender();
-      this.#noteAddress(batch.address);
+      this.#noteAddress(batch);
       if (batch.messages.length === 0) continue;
       this.#deps.onMessages(
         batch.messages.map((each) => fromWire(each, raftId, this.#self.raftId)),
@@ -261,9 +276,10 @@ export class Link {
     }
   }
 
-  #noteAddress(address: string): void {
-    if (address !== '')
-      this.claimedAddress = address === this.#member.address ? undefined : address;
+  #noteAddress({ address, bootId }: PeerBatch): void {
+    if (address === '') return;
+    this.#machine = { address, bootId: bootId || this.#machine.bootId };
+    this.claimedAddress = address === this.#member.address ? undefined : address;
   }
 
   /** Decides which of the two streams sends the queued messages. */
@@ -310,8 +326,8 @@ export class Link {
   }
 
   #hello(): PeerBatch {
-    const { clusterId, raftId, address } = this.#self;
-    return createPeerBatch({ clusterId, from: raftId, to: this.#member.raftId, address });
+    const { clusterId, raftId, address, bootId = '' } = this.#self;
+    return createPeerBatch({ clusterId, from: raftId, to: this.#member.raftId, address, bootId });
   }
 
   #batch(messages: readonly Message[]): PeerBatch {

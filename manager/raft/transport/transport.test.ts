@@ -177,6 +177,33 @@ describe('raft transport: admission', () => {
     });
   }
 
+  it('second machine of a member → refused while the first is heard, unless it is the same boot', async () => {
+    const lab = new Lab();
+    const one = await lab.start(1);
+    const connect = (address: string, bootId: string): Promise<unknown> => {
+      const requests = (async function* () {
+        yield createPeerBatch({ clusterId, from: 2, to: 1, address, bootId });
+        await new Promise(() => undefined);
+      })();
+      const answers = one.transport.handlers.exchange(requests, context({}));
+      return answers[Symbol.asyncIterator]().next().then(settle);
+    };
+    await connect('n2:1', 'first');
+    await assert.rejects(
+      connect('clone:1', 'other'),
+      /connected from n2:1.*clone:1 may be a clone/,
+    );
+    await assert.rejects(connect('clone:1', ''), /may be a clone/);
+    assert.equal(one.transport.claimedAddress(2), undefined);
+    await connect('moved:1', 'first');
+    await connect('moved:1', 'rebooted');
+    assert.equal(one.transport.claimedAddress(2), 'moved:1');
+    await lab.run(2_500);
+    await connect('later:1', 'third');
+    assert.equal(one.transport.claimedAddress(2), 'later:1');
+    await lab.stop();
+  });
+
   it('member list requested under a former raft id of this node → answered', async () => {
     const lab = new Lab();
     const one = await lab.start(1, membershipOf(members, [9]));

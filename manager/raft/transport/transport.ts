@@ -240,6 +240,7 @@ export class Transport {
     await this.#admit(hello, context);
     const link = this.#links.get(hello.from);
     if (link === undefined) throw new ShoalError('unavailable', 'this raft member is stopping');
+    link.refuseClone(hello);
     const all = prepend(hello, iterator);
     yield* link.serve(all, context.signal);
   }

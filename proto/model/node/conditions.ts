@@ -1,8 +1,10 @@
 /**
  * The conditions of a node: the problems that an operator should see. A node reports them in its
- * description. Conditions of its network are derived from `lacks`, which all versions send.
+ * description. Conditions of its network are derived from `lacks`, which all versions send. The
+ * leader finds its clones.
  */
 import { createNodeCondition, type Node, type NodeCondition, type Task } from '#proto/gen/swarm';
+import { cloneConditions } from './clones.ts';
 import type { Feature } from './features.ts';
 
 interface LackKind {
@@ -47,10 +49,11 @@ function conditionOfLack(message: string, isUsed: IsUsed): NodeCondition | undef
 }
 
 /** All conditions, except for missing features that no service uses. */
-export function conditionsOf({ description }: Node, isUsed: IsUsed): readonly NodeCondition[] {
-  const { conditions = [], lacks = [] } = description ?? {};
+export function conditionsOf(node: Node, isUsed: IsUsed): readonly NodeCondition[] {
+  const { conditions = [], lacks = [] } = node.description ?? {};
   const others = lacks.filter((lack) => !conditions.some(({ message }) => message === lack));
-  return [...conditions, ...others.flatMap((lack) => conditionOfLack(lack, isUsed) ?? [])];
+  const ofNetwork = others.flatMap((lack) => conditionOfLack(lack, isUsed) ?? []);
+  return [...conditions, ...cloneConditions(node), ...ofNetwork];
 }
 
 /** The condition because of which the node takes no new tasks; undefined if there is none. */

@@ -90,6 +90,29 @@ test('node: leaves while it serves routes → the proxy ends and no keys stay', 
   assert.deepEqual(memory.paths(), []);
 });
 
+test('node: leaves → only a clone sets its volumes aside, with their data', async () => {
+  for (const isClone of [false, true]) {
+    const { memory, machine, deps } = setUp();
+    const { volumes } = machine;
+    for (const name of ['db', 'files']) {
+      const volume = await volumes.create({ name, labels: {}, options: {}, ownerTaskId: '' });
+      memory.place(`${volume.mountpoint}/rows`, name);
+      if (name === 'db') await volumes.shelf.track({ name, id: 'v1', generation: 3 }, () => volume);
+    }
+    if (isClone) memory.place(paths.cloneMark, 'a clone');
+    await removeSwarm(paths, deps, false);
+    const left = await volumes.list();
+    const names = left.map(({ name }) => name.replace(/-[\d-]+$/, '')).sort();
+    assert.deepEqual(names, isClone ? ['db.outdated', 'files.outdated'] : ['db', 'files']);
+    assert.equal(
+      left.some(({ tracking }) => tracking?.id === 'v1'),
+      !isClone,
+    );
+    assert.ok(left.every(({ mountpoint }) => memory.has(`${mountpoint}/rows`)));
+    assert.equal(memory.has(paths.cloneMark), false);
+  }
+});
+
 test('node: leaves after a takeover → remembers its Engine only while they share volumes', async () => {
   for (const state of ['shared', 'owned']) {
     const { memory, deps } = setUp();

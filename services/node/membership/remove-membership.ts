@@ -13,6 +13,7 @@ import { certificateName } from '../identity/files.ts';
 import type { NodeLock } from '../lock/node-lock.ts';
 import type { Paths } from '../paths.ts';
 import { takeoverFilePath } from '../takeover/settings-file.ts';
+import { type ClonedVolumesDeps, setClonedVolumesAside } from './cloned-volumes.ts';
 
 export const leaveUnfinished =
   'this node has not finished leaving its swarm: run "docker swarm leave" again; with --force it ' +
@@ -71,14 +72,15 @@ export async function removeMembership(
 
 export interface RemoveSwarmDeps extends RemoveMembershipDeps {
   readonly log: Logger;
-  readonly machine: RemoveMembershipDeps['machine'] & {
-    readonly runtime: Runtime;
-    readonly edgeProxy: Pick<EdgeProxy, 'apply'>;
-    readonly taskFiles: Pick<TaskFiles, 'removeStrays'>;
-    readonly volumeWork: { releaseAll(): Promise<void> };
-    readonly standalone: { has(id: string): boolean };
-    readonly networks: { leave(): Promise<void>; removeTunnels(): Promise<void> };
-  };
+  readonly machine: RemoveMembershipDeps['machine'] &
+    ClonedVolumesDeps['machine'] & {
+      readonly runtime: Runtime;
+      readonly edgeProxy: Pick<EdgeProxy, 'apply'>;
+      readonly taskFiles: Pick<TaskFiles, 'removeStrays'>;
+      readonly volumeWork: { releaseAll(): Promise<void> };
+      readonly standalone: { has(id: string): boolean };
+      readonly networks: { leave(): Promise<void>; removeTunnels(): Promise<void> };
+    };
 }
 
 /** Removes the proxy, containers, networks and files of the swarm from a node that has stopped. */
@@ -101,6 +103,12 @@ export async function removeSwarm(
     const why = `volumes may still be locked for a move or a restore (${explain(error)})`;
     failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
   });
+  if ((await deps.disk.stat(paths.cloneMark)) !== undefined) {
+    await setClonedVolumesAside(deps).catch((error: unknown) => {
+      const why = `the volumes of this clone were not set aside (${explain(error)})`;
+      failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
+    });
+  }
   await machine.networks.leave();
   await machine.networks.removeTunnels().catch((error: unknown) => {
     const why = `networks of the swarm may still be open (${explain(error)})`;

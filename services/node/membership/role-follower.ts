@@ -119,6 +119,7 @@ export class RoleFollower {
   }
 
   resume(): void {
+    if (this.#isStopped) return;
     this.#abort = new AbortController();
     this.follow();
   }

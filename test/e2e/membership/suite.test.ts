@@ -5,6 +5,7 @@ import { dataPathAddress } from '../network/data-path.ts';
 import { meshByIPv6 } from '../network/mesh6.ts';
 import { bareLab } from '../support/bare-lab.ts';
 import { registryFlags } from '../support/lab.ts';
+import { clones } from './clones.ts';
 import { joining } from './joining.ts';
 import { leaving } from './leaving.ts';
 import { onlyManagerMoves } from './only-manager.ts';
@@ -22,6 +23,7 @@ describe('three hosts without a swarm', () => {
   describe('data path address', dataPathAddress);
   describe('mesh by IPv6', meshByIPv6);
   describe('leaving', leaving);
+  describe('clones', clones);
   // Last, because the manager keeps another address.
   describe('the only manager with another address', onlyManagerMoves);
 });

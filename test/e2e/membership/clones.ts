@@ -1,0 +1,42 @@
+/** A host starts with a copy of a worker's identity, tasks and volumes, as a cloned machine does. */
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { bareLab as lab, leaveAll } from '../support/bare-lab.ts';
+import { mustRun } from '../support/command.ts';
+import { waitFor } from '../support/wait.ts';
+import { awaitNode, deadlineMs, idOf, info, joinSwarm } from './swarm.ts';
+
+export function clones(): void {
+  after(async () => {
+    await leaveAll();
+    for (const host of ['w1', 'w2']) await lab.shoal(host, 'volume', 'prune', '-af');
+  });
+
+  test('clone of a worker → refused and named; the original keeps its task and its volume', async () => {
+    await lab.mustDocker('m1', 'swarm', 'init');
+    await joinSwarm(lab, 'w1', 'worker', 'm1');
+    const id = await idOf(lab, 'w1');
+    const flags = ['--constraint', 'node.role==worker', '--mount', 'src=rows,dst=/rows'];
+    await lab.mustDocker('m1', 'service', 'create', '-d', '--name', 'db', ...flags, 'whoami:1');
+    const [task] = await lab.awaitRunning('m1', 'db', 1, deadlineMs);
+
+    await lab.lab('stop', 'w2');
+    const copied = ['swarm', 'worker', 'volumes'].map((name) => lab.path('w1', 'data', name));
+    await mustRun('cp', ['-a', ...copied, lab.path('w2', 'data')]);
+    await lab.lab('start', 'w2');
+    const both = /at 10\.77\.0\.22 is a clone of node \w+, which is at 10\.77\.0\.21.*swarm leave/;
+    await waitFor('w2 is told', deadlineMs, async () => both.test((await info(lab, 'w2')).Error));
+    await awaitNode(lab, 'm1', id, 'w1 has a condition', ({ Status }) =>
+      both.test(JSON.stringify(Status)),
+    );
+
+    await lab.mustDocker('w2', 'swarm', 'leave');
+    assert.match(await lab.mustDocker('w2', 'volume', 'ls', '-q'), /^rows\.outdated-/m);
+    await joinSwarm(lab, 'w2', 'worker', 'm1');
+    const tasks = await lab.tasks('m1', 'db');
+    assert.deepEqual(
+      tasks.map(({ ID, DesiredState, Status }) => [ID, DesiredState, Status.State]),
+      [[task?.ID, 'running', 'running']],
+    );
+  });
+}
