@@ -77,7 +77,8 @@ function repositoriesOf(
 }
 
 /** Every container listens on port 80 of all its addresses. */
-function kernelFileOf(path: string): string {
+function kernelFileOf({ kernel }: SimHost, path: string): string {
+  if (path.endsWith('/boot_id')) return kernel.sysctls.get('kernel.random.boot_id') ?? '';
   if (!/^\/proc\/\d+\/net\/tcp$/.test(path)) return '';
   return 'sl local_address rem_address st\n0: 00000000:0050 00000000:0000 0A 0:0 0:0 0 0 0 1\n';
 }
@@ -153,6 +154,6 @@ export function hostDeps(host: SimHost, process: SimProcess) {
     }),
     readProcNet: async (name: string) => procNetOf(host, name),
     readResolvConf: () => '',
-    readKernelFile: kernelFileOf,
+    readKernelFile: (path: string) => kernelFileOf(host, path),
   };
 }

@@ -1,0 +1,13 @@
+/** Bugs that let a copy of a machine act as its node. */
+import type { Mutant } from '../mutant.ts';
+
+export const mutants: readonly Mutant[] = [
+  {
+    name: 'the newest session of a node wins, also that of a clone',
+    needs: ['clone'],
+    path: 'manager/dispatcher/clones.ts',
+    search: 'if (!this.#isTaken(node, claim, before?.isClone === true)) {',
+    replace: 'if (before === undefined) {',
+    by: 'cluster',
+  },
+];
