@@ -59,6 +59,16 @@ async function runningContainers(): Promise<readonly string[]> {
   return containers.flat().map(({ Id, State }) => `${Id} ${State}`);
 }
 
+/** The directory in /proc of a container on the host. */
+async function containerProcess(host: string): Promise<string> {
+  const [container] = await lab.containers(host);
+  const { State } = await lab.get<{ readonly State: { readonly Pid: number } }>(
+    host,
+    `/containers/${container?.Id}/json`,
+  );
+  return `/proc/${State.Pid}`;
+}
+
 describe('Debian package on hosts without a checkout', () => {
   let archive = '';
 
@@ -109,20 +119,29 @@ describe('Debian package on hosts without a checkout', () => {
     assert.deepEqual(await runningContainers(), running);
   });
 
-  test('remove → containers run on, settings and data kept; purge → all gone', async () => {
-    const [container] = await lab.containers('w1');
-    const { State } = await lab.get<{ readonly State: { readonly Pid: number } }>(
-      'w1',
-      `/containers/${container?.Id}/json`,
-    );
-    const process = `/proc/${State.Pid}`;
+  test('purge of a node with a swarm and a volume → both kept and named, containers run on', async () => {
+    await on('m1', 'shoal', 'volume', 'create', 'orders');
+    const process = await containerProcess('m1');
+    await lab.lab('stop', 'm1');
+    const { code, stderr } = await lab.exec('m1', ownSystem, 'purge');
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /is kept, because it has:\n.* in a swarm\n +volume orders\n/);
+    assert.match(stderr, /rm -r \/var\/lib\/shoal$/m);
+    await install('m1', archive);
+    await lab.lab('start', 'm1');
+    await lab.awaitRunning('m1', 'web', hosts.length, deadlineMs);
+    await on('m1', 'test', '-e', process, '-a', '-d', '/var/lib/shoal/volumes/orders/_data');
+  });
+
+  test('remove → containers run on, settings and data kept; purge with the data → all gone', async () => {
+    const process = await containerProcess('w1');
     const settings = '/etc/default/shoald';
     // With systemd, the package stops the daemon.
     await lab.lab('stop', 'w1');
     await dpkg('w1', '--remove', 'shoal');
     await on('w1', 'test', '!', '-e', '/usr/bin/shoald');
     await on('w1', 'test', '-e', process, '-a', '-e', settings, '-a', '-e', '/var/lib/shoal/swarm');
-    await on('w1', ownSystem, 'purge');
+    await on('w1', 'SHOAL_PURGE_DATA=yes', ownSystem, 'purge');
     await on('w1', 'test', '!', '-e', process, '-a', '!', '-e', settings);
     assert.deepEqual(readdirSync(lab.path('w1', 'data')), []);
   });

@@ -57,6 +57,7 @@ purge() {
   mkdir /sys/fs/cgroup/shoal
   mount --bind "$LAYERS/cgroup" /sys/fs/cgroup/shoal
   dpkg --no-triggers --purge shoal
+  umount /sys/fs/cgroup/shoal /sys/fs/cgroup
 }
 
 case $1 in
