@@ -67,8 +67,11 @@ remove() {
 
 # The conditions of shoald-docker.socket.
 docker_engine_present() {
-  systemctl --quiet is-enabled docker.socket 2>/dev/null ||
-    systemctl --quiet is-enabled docker.service 2>/dev/null || [[ -e /run/docker.pid ]]
+  local unit
+  for unit in docker.socket docker.service snap.docker.dockerd.service; do
+    ! systemctl --quiet is-enabled "$unit" 2>/dev/null || return 0
+  done
+  [[ -e /run/docker.pid || -e /run/snap.docker/docker.pid ]]
 }
 
 explain_sockets() {

@@ -16,7 +16,7 @@ const dockerd: EngineProcess = { pid: 7, paths: ['/run/docker.sock'] };
 const script = '/usr/share/docker.io/contrib/nuke-graph-directory.sh';
 
 /** A machine with an Engine. `changes` lists what was done to it. */
-function machine(paths: readonly string[]) {
+function machine(paths: readonly string[], dockerRoot = options.dockerRoot) {
   const clock = new FakeClock();
   const changes: string[] = [];
   const state = {
@@ -50,12 +50,12 @@ function machine(paths: readonly string[]) {
       };
       const stdout = Object.entries(answers).find(([key]) => line.includes(key))?.[1];
       if (stdout === undefined) changes.push(line);
-      if (line.startsWith('systemctl stop')) state.engines = [];
+      if (/^(systemctl|snap) stop/.test(line)) state.engines = [];
       return { code: line.startsWith(state.failing) ? 1 : 0, stdout: stdout ?? '', stderr: 'no' };
     },
   };
   const run = async (): Promise<string> =>
-    (await retire(options, host, () => undefined)).join('\n');
+    (await retire({ ...options, dockerRoot }, host, () => undefined)).join('\n');
   return { clock, changes, state, run };
 }
 
@@ -94,9 +94,25 @@ describe('retire', () => {
   });
 
   test('the purge cannot be disarmed → a warning', async () => {
-    const { state, run } = machine([script]);
+    const { state, run } = machine([script, '/var/lib/dpkg/info/docker.io.md5sums']);
     state.failing = 'dpkg-statoverride';
-    assert.match(await run(), /DO NOT PURGE the package docker.io/);
+    const notes = await run();
+    assert.match(notes, /DO NOT PURGE the package docker.io/);
+    assert.doesNotMatch(notes, /apt purge/);
+  });
+
+  test('an Engine from a package → the command that removes it, and not containerd', async () => {
+    for (const name of ['docker-ce', 'docker.io']) {
+      const notes = await machine([`/var/lib/dpkg/info/${name}.md5sums`]).run();
+      assert.ok(notes.includes(`only "apt purge ${name}". Keep the package of containerd`), notes);
+    }
+  });
+
+  test('an Engine from the snap → disabled through snapd, with a warning against its removal', async () => {
+    const root = '/var/snap/docker/common/var-lib-docker';
+    const { changes, run } = machine(['/run/systemd/system'], root);
+    assert.match(await run(), /^DO NOT DELETE .*\nDO NOT REMOVE the snap docker[^\n]*$/);
+    assert.equal(changes[0], 'snap stop --disable docker.dockerd');
   });
 
   test('no systemd, and the Engine hangs → killed at the deadline, with a note', async () => {

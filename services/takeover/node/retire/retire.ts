@@ -3,7 +3,7 @@ import { messageOf } from '#lib/errors';
 import type { Progress } from '../steps.ts';
 import { type Host, mustRun } from './host.ts';
 import { removeLeftovers } from './leftovers.ts';
-import { type EnginePlaces, stopEngine } from './stop-engine.ts';
+import { type EnginePlaces, isSnap, stopEngine } from './stop-engine.ts';
 
 export interface RetireOptions extends EnginePlaces {
   /** The path of this daemon's own API. */
@@ -18,6 +18,8 @@ const packagedRoot = '/var/lib/docker';
  */
 const purgeScript = 'nuke-graph-directory.sh';
 const packagedScript = `/usr/share/docker.io/contrib/${purgeScript}`;
+/** The packages with only the Engine: Docker's own, and that of Debian and Ubuntu. */
+const enginePackages = ['docker-ce', 'docker.io'];
 
 /** Can be repeated from any point. Returns notes for the operator. */
 export async function retire(
@@ -25,7 +27,9 @@ export async function retire(
   host: Host,
   progress: Progress,
 ): Promise<string[]> {
-  const notes = await protectVolumes(options.dockerRoot, host);
+  const warning = await protectVolumes(options.dockerRoot, host);
+  const notes = [`DO NOT DELETE ${options.dockerRoot}: the volumes that Shoal uses are in it.`];
+  if (warning !== undefined) notes.push(warning);
   progress('stopping the Docker Engine');
   notes.push(...(await stopEngine(options, host)));
   notes.push(...(await takeSocket(options.apiSocket, host)));
@@ -37,13 +41,27 @@ export async function retire(
     ];
   }
   progress("removing Docker's networks and firewall rules");
-  return [...notes, ...(await removeLeftovers(host))];
+  notes.push(...(await removeLeftovers(host)));
+  return warning === undefined ? [...notes, ...(await removalNotes(host))] : notes;
 }
 
-async function protectVolumes(dockerRoot: string, host: Host): Promise<string[]> {
-  const notes = [`DO NOT DELETE ${dockerRoot}: the volumes that Shoal uses are in it.`];
+/** Docker's manual also purges containerd.io, and deletes the directory with the volumes. */
+async function removalNotes(host: Host): Promise<string[]> {
+  for (const name of enginePackages) {
+    if ((await host.realPath(`/var/lib/dpkg/info/${name}.md5sums`)) === undefined) continue;
+    return [
+      `To remove Docker, run only "apt purge ${name}". Keep the package of containerd, which ` +
+        'Shoal needs.',
+    ];
+  }
+  return [];
+}
+
+/** Returns a warning if the removal of Docker would delete the volumes. */
+async function protectVolumes(dockerRoot: string, host: Host): Promise<string | undefined> {
+  if (isSnap(dockerRoot)) return 'DO NOT REMOVE the snap docker, which deletes them.';
   const [root, packaged] = [await host.realPath(dockerRoot), await host.realPath(packagedRoot)];
-  if (packaged === undefined || !`${root}/`.startsWith(`${packaged}/`)) return notes;
+  if (packaged === undefined || !`${root}/`.startsWith(`${packaged}/`)) return undefined;
   try {
     // An override also applies to later versions of the package.
     if (await host.isExecutable(packagedScript)) {
@@ -53,9 +71,9 @@ async function protectVolumes(dockerRoot: string, host: Host): Promise<string[]>
     const copy = `${packagedRoot}/${purgeScript}`;
     if (await host.isExecutable(copy)) await mustRun(host, 'chmod', 'a-x', copy);
   } catch (error) {
-    notes.push(`DO NOT PURGE the package docker.io, which deletes them: ${messageOf(error)}`);
+    return `DO NOT PURGE the package docker.io, which deletes them: ${messageOf(error)}`;
   }
-  return notes;
+  return undefined;
 }
 
 /**

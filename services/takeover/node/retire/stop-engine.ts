@@ -14,10 +14,16 @@ export const endDeadlineMs = { SIGTERM: 90_000, SIGKILL: 30_000 } as const;
 const pollMs = 200;
 const units = ['docker.socket', 'docker.service'];
 
+/** Whether the Engine with this data directory comes from the snap `docker`. */
+export function isSnap(dockerRoot: string): boolean {
+  return dockerRoot.startsWith('/var/snap/docker/');
+}
+
 /** Returns notes for the operator. */
 export async function stopEngine(places: EnginePlaces, host: Host): Promise<string[]> {
   const hasSystemd = (await host.realPath('/run/systemd/system')) !== undefined;
-  const notes = hasSystemd ? await stopUnits(host) : undefined;
+  const stop = isSnap(places.dockerRoot) ? stopSnap : stopUnits;
+  const notes = hasSystemd ? await stop(host) : undefined;
   const hadProcess = await endProcesses(places, host);
   if (notes !== undefined && !hadProcess) return notes;
   return [
@@ -25,6 +31,12 @@ export async function stopEngine(places: EnginePlaces, host: Host): Promise<stri
     'systemd does not start this Docker Engine as docker.service, so Shoal cannot disable it. ' +
       'Keep it from starting again: it would run old containers on the volumes that Shoal uses.',
   ];
+}
+
+/** snapd keeps the service disabled when it refreshes the snap. */
+async function stopSnap(host: Host): Promise<string[]> {
+  await mustRun(host, 'snap', 'stop', '--disable', 'docker.dockerd');
+  return [];
 }
 
 /** Returns undefined if systemd has no units of Docker. */
