@@ -14,6 +14,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { createNamespace } from '#proto/gen/containerd/namespaces';
+import type { NodeConditions } from '../conditions/node-conditions.ts';
 import { type AdoptImage, adoptImage } from '../images/adopt.ts';
 import { ContainerdContent } from '../images/content/content.ts';
 import type { ImageContent } from '../images/content/types.ts';
@@ -53,7 +54,7 @@ import { ImageUsers } from './containers/users.ts';
 import { PrivateContainerd } from './daemon/daemon.ts';
 import { EventFeed } from './event-feed.ts';
 import { type NodeProbe, probeNode } from './probe.ts';
-import { findShims } from './shims/find-shims.ts';
+import { findShims, type Shim } from './shims/find-shims.ts';
 import { ShimExits } from './shims/shim-exits.ts';
 
 /** Enough for the exit and the restart of every container of a node. */
@@ -86,6 +87,7 @@ export interface ContainerdRuntimeDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly conditions?: Pick<NodeConditions, 'set'>;
 }
 
 /** What plugins use of the runtime. */
@@ -203,11 +205,15 @@ export class ContainerdRuntime implements Runtime {
     // Every running container adds a listener, so many listeners are not a leak.
     setMaxListeners(0, stopping.signal);
     const shims = new ShimExits({ ...deps, findShims: () => findShims(socketPath, namespace) });
-    const beforeStart = (): Promise<void> => shims.ask();
+    const daemonDeps = {
+      ...deps,
+      beforeStart: (): Promise<void> => shims.ask(),
+      findShims: (): Promise<readonly Shim[]> => findShims(socketPath),
+    };
     const binary = options.containerdBinary ?? 'containerd';
     const daemon =
       options.socketPath === undefined
-        ? new PrivateContainerd({ ...options, binary }, { ...deps, beforeStart })
+        ? new PrivateContainerd({ ...options, binary }, daemonDeps)
         : undefined;
     const socketPath = options.socketPath ?? daemon?.paths.socket ?? '';
     const lastSnapshotter = await ensureDaemon(daemon, deps.logger, stopping.signal);
@@ -311,8 +317,8 @@ export class ContainerdRuntime implements Runtime {
 }
 
 /**
- * Starts the private containerd. If only its disk prevents that, returns the snapshotter that it used
- * last: the runtime then opens without it, and `supervise` starts it once the disk takes writes.
+ * Starts the private containerd. If its disk or a downgrade prevents that, returns the snapshotter
+ * that it used last: the runtime then opens without it, and `supervise` starts it when it can.
  */
 async function ensureDaemon(
   daemon: PrivateContainerd | undefined,
@@ -323,9 +329,9 @@ async function ensureDaemon(
     await daemon?.ensure(signal);
     return undefined;
   } catch (error) {
-    const snapshotter = await daemon?.snapshotterIfDiskRefuses();
+    const snapshotter = await daemon?.snapshotterIfWaiting();
     if (snapshotter === undefined) throw error;
-    logger.error('containerd waits for its disk', { reason: explain(error) });
+    logger.error('containerd cannot start yet', { reason: explain(error) });
     return snapshotter;
   }
 }

@@ -7,7 +7,7 @@ import { createServer } from 'node:http2';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { it } from 'node:test';
+import { it, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { type handleUnaryCall, Server, ServerCredentials } from '@grpc/grpc-js';
 import { ShoalError } from '#lib/errors';
@@ -22,6 +22,7 @@ import {
 } from '#lib/process-identity';
 import { seededRandom } from '#lib/random';
 import { createVersionResponse, VersionService } from '#proto/gen/containerd/version';
+import { NodeConditions } from '../../conditions/node-conditions.ts';
 import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
 import { daemonPaths, renderDaemonConfig } from './config.ts';
 import { PrivateContainerd } from './daemon.ts';
@@ -142,38 +143,103 @@ async function answerAt(socketPath: string): Promise<Server> {
   return server;
 }
 
-it('running, but its program was upgraded → ended, and the new version started', async (context) => {
+/** A containerd that runs and answers. `events` has each attempt to start another one. */
+async function runningContainerd(context: TestContext, shimVersions: number[]) {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-upgraded-'));
-  const program = join(folder, 'old-containerd');
+  const program = join(folder, 'program');
   await copyFile('/bin/sleep', program);
   const old = spawn(program, ['600'], { stdio: 'ignore' });
   await once(old, 'spawn');
-  const starts: string[] = [];
-  const daemon = privateContainerd(folder, 'no-such-program', {
+  const identity = (await identify(old.pid ?? 0)) ?? assert.fail('needs /proc');
+  const events: string[] = [];
+  let stopping = new AbortController();
+  let endMs = 0;
+  const clock = skippingClock((nowMs) => {
+    if (nowMs >= endMs) stopping.abort(new ShoalError('cancelled', 'seen enough'));
+  });
+  const conditions = new NodeConditions({ log: nullLogger });
+  const daemon = privateContainerd(folder, program, {
+    ...{ clock, conditions },
+    findShims: async () => shimVersions.map((version) => ({ version })),
     beforeStart: async () => {
-      starts.push((await identify(old.pid ?? 0)) === undefined ? 'ended' : 'runs');
+      events.push((await isAlive(identity)) ? 'start beside the old one' : 'start');
+      stopping.abort(new ShoalError('cancelled', 'seen enough'));
+      throw new ShoalError('cancelled', 'not started');
     },
   });
   const server = await answerAt(daemon.paths.socket);
-  try {
-    const identity = await identify(old.pid ?? 0);
-    if (identity === undefined) {
-      context.skip('needs /proc');
-      return;
-    }
-    await writeIdentity(daemon.paths.pidFile, identity);
-    await writeFile(daemon.paths.logFile, '');
-    await daemon.ensure(never);
-    assert.deepEqual(starts, [], 'untouched, it is used as it is');
-    await rm(program);
-    await copyFile('/bin/sleep', program);
-    await assert.rejects(daemon.ensure(never), /no-such-program cannot be started/);
-    assert.deepEqual(starts, ['ended'], 'shims are asked before there is another containerd');
-  } finally {
+  context.after(async () => {
     old.kill('SIGKILL');
     server.forceShutdown();
     await rm(folder, { recursive: true, force: true });
-  }
+  });
+  await writeIdentity(daemon.paths.pidFile, identity);
+  await writeFile(daemon.paths.logFile, '');
+  await daemon.ensure(never);
+  const install = async (script: string): Promise<void> => {
+    await rm(program);
+    await writeFile(program, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  };
+  const superviseForAMinute = (): Promise<void> => {
+    stopping = new AbortController();
+    endMs = clock.monotonic() + 60_000;
+    return daemon.supervise(stopping.signal);
+  };
+  const refusals = (): boolean[] => conditions.all.map(({ refusesTasks }) => refusesTasks);
+  return { daemon, old, identity, events, refusals, install, superviseForAMinute };
+}
+
+const onLinux = { skip: process.platform !== 'linux' && 'needs /proc' };
+const version1 = 'echo containerd github.com/containerd/containerd 1.6.20~ds1 1.6.20~ds1-1';
+const version2 = 'echo containerd containerd.io v2.1.5 fcd43222';
+
+it('upgraded while the daemon was away → ended, then the new one started', onLinux, async (t) => {
+  const { daemon, events, install } = await runningContainerd(t, [2]);
+  assert.deepEqual(events, [], 'untouched, it is used as it is');
+  await install(version2);
+  await assert.rejects(daemon.ensure(never), /not started/);
+  assert.deepEqual(events, ['start']);
+});
+
+it('upgraded under the daemon → restarted once the new program works', onLinux, async (t) => {
+  const { identity, events, install, superviseForAMinute } = await runningContainerd(t, [2, 3]);
+  await install('exit 127');
+  await superviseForAMinute();
+  assert.deepEqual([events, await isAlive(identity)], [[], true]);
+  await install(version2);
+  await superviseForAMinute();
+  assert.deepEqual(events, ['start']);
+});
+
+it('downgraded below its shims → the former one runs until they have ended', onLinux, async (t) => {
+  const shims = [2, 3];
+  const node = await runningContainerd(t, shims);
+  await node.install(version1);
+  await node.superviseForAMinute();
+  await node.daemon.ensure(never);
+  assert.deepEqual([node.events, node.refusals()], [[], [false]]);
+  assert.equal(await isAlive(node.identity), true);
+  shims.pop();
+  await node.superviseForAMinute();
+  assert.deepEqual([node.events, node.refusals()], [['start'], []]);
+});
+
+it('downgraded below its shims, and dead → waits for a version that fits', onLinux, async (t) => {
+  const { daemon, old, events, refusals, install } = await runningContainerd(t, [3]);
+  await mkdir(join(daemon.paths.root, 'io.containerd.snapshotter.v1.native/snapshots'), {
+    recursive: true,
+  });
+  await install(version1);
+  old.kill('SIGKILL');
+  await once(old, 'exit');
+  await assert.rejects(daemon.ensure(never), /Install containerd 2 again, or reboot this node/);
+  assert.deepEqual([events, refusals()], [[], [true]]);
+  assert.equal(await daemon.snapshotterIfWaiting(), 'native');
+  await install('exit 127');
+  await assert.rejects(daemon.ensure(never), /--version" fails/);
+  await install(version2);
+  await assert.rejects(daemon.ensure(never), /not started/);
+  assert.deepEqual([events, refusals()], [['start'], []]);
 });
 
 it('running and answering → process checked every period, pinged rarely', async (context) => {

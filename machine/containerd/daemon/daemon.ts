@@ -1,6 +1,6 @@
 /**
  * Runs the private containerd: adopts it if it is running, else starts it, and restarts it when it
- * dies or hangs. It keeps running when this process exits; only `stop` ends it.
+ * dies, hangs or is upgraded. It keeps running when this process exits; only `stop` ends it.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -24,9 +24,13 @@ import {
 } from '#lib/process-identity';
 import type { Random } from '#lib/random';
 import { Wakeup } from '#lib/signal';
+import type { NodeCondition } from '#proto/gen/swarm';
+import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { Connection } from '../connection.ts';
+import type { Shim } from '../shims/find-shims.ts';
 import { type DaemonPaths, daemonPaths, renderDaemonConfig } from './config.ts';
 import { answersGreeting } from './greeting.ts';
+import { downgradeCondition, installedVersion, wouldEndContainers } from './installed.ts';
 
 /** containerd answers after 100 ms on an idle machine, later if it has to recover many shims. */
 const readyWaitMsMax = 60_000;
@@ -56,6 +60,9 @@ export interface PrivateContainerdDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly conditions?: Pick<NodeConditions, 'set'>;
+  /** The shims of all namespaces. */
+  findShims?(): Promise<readonly Pick<Shim, 'version'>[]>;
   /** Awaited before each start. Must not reject. */
   beforeStart?(): Promise<void>;
 }
@@ -72,6 +79,8 @@ export class PrivateContainerd {
   #hasChild = false;
   /** The log of the containerd that this process started last. */
   #logFile: string;
+  /** Set while the installed containerd must not start. */
+  #downgrade: NodeCondition | undefined;
 
   constructor(options: PrivateContainerdOptions, deps: PrivateContainerdDeps) {
     this.#options = options;
@@ -93,10 +102,7 @@ export class PrivateContainerd {
     if (recorded !== undefined && (await isAlive(recorded))) {
       this.#identity = recorded;
       const { pid } = recorded;
-      if (await isProgramReplaced(pid)) {
-        // New shims need the new containerd, and the upgrade may fix a vulnerability.
-        this.#deps.logger.info('containerd was upgraded and is restarted', { pid });
-      } else {
+      if (!(await this.#needsRestart(pid))) {
         this.#deps.logger.info('containerd is already running', { pid });
         if (await this.#becomesReady(signal)) return;
         // Replace it, or every start would fail until an operator kills it.
@@ -104,15 +110,41 @@ export class PrivateContainerd {
       }
       await this.#terminate(recorded);
     }
+    const downgrade = await this.#checkDowngrade(false);
+    if (downgrade !== undefined) throw new ShoalError('failed_precondition', downgrade.message);
     await this.#deps.beforeStart?.();
     await this.#spawn();
     await this.#awaitReady(signal);
   }
 
-  /** The snapshotter that containerd could use last, if containerd's disk takes no writes now. */
-  async snapshotterIfDiskRefuses(): Promise<string | undefined> {
+  /**
+   * Whether another containerd is installed and can take over. New shims need the new containerd,
+   * and the upgrade may fix a vulnerability.
+   */
+  async #needsRestart(pid: number): Promise<boolean> {
+    if (!(await isProgramReplaced(pid))) return false;
+    const version = await installedVersion(this.#options.binary);
+    if (version === undefined || (await this.#checkDowngrade(true)) !== undefined) return false;
+    this.#deps.logger.info('containerd was replaced and is restarted', { pid, version });
+    return true;
+  }
+
+  async #checkDowngrade(isRunning: boolean): Promise<NodeCondition | undefined> {
+    const shims = (await this.#deps.findShims?.()) ?? [];
+    const isHarmful = await wouldEndContainers(shims, this.#options.binary);
+    this.#downgrade = isHarmful ? downgradeCondition(isRunning) : undefined;
+    this.#deps.conditions?.set('containerd', this.#downgrade);
+    return this.#downgrade;
+  }
+
+  /**
+   * The snapshotter that containerd could use last, if it cannot start now because of a downgrade or
+   * because its disk takes no writes.
+   */
+  async snapshotterIfWaiting(): Promise<string | undefined> {
     const { root } = this.paths;
-    if ((await systemDisks.tryWrite(root)) === undefined) return undefined;
+    const obstacle = this.#downgrade ?? (await systemDisks.tryWrite(root));
+    if (obstacle === undefined) return undefined;
     const wasUsable = (name: string): boolean =>
       existsSync(join(root, `io.containerd.snapshotter.v1.${name}`, 'snapshots'));
     return ['overlayfs', 'native'].find(wasUsable);
@@ -129,7 +161,7 @@ export class PrivateContainerd {
     }
   }
 
-  /** Restarts containerd when it dies or hangs, until the signal aborts. Never rejects. */
+  /** Keeps the installed containerd running, until the signal aborts. Never rejects. */
   async supervise(signal: AbortSignal): Promise<void> {
     const { clock, random, logger } = this.#deps;
     const backoff = new Backoff({ firstMs: restartFirstMs, capMs: restartMsMax }, random);
@@ -145,6 +177,7 @@ export class PrivateContainerd {
         if (await answersGreeting(this.paths.socket, healthDeadlineMs)) {
           answeredAt = clock.monotonic();
           backoff.reset();
+          await this.#followUpgrade(signal);
           await this.#limitLog();
           continue;
         }
@@ -164,6 +197,14 @@ export class PrivateContainerd {
         }
       }
     }
+  }
+
+  async #followUpgrade(signal: AbortSignal): Promise<void> {
+    const identity = this.#identity;
+    if (identity === undefined || !(await this.#needsRestart(identity.pid))) return;
+    if (signal.aborted || this.#isStopped) return;
+    await this.#terminate(identity);
+    if (!this.#isStopped) await this.ensure(signal);
   }
 
   /** Ends containerd; containers keep running. Only for an explicit request. */

@@ -78,16 +78,17 @@ async function resolved(path: string): Promise<string> {
   return realpath(path).catch(() => path);
 }
 
+/** Without `namespace`, finds those of all namespaces. */
 export async function findShims(
   containerdSocket: string,
-  namespace: string,
+  namespace?: string,
 ): Promise<readonly Shim[]> {
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
   const all = await Promise.all(pids.map(readShim));
   const socket = await resolved(containerdSocket);
   const shims: Shim[] = [];
   for (const shim of all) {
-    if (shim === undefined || shim.namespace !== namespace) continue;
+    if (shim === undefined || shim.namespace !== (namespace ?? shim.namespace)) continue;
     if (shim.address !== containerdSocket && (await resolved(shim.address)) !== socket) continue;
     shims.push({ id: shim.id, socketPath: shim.socketPath, version: shim.version });
   }

@@ -24,7 +24,7 @@ export function skippingClock(onDelay = (_nowMs: number): void => {}): Clock {
 export function privateContainerd(
   folder: string,
   binary: string,
-  deps: Pick<PrivateContainerdDeps, 'beforeStart'> = {},
+  deps: Partial<PrivateContainerdDeps> = {},
 ): PrivateContainerd {
   return new PrivateContainerd(
     { dataRoot: folder, execRoot: folder, binary },
