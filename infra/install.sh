@@ -19,6 +19,7 @@ source "$INFRA_DIR/build.sh"
 BIN_DIR=/usr/local/bin
 UNIT_DIR=/etc/systemd/system
 UNITS=(shoald.service shoald.socket shoald-docker.socket)
+NEEDRESTART_FILE=/etc/needrestart/conf.d/shoal.conf
 
 # install_launcher COMMAND: the launcher contains the full path of node, because systemd and cron
 # search fewer folders.
@@ -46,6 +47,8 @@ install_units() {
     step "$UNIT_DIR/$unit"
     install -m 644 "$INFRA_DIR/systemd/$unit" "$UNIT_DIR/$unit"
   done
+  step "$NEEDRESTART_FILE"
+  install -D -m 644 "$INFRA_DIR/needrestart.conf" "$NEEDRESTART_FILE"
   systemctl daemon-reload
 }
 
@@ -55,6 +58,7 @@ remove() {
   if systemd_runs; then
     systemctl disable --now "${UNITS[@]}" || true
     for unit in "${UNITS[@]}"; do rm -f "$UNIT_DIR/$unit"; done
+    rm -f "$NEEDRESTART_FILE"
     systemctl daemon-reload
   fi
   for command in shoald shoal; do

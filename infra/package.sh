@@ -113,6 +113,7 @@ fill_system() {
       >"$1/usr/lib/systemd/system/${unit##*/}"
   done
   install -D -m 644 "$INFRA_DIR/debian/shoald.default" "$1/etc/default/shoald"
+  install -D -m 644 "$INFRA_DIR/needrestart.conf" "$1/etc/needrestart/conf.d/shoal.conf"
   install -D -m 644 "$INFRA_DIR/debian/lintian-overrides" "$1/usr/share/lintian/overrides/shoal"
 }
 
@@ -123,7 +124,7 @@ fill_control() {
   mkdir -p "$1/DEBIAN"
   sed "s|@VERSION@|$2|; s|@ARCHITECTURE@|$3|; s|@NODE@|$4|; s|@INSTALLED_SIZE@|$size|" \
     "$INFRA_DIR/debian/control" >"$1/DEBIAN/control"
-  (cd "$1" && find etc -type f -printf '/%p\n') >"$1/DEBIAN/conffiles"
+  (cd "$1" && find etc -type f -printf '/%p\n' | sort) >"$1/DEBIAN/conffiles"
   for script in postinst prerm postrm; do
     install -m 755 "$INFRA_DIR/debian/$script" "$1/DEBIAN/$script"
   done

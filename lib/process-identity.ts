@@ -60,6 +60,11 @@ export async function isProgramReplaced(pid: number): Promise<boolean> {
   }
 }
 
+/** Whether the process uses a shared library whose file was replaced or deleted since. */
+export function hasOutdatedLibrary(pid: number): boolean {
+  return /\s\/(?!memfd:).*\.so[.\d]* \(deleted\)$/m.test(readKernelFile(`/proc/${pid}/maps`));
+}
+
 export async function isAlive(identity: ProcessIdentity): Promise<boolean> {
   const now = await identify(identity.pid);
   return now?.startTicks === identity.startTicks && now.bootId === identity.bootId;

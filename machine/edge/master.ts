@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { type Clock, sleep } from '#lib/clock';
 import { explain, hasCode, ShoalError, unlessMissing } from '#lib/errors';
 import {
+  hasOutdatedLibrary,
   identify,
   isAlive,
   isProgramReplaced,
@@ -65,9 +66,10 @@ export class Master {
     return true;
   }
 
-  /** Whether the package was upgraded since the last reload. */
+  /** Whether the program or one of its libraries was upgraded since the last reload. */
   async isOutdated(): Promise<boolean> {
-    return this.#identity !== undefined && (await isProgramReplaced(this.#identity.pid));
+    const pid = this.#identity?.pid;
+    return pid !== undefined && (hasOutdatedLibrary(pid) || (await isProgramReplaced(pid)));
   }
 
   /** Resolves to the worker's PID, or to undefined if HAProxy has refused to start. */

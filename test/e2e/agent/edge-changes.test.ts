@@ -1,16 +1,20 @@
 /** Changes, reloads and restarts of a real HAProxy. Needs root and the program haproxy. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
+import { copyFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { Agent } from 'node:http';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { systemClock } from '#lib/clock';
 import { retiredKeepMs } from '#machine/edge/haproxy';
 import { slotsMin } from '#machine/edge/layout';
 import { Master } from '#machine/edge/master';
+import { programPaths } from '#machine/edge/program';
 import { certificateFor, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeDesired } from '#machine/edge/types';
 import { type App, Edge, listen, startApp } from './edge-fixture.ts';
@@ -77,6 +81,27 @@ test('edge: a reload → old connections stay and follow later changes', options
   assert.equal(await echo('still here'), 'still here');
   assert.deepEqual(await edge.proxy.busyTasks(['old', 'next']), ['old']);
   assert.deepEqual(await requestsOf(edge), { old: 2, next: 1 });
+});
+
+test('edge: a library is upgraded → one reload, and old connections stay', options, async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'shoal-libraries-'));
+  const installed = programPaths().find(existsSync) ?? assert.fail('HAProxy is missing');
+  const [library = ''] = /\/\S*libssl\S*/.exec(String(execFileSync('ldd', [installed]))) ?? [];
+  const [copy, program] = [join(folder, basename(library)), join(folder, 'haproxy')];
+  await copyFile(library, copy);
+  const script = `#!/bin/sh\nLD_LIBRARY_PATH=${folder} exec ${installed} "$@"\n`;
+  await writeFile(program, script, { mode: 0o755 });
+  const edge = await Edge.open(t, { programPaths: [program] });
+  t.after(() => rm(folder, { recursive: true }));
+  const desired = serving([await startApp(t, 'app')]);
+  await edge.proxy.apply(desired);
+  const echo = await edge.webSocket(t, 'a.test');
+  await rm(copy);
+  await copyFile(library, copy);
+  await edge.proxy.apply(desired);
+  await edge.proxy.apply(desired);
+  assert.equal(edge.reloads, 1);
+  assert.equal(await echo('still here'), 'still here');
 });
 
 test('edge: updates, reloads and restarts under load → no request fails', options, async (t) => {

@@ -89,6 +89,16 @@ describe('Debian package on hosts without a checkout', () => {
     assert.match(await on('m1', 'bash', '-c', completion), /_shoal/);
   });
 
+  test('install → needrestart leaves shoald alone, and keeps its other exceptions', async () => {
+    const script = `our %nrconf = (override_rc => { qr(^dbus) => 0 });
+      do '/etc/needrestart/conf.d/shoal.conf';
+      for my $unit (@ARGV) {
+        print "$unit " if grep { $unit =~ $_ && !$nrconf{override_rc}{$_} } keys %{$nrconf{override_rc}};
+      }`;
+    const units = ['dbus.service', 'shoald.service', 'ssh.service'];
+    assert.equal(await on('m1', 'perl', '-e', script, ...units), 'dbus.service shoald.service ');
+  });
+
   test('swarm init, join, service create → a task on each host, published port answers', async () => {
     lab.environment.SHOALD = '/usr/bin/shoald';
     lab.environment.SHOALD_ARGS = '--data-root /var/lib/shoal';
