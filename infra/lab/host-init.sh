@@ -50,5 +50,7 @@ reap_forever() {
 record_self "$1/init.proc"
 hostname "$2"
 own_files "$1"
+# A new network namespace inherits this from the machine.
+echo 0 >/proc/sys/net/ipv4/ip_forward
 : >"$1/booted"
 reap_forever

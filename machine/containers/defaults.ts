@@ -45,6 +45,8 @@ export interface NodeDefaults {
   readonly hostIp: string;
   /** Whether containers on the network `bridge` are kept from reaching each other. */
   readonly isBridgeIsolating: boolean;
+  /** Whether the forwarding that Shoal turns on also serves networks other than its own. */
+  readonly routesOtherNetworks: boolean;
   /** The options of new networks, by driver. */
   readonly networkOptions: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** What tasks can reserve on this node besides processors and memory. */
@@ -67,6 +69,7 @@ export const builtInDefaults: NodeDefaults = {
   mtuBytes: undefined,
   hostIp: '',
   isBridgeIsolating: false,
+  routesOtherNetworks: false,
   networkOptions: {},
   genericResources: [],
 };

@@ -27,6 +27,8 @@ export const gatewayAddress6 = 'fe80::1';
 /** Our nftables tables in the node's own namespace and in the sandbox. */
 export const hostTable = 'shoal';
 export const sandboxTable = 'gateway';
+/** Keeps the node from routing between other networks. */
+export const forwardingTable = 'shoal_forward';
 
 /** The link groups of the node's interfaces on bridge networks, by which its rules match them. */
 export const bridgeGroup = 0x73_68_01;

@@ -31,6 +31,7 @@ import type { TaskAttachment } from './attachment/task-attachment.ts';
 import type { Bridges } from './bridge/bridges.ts';
 import { openBridges } from './bridge/open-bridges.ts';
 import { ContainerNetworks } from './container-networks.ts';
+import { claimForwarding } from './gateway/forwarding.ts';
 import { hostAddress, overlayNamespace, sandboxName } from './names.ts';
 import { readUnderlayMtu } from './overlay/underlay.ts';
 import { NodeProbe } from './probe/node-probe.ts';
@@ -383,6 +384,10 @@ export class Networks {
         chooseLocalBlock: () =>
           swarm ? loadLocalBlock(dataRoot, deps, swarm.managers) : ensureLocalBlock(dataRoot, deps),
         mtuBytes,
+        forwarding: {
+          families: await claimForwarding(execRoot, deps),
+          isOpen: deps.defaults?.routesOtherNetworks === true,
+        },
         tunnelPort: defaultTunnelPort,
         planContainer: planDns,
         encryption: { mode: probe.wireguard, key, link: wireguardLink, underlayMtuBytes, pidFile },

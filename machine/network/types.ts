@@ -91,11 +91,21 @@ export interface GatewayMesh {
   readonly mtuBytes: number;
 }
 
+export type IpFamily = 'ip' | 'ip6';
+
+/** The forwarding that Shoal has turned on since the boot. */
+export interface OwnForwarding {
+  readonly families: readonly IpFamily[];
+  /** Whether the operator lets the node route between other networks. */
+  readonly isOpen: boolean;
+}
+
 export interface NetworkSettings {
   /** The names of all our network namespaces begin with this. */
   readonly namespacePrefix: string;
   /** MTU of the links of the gateway network. */
   readonly mtuBytes: number;
+  readonly forwarding?: OwnForwarding;
 }
 
 export type { NamespaceName };

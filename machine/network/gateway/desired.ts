@@ -11,6 +11,7 @@ import type { Ownership } from '../sandbox/observe.ts';
 import { indexAddresses, indexRoutes, type LinkState } from '../sandbox/state.ts';
 import { routerSysctls } from '../sandbox/sysctls.ts';
 import type { DesiredGateway, NetworkSettings } from '../types.ts';
+import { forwardingTables } from './forwarding.ts';
 import { hostTables, sandboxTables } from './rules.ts';
 
 const devices = ['lo', names.hostLink, names.uplink];
@@ -47,14 +48,14 @@ export function gatewayParts(
     },
     {
       ...nodePart(desired),
-      tables: hostTables(desired),
+      tables: [...hostTables(desired), ...forwardingTables(settings.forwarding, desired.hasIpv6)],
       isReformatted: true,
       after: [{ namespace: undefined, operations: onNode }],
     },
   ];
 }
 
-/** The node's side, and the sandbox with everything in it. Kernel settings stay. */
+/** The node's side, and the sandbox with everything in it. Forwarding and its tables stay. */
 export function gatewayRemoval(options: NetworkSettings & { hasIpv6: boolean }): Removal[] {
   const families = options.hasIpv6 ? ['ip', 'ip6'] : ['ip'];
   const removesTables = families.map((family) => ({ family, name: names.hostTable }));

@@ -13,7 +13,7 @@ const singleOptions: readonly OptionName[] = [
   ...(['default-ulimit', 'default-shm-size', 'default-ipc-mode', 'default-cgroupns-mode'] as const),
   ...(['default-stop-timeout', 'init', 'no-new-privileges', 'seccomp-profile'] as const),
   ...(['host-gateway-ip', 'default-address-pool', 'default-network-opt'] as const),
-  ...(['mtu', 'ip', 'icc'] as const),
+  ...(['mtu', 'ip', 'icc', 'ip-forward-no-drop'] as const),
 ];
 
 /** The options that two daemons on one machine can have alike. */

@@ -27,6 +27,7 @@ test('daemon.json: the keys for containers and networks → the same defaults as
     mtu: 1400,
     ip: '127.0.0.1',
     icc: false,
+    'ip-forward-no-drop': true,
     'default-ulimits': { memlock: { Name: 'memlock', Soft: -1, Hard: -1 }, core: { hard: 4 } },
     'default-shm-size': '1M',
     'no-new-privileges': true,
@@ -48,6 +49,7 @@ test('daemon.json: the keys for containers and networks → the same defaults as
     mtuBytes: 1400,
     hostIp: '127.0.0.1',
     isBridgeIsolating: true,
+    routesOtherNetworks: true,
     ulimits: [
       { name: 'memlock', soft: -1, hard: -1 },
       { name: 'core', soft: 0, hard: 4 },
@@ -60,7 +62,7 @@ test('daemon.json: the keys for containers and networks → the same defaults as
     --default-address-pool base=10.9.0.0/16,size=24 --default-address-pool base=fd09::/64,size=64
     --default-network-opt bridge=com.docker.network.driver.mtu=1300 --fixed-cidr 192.168.9.128/25
     --mtu 1400 --ip 127.0.0.1 --icc=false --default-ulimit memlock=-1 --default-ulimit core=0:4
-    --default-shm-size 1m --no-new-privileges`.split(/\s+/);
+    --default-shm-size 1m --no-new-privileges --ip-forward-no-drop`.split(/\s+/);
   assert.deepEqual(flagsFrom({ args }).defaults, defaults);
 });
 

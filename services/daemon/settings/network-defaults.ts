@@ -24,7 +24,12 @@ import { type OptionReader, unusable } from './option-reader.ts';
 
 type NetworkDefaults = Pick<
   NodeDefaults,
-  'addressing' | 'mtuBytes' | 'hostIp' | 'isBridgeIsolating' | 'networkOptions'
+  | 'addressing'
+  | 'mtuBytes'
+  | 'hostIp'
+  | 'isBridgeIsolating'
+  | 'routesOtherNetworks'
+  | 'networkOptions'
 >;
 
 /** A subnet needs four addresses: its own, the node's, one for a container, and the broadcast. */
@@ -49,6 +54,7 @@ export function readNetworkDefaults(read: OptionReader): NetworkDefaults {
       (Number.isNaN(ofBridges) ? undefined : Math.max(ofBridges, mtuMinIpv6)),
     hostIp: read.parse('ip', hostIpOf) ?? '',
     isBridgeIsolating: read.flag('icc') === false,
+    routesOtherNetworks: read.flag('ip-forward-no-drop') === true,
     networkOptions,
   };
 }

@@ -53,6 +53,7 @@ export const options = {
   mtu: { type: 'string' },
   ip: { type: 'string' },
   icc: { type: 'boolean' },
+  'ip-forward-no-drop': { type: 'boolean' },
   ...natsOptions,
   validate: { type: 'boolean' },
   help: { type: 'boolean', short: 'h' },

@@ -148,7 +148,6 @@ export const otherKeys: Readonly<Record<string, Rule>> = {
   graph: refused('this is an old name of "data-root": use that, with a directory for Shoal alone'),
   'init-path': ownInit,
   'ip-forward': only(is(true), 'containers need forwarding, so Shoal turns it on: remove the key'),
-  'ip-forward-no-drop': ignored("Shoal never changes the policy of the node's forward chain"),
   'ip-masq': only(
     is(true),
     "containers always leave the node with the node's address: use a network with --internal to " +

@@ -89,6 +89,8 @@ Networks of this node:
       --ip string                            Address for its published ports
       --icc                                  Let its containers reach each
                                              other (default true)
+      --ip-forward-no-drop                   Let the node route between networks
+                                             that are not its containers'
 
 Registries:
       --registry-mirror list                 URLs to try first for images of

@@ -78,7 +78,9 @@ export function leaving(): void {
     await lab.mustDocker('w1', 'swarm', 'leave');
     await lab.mustDocker('m1', 'swarm', 'leave', '--force');
     for (const host of ['w1', 'm1']) {
-      assert.doesNotMatch(await left(host), /up0|shoal|169\.254|10\.240/, host);
+      // The node still forwards, so it must still refuse to route between other networks.
+      assert.match(await left(host), /table ip shoal_forward/, host);
+      assert.doesNotMatch(await left(host), /up0|shoal(?!_forward)|169\.254|10\.240/, host);
     }
   });
 

@@ -1,9 +1,10 @@
 /** A worker with a running container restarts with a daemon.json. */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
-import { after, before, test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
+import { forwarding } from './forwarding.ts';
 
 const host = 'w2';
 const deadlineMs = 60_000;
@@ -108,4 +109,7 @@ export function nodeSettings(): void {
     const { stderr } = await lab.docker(host, 'exec', 'new', 'wget', '-qO-', `${address}/hostname`);
     assert.match(stderr, /refused/);
   });
+
+  // After the restart above, which has found forwarding turned on.
+  describe('forwarding', () => forwarding(host, restart));
 }
