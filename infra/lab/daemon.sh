@@ -96,6 +96,7 @@ daemon_start() {
   daemon_choose_flags "$1"
   daemon_choose_environment
   sockets_hold "$1"
+  [[ ${SHOALD:-} != *dockerd* ]] || engine_hide_directory "$1"
   # node looks for the loader `tsx` in its working directory.
   host_launch "$1" "$dir/shoald.proc" "$dir/shoald.log" env -i -C "$ROOT" \
     "${DAEMON_ENVIRONMENT[@]}" "$LAB_DIR/sockets.pl" pass "$HELD_SOCKETS" \

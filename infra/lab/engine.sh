@@ -36,11 +36,20 @@ engine_note_disabled() {
   ! host_is_on "$1" || engine_is_running "$1" || rm -f "$(host_dir "$1")/engine.enabled"
 }
 
+# engine_hide_directory HOST: whatever its data root, an Engine writes the files of its load balancers
+# to /var/lib/docker. The host gets its own, for which the machine needs an empty directory.
+engine_hide_directory() {
+  nsenter --target "$(host_init_pid "$1")" --mount sh -ec '[ ! -e /run/lab-docker ] || exit 0
+    mkdir -p /run/lab-docker /var/lib/docker
+    mount --bind /run/lab-docker /var/lib/docker'
+}
+
 # DOCKER_SERVICE_PREFER_OFFLINE_IMAGE keeps the Engine from pulling the images of tasks.
 engine_start() {
   local dir
   engine_is_enabled "$1" || return 0
   dir=$(host_dir "$1")
+  engine_hide_directory "$1"
   host_launch "$1" "$dir/engine.proc" "$dir/engine.log" env -i "HOME=$HOME" \
     "PATH=$ENGINE_CACHE/usr/sbin:$ENGINE_CACHE/usr/bin:$PATH" DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 \
     dockerd --config-file "$dir/etc/docker.json" --data-root "$dir/docker" \
