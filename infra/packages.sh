@@ -56,6 +56,12 @@ packages_vm() {
     busybox:busybox-static
 }
 
+# Of each dependency of the Debian package, the first alternative without its version.
+packages_of_control() {
+  sed -n -E 's/^(Depends|Recommends): (@NODE@)?//p' "$ROOT/infra/debian/control" | tr , '\n' |
+    awk '{ print $1 }'
+}
+
 # Reads entries from stdin and prints those whose command is missing. Also searches the sbin
 # folders, which may not be on the PATH of a login shell.
 packages_missing() {
@@ -83,6 +89,7 @@ ensure_build_packages() { packages_build | install_missing && packages_buildah |
 ensure_test_packages() { packages_test | install_missing; }
 ensure_engine_packages() { packages_engine | install_missing; }
 ensure_bench_packages() { packages_bench | install_missing; }
+ensure_system_packages() { printf '%s\n' mmdebstrap:mmdebstrap | install_missing; }
 ensure_vm_packages() { packages_vm | install_missing; }
 
 install_missing() {

@@ -10,15 +10,16 @@ remove_lab() {
 
 lab_exists() { state_is_ours || [[ -n $(cgroup_processes "$LAB_CGROUP") ]]; }
 
-# Sets MANAGERS, WORKERS, BARE, ENGINES and DISKS.
+# Sets MANAGERS, WORKERS, BARE, ENGINES, DISKS and SYSTEM.
 parse_up() {
   local disk
-  MANAGERS=3 WORKERS=2 BARE=0 ENGINES=0 DISKS=()
+  MANAGERS=3 WORKERS=2 BARE=0 ENGINES=0 DISKS=() SYSTEM=${SHOAL_LAB_ROOT:-}
   while (($# > 0)); do
     case $1 in
       --managers) MANAGERS=${2:-} ;;
       --workers) WORKERS=${2:-} ;;
       --disk) DISKS+=("${2:-}") ;;
+      --root) SYSTEM=${2:-} ;;
       --bare | --docker)
         BARE=1
         [[ $1 == --bare ]] || ENGINES=1
@@ -31,6 +32,7 @@ parse_up() {
   done
   [[ $MANAGERS =~ ^[0-9]+$ && $WORKERS =~ ^[0-9]+$ ]] || usage
   require_host_counts "$MANAGERS" "$WORKERS"
+  require_system "$SYSTEM"
   for disk in "${DISKS[@]}"; do require_disk_request "$disk" "$MANAGERS" "$WORKERS"; done
 }
 
@@ -43,7 +45,7 @@ command_up() {
   lock_lab --exclusive
   state_require_ours_or_empty
   daemon_build
-  ((ENGINES == 0)) || engine_fetch
+  if [[ -n $SYSTEM ]]; then system_ensure; elif ((ENGINES == 1)); then engine_fetch; fi
   lab_exists && step "removing the lab that is in $LAB_STATE"
   remove_lab
   step "booting the switch, $MANAGERS managers and $WORKERS workers in $LAB_STATE"
@@ -53,6 +55,7 @@ command_up() {
   disks_create "${DISKS[@]}"
   switch_start
   for host in $(hosts_all); do
+    [[ -z $SYSTEM ]] || system_enable "$host"
     ((ENGINES == 0)) || engine_enable "$host"
     start_host "$host"
   done

@@ -46,12 +46,13 @@ engine_hide_directory() {
 
 # DOCKER_SERVICE_PREFER_OFFLINE_IMAGE keeps the Engine from pulling the images of tasks.
 engine_start() {
-  local dir
+  local dir path=$PATH
   engine_is_enabled "$1" || return 0
+  system_is_enabled "$1" || path=$ENGINE_CACHE/usr/sbin:$ENGINE_CACHE/usr/bin:$PATH
   dir=$(host_dir "$1")
   engine_hide_directory "$1"
   host_launch "$1" "$dir/engine.proc" "$dir/engine.log" env -i "HOME=$HOME" \
-    "PATH=$ENGINE_CACHE/usr/sbin:$ENGINE_CACHE/usr/bin:$PATH" DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 \
+    "PATH=$path" DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 \
     dockerd --config-file "$dir/etc/docker.json" --data-root "$dir/docker" \
     -H unix:///run/docker.sock -H "unix://$dir/engine.sock" --storage-driver overlay2 \
     --swarm-default-advertise-addr "$(host_address "$1")" --cgroup-parent "$LAB_CGROUP/$1/docker"

@@ -27,12 +27,34 @@ own_sys() {
   rmdir /run/cgroup
 }
 
+# own_system DIR: mounts the system that system.sh has prepared. /usr/local and Node.js stay the
+# machine's.
+own_system() {
+  local folder node
+  node=$(readlink "$1/node")
+  mkdir /run/usr
+  mount --rbind /usr /run/usr
+  for folder in /var/lib/dpkg /etc /usr; do
+    install -d "$1$folder"/{upper,work}
+    [[ ! -d $folder ]] || mount -t overlay overlay "$folder" \
+      -o "lowerdir=$1/root$folder,upperdir=$1$folder/upper,workdir=$1$folder/work"
+  done
+  mount --rbind /run/usr/local /usr/local
+  if [[ $node == /usr/* && $node != /usr/local/* ]]; then
+    install -D /dev/null "$node"
+    mount --bind "/run$node" "$node"
+  fi
+  umount --recursive --lazy /run/usr
+  rmdir /run/usr
+}
+
 own_files() {
   umount --recursive --lazy /proc
   mount -t proc proc /proc
   mount -t tmpfs -o mode=755 tmpfs /run
   mkdir /run/lock
   own_sys
+  [[ ! -e $1/system ]] || own_system "$1/system"
   own_etc_file "$1" hostname
   own_etc_file "$1" hosts
   own_etc_file "$1" resolv.conf

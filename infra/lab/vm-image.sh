@@ -11,9 +11,7 @@ IMAGE_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/shoal/vm
 image_packages() {
   printf '%s\n' linux-image-amd64 initramfs-tools e2fsprogs systemd-sysv udev dbus kmod apparmor \
     ufw openssh-server sudo curl nfs-kernel-server netbase docker.io docker-cli
-  # Of each dependency of the package, the first alternative without its version.
-  sed -n -E 's/^(Depends|Recommends): (@NODE@)?//p' "$ROOT/infra/debian/control" | tr , '\n' |
-    awk '{ print $1 }'
+  packages_of_control
 }
 
 # The name is a hash of the inputs, so that a changed recipe leads to a new image.
