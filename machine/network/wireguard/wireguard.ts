@@ -23,6 +23,7 @@ import { isSameList } from '../sandbox/nft-table.ts';
 import { observeNodeLink } from '../sandbox/observe.ts';
 import { describeVerification, Reconciler } from '../sandbox/reconciler.ts';
 import type { NetworkTablesView } from '../table-source.ts';
+import { configureLink } from './configure.ts';
 import {
   type DesiredWireguard,
   desiredWireguard,
@@ -276,7 +277,7 @@ export class NodeWireguard {
         const found = await observeDevice(run, link);
         const device = found !== undefined && (await this.#isOurs()) ? found : undefined;
         if (device === undefined) await this.#makeLink();
-        await this.#configure(desired);
+        await configureLink(link, renderConfig(desired, key?.reveal() ?? ''), this.#deps);
         this.#newPeers.push(...newPeers(device, desired, publicKey));
       },
     };
@@ -307,16 +308,6 @@ export class NodeWireguard {
     await this.#submit({ kind: 'delete-link', name: link });
     if (mode.kind === 'program') await this.#program.start();
     else await this.#submit({ kind: 'add-link', name: link, type: { kind: 'wireguard' } });
-  }
-
-  /** The configuration goes to the standard input, so that no argument contains the key. */
-  async #configure(desired: DesiredWireguard): Promise<void> {
-    const { link, key } = this.#options;
-    const text = renderConfig(desired, key?.reveal() ?? '');
-    const { code, stderr } = await this.#deps.run('wg', ['syncconf', link, '/dev/stdin'], text);
-    if (code === 0) return;
-    const reason = stderr.trim().split('\n')[0] || `exit code ${code}`;
-    throw new ShoalError('internal', `WireGuard refuses its configuration: ${reason}`);
   }
 
   /** Sends a datagram to each peer, which makes WireGuard negotiate session keys. */
