@@ -47,6 +47,12 @@ test('Engine settings: as its package starts it → nothing to take, nothing to 
   assert.deepEqual(await translate(), { settings: {}, findings: [] });
 });
 
+test('Engine settings: Docker from the snap → a warning against its removal', async (context) => {
+  const { translate } = await machine(context);
+  const { findings } = await translate({ DockerRootDir: '/var/snap/docker/common/var-lib-docker' });
+  assert.match(findings.map(({ remedy }) => remedy).join(), /Do not remove the snap/);
+});
+
 test('Engine settings: file, flags, environment and info → one daemon.json', async (context) => {
   const { run, translate, configFile } = await machine(context);
   const file = JSON.stringify({

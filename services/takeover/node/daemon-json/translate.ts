@@ -5,6 +5,7 @@ import { adopt, type OwnSettings } from '#services/daemon/settings/adoption';
 import { configOf, withOptions } from '#services/daemon/settings/daemon-json';
 import type { OptionName, Values } from '#services/daemon/settings/options';
 import type { Finding } from '../../finding.ts';
+import { isSnap } from '../retire/stop-engine.ts';
 
 /** The part of `GET /info` that shows settings. */
 export interface SettingsInfo {
@@ -95,6 +96,11 @@ function dockerOnlyFindings({ Name, DockerRootDir }: SettingsInfo, values: Value
     const remedy =
       'If that disk is too small, set "data-root" of shoald before the takeover starts.';
     findings.push(leftOut(Name, 'data-root', reason, remedy));
+  }
+  if (isSnap(DockerRootDir)) {
+    const problem = `Docker is a snap, and Shoal will use the volumes in ${DockerRootDir}`;
+    const remedy = 'Do not remove the snap, even after the takeover: that deletes the volumes.';
+    findings.push({ severity: 'differs', kind: 'node', name: Name, problem, remedy });
   }
   return findings;
 }
