@@ -1,7 +1,6 @@
 /** Runs one process of restic, which ends with its caller, with the daemon, or when it stalls. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { setPriority } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
 import { must } from '../assert.ts';
 import { type Clock, pause, within } from '../clock.ts';
@@ -18,16 +17,18 @@ const interruptSeconds = 5;
 const errorLinesMax = 40;
 /** The report of a file that cannot be read has its path three times, with escapes. */
 const lineCharsMax = 128 * 1024;
-/** Workloads come first, but a busy node must still finish its backups. */
-const lowPriority = 10;
+/** Workloads come first, but a busy node must still finish its backups. The disk follows this. */
+const lowPriority: readonly string[] = ['nice', '-n', '10'];
 /** The unit of the times in /proc. */
 const clockTickMs = 10;
 
 /**
  * Becomes the program, beside a watcher that interrupts it once the heartbeats on descriptor 3
  * stop. The watcher is in the program's process group, which keeps that id from being reused.
+ * The daemon is protected when memory runs out; restic must not inherit that.
  */
-const supervisor = `(
+const supervisor = `echo 0 2>/dev/null >/proc/self/oom_score_adj
+(
   while read -r -t ${heartbeatSecondsMax} -u 3; do :; done
   kill -INT $$; sleep ${interruptSeconds}; kill -KILL 0
 ) </dev/null &>/dev/null &
@@ -104,8 +105,9 @@ class Child {
     this.#options = options;
     this.#clock = clock;
     this.#watch = new StallWatch(options.patienceMs, clock.monotonic());
+    const command = [...(options.isUrgent === true ? [] : lowPriority), ...options.command];
     // bash reads the user's files if its input is a socket.
-    this.#process = spawn('bash', ['--norc', '-c', supervisor, 'restic', ...options.command], {
+    this.#process = spawn('bash', ['--norc', '-c', supervisor, 'restic', ...command], {
       cwd: options.cwd,
       env: options.environment,
       detached: true,
@@ -123,7 +125,6 @@ class Child {
     const closed = new Promise<true>((resolve) => child.once('close', () => resolve(true)));
     // This ends the watcher, and an ssh that restic has left behind.
     child.once('exit', () => killGroup(pid));
-    if (this.#options.isUrgent !== true) lowerPriority(pid);
     this.#listen();
     const ticks = new AbortController();
     const ticking = this.#tick(pid, ticks.signal);
@@ -196,15 +197,6 @@ function killGroup(pid: number): void {
     process.kill(-pid, 'SIGKILL');
   } catch {
     // The group is empty.
-  }
-}
-
-/** The priority for the disk follows that for the processor. */
-function lowerPriority(pid: number): void {
-  try {
-    setPriority(pid, lowPriority);
-  } catch {
-    // The process has ended, or its priority is lower already.
   }
 }
 

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
+import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { type Clock, sleep, systemClock } from '../clock.ts';
@@ -293,4 +293,15 @@ test('child: more output than allowed → ended', async () => {
   const { stop, output } = await runChild(options, clock, signal);
   assert.equal(stop, 'too much output');
   assert.ok(output.length <= 1_000);
+});
+
+test("child: the daemon has an OOM score → the program has none, and a backup's priority", async (t) => {
+  const score = '/proc/self/oom_score_adj';
+  const own = readFileSync(score);
+  t.after(() => writeFileSync(score, own));
+  writeFileSync(score, '7');
+  const command = ['sh', '-c', `cat ${score}; nice`];
+  const options = { command, environment, patienceMs: 1, outputBytesMax: 1_000 };
+  const { output } = await runChild(options, new FakeClock(), signal);
+  assert.equal(output.toString(), `0\n${Math.min(getPriority() + 10, 19)}\n`);
 });
