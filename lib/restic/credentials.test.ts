@@ -68,7 +68,9 @@ describe('credentials of a repository', () => {
     };
     for (const text of [
       `# keys\nexport AWS_ACCESS_KEY_ID="id" # ours\n\nAWS_SECRET_ACCESS_KEY='a#='\nAWS_REGION=r`,
-      '[default]\n; note\naws_access_key_id = id\naws_secret_access_key = a#=\nregion = r\n',
+      '[default]\n; note\naws_access_key_id = id\naws_secret_access_key = a#=\nregion = r\noutput = json',
+      'export AWS_ACCESS_KEY_ID="id";\nexport AWS_SECRET_ACCESS_KEY=a#=;\nAWS_REGION="r"; # ours',
+      'RESTIC_REPOSITORY=s3:x\nAWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=a#=\nAWS_REGION=r',
     ]) {
       assert.deepEqual(checkRepository(repositoryAt(s3, text)).variables, wanted);
     }
@@ -90,6 +92,8 @@ describe('credentials of a repository', () => {
     const cases: readonly (readonly [string, string, RegExp])[] = [
       [s3, `${keys}RESTIC_PASSWORD_COMMAND=hush`, /line 3 of its secret is not understood/],
       [s3, `AWS_CONFIG_FILE=/hush\n${keys}`, /line 1 .* not understood/],
+      [s3, 'AWS_ACCESS_KEY_ID="hush"; AWS_REGION="r"', /line 1 .* more than the value/],
+      [s3, 'export AWS_ACCESS_KEY_ID=hush AWS_REGION=r', /line 1 .* more than the value/],
       [s3, 'hush', /line 1 .* not understood/],
       [s3, `${keys}[other]\naws_access_key_id=hush2`, /line 4 .* a second time/],
       [s3, `${keys}AWS_SESSION_TOKEN=${'hush'.repeat(5000)}`, /more than 16384/],
@@ -135,9 +139,9 @@ describe('credentials of a repository', () => {
 });
 
 test('credentials: a comment after a value → left out, as in a shell', () => {
-  const text = `RESTIC_REST_USERNAME=b#b  # of the NAS\nRESTIC_REST_PASSWORD='a #b' # new\n`;
+  const text = `RESTIC_REST_USERNAME=b#b;  # of the NAS\nRESTIC_REST_PASSWORD='a #b' # new\n`;
   assert.deepEqual(checkRepository(repositoryAt(rest, text)).variables, {
-    RESTIC_REST_USERNAME: 'b#b',
+    RESTIC_REST_USERNAME: 'b#b;',
     RESTIC_REST_PASSWORD: 'a #b',
   });
 });

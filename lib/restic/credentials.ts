@@ -31,6 +31,10 @@ const aliases: ReadonlyMap<string, Variable> = new Map([
   ['REGION', 'AWS_DEFAULT_REGION'],
 ]);
 
+/** Files for restic and for the AWS client have these, too. The target itself says all of that. */
+const skipped =
+  /^(RESTIC_(REPOSITORY|PASSWORD|PASSWORD_FILE)|(AWS_DEFAULT_)?OUTPUT|CLI_PAGER|AWS_CREDENTIAL_EXPIRATION)$/;
+
 const contentOf: Readonly<Record<StorageKind, string>> = {
   s3: `lines NAME=VALUE for ${variablesOf.s3.join(', ')}, and certificates in PEM`,
   rest: `lines NAME=VALUE for ${variablesOf.rest.join(', ')}, and certificates in PEM`,
@@ -52,12 +56,16 @@ export function passwordOf({ password }: Pick<Repository, 'password'>): string {
   return decodeLoosely(Buffer.from(password)).trim();
 }
 
-const assignment = /^(?:export\s+)?(\w+)\s*=(.*)$/s;
+const assignment = /^(export\s+)?(\w+)\s*=(.*)$/s;
 const knownHost = /^(@[\w-]+\s+)?\S+\s+(ssh|ecdsa|sk)-\S+\s+AAAA[A-Za-z0-9+/]+=*(\s|$)/;
 const section = /^\[[^\]]*\]$/;
 
-function unquoted(value: string): string {
-  return /^(["'])(.*?)\1(\s+#.*)?$/.exec(value)?.[2] ?? value.replace(/\s#.*/s, '').trimEnd();
+/** Undefined if more than a comment follows. Without quotes or `export`, a semicolon is a letter. */
+function valueIn(text: string, isShell: boolean): string | undefined {
+  const [, quote, quoted, rest = ''] = /^(["'])(.*?)\1(.*)$/s.exec(text) ?? [];
+  if (quote !== undefined) return /^(\s*;)?(\s+#.*)?$/s.test(rest) ? quoted : undefined;
+  const value = text.replace(/\s#.*/s, '').trimEnd();
+  return isShell ? /^([^\s;]*)\s*;?$/.exec(value)?.[1] : value;
 }
 
 /** Returns what is wrong with the line, or undefined after it has added it. */
@@ -66,12 +74,14 @@ function addLine(found: Credentials, line: string): string | undefined {
     found.knownHosts += `${line}\n`;
     return undefined;
   }
-  const [, written = '', text = ''] = assignment.exec(line) ?? [];
+  const [, exported, written = '', text = ''] = assignment.exec(line) ?? [];
+  if (skipped.test(written.toUpperCase())) return undefined;
   const wanted = aliases.get(written.toUpperCase()) ?? written.toUpperCase();
   const allowed: readonly Variable[] = variablesOf[found.kind];
   const name = allowed.find((each) => each === wanted);
   if (name === undefined) return `is not understood: the secret may have ${contentOf[found.kind]}`;
-  const value = unquoted(text.trim());
+  const value = valueIn(text.trim(), exported !== undefined);
+  if (value === undefined) return `has more than the value of ${name}: write one NAME=VALUE a line`;
   if (value.length > valueCharsMax) return `has more than ${valueCharsMax} characters`;
   if ((found.variables[name] ?? value) !== value) return `sets ${name} a second time: keep one`;
   found.variables[name] = value;
