@@ -29,6 +29,11 @@ export function renderUnlockKey(key: Uint8Array): string {
   return prefix + Buffer.from(key).toString('base64').replaceAll('=', '');
 }
 
+/** Finds the key in a text such as the whole output of `swarm unlock-key`. */
+export function unlockKeyIn(text: string): string | undefined {
+  return /SWMKEY-\S*/.exec(text)?.[0];
+}
+
 /** Throws `invalid_argument` with the reason. */
 export function parseUnlockKey(text: string): Uint8Array {
   if (!text.startsWith(prefix)) throw invalid(`it does not begin with ${prefix}`);

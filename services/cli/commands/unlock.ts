@@ -3,10 +3,15 @@
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import type { ReadStream } from 'node:tty';
+import { decodeLoosely } from '#lib/text/text-file';
+import { unlockKeyIn } from '#proto/model/unlock-key';
 import type { SwarmJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import type { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
+
+/** All that `swarm unlock-key` prints takes less than a hundredth of this. */
+const inputBytesMax = 64 * 1024;
 
 async function unlockKey(context: Context): Promise<string> {
   const { UnlockKey } = await context.client().get<{ UnlockKey: string }>('/swarm/unlockkey');
@@ -63,12 +68,26 @@ export async function readSecret(context: Context, prompt: string): Promise<stri
   }
 }
 
+/** Returns at the end of the key's line, because the writer may keep the pipe open. */
+async function pipedKey(context: Context): Promise<string> {
+  let bytes = Buffer.alloc(0);
+  let text = '';
+  for await (const chunk of context.input()) {
+    bytes = Buffer.concat([bytes, Buffer.from(chunk)]);
+    text = decodeLoosely(bytes);
+    if (/SWMKEY-\S*\s/.test(text) || bytes.length > inputBytesMax) break;
+  }
+  return unlockKeyIn(text) ?? text.trim().split(/\s/)[0] ?? '';
+}
+
 async function unlock(context: Context): Promise<void> {
   const client = context.client();
   const { Swarm } = await client.get<InfoJson>('/info');
   if (Swarm.LocalNodeState === 'inactive') throw new Error('This node is not part of a swarm');
   if (Swarm.LocalNodeState !== 'locked') throw new Error('swarm is not locked');
-  const UnlockKey = await readSecret(context, 'Enter unlock key: ');
+  const UnlockKey = isTyped(context)
+    ? await readSecret(context, 'Enter unlock key: ')
+    : await pipedKey(context);
   await client.post('/swarm/unlock', { body: { UnlockKey } });
 }
 
