@@ -62,8 +62,11 @@ const section = /^\[[^\]]*\]$/;
 
 /** Undefined if more than a comment follows. Without quotes or `export`, a semicolon is a letter. */
 function valueIn(text: string, isShell: boolean): string | undefined {
-  const [, quote, quoted, rest = ''] = /^(["'])(.*?)\1(.*)$/s.exec(text) ?? [];
-  if (quote !== undefined) return /^(\s*;)?(\s+#.*)?$/s.test(rest) ? quoted : undefined;
+  const end = /^["']/.test(text) ? text.indexOf(text.charAt(0), 1) : -1;
+  if (end > 0) {
+    const rest = text.slice(end + 1).trim();
+    return /^(;\s*)?(#|$)/.test(rest) ? text.slice(1, end) : undefined;
+  }
   const value = text.replace(/\s#.*/s, '').trimEnd();
   return isShell ? /^([^\s;]*)\s*;?$/.exec(value)?.[1] : value;
 }
