@@ -46,6 +46,8 @@ export interface ChildOptions {
   readonly outputBytesMax: number;
   /** Gets the standard output, which is then not collected. */
   readonly onLine?: ((line: string) => void) | undefined;
+  /** Sees the same lines, and returns true to end the process, whose errors are read to their end. */
+  readonly isEnough?: ((line: string) => boolean) | undefined;
   /** Sees each line of the standard error, and returns true to end the process. */
   readonly isFatal?: ((line: string) => boolean) | undefined;
   readonly onWritten?: ((bytes: number) => void) | undefined;
@@ -152,7 +154,7 @@ class Child {
   }
 
   #listen(): void {
-    const { onLine, isFatal, outputBytesMax } = this.#options;
+    const { onLine, isEnough, isFatal, outputBytesMax } = this.#options;
     const stdout = must(this.#process.stdout, 'it is a pipe');
     if (onLine === undefined) {
       stdout.on('data', (chunk: Buffer) => {
@@ -164,6 +166,7 @@ class Child {
       eachLine(stdout, (line) => {
         this.#messageBytes += Buffer.byteLength(line) + 1;
         onLine(line);
+        if (isEnough?.(line)) this.#stopped.resolve();
       });
     }
     eachLine(must(this.#process.stderr, 'it is a pipe'), (line) => {

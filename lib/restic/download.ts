@@ -7,6 +7,8 @@ import { join } from 'node:path';
 import { ownerOnly } from '../disk/disk.ts';
 import { removeTrees } from '../disk/remove-trees.ts';
 import { isAtLeast } from '../program-finder.ts';
+import type { Exit } from './child.ts';
+import { damaged, findingIn } from './damage.ts';
 import { digHoles } from './holes.ts';
 import { problem, shortId } from './problems.ts';
 import type { Session } from './session.ts';
@@ -26,6 +28,18 @@ async function find(session: Session, id: string, isState: boolean): Promise<Sto
   throw problem('not_found', session.repository, `there is no backup ${shortId(id)} of ${what}`);
 }
 
+function outputOf(session: Session, exit: Exit): Buffer {
+  const hasFailed = exit.code !== 0 || exit.stop !== undefined;
+  const finding = hasFailed ? exit.errorLines.map(findingIn).findLast(Boolean) : undefined;
+  if (finding === undefined) return session.outputOf(exit);
+  throw damaged(session.repository, { ...finding, detail: session.shown(finding.detail) });
+}
+
+/** restic would try for minutes to read a file that is missing. */
+function isMissing(line: string): boolean {
+  return findingIn(line)?.kind === 'missing';
+}
+
 export async function downloadVolume(
   session: Session,
   { snapshotId, directory }: Download,
@@ -43,11 +57,11 @@ export async function downloadVolume(
       isUrgent: true,
       onLine: () => undefined,
       // Old versions go on after such an error, and then report success.
-      isFatal: (line) => line.startsWith('ignoring error for '),
+      isFatal: (line) => line.startsWith('ignoring error for ') || isMissing(line),
       // Versions before 0.16 report no progress.
       onWritten: (bytes) => onProgress?.(Math.min(bytes, sizeBytes), sizeBytes),
     });
-    session.outputOf(exit);
+    outputOf(session, exit);
     const [root, ...others] = await readdir(work, { withFileTypes: true });
     if (!root?.isDirectory() || others.length > 0) {
       const text = `backup ${shortId(snapshot.id)} does not hold exactly one directory`;

@@ -5,7 +5,7 @@ import type { Exit } from './child.ts';
 import { noRepository, problem, wrongPassword } from './problems.ts';
 import type { Repository } from './types.ts';
 
-const detailCharsMax = 300;
+export const detailCharsMax = 300;
 
 /** The first rule that matches a line gives the error. */
 const rules: readonly (readonly [RegExp, ErrorCode, string])[] = [

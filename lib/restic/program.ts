@@ -6,6 +6,9 @@ import { ProgramFinder } from '../program-finder.ts';
 
 /** Ubuntu 22.04 has 0.12.1. */
 export const versionMin = '0.12.0';
+/** Earlier versions cannot open the repositories that this one creates by default. */
+export const newFormatSince = '0.14.0';
+export const repairSince = '0.16.0';
 const versionDeadlineMs = 30_000;
 
 export interface Program {

@@ -2,7 +2,14 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { getPriority, tmpdir } from 'node:os';
@@ -15,15 +22,15 @@ import { systemRandom } from '../random.ts';
 import { ignoreRejection } from '../signal.ts';
 import { FakeClock } from '../testing/fake-clock.ts';
 import { runChild } from './child.ts';
+import { damageIn } from './damage.ts';
 import { Restic, type ResticOptions } from './restic.ts';
 import { repositoryAt } from './testing/fixtures.ts';
-import { ModelStorage } from './testing/model.ts';
 import {
   createQuickRepository,
   quickPassword,
   quickRepositoryId,
 } from './testing/quick-repository.ts';
-import type { Repositories, Repository, Upload } from './types.ts';
+import type { Part, Repository, Snapshot, Upload } from './types.ts';
 
 const environment = { PATH: '/usr/local/bin:/usr/bin:/bin' };
 const succeeds = (script: string): boolean =>
@@ -179,32 +186,103 @@ describe('restic: data', { skip }, () => {
     assert.deepEqual(await bench.restic.list(bench.repository, signal), []);
   });
 
-  test('forget → thins out one series of one lineage, as the model does', async () => {
-    const bench = newBench();
-    const model = new ModelStorage().on(systemDisk);
-    await model.initialize(bench.repository, signal);
-    const remaining = async (repositories: Repositories): Promise<string[]> => {
-      const { repository } = bench;
-      const save = (day: number, lineage = ''): Promise<unknown> => {
-        const state = { clusterId: 'c1', hostname: 'm1', content: Buffer.from(`day ${day}`) };
-        return repositories.uploadState(
-          { ...repository, lineage },
-          { ...state, timeMs: day * dayMs },
-          signal,
-        );
-      };
-      await Promise.all([save(1), save(2), save(2.5), save(3), save(0.5, 'restored')]);
-      await repositories.upload(repository, bench.upload(), signal);
-      const series = { clusterId: 'c1', volumeId: '', keep: { daily: 2 } };
-      assert.equal((await repositories.forget(repository, series, signal)).length, 2);
-      await repositories.prune(repository, 'c1', signal);
-      const list = await repositories.list(repository, signal);
-      const newest = await repositories.downloadState(repository, list.at(-1)?.id ?? '', signal);
-      assert.equal(newest.toString(), 'day 3');
-      return list.map(({ volumeName, timeMs }) => volumeName || String(timeMs / dayMs));
+  test('forget and prune → only the named snapshots go', async () => {
+    const { restic, repository } = newBench();
+    const save = (day: number): Promise<Snapshot> => {
+      const state = { clusterId: 'c1', hostname: 'm1', content: Buffer.from(`day ${day}`) };
+      return restic.uploadState(repository, { ...state, timeMs: day * dayMs }, signal);
     };
-    assert.deepEqual(await remaining(bench.restic), ['db', '0.5', '2.5', '3']);
-    assert.deepEqual(await remaining(model), ['db', '0.5', '2.5', '3']);
+    const [first, second] = await Promise.all([save(1), save(2)]);
+    await restic.forget(repository, 'c1', [first.id], signal);
+    await restic.prune(repository, 'c1', signal);
+    assert.deepEqual(await restic.list(repository, signal), [second]);
+    assert.equal((await restic.downloadState(repository, second.id, signal)).toString(), 'day 2');
+  });
+
+  test('a snapshot of the operation that no call has returned → is not the result', async () => {
+    const bench = newBench();
+    const upload = bench.upload({ operationId: 'o1' });
+    const partial = await bench.daemon().upload(bench.repository, upload, signal);
+    bench.sh('echo a >db/_data/a');
+    const { id } = await bench.restic.upload(bench.repository, upload, signal);
+    assert.notEqual(id, partial.id);
+    assert.equal(bench.sh(`restic --no-cache dump ${id} /_data/a`), 'a\n');
+  });
+});
+
+describe('restic: damage', { skip }, () => {
+  after(removeBenches);
+  const [none, all] = [0, 1].map((index) => ({ index, count: 1 })) as [Part, Part];
+
+  /** Backs up a small file, and then a large one, too. `pack` has the data of the large one. */
+  async function backedUp() {
+    const bench = newBench();
+    const { restic, repository } = bench;
+    bench.sh('echo a >db/_data/a');
+    const small = await restic.upload(repository, bench.upload(), signal);
+    bench.sh('head -c 300000 /dev/urandom >db/_data/large');
+    const large = await restic.upload(repository, bench.upload({ timeMs: 2_000 }), signal);
+    const pack = bench.sh('cd repository; find data -type f -size +200k').trim();
+    const download = ({ id }: Snapshot): Promise<void> =>
+      restic.download(
+        repository,
+        { snapshotId: id, directory: join(bench.directory, 'out') },
+        signal,
+      );
+    const kind = async (part: Part) => (await restic.findDamage(repository, part, signal))?.kind;
+    return { bench, small, large, pack, download, kind };
+  }
+
+  const found = (kind: string) => (error: Error) => damageIn(error.message)?.kind === kind;
+
+  test('a file is missing → check, restore and backup say so; a new index and a backup heal it', async () => {
+    const { bench, small, large, pack, download, kind } = await backedUp();
+    const { restic, repository } = bench;
+    assert.equal(await kind(all), undefined);
+    bench.sh(`rm repository/${pack}`);
+    assert.equal(await kind(none), 'missing');
+    await assert.rejects(download(large), found('missing'));
+    const next = bench.upload({ timeMs: 3_000 });
+    await assert.rejects(restic.upload(repository, next, signal), found('missing'));
+    await restic.rebuildIndex(repository, 'c1', signal);
+    assert.equal(await kind(none), 'lost');
+    assert.deepEqual(await restic.incomplete(repository, [small.id, large.id], signal), [large.id]);
+    await assert.rejects(download(large), found('lost'));
+    await restic.upload(
+      { ...repository, doubtedUntilMs: 3_500 },
+      { ...next, timeMs: 4_000 },
+      signal,
+    );
+    assert.equal(await kind(all), undefined);
+    await download(large);
+    bench.sh('cmp out/large db/_data/large');
+  });
+
+  test('a file has a wrong byte → found by reading, and named; without it the rest is whole', async () => {
+    const { bench, small, large, pack, download, kind } = await backedUp();
+    const { restic, repository } = bench;
+    bench.sh(
+      `cd repository; chmod u+w ${pack}; printf rot | dd of=${pack} seek=9 conv=notrunc status=none`,
+    );
+    assert.equal(await kind(none), undefined);
+    const damage = await restic.findDamage(repository, all, signal);
+    assert.deepEqual([damage?.kind, damage?.files], ['corrupt', [pack]]);
+    await assert.rejects(download(large), found('corrupt'));
+    bench.sh(`rm repository/${pack}`);
+    await restic.rebuildIndex(repository, 'c1', signal);
+    await restic.forget(repository, 'c1', [large.id], signal);
+    assert.equal(await kind(all), undefined);
+    await download(small);
+  });
+
+  test('an index has a wrong byte → a new index mends it', async () => {
+    const { bench, kind } = await backedUp();
+    bench.sh(
+      'cd repository/index; chmod u+w *; printf rot | dd of=$(ls | head -1) conv=notrunc status=none',
+    );
+    assert.equal(await kind(none), 'missing');
+    await bench.restic.rebuildIndex(bench.repository, 'c1', signal);
+    assert.equal(await kind(all), undefined);
   });
 });
 

@@ -17,21 +17,22 @@ import { hasForgotten } from './failure.ts';
 import { lockGraceMs, underHostname, withoutOtherProcesses } from './locks.ts';
 import { addNodeKey, currentKeyOf, nodePasswordOf } from './node-key.ts';
 import { missingRestic, problem } from './problems.ts';
-import { type Program, resticFinder, versionMin } from './program.ts';
+import { newFormatSince, type Program, repairSince, resticFinder, versionMin } from './program.ts';
 import { Session } from './session.ts';
-import { seriesTags, snapshotHost, storedSnapshotOf } from './tags.ts';
 import { Turns } from './turns.ts';
 import type {
+  Damage,
   Download,
   OnProgress,
+  Part,
   Repositories,
   Repository,
-  Series,
   Snapshot,
   StateUpload,
   Upload,
 } from './types.ts';
 import { uploadState, uploadVolume } from './upload.ts';
+import { findDamage, idsPerRunMax, incompleteOf } from './verify.ts';
 
 const defaults = {
   /** How long the storage may be silent. */
@@ -66,7 +67,8 @@ interface NodeKey {
   readonly trustedUntilMs: number;
 }
 
-const periods = ['hourly', 'daily', 'weekly', 'monthly', 'yearly'] as const;
+/** A new leader repeats a call within seconds, and few uploads run at once. */
+const completedMax = 100;
 
 export class Restic implements Repositories {
   readonly #options: Required<ResticOptions>;
@@ -76,6 +78,8 @@ export class Restic implements Repositories {
   readonly #turns = new Turns();
   /** By the id of the repository. */
   readonly #nodeKeys = new Map<string, NodeKey>();
+  /** By operation and volume. Any other snapshot of an operation may lack files. */
+  readonly #completed = new Map<string, Snapshot>();
   #names = 0;
   #sessions = 0;
   #trimmed: Promise<void> = Promise.resolve();
@@ -92,11 +96,17 @@ export class Restic implements Repositories {
     return (await this.#finder.find())?.version ?? '';
   }
 
-  initialize(repository: Repository, signal: AbortSignal): ReturnType<Repositories['initialize']> {
+  initialize(
+    repository: Repository,
+    signal: AbortSignal,
+    isForOld = false,
+  ): ReturnType<Repositories['initialize']> {
     const work = async (session: Session) => {
       const known = await (repository.repositoryId === '' ? session.find() : session.open());
       if (known !== undefined) return { repositoryId: known, isNew: false };
-      session.outputOf(await session.run(['init'], { isUrgent: true }));
+      const hasChoice = isAtLeast(session.version, newFormatSince);
+      const format = isForOld && hasChoice ? ['--repository-version=1'] : [];
+      session.outputOf(await session.run(['init', ...format], { isUrgent: true }));
       return { repositoryId: await session.open(), isNew: true };
     };
     // Two at once could both find no repository, and overwrite each other's key.
@@ -114,7 +124,7 @@ export class Restic implements Repositories {
     clusterId: string,
     signal: AbortSignal,
   ): Promise<Required<Repository>> {
-    const { repositoryId, lineage = '' } = repository;
+    const { repositoryId, lineage = '', doubtedUntilMs = 0 } = repository;
     assert(repositoryId !== '', 'a stored target has the id of its repository');
     return this.#turns.run(`key ${repositoryId}`, true, signal, async () => {
       const [nowMs, digest] = [this.#deps.clock.monotonic(), sha256Hex(repository.password)];
@@ -124,7 +134,13 @@ export class Restic implements Repositories {
         key = { ...found, digest, trustedUntilMs: nowMs + nodeKeyTrustMs };
         this.#nodeKeys.set(repositoryId, key);
       }
-      return { ...repository, lineage, password: key.password, keyHint: key.keyHint };
+      return {
+        ...repository,
+        lineage,
+        doubtedUntilMs,
+        password: key.password,
+        keyHint: key.keyHint,
+      };
     });
   }
 
@@ -156,9 +172,16 @@ export class Restic implements Repositories {
     signal: AbortSignal,
     onProgress?: OnProgress,
   ): Promise<Snapshot> {
-    return this.#inTurn(repository, false, signal, (session) =>
-      uploadVolume(session, upload, onProgress),
-    );
+    const key = `${upload.operationId} ${upload.volumeId}`;
+    return this.#inTurn(repository, false, signal, async (session) => {
+      const snapshot =
+        this.#completed.get(key) ?? (await uploadVolume(session, upload, onProgress));
+      if (upload.operationId !== '') this.#completed.set(key, snapshot);
+      for (const old of [...this.#completed.keys()].slice(0, -completedMax)) {
+        this.#completed.delete(old);
+      }
+      return snapshot;
+    });
   }
 
   download(
@@ -180,23 +203,18 @@ export class Restic implements Repositories {
     return this.#inTurn(repository, false, signal, (session) => downloadState(session, snapshotId));
   }
 
-  forget(repository: Repository, series: Series, signal: AbortSignal): Promise<string[]> {
-    const { keep, clusterId } = series;
-    const tags = seriesTags({ ...series, lineage: repository.lineage ?? '' });
-    const args = [
-      ...['forget', '--json', '--host', snapshotHost, '--tag', tags.join(',')],
-      // By default, snapshots of different paths would each keep their own history.
-      ...['--group-by', 'host', `--keep-last=${Math.max(keep.last ?? 0, 1)}`],
-      ...periods.map((period) => `--keep-${period}=${keep[period] ?? 0}`),
-    ];
+  forget(
+    repository: Repository,
+    clusterId: string,
+    ids: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
     return this.#inTurn(repository, true, signal, async (session) => {
-      const exit = await session.runLocking(clusterId, args);
-      // Without any snapshot in the series, some versions print nothing.
-      if (session.outputOf(exit).toString().trim() === '') return [];
-      const groups = session.jsonOf(exit) as { remove?: unknown[] | null }[] | null;
-      const removed = (groups ?? []).flatMap(({ remove }) => remove ?? []);
-      if (!hasForgotten(exit)) throw session.failureOf(exit);
-      return removed.flatMap((entry) => storedSnapshotOf(entry)?.snapshot.id ?? []);
+      for (let at = 0; at < ids.length; at += idsPerRunMax) {
+        const args = ['forget', ...ids.slice(at, at + idsPerRunMax)];
+        const exit = await session.runLocking(clusterId, args);
+        if (!hasForgotten(exit)) throw session.failureOf(exit);
+      }
     });
   }
 
@@ -204,6 +222,27 @@ export class Restic implements Repositories {
     return this.#inTurn(repository, true, signal, async (session) => {
       const options = { onLine: () => undefined };
       session.outputOf(await session.runLocking(clusterId, ['prune'], options));
+    });
+  }
+
+  findDamage(repository: Repository, part: Part, signal: AbortSignal): Promise<Damage | undefined> {
+    return this.#open(repository, signal, (session) => findDamage(session, part));
+  }
+
+  incomplete(
+    repository: Repository,
+    ids: readonly string[],
+    signal: AbortSignal,
+  ): Promise<string[]> {
+    return this.#open(repository, signal, (session) => incompleteOf(session, ids));
+  }
+
+  rebuildIndex(repository: Repository, clusterId: string, signal: AbortSignal): Promise<void> {
+    return this.#inTurn(repository, true, signal, async (session) => {
+      const command = isAtLeast(session.version, repairSince)
+        ? ['repair', 'index']
+        : ['rebuild-index'];
+      session.outputOf(await session.runLocking(clusterId, command, { onLine: () => undefined }));
     });
   }
 

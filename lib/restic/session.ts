@@ -1,10 +1,11 @@
 /** The runs of restic that one call makes on one repository. */
 import type { Clock } from '../clock.ts';
 import type { ShoalError } from '../errors.ts';
+import { printable } from '../text/printable.ts';
 import { type ChildOptions, type Exit, runChild } from './child.ts';
 import { type Connection, redact } from './connection.ts';
 import type { Credentials } from './credentials.ts';
-import { failureOf, isMissingRepository, isVainRetry } from './failure.ts';
+import { detailCharsMax, failureOf, isMissingRepository, isVainRetry } from './failure.ts';
 import { type Marks, marksOf, pastLocks, underHostname, withoutOtherProcesses } from './locks.ts';
 import { noRepository, otherRepository, problem } from './problems.ts';
 import type { Program } from './program.ts';
@@ -113,6 +114,12 @@ export class Session {
   failureOf(exit: Exit): ShoalError {
     const { repository, credentials } = this.#options;
     return failureOf(exit, repository, (text) => redact(text, repository, credentials));
+  }
+
+  /** A line of restic, fit for an error. */
+  shown(line: string): string {
+    const { repository, credentials } = this.#options;
+    return printable(redact(line, repository, credentials), detailCharsMax);
   }
 
   /** Throws unless the run has succeeded. */

@@ -27,6 +27,8 @@ test('tags: a volume and the state → the stored format', () => {
     'volume=db,volume-id=v1,cluster=c1,lineage=first,node=m1,operation=o1,bytes=0,holes',
   );
   const state = snapshotWith({ lineage: 'n2' });
+  const manual = { ...state, isManual: true };
+  assert.deepEqual(storedSnapshotOf({ ...entry, tags: tagsOf(manual, false) })?.snapshot, manual);
   assert.equal(tagsOf(state, false).join(), 'state,cluster=c1,lineage=n2,node=m1,bytes=0');
 });
 

@@ -9,6 +9,7 @@ export const stateFileName = 'cluster.backup';
 const stateTag = 'state';
 /** The volume had files with holes. */
 const holesTag = 'holes';
+const manualTag = 'manual';
 /** A filter cannot ask for a missing tag, so the empty lineage has a name. */
 const firstLineage = 'first';
 
@@ -45,6 +46,7 @@ export function tagsOf(snapshot: Omit<Snapshot, 'id'>, hasHoles: boolean): strin
     ...(operationId === '' ? [] : [tag('operation', operationId)]),
     tag('bytes', String(sizeBytes)),
     ...(hasHoles ? [holesTag] : []),
+    ...(snapshot.isManual === true ? [manualTag] : []),
   ];
 }
 
@@ -75,6 +77,7 @@ export function storedSnapshotOf(entry: unknown): StoredSnapshot | undefined {
     operationId: valueIn(tags, 'operation'),
     lineage: lineage === firstLineage ? '' : lineage,
     sizeBytes: /^\d{1,15}$/.test(bytes) ? Number(bytes) : 0,
+    ...(tags.includes(manualTag) && { isManual: true }),
   };
   return { snapshot, hasHoles: tags.includes(holesTag) };
 }

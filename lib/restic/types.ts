@@ -21,6 +21,8 @@ export interface Repository {
   readonly lineage?: string;
   /** The id of the key that the password opens, if known. restic then tries that one first. */
   readonly keyHint?: string;
+  /** It was damaged until then, so an upload builds on no earlier snapshot. */
+  readonly doubtedUntilMs?: number;
 }
 
 /** What the tags of a snapshot say. */
@@ -32,6 +34,8 @@ export interface SnapshotLabels {
   /** Of the node that had the data. */
   readonly hostname: string;
   readonly operationId: string;
+  /** A user has asked for it, and no schedule. */
+  readonly isManual?: boolean;
 }
 
 export interface Snapshot extends SnapshotLabels {
@@ -65,26 +69,22 @@ export interface StateUpload {
   readonly clusterId: string;
   readonly hostname: string;
   readonly timeMs: number;
+  readonly isManual?: boolean;
   /** The file of `shoal cluster backup`. */
   readonly content: Uint8Array;
 }
 
-/** How many snapshots stay, as with the `--keep-…` options of restic. Periods are in UTC. */
-export interface Keep {
-  readonly last?: number;
-  readonly hourly?: number;
-  readonly daily?: number;
-  readonly weekly?: number;
-  readonly monthly?: number;
-  readonly yearly?: number;
+/** The `index`th of `count` parts of the data, from 1. The 0th is none. */
+export interface Part {
+  readonly index: number;
+  readonly count: number;
 }
 
-/** The snapshots that one cluster, in one lineage, has made of one volume or of its state. */
-export interface Series {
-  readonly clusterId: string;
-  /** Empty for the state. */
-  readonly volumeId: string;
-  readonly keep: Keep;
+/** See the message `TargetDamage`. */
+export interface Damage {
+  readonly kind: 'lost' | 'missing' | 'corrupt';
+  readonly detail: string;
+  readonly files: readonly string[];
 }
 
 export type OnProgress = (doneBytes: number, totalBytes: number) => void;
@@ -95,13 +95,14 @@ export type OnProgress = (doneBytes: number, totalBytes: number) => void;
  *
  * - `invalid_argument`: the URL, the password or the credentials are malformed
  * - `permission_denied`: the password is wrong, or the storage refuses the credentials
- * - `failed_precondition`: restic is missing, or the URL has no repository or another one
+ * - `failed_precondition`: restic is missing, the URL has no repository or another one, or the
+ *   repository is damaged, which `damageIn` reads from the message
  * - `not_found`: the snapshot does not exist
  * - `aborted`: a stranger has locked the repository
  * - `resource_exhausted`: a disk is full
  * - `unavailable`: anything else
  *
- * `forget` and `prune` need the repository for themselves. While one of them runs, the cluster must
+ * `forget`, `prune` and `rebuildIndex` need the repository for themselves. Meanwhile the cluster must
  * not upload on any other node, and the reverse: a call takes a conflicting lock of its own cluster
  * for the remains of a killed restic, and removes it. Calls in one process take turns. Calls that
  * only read take no lock; a download may fail during a prune, but never gives wrong data.
@@ -109,10 +110,14 @@ export type OnProgress = (doneBytes: number, totalBytes: number) => void;
 export interface Repositories {
   /** Returns the version of restic, or '' if it is not installed. It looks again at each call. */
   version(): Promise<string>;
-  /** Opens the repository. Creates it if the URL has none and `repositoryId` is empty. */
+  /**
+   * Opens the repository. Creates it if the URL has none and `repositoryId` is empty; with
+   * `isForOld`, in the format that restic before 0.14 can read.
+   */
   initialize(
     repository: Repository,
     signal: AbortSignal,
+    isForOld?: boolean,
   ): Promise<{ readonly repositoryId: string; readonly isNew: boolean }>;
   /** Rejects unless the credentials and the password open the repository. It writes nothing. */
   check(repository: Repository, signal: AbortSignal): Promise<void>;
@@ -128,7 +133,10 @@ export interface Repositories {
   ): Promise<Required<Repository>>;
   /** Returns the snapshots that Shoal has made, in any cluster, oldest first. It takes no lock. */
   list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]>;
-  /** Returns the existing snapshot if this operation has uploaded the volume before. */
+  /**
+   * Returns the existing snapshot if this process has completed the same upload before. Rejects
+   * after the upload if the storage lacks files, to which the snapshot may refer.
+   */
   upload(
     repository: Repository,
     upload: Upload,
@@ -143,11 +151,29 @@ export interface Repositories {
   ): Promise<void>;
   uploadState(repository: Repository, state: StateUpload, signal: AbortSignal): Promise<Snapshot>;
   downloadState(repository: Repository, snapshotId: string, signal: AbortSignal): Promise<Buffer>;
-  /** Removes the snapshots that `keep` does not cover, never the newest. Returns their ids. */
-  forget(repository: Repository, series: Series, signal: AbortSignal): Promise<string[]>;
+  forget(
+    repository: Repository,
+    clusterId: string,
+    snapshotIds: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void>;
   /** Frees the space that no snapshot needs. */
   prune(repository: Repository, clusterId: string, signal: AbortSignal): Promise<void>;
+  /** Checks the files and all snapshots, and reads a part of the data. Uploads may go on. */
+  findDamage(repository: Repository, part: Part, signal: AbortSignal): Promise<Damage | undefined>;
+  /** Returns those of the snapshots that need data which the index does not have. */
+  incomplete(
+    repository: Repository,
+    snapshotIds: readonly string[],
+    signal: AbortSignal,
+  ): Promise<string[]>;
+  /** Makes the index say what the storage has, so that uploads store lost data again. */
+  rebuildIndex(repository: Repository, clusterId: string, signal: AbortSignal): Promise<void>;
 }
 
 /** Seals the cluster's present state with the repository's password, and uploads it. */
-export type BackUpState = (repository: Repository, signal: AbortSignal) => Promise<Snapshot>;
+export type BackUpState = (
+  repository: Repository,
+  signal: AbortSignal,
+  isManual?: boolean,
+) => Promise<Snapshot>;

@@ -13,6 +13,7 @@ import { problem, shortId } from './problems.ts';
 import type { RunOptions, Session } from './session.ts';
 import { seriesTags, snapshotHost, stateFileName, tagsOf } from './tags.ts';
 import type { OnProgress, Snapshot, StateUpload, Upload } from './types.ts';
+import { requireIndexedFiles } from './verify.ts';
 
 /** restic has made a snapshot without some files. */
 const exitIncomplete = 3;
@@ -74,7 +75,7 @@ async function refuseIncomplete(
       text += `; remove the partial backup with "restic forget ${shortId(made)}"`;
     }
   }
-  // With `unavailable`, the leader would call again, and get a partial snapshot as the result.
+  // With `unavailable`, the leader would call again in vain.
   throw new ShoalError('failed_precondition', text);
 }
 
@@ -93,20 +94,23 @@ export async function uploadVolume(
   upload: Upload,
   onProgress?: OnProgress,
 ): Promise<Snapshot> {
-  const { clusterId, volumeId, volumeName, hostname, operationId, timeMs } = upload;
+  const { clusterId, volumeId, volumeName, hostname, operationId, timeMs, isManual } = upload;
   const lineage = session.repository.lineage ?? '';
   const labels = { clusterId, volumeId, volumeName, hostname, operationId, timeMs, lineage };
   const series = (await session.snapshots(seriesTags(labels))).map(({ snapshot }) => snapshot);
-  const earlier = series.find((each) => operationId !== '' && each.operationId === operationId);
-  if (earlier !== undefined) return earlier;
   // restic would store a link, and not the directory that it leads to.
   const directory = await realpath(upload.directory).catch((error: unknown) => {
     throw new ShoalError('unavailable', `volume ${volumeName} cannot be read: ${messageOf(error)}`);
   });
-  const wanted: Wanted = { ...labels, sizeBytes: await treeBytes(directory) };
+  const wanted: Wanted = {
+    ...labels,
+    ...(isManual && { isManual }),
+    sizeBytes: await treeBytes(directory),
+  };
   // restic skips a file only if its inode, size, mtime and ctime are those in the parent. By
   // itself, it would choose by the path, which volumes of other nodes have too.
-  const parent = series.at(-1);
+  // A parent that lacks data would make restic report its files as unreadable.
+  const parent = series.findLast((one) => one.timeMs > (session.repository.doubtedUntilMs || -1));
   const args = [
     ...backupArgs(wanted, await hasHoles(directory, session.signal)),
     '--one-file-system',
@@ -127,6 +131,10 @@ export async function uploadVolume(
   const { exit, savedId } = await backUp(session, wanted, args, { cwd, isFatal, onProgress });
   if (exit.code === exitIncomplete && !hasVanished)
     unread ??= { path: '', reason: exit.errorLines.at(-1) ?? '' };
+  // Missing files also make a parent unreadable.
+  if (unread !== undefined || exit.code === 0 || exit.code === exitIncomplete) {
+    await requireIndexedFiles(session);
+  }
   if (unread !== undefined) return refuseIncomplete(session, wanted, unread, series);
   if (exit.code !== exitIncomplete) session.outputOf(exit);
   onProgress?.(wanted.sizeBytes, wanted.sizeBytes);
@@ -134,9 +142,9 @@ export async function uploadVolume(
 }
 
 export async function uploadState(session: Session, state: StateUpload): Promise<Snapshot> {
-  const { clusterId, hostname, timeMs, content } = state;
+  const { clusterId, hostname, timeMs, isManual = false, content } = state;
   const wanted: Wanted = {
-    ...{ clusterId, hostname, timeMs, volumeId: '', volumeName: '', operationId: '' },
+    ...{ clusterId, hostname, timeMs, isManual, volumeId: '', volumeName: '', operationId: '' },
     lineage: session.repository.lineage ?? '',
     sizeBytes: content.length,
   };

@@ -238,7 +238,7 @@ export class LocalVolumes {
     throw new ShoalError(
       'failed_precondition',
       `volume ${name} had the data of this replica, but ${join(this.#directory, name, dataDirectory)} is missing: ` +
-        `put it back, or run "docker volume create ${name}" on the node to start with an empty volume`,
+        `put it back, run "shoal backup restore ${name}" if it has a backup, or run "docker volume create ${name}" on the node to start with an empty volume`,
     );
   }
 

@@ -5,6 +5,7 @@ import { tasksOf } from '#manager/scheduler/volumes/records';
 import type { ReadTx } from '#manager/store/types';
 import type { BackupRequest } from '#manager/volumes/begin';
 import { type Mount, type Service, TaskState, type TrackedVolume } from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
 import { joinCommands } from '#proto/model/backups/command';
 import { backupLabelsOf, mountsWithBackups } from '#proto/model/backups/labels';
 import { type BackupPolicy, backupPolicyOf, type Quiesce } from '#proto/model/backups/policy';
@@ -41,13 +42,22 @@ function settingsMount({ service, mount }: ServiceVolume): Mount | undefined {
   return mountsWithBackups(service.spec?.task).find(({ source }) => source === mount.source);
 }
 
+/** Whether the settings of the mount name its own service, as a stack file or the swarm calls it. */
+export function isChosen({ service, mount }: ServiceVolume): boolean {
+  const wanted = backupPolicyOf(mount)?.service ?? '';
+  return [wanted, `${stackOf(service.spec?.annotations)}_${wanted}`].includes(serviceName(service));
+}
+
 /**
  * Services that share a volume cannot be made to agree, because a deployment updates one after the
- * other. Settings with a schedule count first, then those of a service that writes to the volume.
+ * other. Settings with a schedule count first, then those of the chosen service, then those of one
+ * that writes to the volume.
  */
 function compareClaims(a: ServiceVolume, b: ServiceVolume): number {
-  const rank = ({ mount }: ServiceVolume): number =>
-    (backupPolicyOf(mount)?.times === undefined ? 2 : 0) + Number(mount.readonly);
+  const rank = (claim: ServiceVolume): number =>
+    (backupPolicyOf(claim.mount)?.times === undefined ? 4 : 0) +
+    (isChosen(claim) ? 0 : 2) +
+    Number(claim.mount.readonly);
   return rank(a) - rank(b) || (a.taskKey < b.taskKey ? -1 : 1);
 }
 
@@ -99,10 +109,14 @@ const strictestFirst: readonly Quiesce[] = ['stop', 'pause', 'none'];
 export function methodOf(
   view: ReadTx,
   volumes: readonly ConfiguredVolume[],
-): Pick<BackupRequest, 'quiesce' | 'before'> {
+): Pick<BackupRequest, 'quiesce' | 'before' | 'beforeService'> {
   const wanted = volumes.map(({ policy }) => policy?.quiesce ?? 'pause');
   const running = volumes.filter((volume) => shouldRun(view, volume));
+  const [first] = running.filter(({ policy }) => policy?.before);
+  // If the chosen service lacks the volume, the backup fails: no other may run its command.
+  const chosen = first && !isChosen(first) ? first.policy?.service : '';
   return {
+    beforeService: chosen || (first ? serviceName(first.service) : ''),
     quiesce: strictestFirst.find((quiesce) => wanted.includes(quiesce)) ?? 'pause',
     before: joinCommands(running.map(({ policy }) => policy?.before ?? '')),
   };

@@ -60,7 +60,7 @@ export class BackupKeeper {
 
   async backUpState(name: string, signal: AbortSignal): Promise<Backup> {
     const upkeep = this.#upkeeps.get(name);
-    if (upkeep !== undefined) return upkeep.backUpState(signal);
+    if (upkeep !== undefined) return upkeep.backUpState(signal, true);
     throw new ShoalError('unavailable', 'this manager no longer leads: try again');
   }
 

@@ -28,6 +28,6 @@ export function planRun(view: ReadTx, request: RunBackupRequest): BackupRequest[
     const group = configured.filter((one) => own !== undefined && belongTogether(one, own));
     const names = [...new Set([name, ...group.map((one) => one.name)])];
     const target = chooseTarget(view, request.target || (own?.target ?? ''), '--target');
-    return { names, nodeId, target: targetName(target), ...methodOf(view, group) };
+    return { names, nodeId, target: targetName(target), isManual: true, ...methodOf(view, group) };
   });
 }

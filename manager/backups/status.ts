@@ -11,13 +11,21 @@ import {
   VolumeBackupStatus,
   type VolumeOperation,
 } from '#proto/gen/swarm';
+import { warningPrefix } from '#proto/model/backups/command';
+import { damageWarning, endangersBackups, isDamagedBackup } from '#proto/model/backups/damage';
 import { parseBackupPolicy } from '#proto/model/backups/policy';
-import { backupTargets } from '#proto/model/backups/targets';
+import { backupTargets, targetName } from '#proto/model/backups/targets';
 import { timestampOfMs } from '#proto/model/time';
 import { refusalOf } from '#proto/model/validate/common';
 import { verbOf } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
-import { type ConfiguredVolume, configuredVolumes, placeKey, serviceName } from './configured.ts';
+import {
+  type ConfiguredVolume,
+  configuredVolumes,
+  isChosen,
+  placeKey,
+  serviceName,
+} from './configured.ts';
 import { type Attempts, attemptsIn, busyPlaces, never, retryMs, scheduledMs } from './schedule.ts';
 import { timeText } from './snapshots.ts';
 import { stateDeadlineMs } from './state.ts';
@@ -53,17 +61,26 @@ export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
 }
 
 function targetWarning(target: BackupTarget, nowMs: number): string {
-  const { stateError, pruneError } = target;
+  const { damage, stateError, checkError, pruneError } = target;
+  if (damage !== undefined) return damageWarning(targetName(target), damage);
   if (stateError !== '') return `the last backup of the cluster's state failed: ${stateError}`;
   const dueMs = stateDeadlineMs(target);
   if (nowMs > dueMs + overdueAfterMs) {
     return `the backup of the cluster's state is overdue since ${timeText(dueMs)}`;
   }
+  if (checkError !== '') return `the repository cannot be checked: ${checkError}`;
   return pruneError && `old backups cannot be removed: ${pruneError}`;
 }
 
 function failureOf(record: TrackedVolume | undefined): string | undefined {
   return record?.backupError ? `the last backup failed: ${record.backupError}` : undefined;
+}
+
+function damageOf(view: ReadTx, record: TrackedVolume | undefined): string | undefined {
+  const { target = '', id = '' } = record?.lastBackup ?? {};
+  if (isDamagedBackup(view, target, id)) return 'the last backup is damaged';
+  const isDoubtful = endangersBackups(backupTargets.get(view, target));
+  return isDoubtful ? `its backups may not restore: target ${target} is damaged` : undefined;
 }
 
 function unconfiguredStatus(view: ReadTx, volume: TrackedVolume): VolumeBackupStatus {
@@ -72,7 +89,8 @@ function unconfiguredStatus(view: ReadTx, volume: TrackedVolume): VolumeBackupSt
     return VolumeBackupStatus.create({ volume: { ...volume, backupError: '' } });
   }
   const isGone = volume.isRetired || view.node.get(volume.nodeId) === undefined;
-  return VolumeBackupStatus.create({ volume, warning: (isGone ? '' : failureOf(volume)) ?? '' });
+  const warning = isGone ? '' : (failureOf(volume) ?? damageOf(view, volume));
+  return VolumeBackupStatus.create({ volume, warning: warning ?? '' });
 }
 
 function configuredStatus(facts: Facts, volume: ConfiguredVolume): VolumeBackupStatus {
@@ -88,8 +106,10 @@ function configuredStatus(facts: Facts, volume: ConfiguredVolume): VolumeBackupS
       settingsProblem(facts.view, volume) ??
       identityProblem(facts, volume) ??
       failureOf(tracked) ??
+      damageOf(facts.view, tracked) ??
       delayOf(facts, volume) ??
       disagreementOf(volume) ??
+      cautionOf(facts.attempts.get(tracked?.id ?? '')) ??
       '',
   });
 }
@@ -99,6 +119,9 @@ function settingsProblem(view: ReadTx, volume: ConfiguredVolume): string | undef
   const [refusal] = policy === undefined ? refusalOf(() => parseBackupPolicy(mount)) : [];
   if (refusal !== undefined) {
     return `the backup settings of service ${serviceName(service)} are invalid: ${refusal.message}`;
+  }
+  if (policy?.service && !isChosen(volume)) {
+    return `shoal.backup.service names ${policy.service}, which has no such settings for the volume on this node`;
   }
   if (backupTargets.get(view, target) !== undefined) return undefined;
   const lack = target ? `backup target ${target} does not exist` : 'the swarm has no backup target';
@@ -123,6 +146,10 @@ function delayOf({ view, nowMs, busy }: Facts, volume: ConfiguredVolume): string
   if (!isReady(view.node.get(nodeId))) return `${overdue}: node ${hostname} is not ready`;
   const operation = busy.get(placeKey(volume));
   return operation ? `${overdue}: an earlier ${verbOf(operation)} has not ended` : overdue;
+}
+
+function cautionOf(attempt: VolumeOperation | undefined): string | undefined {
+  return attempt?.notes.find((note) => note.startsWith(warningPrefix))?.slice(warningPrefix.length);
 }
 
 function disagreementOf({ service, rival }: ConfiguredVolume): string | undefined {

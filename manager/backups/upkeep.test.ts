@@ -18,7 +18,7 @@ const count = (site: BackupSite, call: string): number =>
 
 test("cluster's state: the default → at creation, hourly if changed, else daily", () =>
   BackupSite.with(async (site) => {
-    await site.addTarget();
+    await site.addTarget({ checkSchedule: 'off' });
     assert.equal(count(site, 'uploadState'), 1);
     await site.putSecret('other', 'text');
     await site.pass(59 * minuteMs);
@@ -215,7 +215,10 @@ test('retention: the repository had backups of this cluster before its target �
     await site.pass(minuteMs);
     await site.run('');
     await site.pass(minuteMs);
-    assert.equal(site.snapshots('').length, 2);
+    assert.deepEqual(
+      site.snapshots('').map(({ lineage }) => lineage === ''),
+      [true, false, false],
+    );
   }));
 
 test("cluster's state: a mistake, and another backup in the same hour → the one before stays", () =>

@@ -1,13 +1,14 @@
 /**
  * The leader's work on one target: it backs up the cluster's state, removes the backups that
- * retention does not keep, and prunes. Each target has its own loop, so a dead one delays no other.
+ * retention does not keep, prunes and repairs. Each target has its own loop, so a dead one delays no
+ * other.
  */
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { shortId } from '#lib/restic/problems';
-import type { BackUpState, Repositories } from '#lib/restic/types';
+import type { BackUpState, Repositories, Snapshot } from '#lib/restic/types';
 import { withEither } from '#lib/signal';
 import { lookMs } from '#manager/cron/decide';
 import type { Store } from '#manager/store/types';
@@ -21,8 +22,13 @@ import {
 } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
 import { timestampOfMs } from '#proto/model/time';
+import { volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
-import { type KeptSeries, keepIn, pruneDueMs, seriesToThin } from './retention.ts';
+import { TargetChecks } from './checks.ts';
+import { repairTarget } from './repair.ts';
+import { isUnfinished } from './restore/doubts.ts';
+import { type KeptSeries, pruneDueMs, seriesToThin, surplusOf } from './retention.ts';
+import { Retries } from './retries.ts';
 import { never } from './schedule.ts';
 import { backupOf, clusterIdOf } from './snapshots.ts';
 import { type Digests, dayMs, stateDueMs } from './state.ts';
@@ -45,45 +51,21 @@ const gapWaitMsMax = dayMs;
 const holdMsMax = 3_600_000;
 const noGap =
   'operations have used the target for a day without a gap: wait for the long ones, or back up less often';
+const busy = 'operations still use the target: wait for them, or run "shoal volume cancel"';
 
-const retry = { firstMs: 60_000, factor: 4, capMs: 3_600_000 } as const;
+type Job = 'thin' | 'prune' | 'repair';
 
-/** Spaces out the attempts of a job that fails. */
-class Retries {
-  readonly #clock: Clock;
-  #failures = 0;
-  #untilMs = 0;
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
-
-  failed(): void {
-    const delayMs = Math.min(retry.firstMs * retry.factor ** this.#failures, retry.capMs);
-    this.#failures += 1;
-    this.#untilMs = this.#clock.monotonic() + delayMs;
-  }
-
-  reset(): void {
-    this.#failures = 0;
-    this.#untilMs = 0;
-  }
-
-  get mayTry(): boolean {
-    return this.#clock.monotonic() >= this.#untilMs;
-  }
-}
-
-/** A `forget` or `prune`, which needs the repository for itself. */
+/** A job that runs. It needs the repository for itself. */
 interface Cleaning {
   readonly abort: AbortController;
-  readonly isPrune: boolean;
+  readonly job: Job;
   readonly ended: Promise<unknown>;
 }
 
 export class TargetUpkeep extends ReconcileLoop {
   readonly #name: string;
   readonly #deps: UpkeepDeps;
+  readonly #checks: TargetChecks;
   readonly #stateRetries: Retries;
   readonly #cleaningRetries: Retries;
   /** By the id of a volume, or '' for the state: the backup after which retention last ran. */
@@ -98,6 +80,11 @@ export class TargetUpkeep extends ReconcileLoop {
     super({ clock: deps.clock, log: deps.log, round: (signal) => this.#round(signal) });
     this.#name = name;
     this.#deps = deps;
+    this.#checks = new TargetChecks(name, {
+      ...deps,
+      isCleaning: () => this.#cleaning !== undefined,
+      onEnd: () => this.wake(),
+    });
     this.#stateRetries = new Retries(deps.clock);
     this.#cleaningRetries = new Retries(deps.clock);
     // Retention follows a new backup. What an earlier leader has left is done after the next one.
@@ -108,10 +95,15 @@ export class TargetUpkeep extends ReconcileLoop {
     this.#thinned.set('', backupTargets.get(view, name)?.lastStateBackup?.id ?? '');
   }
 
+  override start(): void {
+    super.start();
+    this.#checks.start();
+  }
+
   override async stop(): Promise<void> {
     const reason = `backup target ${this.#name} was removed, or this manager no longer leads`;
     this.#stopped.abort(new ShoalError('unavailable', reason));
-    await super.stop();
+    await Promise.all([super.stop(), this.#checks.stop()]);
     await this.#stateTurn;
   }
 
@@ -119,12 +111,15 @@ export class TargetUpkeep extends ReconcileLoop {
   retryNow(): void {
     this.#stateRetries.reset();
     this.#cleaningRetries.reset();
+    this.#checks.retryNow();
     this.wake();
   }
 
   /** Whether scheduled backups wait. One that began would keep its copy until a prune has ended. */
   get holdsBackups(): boolean {
-    return this.#cleaning?.isPrune === true || this.#waitedMs() >= gapWaitMsMax;
+    const isLong = (this.#cleaning?.job ?? 'thin') !== 'thin';
+    const repairs = this.#target()?.wantedCheck?.repairs === true && !this.#checks.isRunning;
+    return isLong || repairs || this.#waitedMs() >= gapWaitMsMax;
   }
 
   /**
@@ -139,10 +134,10 @@ export class TargetUpkeep extends ReconcileLoop {
   }
 
   /** Backs up the state now, after any backup of it that has begun. Stores the result. */
-  backUpState(signal: AbortSignal): Promise<Backup> {
+  backUpState(signal: AbortSignal, isManual = false): Promise<Backup> {
     this.#interrupt();
     const result = this.#stateTurn.then(() =>
-      withEither([signal, this.#stopped.signal], (either) => this.#uploadState(either)),
+      withEither([signal, this.#stopped.signal], (either) => this.#uploadState(either, isManual)),
     );
     this.#stateTurn = result.catch(() => undefined);
     return result;
@@ -177,17 +172,20 @@ export class TargetUpkeep extends ReconcileLoop {
         if (!isShoalError(error)) throw error;
       });
     }
-    if (await this.#clean(signal)) return clock.now();
+    const hasMore = await this.#clean(signal);
+    if (this.#target()?.wantedCheck?.repairs === false) this.#checks.wake();
+    if (hasMore) return clock.now();
     return Math.min(this.#stateDueMs(), clock.now() + lookMs);
   }
 
-  async #uploadState(signal: AbortSignal): Promise<Backup> {
+  async #uploadState(signal: AbortSignal, isManual: boolean): Promise<Backup> {
     const { store, log, digests, backUpState } = this.#deps;
     const target = requireTarget(store.view, this.#name);
     // Taken first, so that a change during the upload leads to another backup.
     const saved = digests();
     try {
-      const backup = backupOf(await backUpState(accessTo(store.view, target), signal), this.#name);
+      const snapshot = await backUpState(accessTo(store.view, target), signal, isManual);
+      const backup = backupOf(snapshot, this.#name);
       await this.#change(target, { ...saved, lastStateBackup: backup, stateError: '' });
       this.#stateRetries.reset();
       log.info("backed up the cluster's state", { target: this.#name, id: shortId(backup.id) });
@@ -208,46 +206,67 @@ export class TargetUpkeep extends ReconcileLoop {
     );
   }
 
-  /** Does retention, or else a prune. Returns whether there may be more to do at once. */
+  #dueJob(target: BackupTarget): Job | undefined {
+    const nowMs = this.#deps.clock.now();
+    if (this.#checks.isRunning) return undefined;
+    if (target.wantedCheck !== undefined) return target.wantedCheck.repairs ? 'repair' : undefined;
+    if (!this.#cleaningRetries.mayTry) return undefined;
+    if (this.#unthinned(target).length > 0) return 'thin';
+    return pruneDueMs(target, nowMs) > nowMs ? undefined : 'prune';
+  }
+
+  /** Does a repair, or retention, or else a prune. Returns whether there may be more to do at once. */
   async #clean(signal: AbortSignal): Promise<boolean> {
-    const { clock, log } = this.#deps;
+    const { clock } = this.#deps;
     const target = this.#target();
     if (target === undefined) return false;
-    const thins = this.#unthinned(target).length > 0;
-    if (
-      !this.#cleaningRetries.mayTry ||
-      (!thins && pruneDueMs(target, clock.now()) > clock.now())
-    ) {
-      this.#stopWaiting();
+    const job = this.#dueJob(target);
+    if (job === undefined) {
+      // A daily check must not restart the wait for a gap.
+      if (!this.#checks.isRunning || this.holdsBackups) this.#stopWaiting();
       return false;
     }
     this.#waitingSinceMs ??= clock.monotonic();
     if (this.#hasOperation()) {
-      if (this.#waitedMs() < gapWaitMsMax + holdMsMax) return false;
-      this.#stopWaiting();
-      await this.#change(target, { pruneError: noGap });
+      const limitMs = job === 'repair' ? holdMsMax : gapWaitMsMax + holdMsMax;
+      if (this.#waitedMs() >= limitMs)
+        await this.#fail(target, job, job === 'repair' ? busy : noGap);
       return false;
     }
     const abort = new AbortController();
-    const work = withEither([signal, abort.signal], (either) =>
-      thins ? this.#thin(target, either) : this.#prune(target, either),
-    );
-    this.#cleaning = { abort, isPrune: !thins, ended: work.catch(() => undefined) };
+    const work = withEither([signal, abort.signal], (either) => this.#do(job, target, either));
+    this.#cleaning = { abort, job, ended: work.catch(() => undefined) };
     try {
       await work;
       return true;
     } catch (error) {
       if (signal.aborted || abort.signal.aborted) return false;
-      const reason = explain(error);
-      this.#cleaningRetries.failed();
-      this.#stopWaiting();
-      log.warn('cannot remove old backups', { target: this.#name, reason });
-      await this.#change(target, { pruneError: reason });
+      if (job !== 'repair') this.#cleaningRetries.failed();
+      await this.#fail(target, job, explain(error));
       return false;
     } finally {
       this.#cleaning = undefined;
-      if (!thins) this.#deps.onRelease();
+      if (job !== 'thin') this.#deps.onRelease();
     }
+  }
+
+  #do(job: Job, target: BackupTarget, signal: AbortSignal): Promise<void> {
+    const { wantedCheck } = target;
+    if (wantedCheck !== undefined) return repairTarget(target, wantedCheck, this.#deps, signal);
+    return job === 'thin' ? this.#thin(target, signal) : this.#prune(target, signal);
+  }
+
+  async #fail(target: BackupTarget, job: Job, reason: string): Promise<void> {
+    const isRepair = job === 'repair';
+    const what = isRepair ? 'cannot repair a backup target' : 'cannot remove old backups';
+    this.#stopWaiting();
+    this.#deps.log.warn(what, { target: this.#name, reason });
+    const checkError = `the repair has failed: ${reason}`;
+    await this.#change(
+      target,
+      isRepair ? { checkError, wantedCheck: undefined } : { pruneError: reason },
+    );
+    if (isRepair) this.#deps.onRelease();
   }
 
   #waitedMs(): number {
@@ -275,21 +294,33 @@ export class TargetUpkeep extends ReconcileLoop {
       // Its settings or its node may have changed meanwhile.
       if (!this.#unthinned(present).some((one) => deepEqual(one, series))) continue;
       const { volumeId, newestId } = series;
-      const keep = keepIn(own, series);
-      if (keep !== undefined) await this.#forget(present, { ...series, keep }, signal);
+      const members = own
+        .filter((one) => one.volumeId === volumeId)
+        .map((one) => ({
+          ...one,
+          // Nodes of version 0.3.0 do not tag it.
+          isManual:
+            one.isManual ?? volumeOperations.get(store.view, one.operationId)?.isManual ?? false,
+          isUnfinished: isUnfinished(store.view, one),
+        }));
+      const surplus = surplusOf(members, series);
+      if (surplus !== undefined) await this.#forget(present, surplus, signal);
       else
         log.warn('a target lacks the last backup', { target: this.#name, id: shortId(newestId) });
       this.#thinned.set(volumeId, newestId);
     }
   }
 
-  async #forget(target: BackupTarget, series: KeptSeries, signal: AbortSignal): Promise<void> {
+  async #forget(
+    target: BackupTarget,
+    removed: readonly Snapshot[],
+    signal: AbortSignal,
+  ): Promise<void> {
     const { store, clock, log, repositories } = this.#deps;
-    const { volumeId, keep } = series;
-    const access = accessTo(store.view, target);
-    const clusterId = clusterIdOf(store.view);
-    const removed = await repositories.forget(access, { clusterId, volumeId, keep }, signal);
     if (removed.length > 0) {
+      const ids = removed.map(({ id }) => id);
+      await repositories.forget(accessTo(store.view, target), clusterIdOf(store.view), ids, signal);
+      const volumeId = removed[0]?.volumeId ?? '';
       log.info('removed old backups', { target: this.#name, volumeId, count: removed.length });
     }
     const found = removed.length > 0 ? timestampOfMs(clock.now()) : undefined;

@@ -200,3 +200,32 @@ withTarget('a failure, then neither settings nor a target → no warning stays',
   await site.control.removeBackupTarget({ name: 'far' }, context);
   assert.deepEqual([site.status('db').warning, site.status('db').volume?.backupError], ['', '']);
 });
+
+withTarget(
+  'services share a volume → the command runs in the first, or the named one',
+  async (site) => {
+    const share = async (volume: string, settings: Record<string, string>): Promise<string[]> => {
+      const volumes = { [volume]: { before: 'dump', ...settings } };
+      for (const name of ['worker', 'app']) await site.deploy(`${volume}-${name}`, volumes);
+      await site.store.update((tx) => {
+        for (const { id } of tx.service.all().filter((one) => !tx.task.get(one.id))) {
+          const task = {
+            id,
+            serviceId: id,
+            slot: 1,
+            nodeId: 'w1',
+            desiredState: TaskState.RUNNING,
+          };
+          tx.create('task', Task.create(task));
+        }
+      });
+      const [operation] = await site.run(volume);
+      const { serviceName, warning } = site.status(volume);
+      return [operation?.beforeService ?? '', serviceName, warning.slice(0, 31)];
+    };
+    assert.deepEqual(await share('a', {}), ['a-app', 'a-app', '']);
+    assert.deepEqual(await share('b', { service: 'b-worker' }), ['b-worker', 'b-worker', '']);
+    const warning = 'shoal.backup.service names typo';
+    assert.deepEqual(await share('c', { service: 'typo' }), ['typo', 'c-app', warning]);
+  },
+);

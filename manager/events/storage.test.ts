@@ -7,6 +7,7 @@ import {
   BackupTarget,
   BackupTargetSpec,
   OperationVolume,
+  TargetDamage,
   VolumeOperation,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
@@ -44,6 +45,9 @@ test('events of a backup target: changes and failures → one each, without its 
     change({ repositoryId: 'r' }),
     change({ stateError: '', lastStateBackup: Backup.create({ id: 'b' }) }),
     change({ pruneError: 'locked' }),
+    change({ checkError: 'no answer' }),
+    change({ damage: TargetDamage.create({ detail: 'private' }) }),
+    change({ damage: undefined, checkError: '' }),
     change({ spec: { ...spec, keep: 'last=1' } }),
     (tx) => backupTargets.put(tx, 'safe', undefined),
   ]);
@@ -52,6 +56,9 @@ test('events of a backup target: changes and failures → one each, without its 
     'backup-target backup safe failed no answer',
     'backup-target backup safe succeeded',
     'backup-target prune safe failed locked',
+    'backup-target check safe failed no answer',
+    'backup-target check safe damaged the repository is damaged: earlier backups lack data',
+    'backup-target check safe succeeded',
     'backup-target update safe',
     'backup-target remove safe',
   ]);

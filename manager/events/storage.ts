@@ -1,4 +1,5 @@
 /** The events about moves, backups and restores of volumes, and about backup targets. */
+import { damageText } from '#lib/restic/damage';
 import { withoutStorageDetail } from '#lib/restic/problems';
 import { printable, shortened } from '#lib/text/printable';
 import type { Change, Commit, ReadTx } from '#manager/store/types';
@@ -10,6 +11,7 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
+import { damageNames } from '#proto/model/backups/damage';
 import { backupTargets, targetName } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
 import { rfc3339 } from '#proto/model/time';
@@ -128,6 +130,17 @@ function refusedBackup(
   });
 }
 
+function checkAttributes(target: BackupTarget, before: BackupTarget): Attributes | undefined {
+  const { damage, checkedAt, checkError } = target;
+  if (checkError !== '' && checkError !== before.checkError) {
+    return { state: 'failed', message: messageOf(checkError) };
+  }
+  if (damage?.kind === before.damage?.kind && deepEqual(checkedAt, before.checkedAt))
+    return undefined;
+  if (damage === undefined) return { state: 'succeeded' };
+  return { state: 'damaged', message: damageText(damageNames[damage.kind]) };
+}
+
 /** The URL is left out: it may name a user or a host that viewers need not know. */
 function targetEvent(
   kind: ResourceChange['kind'],
@@ -143,6 +156,8 @@ function targetEvent(
     stack: '',
   });
   if (before === undefined || !deepEqual(target.spec, before.spec)) return event(kind);
+  const check = checkAttributes(target, before);
+  if (check !== undefined) return event('check', check);
   const { lastStateBackup: backup, stateError, pruneError } = target;
   if (backup !== undefined && backup.id !== before.lastStateBackup?.id) {
     return event('backup', { state: 'succeeded', 'backup.id': backup.id });

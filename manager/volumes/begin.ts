@@ -20,6 +20,7 @@ import { stackOf } from '#proto/model/access/roles';
 import { timestampOfMs } from '#proto/model/time';
 import {
   holderOf,
+  isCopy,
   openOperations,
   putOperation,
   verbOf,
@@ -68,6 +69,8 @@ export interface BackupRequest {
   /** `pause`, `stop` or `none`. */
   readonly quiesce: string;
   readonly before: string;
+  readonly beforeService?: string;
+  readonly isManual?: boolean;
 }
 
 export interface RestoredVolume {
@@ -99,12 +102,20 @@ export function beginMove(tx: WriteTx, request: MoveRequest, moment: Moment): Vo
 }
 
 export function beginBackup(tx: WriteTx, request: BackupRequest, moment: Moment): VolumeOperation {
-  const { names, nodeId, target, quiesce, before } = request;
+  const { names, nodeId, target, quiesce, before, beforeService = '', isManual = false } = request;
   const what = `cannot back up ${volumesText(names)}`;
   const node = requireAble(tx, nodeId, quiesce === 'none' ? ['restic'] : ['restic', 'rsync'], what);
   refuseBusy(tx, names, [nodeId], what);
   const volumes = names.map((name) => presentVolume(identify(tx, node, name, moment)));
-  const fields = { kind: BACKUP, ...between(node, node), target, quiesce, before };
+  const fields = {
+    kind: BACKUP,
+    ...between(node, node),
+    target,
+    quiesce,
+    before,
+    beforeService,
+    isManual,
+  };
   return begin(tx, fields, volumes, what, moment);
 }
 
@@ -158,7 +169,7 @@ interface Restore {
 
 /**
  * The restored volume continues the series of its backup, unless that belongs to a volume that still
- * exists elsewhere. An empty one begins a new series, so that it displaces no good backups.
+ * exists elsewhere. An empty one or a copy begins a new series, so that it displaces no backups.
  */
 function restoredVolume(
   tx: ReadTx,
@@ -170,7 +181,7 @@ function restoredVolume(
   const isPresent = isCopied || hasVolume(tx, holder, name);
   const identity = isPresent ? identify(tx, holder, name, moment) : undefined;
   const present = identity?.record;
-  const seriesId = backup?.volumeId ?? '';
+  const seriesId = isCopy({ name, backup }) ? '' : (backup?.volumeId ?? '');
   const series = trackedVolumes.get(tx, seriesId);
   const isSeriesFree =
     series === undefined ||

@@ -21,9 +21,11 @@ import {
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
+import { warningPrefix } from '#proto/model/backups/command';
+import { noteDamage, reportedDamage, requireSoundTarget } from '#proto/model/backups/damage';
 import { accessOf } from '#proto/model/backups/targets';
 import { msOfTimestamp } from '#proto/model/time';
-import { holderOf, putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
+import { holderOf, isCopy, putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { includeLate, lateNames } from './late-volumes.ts';
 import { callMsMax, longCallMsMax, noteCharsMax, notesMax } from './limits.ts';
@@ -165,7 +167,7 @@ export class OperationCalls {
         sizeBytes: backup?.sizeBytes ?? adopted?.sizeBytes ?? 0,
       });
     });
-    const mayReplace = operation.kind !== MOVE;
+    const mayReplace = operation.kind !== MOVE && !operation.volumes.some(isCopy);
     return this.#target(operation).stageVolumes({ work, volumes, mayReplace }, options);
   }
 
@@ -237,7 +239,8 @@ export class OperationCalls {
       repository: await this.#access(volume.backup?.target || operation.target, attempt),
       backupId: volume.backup?.id ?? '',
     };
-    await this.#follow(this.#target(operation).downloadVolume(request, { signal }), attempt);
+    const stream = this.#target(operation).downloadVolume(request, { signal });
+    await this.#transfer(request.repository.target, stream, attempt);
   }
 
   async #upload(attempt: Attempt, volume: OperationVolume): Promise<void> {
@@ -248,9 +251,11 @@ export class OperationCalls {
       repository: await this.#access(operation.target, attempt),
       clusterId: store.view.cluster.all()[0]?.id ?? '',
       capturedAtMs: Math.floor(msOfTimestamp(operation.capturedAt)),
+      isManual: operation.isManual,
     };
     const stream = this.#holder(operation).uploadVolume(request, { signal });
-    const { backupId, totalBytes } = await this.#follow(stream, attempt);
+    const { backupId, totalBytes } = await this.#transfer(operation.target, stream, attempt);
+    requireSoundTarget(store.view, operation.target);
     if (!snapshotIdPattern.test(backupId)) {
       throw new ShoalError('internal', 'the node did not name the backup that it has made');
     }
@@ -280,11 +285,26 @@ export class OperationCalls {
     return this.#deps.forNodes(accessOf(this.#deps.store.view, target), signal);
   }
 
+  /** Like `#follow`. Damage that the node finds outlasts the operation. */
+  async #transfer(
+    target: string,
+    stream: AsyncIterable<VolumeProgress>,
+    attempt: Attempt,
+  ): Promise<VolumeProgress> {
+    const { store, clock } = this.#deps;
+    return this.#follow(stream, attempt).catch(async (error: unknown) => {
+      const damage = reportedDamage(error);
+      if (damage) await store.update((tx) => noteDamage(tx, target, damage, clock.now()));
+      throw error;
+    });
+  }
+
   /** Returns the last message. */
   async #follow(stream: AsyncIterable<VolumeProgress>, attempt: Attempt): Promise<VolumeProgress> {
     let last = VolumeProgress.create();
     for await (const progress of stream) {
       last = progress;
+      if (last.note.startsWith(warningPrefix)) this.#note(last.note);
       attempt.onProgress(last.doneBytes, last.totalBytes, printable(last.note, noteCharsMax));
     }
     return last;

@@ -4,8 +4,9 @@ import { type VolumeOperation, VolumeOperationKind, VolumeOperationPhase } from 
 import { timestampOfMs } from '#proto/model/time';
 import { putOperation } from '#proto/model/volumes/operations';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
+import { failedUploadsMax } from './limits.ts';
 
-const { SUCCEEDED, FAILED } = VolumeOperationPhase;
+const { UPLOADING, SUCCEEDED, FAILED } = VolumeOperationPhase;
 
 /** The operation has succeeded if `error` is empty. A backup leaves its result in the records. */
 export function endOperation(
@@ -21,6 +22,8 @@ export function endOperation(
     const record = trackedVolumes.get(tx, id);
     if (record === undefined) continue;
     const result = backup ? { lastBackup: backup, backupError: '' } : { backupError: error };
-    putTracked(tx, { ...record, ...result });
+    const failed = backup === undefined && operation.phase === UPLOADING ? [operation.id] : [];
+    const failedUploadIds = [...record.failedUploadIds, ...failed].slice(-failedUploadsMax);
+    putTracked(tx, { ...record, ...result, failedUploadIds });
   }
 }

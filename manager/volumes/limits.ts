@@ -73,6 +73,8 @@ export const endedOperationsSlack = 20;
 export const endedKeptMsMin = 5 * 60_000;
 /** Records of volumes that no longer exist. Their backups can be restored without them. */
 export const retiredRecordsMax = 200;
+/** Failed uploads of one volume that are remembered: those of a daily schedule in over a week. */
+export const failedUploadsMax = 100;
 /** Former copies of one volume that are remembered although nothing is left to do for them. */
 export const settledCopiesMax = 4;
 /** Errors and notes come from nodes, and are stored. */

@@ -153,12 +153,14 @@ function whileCopying(view: ReadTx, operation: VolumeOperation, memory: Memory):
 }
 
 function capture(view: ReadTx, operation: VolumeOperation, memory: Memory): Step | undefined {
-  const { quiesce, before } = operation;
+  const { quiesce, before, beforeService } = operation;
   const name = quiesce === 'none' ? 'live' : 'prepare';
   if (!memory.done.has(name)) {
-    const taskId = before === '' ? '' : taskForCommand(usersOf(view, operation), before)?.id;
+    const users = usersOf(view, operation);
+    const taskId = before === '' ? '' : taskForCommand(users, before, beforeService)?.id;
     if (taskId !== undefined) return { kind: 'call', call: { name, taskId } };
-    return wait('task', 'a running task for shoal.backup.before', limits.taskWaitMsMax);
+    const task = `a running task${beforeService && ` of service ${beforeService}`}`;
+    return wait('task', `${task} for shoal.backup.before`, limits.taskWaitMsMax);
   }
   if (quiesce === 'stop') return awaitObstacle(view, operation);
   return firstOpen(memory, [quiesce !== 'none' && { name: 'finish' }]);

@@ -923,6 +923,8 @@ export interface RepositoryAccess {
   readonly lineage: string;
   /** The id of the key that the password opens; may be empty. Nodes get the password of a key of their own, which does not open the cluster's state. */
   readonly keyHint: string;
+  /** The repository was damaged until then, so an upload builds on no earlier snapshot. */
+  readonly doubtedUntilMs: number;
 }
 export declare const RepositoryAccess: MessageType<RepositoryAccess>;
 export declare function createRepositoryAccess(init?: Partial<RepositoryAccess>): RepositoryAccess;
@@ -936,6 +938,7 @@ export interface UploadVolumeRequest {
   readonly clusterId: string;
   /** The time of the backup. */
   readonly capturedAtMs: number;
+  readonly isManual: boolean;
 }
 export declare const UploadVolumeRequest: MessageType<UploadVolumeRequest>;
 export declare function createUploadVolumeRequest(init?: Partial<UploadVolumeRequest>): UploadVolumeRequest;

@@ -2718,7 +2718,7 @@ export function readCaptureVolumesRequest(r, end) {
 export const CaptureVolumesRequest = messageType('shoal.v1.CaptureVolumesRequest', createCaptureVolumesRequest, writeCaptureVolumesRequest, readCaptureVolumesRequest);
 
 export function createRepositoryAccess(init) {
-  return { target: '', url: '', repositoryId: '', password: emptyBytes, credentials: emptyBytes, lineage: '', keyHint: '', ...init };
+  return { target: '', url: '', repositoryId: '', password: emptyBytes, credentials: emptyBytes, lineage: '', keyHint: '', doubtedUntilMs: 0, ...init };
 }
 export function writeRepositoryAccess(m, w) {
   if (m.target !== '') w.uint32(10).string(m.target);
@@ -2728,6 +2728,7 @@ export function writeRepositoryAccess(m, w) {
   if (m.credentials.length > 0) w.uint32(42).bytes(m.credentials);
   if (m.lineage !== '') w.uint32(50).string(m.lineage);
   if (m.keyHint !== '') w.uint32(58).string(m.keyHint);
+  if (m.doubtedUntilMs !== 0) writeUint64(w.uint32(9040), m.doubtedUntilMs);
   return w;
 }
 export function readRepositoryAccess(r, end) {
@@ -2763,6 +2764,10 @@ export function readRepositoryAccess(r, end) {
         m.keyHint = r.string();
         break;
       }
+      case 1130: {
+        m.doubtedUntilMs = readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2772,13 +2777,14 @@ export function readRepositoryAccess(r, end) {
 export const RepositoryAccess = messageType('shoal.v1.RepositoryAccess', createRepositoryAccess, writeRepositoryAccess, readRepositoryAccess);
 
 export function createUploadVolumeRequest(init) {
-  return { work: undefined, repository: undefined, clusterId: '', capturedAtMs: 0, ...init };
+  return { work: undefined, repository: undefined, clusterId: '', capturedAtMs: 0, isManual: false, ...init };
 }
 export function writeUploadVolumeRequest(m, w) {
   if (m.work !== undefined) writeVolumeWork(m.work, w.uint32(10).fork()).ldelim();
   if (m.repository !== undefined) writeRepositoryAccess(m.repository, w.uint32(18).fork()).ldelim();
   if (m.clusterId !== '') w.uint32(26).string(m.clusterId);
   if (m.capturedAtMs !== 0) writeUint64(w.uint32(32), m.capturedAtMs);
+  if (m.isManual !== false) w.uint32(9040).bool(m.isManual);
   return w;
 }
 export function readUploadVolumeRequest(r, end) {
@@ -2800,6 +2806,10 @@ export function readUploadVolumeRequest(r, end) {
       }
       case 4: {
         m.capturedAtMs = readUint64(r);
+        break;
+      }
+      case 1130: {
+        m.isManual = r.bool();
         break;
       }
       default:

@@ -5,6 +5,13 @@ import type { Reader, Writer } from '#proto/codec/runtime';
 import type { Any, BoolValue, Duration, Int64Value, Timestamp } from './google.js';
 import type { Message } from './raft.js';
 
+export declare const TargetDamageKind: {
+  readonly LOST: 0;
+  readonly MISSING: 1;
+  readonly CORRUPT: 2;
+};
+export type TargetDamageKind = (typeof TargetDamageKind)[keyof typeof TargetDamageKind];
+
 export declare const VolumeOperationKind: {
   readonly MOVE: 0;
   readonly RESTORE: 1;
@@ -381,11 +388,56 @@ export interface BackupTarget {
   readonly garbageSince: Timestamp | undefined;
   /** The lineages from whose states this cluster descends, oldest first. */
   readonly formerLineages: readonly string[];
+  /** When the newest check came to a verdict, and why a later check or repair has failed, if one has. */
+  readonly checkedAt: Timestamp | undefined;
+  readonly checkError: string;
+  /** Present until a check that would have found it again finds nothing. */
+  readonly damage: TargetDamage | undefined;
+  /** The last time at which it had damage. */
+  readonly doubtedUntil: Timestamp | undefined;
+  /** The check that is to run next, or runs. */
+  readonly wantedCheck: TargetCheck | undefined;
+  /** How many scheduled checks have come to a verdict. Each reads the next part of the data. */
+  readonly checkCount: number;
 }
 export declare const BackupTarget: MessageType<BackupTarget>;
 export declare function createBackupTarget(init?: Partial<BackupTarget>): BackupTarget;
 export declare function readBackupTarget(reader: Reader, end: number): BackupTarget;
 export declare function writeBackupTarget(message: BackupTarget, writer: Writer): Writer;
+
+export interface TargetDamage {
+  readonly kind: TargetDamageKind;
+  /** The first finding, in restic's words. */
+  readonly detail: string;
+  /** For CORRUPT: paths in the repository. */
+  readonly files: readonly string[];
+  /** For LOST. */
+  readonly backupIds: readonly string[];
+}
+export declare const TargetDamage: MessageType<TargetDamage>;
+export declare function createTargetDamage(init?: Partial<TargetDamage>): TargetDamage;
+export declare function readTargetDamage(reader: Reader, end: number): TargetDamage;
+export declare function writeTargetDamage(message: TargetDamage, writer: Writer): Writer;
+
+export interface TargetCheck {
+  readonly readsAll: boolean;
+  /** The index is rebuilt first, and then those of the backups are removed that still lack data. */
+  readonly repairs: boolean;
+  readonly removeBackupIds: readonly string[];
+}
+export declare const TargetCheck: MessageType<TargetCheck>;
+export declare function createTargetCheck(init?: Partial<TargetCheck>): TargetCheck;
+export declare function readTargetCheck(reader: Reader, end: number): TargetCheck;
+export declare function writeTargetCheck(message: TargetCheck, writer: Writer): Writer;
+
+export interface CheckBackupTargetRequest {
+  readonly name: string;
+  readonly check: TargetCheck | undefined;
+}
+export declare const CheckBackupTargetRequest: MessageType<CheckBackupTargetRequest>;
+export declare function createCheckBackupTargetRequest(init?: Partial<CheckBackupTargetRequest>): CheckBackupTargetRequest;
+export declare function readCheckBackupTargetRequest(reader: Reader, end: number): CheckBackupTargetRequest;
+export declare function writeCheckBackupTargetRequest(message: CheckBackupTargetRequest, writer: Writer): Writer;
 
 export interface BackupTargetSpec {
   readonly name: string;
@@ -397,6 +449,8 @@ export interface BackupTargetSpec {
   /** For the state of the cluster; empty for the defaults. The schedule may be `off`. */
   readonly schedule: string;
   readonly keep: string;
+  /** When the repository is checked; empty for once a day. May be `off`. */
+  readonly checkSchedule: string;
 }
 export declare const BackupTargetSpec: MessageType<BackupTargetSpec>;
 export declare function createBackupTargetSpec(init?: Partial<BackupTargetSpec>): BackupTargetSpec;
@@ -465,7 +519,7 @@ export declare function writeBackupStatus(message: BackupStatus, writer: Writer)
 
 export interface BackupTargetStatus {
   readonly target: BackupTarget | undefined;
-  /** Why the backups of the cluster's state need attention; empty if they do not. */
+  /** Why the target or the backups of the cluster's state need attention; empty if they do not. */
   readonly warning: string;
 }
 export declare const BackupTargetStatus: MessageType<BackupTargetStatus>;
@@ -553,6 +607,8 @@ export interface RestoreBackupRequest {
   readonly isDryRun: boolean;
   /** Also restores the volumes of the same tasks that were backed up with it. A recovery always does. */
   readonly includesGroup: boolean;
+  /** Only for `RestoreBackupCopy`: the volume to create. */
+  readonly newName: string;
 }
 export declare const RestoreBackupRequest: MessageType<RestoreBackupRequest>;
 export declare function createRestoreBackupRequest(init?: Partial<RestoreBackupRequest>): RestoreBackupRequest;
@@ -585,6 +641,8 @@ export interface TrackedVolume {
   readonly isReported: boolean;
   /** The generation of the newest move that was given back. Its target may have a copy with it. */
   readonly abandonedGeneration: number;
+  /** The newest operations whose upload has failed. A snapshot that one has left may lack files. */
+  readonly failedUploadIds: readonly string[];
 }
 export declare const TrackedVolume: MessageType<TrackedVolume>;
 export declare function createTrackedVolume(init?: Partial<TrackedVolume>): TrackedVolume;
@@ -618,6 +676,8 @@ export interface Backup {
   /** Volumes that were frozen together have the same. */
   readonly operationId: string;
   readonly sizeBytes: number;
+  /** Only in lists: why it may not restore in full. */
+  readonly flaw: string;
 }
 export declare const Backup: MessageType<Backup>;
 export declare function createBackup(init?: Partial<Backup>): Backup;
@@ -659,6 +719,10 @@ export interface VolumeOperation {
   readonly stack: string;
   /** A user has ended it, so no schedule tries it again. */
   readonly isCancelled: boolean;
+  /** A user has asked for this backup, and no schedule. */
+  readonly isManual: boolean;
+  /** The service in whose task `before` runs. Empty for any that has the command. */
+  readonly beforeService: string;
 }
 export declare const VolumeOperation: MessageType<VolumeOperation>;
 export declare function createVolumeOperation(init?: Partial<VolumeOperation>): VolumeOperation;
@@ -5204,10 +5268,12 @@ export declare const ControlService: {
     readonly createBackupTarget: Method<CreateBackupTargetRequest, BackupTargetResponse, false, false>;
     readonly updateBackupTarget: Method<UpdateBackupTargetRequest, BackupTargetResponse, false, false>;
     readonly removeBackupTarget: Method<RemoveBackupTargetRequest, RemoveBackupTargetResponse, false, false>;
+    readonly checkBackupTarget: Method<CheckBackupTargetRequest, BackupTargetResponse, false, false>;
     readonly getBackupStatus: Method<GetBackupStatusRequest, BackupStatus, false, false>;
     readonly listBackups: Method<ListBackupsRequest, ListBackupsResponse, false, false>;
     readonly runBackup: Method<RunBackupRequest, RunBackupResponse, false, false>;
     readonly restoreBackup: Method<RestoreBackupRequest, VolumeOperationStatus, false, false>;
+    readonly restoreBackupCopy: Method<RestoreBackupRequest, VolumeOperationStatus, false, false>;
     readonly recordAudit: Method<RecordAuditRequest, RecordAuditResponse, false, false>;
   };
 };

@@ -4,6 +4,12 @@ import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readI
 import { Any, createAny, readAny, writeAny, BoolValue, createBoolValue, readBoolValue, writeBoolValue, Duration, createDuration, readDuration, writeDuration, Int64Value, createInt64Value, readInt64Value, writeInt64Value, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from './google.js';
 import { Message, createMessage, readMessage, writeMessage } from './raft.js';
 
+export const TargetDamageKind = globalThis.Object.freeze({
+  LOST: 0,
+  MISSING: 1,
+  CORRUPT: 2,
+});
+
 export const VolumeOperationKind = globalThis.Object.freeze({
   MOVE: 0,
   RESTORE: 1,
@@ -313,7 +319,7 @@ export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
 });
 
 export function createBackupTarget(init) {
-  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, formerLineages: emptyList, ...init };
+  return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, formerLineages: emptyList, checkedAt: undefined, checkError: '', damage: undefined, doubtedUntil: undefined, wantedCheck: undefined, checkCount: 0, ...init };
 }
 export function writeBackupTarget(m, w) {
   if (m.spec !== undefined) writeBackupTargetSpec(m.spec, w.uint32(10).fork()).ldelim();
@@ -328,6 +334,12 @@ export function writeBackupTarget(m, w) {
   if (m.ownersDigest !== '') w.uint32(82).string(m.ownersDigest);
   if (m.garbageSince !== undefined) writeTimestamp(m.garbageSince, w.uint32(90).fork()).ldelim();
   if (m.formerLineages !== emptyList) for (const v of m.formerLineages) w.uint32(98).string(v);
+  if (m.checkedAt !== undefined) writeTimestamp(m.checkedAt, w.uint32(106).fork()).ldelim();
+  if (m.checkError !== '') w.uint32(114).string(m.checkError);
+  if (m.damage !== undefined) writeTargetDamage(m.damage, w.uint32(122).fork()).ldelim();
+  if (m.doubtedUntil !== undefined) writeTimestamp(m.doubtedUntil, w.uint32(130).fork()).ldelim();
+  if (m.wantedCheck !== undefined) writeTargetCheck(m.wantedCheck, w.uint32(138).fork()).ldelim();
+  if (m.checkCount !== 0) w.uint32(144).uint32(m.checkCount);
   return w;
 }
 export function readBackupTarget(r, end) {
@@ -383,6 +395,30 @@ export function readBackupTarget(r, end) {
         m.formerLineages = withElement(m.formerLineages, r.string());
         break;
       }
+      case 13: {
+        m.checkedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 14: {
+        m.checkError = r.string();
+        break;
+      }
+      case 15: {
+        m.damage = readTargetDamage(r, readEnd(r));
+        break;
+      }
+      case 16: {
+        m.doubtedUntil = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 17: {
+        m.wantedCheck = readTargetCheck(r, readEnd(r));
+        break;
+      }
+      case 18: {
+        m.checkCount = r.uint32();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -391,8 +427,110 @@ export function readBackupTarget(r, end) {
 }
 export const BackupTarget = messageType('docker.swarmkit.v1.BackupTarget', createBackupTarget, writeBackupTarget, readBackupTarget);
 
+export function createTargetDamage(init) {
+  return { kind: 0, detail: '', files: emptyList, backupIds: emptyList, ...init };
+}
+export function writeTargetDamage(m, w) {
+  if (m.kind !== 0) w.uint32(8).int32(m.kind);
+  if (m.detail !== '') w.uint32(18).string(m.detail);
+  if (m.files !== emptyList) for (const v of m.files) w.uint32(26).string(v);
+  if (m.backupIds !== emptyList) for (const v of m.backupIds) w.uint32(34).string(v);
+  return w;
+}
+export function readTargetDamage(r, end) {
+  const m = createTargetDamage();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.kind = r.int32();
+        break;
+      }
+      case 2: {
+        m.detail = r.string();
+        break;
+      }
+      case 3: {
+        m.files = withElement(m.files, r.string());
+        break;
+      }
+      case 4: {
+        m.backupIds = withElement(m.backupIds, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TargetDamage = messageType('docker.swarmkit.v1.TargetDamage', createTargetDamage, writeTargetDamage, readTargetDamage);
+
+export function createTargetCheck(init) {
+  return { readsAll: false, repairs: false, removeBackupIds: emptyList, ...init };
+}
+export function writeTargetCheck(m, w) {
+  if (m.readsAll !== false) w.uint32(8).bool(m.readsAll);
+  if (m.repairs !== false) w.uint32(16).bool(m.repairs);
+  if (m.removeBackupIds !== emptyList) for (const v of m.removeBackupIds) w.uint32(26).string(v);
+  return w;
+}
+export function readTargetCheck(r, end) {
+  const m = createTargetCheck();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.readsAll = r.bool();
+        break;
+      }
+      case 2: {
+        m.repairs = r.bool();
+        break;
+      }
+      case 3: {
+        m.removeBackupIds = withElement(m.removeBackupIds, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TargetCheck = messageType('docker.swarmkit.v1.TargetCheck', createTargetCheck, writeTargetCheck, readTargetCheck);
+
+export function createCheckBackupTargetRequest(init) {
+  return { name: '', check: undefined, ...init };
+}
+export function writeCheckBackupTargetRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.check !== undefined) writeTargetCheck(m.check, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readCheckBackupTargetRequest(r, end) {
+  const m = createCheckBackupTargetRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.check = readTargetCheck(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CheckBackupTargetRequest = messageType('docker.swarmkit.v1.CheckBackupTargetRequest', createCheckBackupTargetRequest, writeCheckBackupTargetRequest, readCheckBackupTargetRequest);
+
 export function createBackupTargetSpec(init) {
-  return { name: '', url: '', passwordSecret: '', secret: '', schedule: '', keep: '', ...init };
+  return { name: '', url: '', passwordSecret: '', secret: '', schedule: '', keep: '', checkSchedule: '', ...init };
 }
 export function writeBackupTargetSpec(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -401,6 +539,7 @@ export function writeBackupTargetSpec(m, w) {
   if (m.secret !== '') w.uint32(34).string(m.secret);
   if (m.schedule !== '') w.uint32(42).string(m.schedule);
   if (m.keep !== '') w.uint32(50).string(m.keep);
+  if (m.checkSchedule !== '') w.uint32(58).string(m.checkSchedule);
   return w;
 }
 export function readBackupTargetSpec(r, end) {
@@ -430,6 +569,10 @@ export function readBackupTargetSpec(r, end) {
       }
       case 6: {
         m.keep = r.string();
+        break;
+      }
+      case 7: {
+        m.checkSchedule = r.string();
         break;
       }
       default:
@@ -818,7 +961,7 @@ export function readRunBackupResponse(r, end) {
 export const RunBackupResponse = messageType('docker.swarmkit.v1.RunBackupResponse', createRunBackupResponse, writeRunBackupResponse, readRunBackupResponse);
 
 export function createRestoreBackupRequest(init) {
-  return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, includesGroup: false, ...init };
+  return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, includesGroup: false, newName: '', ...init };
 }
 export function writeRestoreBackupRequest(m, w) {
   if (m.volumeName !== '') w.uint32(10).string(m.volumeName);
@@ -831,6 +974,7 @@ export function writeRestoreBackupRequest(m, w) {
   if (m.allowsEmpty !== false) w.uint32(64).bool(m.allowsEmpty);
   if (m.isDryRun !== false) w.uint32(72).bool(m.isDryRun);
   if (m.includesGroup !== false) w.uint32(80).bool(m.includesGroup);
+  if (m.newName !== '') w.uint32(90).string(m.newName);
   return w;
 }
 export function readRestoreBackupRequest(r, end) {
@@ -878,6 +1022,10 @@ export function readRestoreBackupRequest(r, end) {
         m.includesGroup = r.bool();
         break;
       }
+      case 11: {
+        m.newName = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -887,7 +1035,7 @@ export function readRestoreBackupRequest(r, end) {
 export const RestoreBackupRequest = messageType('docker.swarmkit.v1.RestoreBackupRequest', createRestoreBackupRequest, writeRestoreBackupRequest, readRestoreBackupRequest);
 
 export function createTrackedVolume(init) {
-  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, ...init };
+  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, failedUploadIds: emptyList, ...init };
 }
 export function writeTrackedVolume(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -904,6 +1052,7 @@ export function writeTrackedVolume(m, w) {
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(98).fork()).ldelim();
   if (m.isReported !== false) w.uint32(104).bool(m.isReported);
   if (m.abandonedGeneration !== 0) writeUint64(w.uint32(112), m.abandonedGeneration);
+  if (m.failedUploadIds !== emptyList) for (const v of m.failedUploadIds) w.uint32(9042).string(v);
   return w;
 }
 export function readTrackedVolume(r, end) {
@@ -967,6 +1116,10 @@ export function readTrackedVolume(r, end) {
         m.abandonedGeneration = readUint64(r);
         break;
       }
+      case 1130: {
+        m.failedUploadIds = withElement(m.failedUploadIds, r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -1015,7 +1168,7 @@ export function readFormerCopy(r, end) {
 export const FormerCopy = messageType('docker.swarmkit.v1.FormerCopy', createFormerCopy, writeFormerCopy, readFormerCopy);
 
 export function createBackup(init) {
-  return { id: '', target: '', time: undefined, volumeId: '', volumeName: '', hostname: '', operationId: '', sizeBytes: 0, ...init };
+  return { id: '', target: '', time: undefined, volumeId: '', volumeName: '', hostname: '', operationId: '', sizeBytes: 0, flaw: '', ...init };
 }
 export function writeBackup(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -1026,6 +1179,7 @@ export function writeBackup(m, w) {
   if (m.hostname !== '') w.uint32(50).string(m.hostname);
   if (m.operationId !== '') w.uint32(58).string(m.operationId);
   if (m.sizeBytes !== 0) writeUint64(w.uint32(64), m.sizeBytes);
+  if (m.flaw !== '') w.uint32(9042).string(m.flaw);
   return w;
 }
 export function readBackup(r, end) {
@@ -1065,6 +1219,10 @@ export function readBackup(r, end) {
         m.sizeBytes = readUint64(r);
         break;
       }
+      case 1130: {
+        m.flaw = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -1074,7 +1232,7 @@ export function readBackup(r, end) {
 export const Backup = messageType('docker.swarmkit.v1.Backup', createBackup, writeBackup, readBackup);
 
 export function createVolumeOperation(init) {
-  return { id: '', kind: 0, phase: 0, volumes: emptyList, fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: emptyList, capturedAt: undefined, stack: '', isCancelled: false, ...init };
+  return { id: '', kind: 0, phase: 0, volumes: emptyList, fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: emptyList, capturedAt: undefined, stack: '', isCancelled: false, isManual: false, beforeService: '', ...init };
 }
 export function writeVolumeOperation(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -1098,6 +1256,8 @@ export function writeVolumeOperation(m, w) {
   if (m.capturedAt !== undefined) writeTimestamp(m.capturedAt, w.uint32(154).fork()).ldelim();
   if (m.stack !== '') w.uint32(162).string(m.stack);
   if (m.isCancelled !== false) w.uint32(168).bool(m.isCancelled);
+  if (m.isManual !== false) w.uint32(9040).bool(m.isManual);
+  if (m.beforeService !== '') w.uint32(9050).string(m.beforeService);
   return w;
 }
 export function readVolumeOperation(r, end) {
@@ -1187,6 +1347,14 @@ export function readVolumeOperation(r, end) {
       }
       case 21: {
         m.isCancelled = r.bool();
+        break;
+      }
+      case 1130: {
+        m.isManual = r.bool();
+        break;
+      }
+      case 1131: {
+        m.beforeService = r.string();
         break;
       }
       default:
@@ -15152,6 +15320,14 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
     },
+    checkBackupTarget: {
+      path: '/docker.swarmkit.v1.Control/CheckBackupTarget',
+      request: CheckBackupTargetRequest,
+      response: BackupTargetResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
     getBackupStatus: {
       path: '/docker.swarmkit.v1.Control/GetBackupStatus',
       request: GetBackupStatusRequest,
@@ -15180,6 +15356,14 @@ export const ControlService = {
     },
     restoreBackup: {
       path: '/docker.swarmkit.v1.Control/RestoreBackup',
+      request: RestoreBackupRequest,
+      response: VolumeOperationStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    restoreBackupCopy: {
+      path: '/docker.swarmkit.v1.Control/RestoreBackupCopy',
       request: RestoreBackupRequest,
       response: VolumeOperationStatus,
       requestStream: false,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NodeVolumeJson } from '#services/api-types/node';
-import type { VolumeBackupJson } from '#services/api-types/storage';
+import type { BackupTargetJson, VolumeBackupJson } from '#services/api-types/storage';
 import { checkStorage } from './checks/storage.ts';
 import { renderReport } from './report.ts';
 import { healthyMachine, idleInfo } from './testing/machine.ts';
@@ -66,4 +66,11 @@ test('doctor: outdated copies, and volumes without backups → advice only', () 
   ];
   const text = linesOf(factsOf({ copies })).join('\n');
   assert.match(text, /^advice: [^:]*: db.outdated on w1 \|.*\nadvice: [^:]*: bare on w1 \|.*$/);
+});
+
+test('doctor: a target lacks files → one problem, and no advice to run a backup that would fail', () => {
+  const Damage = { Kind: 'missing', Detail: '', Files: [], BackupIDs: [] };
+  const Targets = [{ Name: 'nas', Damage, Warning: 'run repair' } as unknown as BackupTargetJson];
+  const lines = linesOf(factsOf({ Targets, Volumes: [{ ...db, Warning: 'may not restore' }] }));
+  assert.deepEqual(lines, ['problem: backup target nas: run repair | undefined']);
 });

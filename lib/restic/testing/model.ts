@@ -7,12 +7,12 @@ import { ShoalError } from '../../errors.ts';
 import { sha256Hex } from '../../sha256.ts';
 import { missingRestic, noRepository, otherRepository, wrongPassword } from '../problems.ts';
 import type {
+  Damage,
   Download,
-  Keep,
   OnProgress,
+  Part,
   Repositories,
   Repository,
-  Series,
   Snapshot,
   SnapshotLabels,
   StateUpload,
@@ -31,6 +31,12 @@ export interface ModelRepository {
   readonly password: string;
   snapshots: { readonly snapshot: Snapshot; readonly entries: readonly ModelEntry[] }[];
   prunes: number;
+  /** Tests set these: the snapshots that lack data, and whether the index still names that data. */
+  lostIds?: readonly string[];
+  isIndexStale?: boolean;
+  /** The first byte of the id of a file with the wrong content. */
+  corruptByte?: number | undefined;
+  isForOld?: boolean;
 }
 
 export type ModelCall = Exclude<keyof Repositories, 'version' | 'forNodes'>;
@@ -71,29 +77,6 @@ function nodePasswordOf(password: string): string {
   return `node-key-${sha256Hex(password)}`;
 }
 
-const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
-
-const periods: Readonly<Record<keyof Keep, (snapshot: Snapshot) => string | number>> = {
-  last: ({ id }) => id,
-  hourly: ({ timeMs }) => Math.floor(timeMs / hourMs),
-  daily: ({ timeMs }) => Math.floor(timeMs / dayMs),
-  // 1970 began on a Thursday, and weeks begin on Monday.
-  weekly: ({ timeMs }) => Math.floor((timeMs / dayMs + 3) / 7),
-  monthly: ({ timeMs }) => new Date(timeMs).toISOString().slice(0, 7),
-  yearly: ({ timeMs }) => new Date(timeMs).getUTCFullYear(),
-};
-
-function keptOf(oldestFirst: readonly Snapshot[], keep: Keep): Set<Snapshot> {
-  const kept = new Set(oldestFirst.slice(-1));
-  for (const [name, periodOf] of Object.entries(periods)) {
-    const count = keep[name as keyof Keep] ?? 0;
-    const newest = new Map(oldestFirst.map((snapshot) => [periodOf(snapshot), snapshot]));
-    for (const snapshot of [...newest.values()].reverse().slice(0, count)) kept.add(snapshot);
-  }
-  return kept;
-}
-
 export class ModelRepositories implements Repositories {
   /** Empty if restic is missing on this node. */
   installed = '0.14.0';
@@ -109,14 +92,14 @@ export class ModelRepositories implements Repositories {
     return this.installed;
   }
 
-  async initialize(repository: Repository, signal: AbortSignal) {
+  async initialize(repository: Repository, signal: AbortSignal, isForOld = false) {
     await this.#begin('initialize', repository, signal);
     const { repositories } = this.#storage;
     const isNew = repository.repositoryId === '' && !repositories.has(repository.url);
     if (isNew) {
       const password = Buffer.from(repository.password).toString().trim();
       const id = this.#storage.newId();
-      repositories.set(repository.url, { id, password, snapshots: [], prunes: 0 });
+      repositories.set(repository.url, { id, password, snapshots: [], prunes: 0, isForOld });
     }
     return { repositoryId: this.#find(repository).id, isNew };
   }
@@ -136,7 +119,7 @@ export class ModelRepositories implements Repositories {
     const password = Buffer.from(
       nodePasswordOf(Buffer.from(repository.password).toString().trim()),
     );
-    return { lineage: '', ...repository, password, keyHint: '' };
+    return { lineage: '', doubtedUntilMs: 0, ...repository, password, keyHint: '' };
   }
 
   async list(repository: Repository, signal: AbortSignal): Promise<Snapshot[]> {
@@ -202,16 +185,49 @@ export class ModelRepositories implements Repositories {
     return this.#stored(repository, id).entries[0]?.content ?? Buffer.alloc(0);
   }
 
-  async forget(repository: Repository, series: Series, signal: AbortSignal): Promise<string[]> {
+  async forget(
+    repository: Repository,
+    _clusterId: string,
+    ids: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
     const found = await this.#open('forget', repository, signal);
-    const members = found.snapshots
-      .map(({ snapshot }) => snapshot)
-      .filter(({ lineage }) => lineage === (repository.lineage ?? ''))
-      .filter((each) => each.clusterId === series.clusterId && each.volumeId === series.volumeId);
-    const kept = keptOf(members, series.keep);
-    const removed = members.filter((snapshot) => !kept.has(snapshot));
-    found.snapshots = found.snapshots.filter(({ snapshot }) => !removed.includes(snapshot));
-    return removed.map(({ id }) => id);
+    found.snapshots = found.snapshots.filter(({ snapshot }) => !ids.includes(snapshot.id));
+  }
+
+  async findDamage(
+    repository: Repository,
+    { index, count }: Part,
+    signal: AbortSignal,
+  ): Promise<Damage | undefined> {
+    const { snapshots, lostIds, isIndexStale, corruptByte } = await this.#open(
+      'findDamage',
+      repository,
+      signal,
+    );
+    if (isIndexStale) return { kind: 'missing', detail: 'pack a: does not exist', files: [] };
+    if (corruptByte !== undefined && corruptByte % count === index - 1) {
+      return { kind: 'corrupt', detail: 'Pack ID does not match', files: ['data/aa/aa'] };
+    }
+    const isLost = snapshots.some(({ snapshot }) => lostIds?.includes(snapshot.id));
+    return isLost ? { kind: 'lost', detail: 'blob b not found in index', files: [] } : undefined;
+  }
+
+  async incomplete(
+    repository: Repository,
+    ids: readonly string[],
+    signal: AbortSignal,
+  ): Promise<string[]> {
+    const { lostIds } = await this.#open('incomplete', repository, signal);
+    return ids.filter((id) => lostIds?.includes(id));
+  }
+
+  async rebuildIndex(
+    repository: Repository,
+    _clusterId: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    (await this.#open('rebuildIndex', repository, signal)).isIndexStale = false;
   }
 
   async prune(repository: Repository, _clusterId: string, signal: AbortSignal): Promise<void> {
@@ -250,12 +266,13 @@ export class ModelRepositories implements Repositories {
 
   #add(
     repository: Repository,
-    { clusterId, volumeId, volumeName, hostname, operationId }: SnapshotLabels,
+    { clusterId, volumeId, volumeName, hostname, operationId, isManual }: SnapshotLabels,
     timeMs: number,
     entries: readonly ModelEntry[],
   ): Snapshot {
     const snapshot: Snapshot = {
       ...{ clusterId, volumeId, volumeName, hostname, operationId, timeMs },
+      ...(isManual && { isManual }),
       id: this.#storage.newId(),
       lineage: repository.lineage ?? '',
       sizeBytes: entries.reduce((sum, { content }) => sum + (content?.length ?? 0), 0),

@@ -3,6 +3,7 @@ import { within } from '#lib/clock';
 import { isShoalError, messageOf, ShoalError } from '#lib/errors';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { printable } from '#lib/text/printable';
+import { hasPipe } from '#proto/model/backups/command';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { ContainerProcess } from '../../runtime/process.ts';
 import type { ContainerInfo } from '../../runtime/types.ts';
@@ -15,15 +16,34 @@ const outputBytesMax = 400;
 /** A child that the command has left running may keep its output open. */
 const outputWaitMs = 1_000;
 
+const noPipefail = 'shoal: no pipefail\n';
+/**
+ * Runs `$1` so that a pipe fails if any of its programs does. Debian 12's sh cannot do that, but its
+ * images have bash, whose `echo` is told to act like that of sh.
+ */
+const withPipefail = `
+(set -o pipefail) 2>/dev/null && exec /bin/sh -c "set -o pipefail; $1"
+command -v bash >/dev/null && exec bash --norc --posix -O xpg_echo -o pipefail -c "$1"
+printf '${noPipefail}' >&2
+exec /bin/sh -c "$1"`;
+
+/** The arguments of the process that runs the command. */
+export function shellFor(command: string): string[] {
+  return ['/bin/sh', '-c', ...(hasPipe(command) ? [withPipefail, 'sh'] : []), command];
+}
+
 type Deps = Pick<WorkDeps, 'clock' | 'runtime' | 'volumeHost'>;
 
-/** Throws unless the command ends with 0. The errors do not quote it: it may have a password. */
+/**
+ * Throws unless the command ends with 0, and returns a warning if that proves too little. Neither
+ * quotes the command: it may have a password.
+ */
 export async function runBefore(
   command: string,
   taskId: string,
   deps: Deps,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<string | undefined> {
   const { clock, runtime, volumeHost } = deps;
   if (taskId === '') throw failure('cannot run: no task with the volumes is running');
   const all = await runtime.containers.list();
@@ -34,31 +54,48 @@ export async function runBefore(
   }
   signal.throwIfAborted();
   const process = await start(command, container, deps);
-  let tail = Buffer.alloc(0);
-  const read = async (): Promise<void> => {
-    for await (const { data } of process.output) {
-      tail = Buffer.concat([tail, data.subarray(-outputBytesMax)]).subarray(-outputBytesMax);
-    }
-  };
-  const reading = ignoreRejection(read());
+  const output = new Output();
+  const reading = ignoreRejection(output.read(process));
   let code: number | undefined;
   try {
     code = await within(clock, beforeMsMax, abortable(process.exit, signal));
-    if (code === 0) return;
+    if (code === 0 && !hasPipe(command)) return undefined;
     if (code !== undefined) await within(clock, outputWaitMs, Promise.allSettled([reading]));
   } finally {
     process.output.close();
     if (code === undefined) volumeHost?.killProcess(process.pid);
   }
+  if (code === 0) {
+    const what = `a failure within the pipe of shoal.backup.before goes unnoticed, because the shell of task ${container.name} has no pipefail; write the command without a pipe`;
+    return output.lacksPipefail ? output.after(what) : undefined;
+  }
   const how =
     code === undefined ? `was killed after ${beforeMsMax / 60_000} minutes` : `ended with ${code}`;
-  const output = printable(
-    tail
-      .toString()
-      .trim()
-      .replace(/\s*\n\s*/g, ' | '),
-  );
-  throw failure(`${how} in task ${container.name}${output === '' ? '' : `: ${output}`}`);
+  throw failure(output.after(`${how} in task ${container.name}`));
+}
+
+/** Keeps the end of what the command prints. */
+class Output {
+  #tail = Buffer.alloc(0);
+  #firstErrors = '';
+
+  async read({ output }: ContainerProcess): Promise<void> {
+    for await (const { stream, data } of output) {
+      const parts = [this.#tail, data.subarray(-outputBytesMax)];
+      this.#tail = Buffer.concat(parts).subarray(-outputBytesMax);
+      if (stream !== 'stderr' || this.#firstErrors.length >= noPipefail.length) continue;
+      this.#firstErrors += Buffer.from(data.subarray(0, noPipefail.length)).toString();
+    }
+  }
+
+  get lacksPipefail(): boolean {
+    return this.#firstErrors.startsWith(noPipefail);
+  }
+
+  after(text: string): string {
+    const lines = this.#tail.toString().replace(noPipefail, '').trim();
+    return lines === '' ? text : `${text}: ${printable(lines.replace(/\s*\n\s*/g, ' | '))}`;
+  }
 }
 
 async function start(
@@ -68,7 +105,7 @@ async function start(
 ): Promise<ContainerProcess> {
   try {
     return await runtime.containers.startProcess(id, {
-      ...{ command: ['/bin/sh', '-c', command], env: [], workingDirectory: '', user: '' },
+      ...{ command: shellFor(command), env: [], workingDirectory: '', user: '' },
       ...{ hasTerminal: false, isPrivileged: false },
       streams: { stdin: false, stdout: true, stderr: true },
     });

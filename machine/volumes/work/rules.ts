@@ -106,7 +106,8 @@ export function requireRenamable(
   if (damage !== undefined) throw new ShoalError('failed_precondition', damage);
   const refuse = (why: string): ShoalError =>
     new ShoalError('failed_precondition', `volume ${name} cannot be moved or replaced: ${why}`);
-  const advice = 'copy its files with "shoal volume backup" and "shoal volume restore", or restic';
+  const advice =
+    'copy its files with "shoal volume backup" and "shoal volume restore"; "shoal backup restore --to" puts a backup into a new volume';
   if (Object.keys(options).length > 0) {
     throw refuse(`it has driver options, which name a place on its node; ${advice}`);
   }

@@ -35,7 +35,7 @@ export async function withSources<T>(
       if (directory === undefined) {
         throw new ShoalError(
           'failed_precondition',
-          `the data of volume ${name} is missing: put ${mountpoint} back`,
+          `the data of volume ${name} is missing: put ${mountpoint} back, or run "shoal backup restore ${name}"`,
         );
       }
       sources.push({ name, directory });

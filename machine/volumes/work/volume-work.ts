@@ -6,6 +6,7 @@
 import { explain, ShoalError } from '#lib/errors';
 import type { Repositories, Repository, Snapshot } from '#lib/restic/types';
 import { printable } from '#lib/text/printable';
+import { warningPrefix } from '#proto/model/backups/command';
 import type { TreeCopier } from '../copy/types.ts';
 import { recordOf, type Volume } from '../records.ts';
 import { runBefore } from './before.ts';
@@ -31,6 +32,7 @@ export interface UploadRequest {
   readonly repository: Repository;
   readonly clusterId: string;
   readonly capturedAtMs: number;
+  readonly isManual?: boolean;
 }
 
 export interface ProgramVersions {
@@ -296,7 +298,8 @@ export class VolumeWork {
       if (step === 'finish') return this.#captures.finish(work, { signal: either, onProgress });
       if (before !== '') {
         onProgress({ note: 'running the command of shoal.backup.before' });
-        await runBefore(before, taskId, this.#deps, either);
+        const warning = await runBefore(before, taskId, this.#deps, either);
+        if (warning !== undefined) onProgress({ note: warningPrefix + warning });
       }
       if (step === 'live') return this.#captures.goLive(work).then(() => clock.now());
       await this.#captures.prepare(work, { signal: either, onProgress });
@@ -308,7 +311,7 @@ export class VolumeWork {
   upload(
     work: Work,
     name: string,
-    { repository, clusterId, capturedAtMs }: UploadRequest,
+    { repository, clusterId, capturedAtMs, isManual = false }: UploadRequest,
     signal: AbortSignal,
     onProgress: OnProgress,
   ): Promise<Snapshot> {
@@ -327,7 +330,7 @@ export class VolumeWork {
             volumeName: name,
             hostname: this.#deps.hostname(),
           };
-          const upload = { ...labels, directory, isLive, timeMs: capturedAtMs };
+          const upload = { ...labels, directory, isLive, isManual, timeMs: capturedAtMs };
           return this.#repositories.upload(repository, upload, either, (doneBytes, totalBytes) =>
             onProgress({ doneBytes, totalBytes }),
           );

@@ -7,10 +7,10 @@ import type { Snapshot } from '#lib/restic/types';
 import { printable } from '#lib/text/printable';
 import { aheadMsMax } from '#manager/cron/decide';
 import type { ReadTx } from '#manager/store/types';
-import { VolumeOperationPhase } from '#proto/gen/swarm';
+import { isDamagedBackup } from '#proto/model/backups/damage';
 import { backupTargets } from '#proto/model/backups/targets';
 import { msOfTimestamp } from '#proto/model/time';
-import { volumeOperations } from '#proto/model/volumes/operations';
+import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { clusterIdOf } from '../snapshots.ts';
 
@@ -25,12 +25,24 @@ export interface Doubted {
 }
 
 const unfinished = 'its upload has failed, so it may lack files';
+const damaged = 'it is damaged';
 
-/** restic keeps a snapshot that lacks files if the storage refuses to delete it. */
-export function isUnfinished(view: ReadTx, { id, operationId }: Found): boolean {
+/**
+ * restic keeps a snapshot that lacks files if the node dies, or cannot delete it. The store forgets
+ * operations soon, so the record of the volume remembers those whose upload has failed.
+ */
+export function isUnfinished(view: ReadTx, { id, operationId, volumeId }: Snapshot): boolean {
   const operation = volumeOperations.get(view, operationId);
-  if (operation?.phase !== VolumeOperationPhase.FAILED) return false;
-  return !operation.volumes.some(({ backup }) => backup?.id === id);
+  if (operation === undefined) {
+    return trackedVolumes.get(view, volumeId)?.failedUploadIds.includes(operationId) === true;
+  }
+  return !isOpen(operation) && !operation.volumes.some(({ backup }) => backup?.id === id);
+}
+
+/** Why the backup may not restore in full. Completes "because …". */
+export function flawOf(view: ReadTx, backup: Found): string | undefined {
+  if (isDamagedBackup(view, backup.target, backup.id)) return damaged;
+  return isUnfinished(view, backup) ? unfinished : undefined;
 }
 
 /** The lineages that have led to this swarm, and then its own. Empty for another swarm's backup. */
@@ -62,6 +74,7 @@ function ofOtherCopies(view: ReadTx, oldestFirst: readonly Found[]): ReadonlySet
 export function doubtsAbout(view: ReadTx, oldestFirst: readonly Found[], nowMs: number): Doubted[] {
   const others = ofOtherCopies(view, oldestFirst);
   const reasonOf = (backup: Found): string | undefined => {
+    if (isDamagedBackup(view, backup.target, backup.id)) return damaged;
     if (trackedVolumes.get(view, backup.volumeId)?.lastBackup?.id === backup.id) return undefined;
     if (others.has(backup)) return 'another copy of this swarm has made it';
     if (backup.timeMs > nowMs + aheadMsMax) return 'it is dated in the future';
@@ -80,7 +93,8 @@ export function cautionAbout(view: ReadTx, backup: Found): string | undefined {
   if (clusterId !== clusterIdOf(view)) {
     return `Another swarm (${printable(clusterId, 64)}) has made ${subject}.`;
   }
-  if (isUnfinished(view, backup)) return `Be careful with ${subject}: ${unfinished}.`;
+  const flaw = flawOf(view, backup);
+  if (flaw !== undefined) return `Be careful with ${subject}: ${flaw}.`;
   const ancestry = ancestryOf(view, backup);
   if (!ancestry.includes(lineage)) return `Another copy of this swarm may have made ${subject}.`;
   const last = trackedVolumes.get(view, volumeId)?.lastBackup;

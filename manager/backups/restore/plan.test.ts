@@ -3,9 +3,10 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { context } from '#manager/control/testing/fixture';
-import { NodeVolume, RestoreBackupRequest } from '#proto/gen/swarm';
+import { NodeVolume, RestoreBackupRequest, VolumeOperationPhase } from '#proto/gen/swarm';
 import { putTarget } from '#proto/model/backups/targets';
 import { timestampOfMs } from '#proto/model/time';
+import { volumeOperations } from '#proto/model/volumes/operations';
 import { putTracked } from '#proto/model/volumes/tracked';
 import { BackupSite, hourMs, minuteMs } from '../testing/site.ts';
 
@@ -264,3 +265,68 @@ withTarget('restore: a move was given back → the copy that it left is no choic
   await site.describe('w2', { volumes: [NodeVolume.create(copy)] });
   assert.equal(await plan(site), 'w1>w1 db=1');
 });
+
+async function copy(site: BackupSite, newName: string, init: Partial<RestoreBackupRequest> = {}) {
+  const request = RestoreBackupRequest.create({
+    volumeName: 'db',
+    newName,
+    isDryRun: true,
+    ...init,
+  });
+  const { operation } = await site.control.restoreBackupCopy(request, context);
+  const { fromNodeId, toNodeId, volumes } = must(operation, 'there is a plan');
+  return `${fromNodeId}>${toNodeId} ${volumes.map(({ name }) => name).join()}`;
+}
+
+withTarget('restore --to: a free name → on the same node, or on another', async (site) => {
+  await site.deploy('db', { db: daily, wal: daily });
+  await site.deploy('idle', { later: {} }, []);
+  await site.backUp('db');
+  assert.equal(await copy(site, 'test'), 'w1>w1 test');
+  assert.equal(await copy(site, 'test', { toNode: 'w3' }), 'w3>w3 test');
+  for (const [name, error] of [
+    ['db', /node w1 has a volume db; choose another name/],
+    ['later', /service idle mounts a volume later/],
+    ['../x', /name of the new volume is not valid/],
+    ['', /new volume/],
+  ] as const) {
+    await assert.rejects(copy(site, name, { toNode: 'w3' }), error);
+  }
+  await site.setState('w1', 'DOWN');
+  assert.equal(await copy(site, 'test'), 'w2>w2 test');
+});
+
+withTarget(
+  'restore: a volume with driver options → each refusal names --to, which works',
+  async (site) => {
+    await site.deploy('db', { db: daily });
+    await site.backUp('db');
+    const volumes = [NodeVolume.create({ name: 'db', nodeBound: true, hasOptions: true })];
+    await site.describe('w1', { volumes });
+    for (const state of ['READY', 'DOWN'] as const) {
+      await site.setState('w1', state);
+      for (const init of [{}, { isRecovery }]) {
+        await assert.rejects(plan(site, init), /run "shoal backup restore db --to db-restored"/);
+      }
+      assert.match(await copy(site, 'db-restored'), / db-restored$/);
+    }
+  },
+);
+
+withTarget(
+  'restore: the store has dropped a failed upload → its snapshot is still passed over',
+  async (site) => {
+    await site.deploy('db', { db: daily });
+    await site.backUp('db');
+    const operation = must((await site.run('db'))[0], 'it has begun');
+    await site.upload('far', {
+      volumeId: operation.volumes[0]?.id ?? '',
+      operationId: operation.id,
+    });
+    await site.finish('a file cannot be read', 0, [
+      { ...operation, phase: VolumeOperationPhase.UPLOADING },
+    ]);
+    await site.store.update((tx) => volumeOperations.put(tx, operation.id, undefined));
+    assert.match(await plan(site), /^w1>w1 db=1 The newer backup .* its upload has failed/);
+  },
+);

@@ -1,12 +1,15 @@
 /** Turns a request for a restore or a recovery into volumes, their backups and nodes. Pure. */
+import { ShoalError } from '#lib/errors';
 import { chooseDestination } from '#manager/scheduler/volumes/destination';
 import { serviceVolumes, volumeGroup } from '#manager/scheduler/volumes/inventory';
 import type { RestoredVolume, RestoreRequest } from '#manager/volumes/begin';
 import { hostnameOf, isLost, volumesText } from '#manager/volumes/nodes';
 import type { Node, RestoreBackupRequest } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
+import { namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { serviceName } from '../configured.ts';
 import { findNode, type Place, placesOf, requireNode } from '../places.ts';
 import { backupOf } from '../snapshots.ts';
 import { cautionAbout, type Found, isUnfinished } from './doubts.ts';
@@ -24,7 +27,8 @@ export function planRestore(listing: Listing, request: RestoreBackupRequest): Re
   const { view, found } = listing;
   const facts: RestoreFacts = { ...listing, request, inventory: serviceVolumes(view) };
   const source = chooseSource(facts);
-  const plan = request.isRecovery ? planRecovery(facts, source) : planReturn(facts, source);
+  const planner = request.isRecovery ? planRecovery : planReturn;
+  const plan = (request.newName === '' ? planner : planCopy)(facts, source);
   const cautions = plan.request.volumes.flatMap(({ backup }) => {
     const chosen = found.find(({ id, target }) => id === backup?.id && target === backup.target);
     return (chosen && cautionAbout(view, chosen)) ?? [];
@@ -63,6 +67,42 @@ function lastOwner({ view, request }: RestoreFacts, { volumeId }: Found): string
       ? view.node.get(trackedVolumes.get(view, volumeId)?.nodeId ?? '')
       : findNode(view, request.fromNode);
   return isLost(node) ? undefined : node?.id;
+}
+
+/** A task that mounts the name would be stopped, or would find other data than it had. */
+function refuseTaken(facts: RestoreFacts): void {
+  const { view, request, inventory } = facts;
+  const { volumeName, newName } = request;
+  if (!/^[a-zA-Z0-9][\w.-]{0,254}$/.test(newName)) {
+    const rule = 'write up to 255 letters, digits, "_", "." and "-", with a letter or digit first';
+    throw new ShoalError('invalid_argument', `the name of the new volume is not valid: ${rule}`);
+  }
+  const node = view.node.all().find((one) => reportedVolume(one, newName) !== undefined);
+  const hostname = node ? hostnameOf(node) : placesOf(view, newName, inventory)[0]?.hostname;
+  const user = view.service
+    .all()
+    .find(({ spec }) => namedVolumeMounts(spec?.task).some(({ source }) => source === newName));
+  const why =
+    (hostname && `node ${hostname} has a volume ${newName}`) ||
+    (user && `service ${serviceName(user)} mounts a volume ${newName}`) ||
+    (newName === volumeName && 'the new volume would have the same name');
+  if (why) throw refusal(facts, `${why}; choose another name with --to`);
+}
+
+/** A new volume gets the backup: on the node of the old one, unless that is lost. */
+function planCopy(facts: RestoreFacts, { place, backup }: Source): RestorePlan {
+  const { view, request } = facts;
+  refuseTaken(facts);
+  const toNodeId = wantedNode(facts) ?? (isLost(place?.node) ? undefined : place?.nodeId);
+  const names = [request.newName];
+  const fromNodeId = toNodeId ?? '';
+  const { id } = chooseDestination(view, { names, fromNodeId, toNodeId, objection: lacksRestic });
+  const volumes = [restored(request.newName, backup)];
+  const { target } = backup;
+  return {
+    request: { volumes, fromNodeId: id, toNodeId: id, isRecovery: false, target },
+    notes: [],
+  };
 }
 
 /** The owner is there, and the volume goes back to an earlier state. */

@@ -5,6 +5,8 @@ import type { ServiceVolume } from '#manager/scheduler/volumes/inventory';
 import { hostnameOf, isLost } from '#manager/volumes/nodes';
 import type { RestoreBackupRequest } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
+import { driverOptionsOf } from '#proto/model/volumes/mounts';
+import { reportedVolume } from '#proto/model/volumes/report';
 import { belongTogether, configuredVolumes } from '../configured.ts';
 import { findNode, isCalled, type Place, placesOf } from '../places.ts';
 import { timeText } from '../snapshots.ts';
@@ -52,12 +54,20 @@ export function chooseSource(facts: RestoreFacts): Source {
     const where = request.target ? `backup target ${request.target} has no` : 'no target has a';
     throw new ShoalError('not_found', refusal(facts, `${where} backup of it`).message);
   }
+  if (named !== undefined && request.newName !== '') {
+    return {
+      place: placesOf(view, name, inventory).find((one) => one.volumeId === named.volumeId),
+      backup: named,
+      notes: [],
+    };
+  }
   const places = placesOf(view, name, inventory);
   const hasBackups = (place: Place): boolean =>
     named === undefined
       ? candidatesFor(view, all, place, places).length > 0
       : place.volumeId === named.volumeId;
   const place = choosePlace(facts, places, hasBackups);
+  if (place !== undefined) refuseOptions(facts, place);
   const { backup, notes } = named
     ? { backup: named, notes: [] }
     : newestAt(facts, all, place, places);
@@ -89,16 +99,32 @@ function newestAt(
   return { backup, notes: [...notes, note] };
 }
 
+/** A restore renames a directory, and the data of such a volume is elsewhere. */
+function refuseOptions(facts: RestoreFacts, { node, nodeId }: Place): void {
+  const { volumeName: name, newName } = facts.request;
+  const mount = facts.inventory.find((one) => one.name === name && one.nodeId === nodeId)?.mount;
+  const hasOptions =
+    reportedVolume(node, name)?.hasOptions ??
+    (mount !== undefined && Object.keys(driverOptionsOf(mount)).length > 0);
+  if (!hasOptions || newName !== '') return;
+  throw refusal(
+    facts,
+    `it has driver options, which name a place on its node; run "shoal backup restore ${name} ` +
+      `--to ${name}-restored", and then mount that volume in the service or copy its files`,
+  );
+}
+
 function choosePlace(
   facts: RestoreFacts,
   places: readonly Place[],
   hasBackups: (place: Place) => boolean,
 ): Place | undefined {
-  const { volumeName: name, fromNode, toNode, isRecovery } = facts.request;
+  const { volumeName: name, fromNode, toNode, isRecovery, newName } = facts.request;
   const called = places.filter((place) => fromNode === '' || isCalled(place, fromNode));
-  const fitting = called.filter(({ node }) => isLost(node) === isRecovery);
+  const fitting = called.filter(({ node }) => newName !== '' || isLost(node) === isRecovery);
   const [other] = called;
   if (fitting.length === 0 && other !== undefined) {
+    refuseOptions(facts, other);
     const state = other.node === undefined ? 'was removed' : 'is down';
     throw refusal(
       facts,
@@ -108,7 +134,9 @@ function choosePlace(
     );
   }
   const preferred = [
-    fitting.filter((place) => !isRecovery && toNode !== '' && isCalled(place, toNode)),
+    fitting.filter(
+      (place) => !isRecovery && newName === '' && toNode !== '' && isCalled(place, toNode),
+    ),
     fitting.filter(hasBackups),
     fitting,
   ];

@@ -104,8 +104,9 @@ export class BackupSite {
     const { repositories } = this;
     return new BackupKeeper({
       ...{ store, clock, random, repositories, log: nullLogger },
-      backUpState: (repository, signal) => {
-        const state = { clusterId: 'cluster-1', hostname: 'm1', content: Uint8Array.of(1) };
+      backUpState: (repository, signal, isManual = false) => {
+        const content = Uint8Array.of(1);
+        const state = { clusterId: 'cluster-1', hostname: 'm1', isManual, content };
         return repositories.uploadState(repository, { ...state, timeMs: clock.now() }, signal);
       },
     });
@@ -202,6 +203,7 @@ export class BackupSite {
         const snapshot = await this.upload(operation.target, {
           ...{ volumeId: volume.id, volumeName: volume.name },
           ...{ hostname: operation.fromHostname, operationId: operation.id },
+          isManual: operation.isManual,
         });
         volumes[at] = { ...volume, backup: backupOf(snapshot, operation.target) };
       }

@@ -11,6 +11,7 @@ import {
   NodeRole,
   RunBackupRequest,
   UpdateServiceRequest,
+  VolumeSupport,
 } from '#proto/gen/swarm';
 import { refuseManagerWithoutRoutes } from '#proto/model/older-manager';
 import { context } from '../testing/fixture.ts';
@@ -165,4 +166,12 @@ test('backup ls: many at once → one restic at a time', () =>
     answer.resolve();
     await Promise.all(lists);
     assert.deepEqual([begun, site.calls.length], [['list'], 3]);
+  }));
+
+test('backup target: a node has restic 0.12 → a repository that it can open, and a warning', () =>
+  BackupSite.with(async (site) => {
+    await site.describe('w2', { volumeSupport: VolumeSupport.create({ resticVersion: '0.12.1' }) });
+    const { warnings } = await site.addTarget({ url: '/mnt' });
+    assert.equal(site.storage.repositories.get('/mnt')?.isForOld, true);
+    assert.match(warnings.join(), /the restic of w2 is older than 0.14, so .* format 1/);
   }));

@@ -1,7 +1,7 @@
 /** Backup targets, and the requests to list, make and restore backups. */
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { Turns } from '#lib/restic/turns';
-import type { Found } from '#manager/backups/restore/doubts';
+import { type Found, flawOf } from '#manager/backups/restore/doubts';
 import { planRestore } from '#manager/backups/restore/plan';
 import { planRun } from '#manager/backups/run';
 import { backupOf } from '#manager/backups/snapshots';
@@ -21,14 +21,15 @@ import { accessTo, backupTargets, chooseTarget, targetName } from '#proto/model/
 import { requireId } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { requireKeeper } from './keeper.ts';
-import { createTarget, removeTarget, updateTarget } from './targets.ts';
+import { checkTarget, createTarget, removeTarget, updateTarget } from './targets.ts';
 
 type BackupMethods =
-  | `${'create' | 'update' | 'remove'}BackupTarget`
+  | `${'create' | 'update' | 'remove' | 'check'}BackupTarget`
   | 'getBackupStatus'
   | 'listBackups'
   | 'runBackup'
-  | 'restoreBackup';
+  | 'restoreBackup'
+  | 'restoreBackupCopy';
 
 /** A response must stay within the size of a message. */
 const listedBackupsMax = 10_000;
@@ -42,13 +43,24 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
       await removeTarget(deps, requireId('backup target', name));
       return {};
     },
+    checkBackupTarget: ({ name, check }) =>
+      checkTarget(deps, requireId('backup target', name), check),
     getBackupStatus: async () => backupStatus(deps.store.view, deps.clock.now()),
     listBackups: (request, { signal }) => listBackups(deps, listings, request, signal),
     runBackup: (request, { signal }) =>
       request.volumeName === ''
         ? backUpState(deps, request.target, signal)
         : backUpVolumes(deps, request),
-    restoreBackup: (request, { signal }) => restoreBackup(deps, request, signal),
+    restoreBackup: (request, { signal }) =>
+      restoreBackup(deps, { ...request, newName: '' }, signal),
+    restoreBackupCopy: async (request, { signal }) => {
+      const newName = requireId('new volume', request.newName);
+      return restoreBackup(
+        deps,
+        { ...request, newName, isRecovery: false, includesGroup: false },
+        signal,
+      );
+    },
   };
 }
 
@@ -103,7 +115,10 @@ async function listBackups(
   const newest = found.sort((a, b) => a.timeMs - b.timeMs).slice(-listedBackupsMax);
   const cut = `only the newest ${listedBackupsMax} of ${found.length} backups are listed: name a volume or a target`;
   return ListBackupsResponse.create({
-    backups: newest.map((snapshot) => backupOf(snapshot, snapshot.target)),
+    backups: newest.map((one) => ({
+      ...backupOf(one, one.target),
+      flaw: flawOf(deps.store.view, one) ?? '',
+    })),
     warnings: [...errors.map(explain), ...(newest.length < found.length ? [cut] : [])],
   });
 }

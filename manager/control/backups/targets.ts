@@ -1,11 +1,16 @@
-/** Creates, changes and removes backup targets. The leader opens a repository before it stores it. */
+/** Creates, changes, checks and removes backup targets. The leader opens a repository before it stores it. */
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { serviceName } from '#manager/backups/configured';
 import { clusterIdOf } from '#manager/backups/snapshots';
 import type { ReadTx } from '#manager/store/types';
-import { requireNewManagers } from '#manager/volumes/nodes';
-import { BackupTarget, BackupTargetResponse, type BackupTargetSpec } from '#proto/gen/swarm';
+import { hostnameOf, requireNewManagers } from '#manager/volumes/nodes';
+import {
+  BackupTarget,
+  BackupTargetResponse,
+  type BackupTargetSpec,
+  TargetCheck,
+} from '#proto/gen/swarm';
 import { mountsWithBackups } from '#proto/model/backups/labels';
 import { backupPolicyOf } from '#proto/model/backups/policy';
 import { backupTargetsMax, validateTargetSpec } from '#proto/model/backups/target-spec';
@@ -19,6 +24,7 @@ import {
   secretNamesOf,
   targetName,
 } from '#proto/model/backups/targets';
+import { deepEqual } from '#proto/model/equal';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { verbOf, volumeNamesOf } from '#proto/model/volumes/operations';
 import type { ControlDeps } from '../types.ts';
@@ -39,7 +45,8 @@ export async function createTarget(
   refuseFurther(store.view, spec);
   const access = accessTo(store.view, BackupTarget.create({ spec }));
   const { repositories } = requireKeeper(deps);
-  const { repositoryId, isNew } = await repositories.initialize(access, signal);
+  const old = nodesWithOldRestic(store.view).join(', ');
+  const { repositoryId, isNew } = await repositories.initialize(access, signal, old !== '');
   // A restored copy of this swarm has the same id, and so has its original.
   const earlier = isNew ? [] : await repositories.list(access, signal);
   const isShared = earlier.some(({ clusterId }) => clusterId === clusterIdOf(store.view));
@@ -62,7 +69,53 @@ export async function createTarget(
     putTarget(tx, target);
     const warnings = [passwordWarning(spec), ...warningsAbout(tx, spec)];
     if (isShared) warnings.push(sharedWarning);
+    if (old !== '') warnings.push(oldResticWarning(old, isNew));
     return BackupTargetResponse.create({ target, isNew, warnings });
+  });
+}
+
+function nodesWithOldRestic(view: ReadTx): string[] {
+  const old = view.node
+    .all()
+    .filter(({ description }) =>
+      /^0\.1[23]\./.test(description?.volumeSupport?.resticVersion ?? ''),
+    );
+  return old.map(hostnameOf).sort();
+}
+
+function oldResticWarning(hostnames: string, isNew: boolean): string {
+  const outcome = isNew
+    ? 'so the repository has format 1, which does not compress'
+    : 'and cannot use the repository unless that has format 1';
+  return `the restic of ${hostnames} is older than 0.14, ${outcome}`;
+}
+
+/** Removes only backups that a check has named, so that the user could see them first. */
+export function checkTarget(
+  { store }: ControlDeps,
+  name: string,
+  check: TargetCheck = TargetCheck.create(),
+): Promise<BackupTargetResponse> {
+  return store.update((tx) => {
+    const stored = requireTarget(tx, name);
+    const { wantedCheck = check, damage } = stored;
+    const refusal = (why: string): ShoalError => {
+      const verb = check.repairs ? 'repair' : 'check';
+      return new ShoalError('failed_precondition', `cannot ${verb} backup target ${name}: ${why}`);
+    };
+    if (!check.removeBackupIds.every((id) => check.repairs && damage?.backupIds.includes(id))) {
+      throw refusal('only a repair removes backups, and only those that the last check has named');
+    }
+    if (wantedCheck.repairs && check.repairs && !deepEqual(wantedCheck, check)) {
+      throw refusal(`another repair has not ended; "shoal backup check ${name}" waits for it`);
+    }
+    const readsAll = wantedCheck.readsAll || check.readsAll;
+    const target = {
+      ...stored,
+      wantedCheck: { ...(check.repairs ? check : wantedCheck), readsAll },
+    };
+    putTarget(tx, target);
+    return BackupTargetResponse.create({ target });
   });
 }
 

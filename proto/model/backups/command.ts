@@ -5,6 +5,13 @@ import { settings } from '../settings/table.ts';
 import { observedState } from '../task-state.ts';
 import { mountsWithBackups } from './labels.ts';
 
+/** Begins the notes of a node that outlast the step which they are about. */
+export const warningPrefix = 'warning: ';
+
+export function hasPipe(command: string): boolean {
+  return command.replace(/\\.|'[^']*'|"(?:\\.|[^"\\])*"|\|\|/gs, '').includes('|');
+}
+
 /** The line breaks end a comment, and the subshell confines an `exit` or a `cd`. */
 function enclosed(command: string): string {
   return `(\n${command}\n)`;
@@ -20,9 +27,15 @@ export function joinCommands(commands: readonly string[]): string {
  * Chooses a running task whose own mounts ask for the script. A command has all that its task has,
  * so it must not run in another service that shares the volume, or in a task of an earlier spec.
  * A task that can write to the volume comes first, because the command may write a dump.
+ * An empty `service` stands for any.
  */
-export function taskForCommand(users: readonly Task[], script: string): Task | undefined {
+export function taskForCommand(
+  users: readonly Task[],
+  script: string,
+  service = '',
+): Task | undefined {
   const fitting = users.flatMap((task) => {
+    if (service !== '' && task.serviceAnnotations?.name !== service) return [];
     const isRunning = observedState(task) === TaskState.RUNNING;
     if (!isRunning || task.desiredState > TaskState.RUNNING) return [];
     const own = mountsWithBackups(task.spec).flatMap(({ volumeOptions, readonly }) => {

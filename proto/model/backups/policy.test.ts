@@ -18,7 +18,7 @@ import type { Labels } from '../settings/table.ts';
 import { refuseUnknownLabels } from '../settings/validate.ts';
 import { validateServiceSpec } from '../validate/service.ts';
 import { serviceWarnings } from '../validate/warnings.ts';
-import { joinCommands, taskForCommand } from './command.ts';
+import { hasPipe, joinCommands, taskForCommand } from './command.ts';
 import { backupPolicyOf } from './policy.ts';
 
 function mount(settings: Labels, init: Partial<Mount> = {}, driver?: Partial<Driver>): Mount {
@@ -119,4 +119,12 @@ test('command before a backup: tasks share the volume → only one that has the 
   assert.equal(taskForCommand(tasks.slice(0, 3), 'dump'), undefined);
   assert.equal(taskForCommand(tasks, joinCommands(['dump', '', 'dump']))?.id, 'writer');
   assert.equal(taskForCommand(tasks, joinCommands(['flush # all', 'dump']))?.id, 'both');
+  const named = { ...task('named', dump), serviceAnnotations: Annotations.create({ name: 'app' }) };
+  assert.equal(taskForCommand([...tasks, named], 'dump', 'app')?.id, 'named');
+  assert.equal(taskForCommand(tasks, 'dump', 'app'), undefined);
+});
+
+test('command before a backup: bars → a pipe only alone and outside of quotes', () => {
+  const commands = ['a|b', `a "it's" | b 'c'`, 'a || b', `a '|' "\\"|" \\|`];
+  assert.deepEqual(commands.map(hasPipe), [true, true, false, false]);
 });

@@ -18,6 +18,8 @@ export interface BackupPolicy {
   readonly quiesce: Quiesce;
   /** Empty for no command. */
   readonly before: string;
+  /** The service that runs it, with or without its stack's name. Empty for the default. */
+  readonly service: string;
 }
 
 /** Throws an `Error` that says what is wrong. */
@@ -48,6 +50,7 @@ export function parseBackupPolicy(mount: Mount): BackupPolicy | undefined {
     keep: read(labels, settings.backupKeep),
     quiesce: read(labels, settings.backupQuiesce),
     before: read(labels, settings.backupBefore) ?? '',
+    service: read(labels, settings.backupService) ?? '',
   };
 }
 

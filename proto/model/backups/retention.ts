@@ -1,4 +1,4 @@
-/** Which backups of a series stay. The rules are those of `restic forget`. */
+/** Which backups of a series stay. The rules are like those of `restic forget`. */
 import type { ValueType } from '../settings/values.ts';
 
 export const retentionRules = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly'] as const;

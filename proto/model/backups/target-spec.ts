@@ -1,4 +1,4 @@
-/** Validates the spec of a backup target, and reads when it gets the cluster's state. */
+/** Validates the spec of a backup target, and reads when it gets the cluster's state and is checked. */
 import type { CronExpression } from '#lib/cron/cron-expression';
 import { explain } from '#lib/errors';
 import { checkRepositoryUrl } from '#lib/restic/url';
@@ -18,6 +18,8 @@ export interface StatePolicy {
   /** Undefined for the schedule `off`: the state is backed up only on command. */
   readonly times: CronExpression | undefined;
   readonly keep: Retention;
+  /** Undefined if the repository is checked once a day, or never. */
+  readonly checkTimes: CronExpression | undefined;
 }
 
 function parseField<T>(path: string, parse: () => T): T {
@@ -28,13 +30,16 @@ function parseField<T>(path: string, parse: () => T): T {
   }
 }
 
-function parseStatePolicy({ schedule, keep }: BackupTargetSpec): StatePolicy {
+function parseStatePolicy({ schedule, keep, checkSchedule }: BackupTargetSpec): StatePolicy {
   return {
     times:
       schedule === 'off'
         ? undefined
         : parseField('Schedule', () => parseBackupTimes(schedule || defaultStateSchedule, 'UTC')),
     keep: parseField('Keep', () => retention.parse(keep || defaultStateRetention)),
+    checkTimes: ['', 'off'].includes(checkSchedule)
+      ? undefined
+      : parseField('CheckSchedule', () => parseBackupTimes(checkSchedule, 'UTC')),
   };
 }
 

@@ -104,6 +104,7 @@ export function accessTo(view: SecretsView, target: BackupTarget): RepositoryAcc
     url,
     repositoryId: target.repositoryId,
     lineage: target.lineage,
+    doubtedUntilMs: Math.ceil(msOfTimestamp(target.doubtedUntil)),
     password: dataOf(passwordSecret),
     credentials: secret === '' ? new Uint8Array(0) : dataOf(secret),
   });

@@ -271,6 +271,10 @@ export const settings = {
   backupBefore: backups('shoal.backup.before', values.shellCommand, {
     help: 'Run this in a task before each backup; if it fails, the backup fails',
   }),
+  backupService: backups('shoal.backup.service', values.objectName('service'), {
+    needs: 'shoal.backup.before',
+    help: 'Which of the services that share the volume runs that command',
+  }),
   privileged: hostAccess('shoal.privileged', word('true', 'false'), {
     initial: 'false',
     permission: 'privileged',

@@ -1,5 +1,10 @@
 /** Reads and writes the operations that move, back up and restore volumes. */
-import { VolumeOperation, VolumeOperationKind, VolumeOperationPhase } from '#proto/gen/swarm';
+import {
+  type Backup,
+  VolumeOperation,
+  VolumeOperationKind,
+  VolumeOperationPhase,
+} from '#proto/gen/swarm';
 import { type ResourceView, type ResourceWriter, StoredKind } from './resources.ts';
 
 const { STOPPING, COMMITTED, ABORTING, SUCCEEDED, FAILED } = VolumeOperationPhase;
@@ -33,6 +38,11 @@ export function volumeNamesOf({ volumes }: VolumeOperation): readonly string[] {
  */
 export function holderOf({ isRecovery, fromNodeId, toNodeId }: VolumeOperation): string {
   return isRecovery ? toNodeId : fromNodeId;
+}
+
+/** Whether a restore creates a volume with another name, and leaves that of the backup alone. */
+export function isCopy({ name, backup }: { name: string; backup?: Backup | undefined }): boolean {
+  return backup !== undefined && backup.volumeName !== name;
 }
 
 /** `move`, `restore`, `recover` or `backup`, as in commands and events. */

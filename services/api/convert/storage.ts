@@ -10,11 +10,14 @@ import {
   type Node,
   type NodeDrain,
   VolumeOperationPhase as Phase,
+  type TargetDamage,
   TrackedVolume,
   type VolumeBackupStatus,
   type VolumeOperation,
   type VolumeOperationStatus,
 } from '#proto/gen/swarm';
+import { warningPrefix } from '#proto/model/backups/command';
+import { damageNames } from '#proto/model/backups/damage';
 import { nodeStateText } from '#proto/model/events/state-texts';
 import { rfc3339 } from '#proto/model/time';
 import { ifSet } from './meta.ts';
@@ -44,12 +47,18 @@ export function backupJson(backup: Backup) {
     ...ifSet('Hostname', backup.hostname),
     ...ifSet('OperationID', backup.operationId),
     ...ifSet('Size', backup.sizeBytes),
+    // Why it may not restore in full.
+    ...ifSet('Flaw', backup.flaw),
   };
+}
+
+function damageJson({ kind, detail, files, backupIds }: TargetDamage) {
+  return { Kind: damageNames[kind], Detail: detail, Files: files, BackupIDs: backupIds };
 }
 
 export function targetJson({ target, warning }: BackupTargetStatus) {
   const stored = must(target, 'control returns the target');
-  const { spec = BackupTargetSpec.create(), lastStateBackup } = stored;
+  const { spec = BackupTargetSpec.create(), lastStateBackup, damage, wantedCheck } = stored;
   return {
     Name: spec.name,
     URL: spec.url,
@@ -58,12 +67,18 @@ export function targetJson({ target, warning }: BackupTargetStatus) {
     /** Of the cluster's state; empty for the defaults. */
     Schedule: spec.schedule,
     Keep: spec.keep,
+    CheckSchedule: spec.checkSchedule,
     RepositoryID: stored.repositoryId,
     CreatedAt: rfc3339(stored.createdAt),
     ...ifSet('LastStateBackup', lastStateBackup && backupJson(lastStateBackup)),
     ...ifSet('StateError', stored.stateError),
     ...timeIfSet('PrunedAt', stored.prunedAt),
     ...ifSet('PruneError', stored.pruneError),
+    ...timeIfSet('CheckedAt', stored.checkedAt),
+    ...ifSet('CheckError', stored.checkError),
+    // What has been asked for, and has not ended.
+    ...ifSet('Pending', wantedCheck && (wantedCheck.repairs ? 'repair' : 'check')),
+    ...ifSet('Damage', damage && damageJson(damage)),
     ...ifSet('Warning', warning),
   };
 }
@@ -125,6 +140,7 @@ function kindText({
 
 export function operationJson(status: VolumeOperationStatus) {
   const operation = must(status.operation, 'control returns the operation');
+  const warning = operation.notes.find((note) => note.startsWith(warningPrefix));
   return {
     ID: operation.id,
     Kind: kindText(operation),
@@ -145,6 +161,7 @@ export function operationJson(status: VolumeOperationStatus) {
     ...ifSet('DoneBytes', status.doneBytes),
     ...ifSet('TotalBytes', status.totalBytes),
     ...ifSet('Error', operation.error),
+    ...ifSet('Warning', warning?.slice(warningPrefix.length)),
     CreatedAt: rfc3339(operation.createdAt),
     ...timeIfSet('EndedAt', operation.endedAt),
   };

@@ -9,7 +9,10 @@ export function isEnded({ Phase }: OperationJson): boolean {
 }
 
 export function namesText({ Volumes }: OperationJson): string {
-  return Volumes.map(({ Name }) => Name).join(', ');
+  return Volumes.map(({ Name, Backup }) => {
+    const source = Backup?.VolumeName ?? Name;
+    return source === Name ? Name : `${source} as ${Name}`;
+  }).join(', ');
 }
 
 /** As long as restic shows it. */

@@ -87,6 +87,7 @@ export class Follower {
     for (;;) {
       for (const operation of seen.filter(isEnded)) {
         if (operation.Phase === 'succeeded') this.print(successText(operation));
+        if (operation.Warning) this.#context.note(`WARNING: ${operation.Warning}\n`);
         ended.push(operation);
       }
       const open = seen.filter((operation) => !isEnded(operation));

@@ -101,9 +101,14 @@ function checkBackups({ Targets, Volumes, nowMs }: Storage): Finding[] {
       ? []
       : [{ topic, level: 'problem', message: `backup target ${Name}: ${Warning}` }],
   );
-  const all = Volumes.flatMap((volume) => checkVolume(volume, nowMs)).sort(
-    (a, b) => Number(b.level === 'problem') - Number(a.level === 'problem'),
-  );
+  // Until such a target is repaired, no backup into it succeeds.
+  const awaitsRepair = ({ Target, LastBackup, NodeState }: VolumeBackupJson): boolean => {
+    const { Damage } = Targets.find(({ Name }) => Name === (Target ?? LastBackup?.Target)) ?? {};
+    return NodeState === 'ready' && Damage !== undefined && Damage.Kind !== 'lost';
+  };
+  const all = Volumes.filter((volume) => !awaitsRepair(volume))
+    .flatMap((volume) => checkVolume(volume, nowMs))
+    .sort((a, b) => Number(b.level === 'problem') - Number(a.level === 'problem'));
   if (all.length <= volumeFindingsMax) return [...ofTargets, ...all];
   const message = `${all.length - volumeFindingsMax} more volumes need attention`;
   const more: Finding = { topic, level: 'advice', message, fix: 'shoal backup status' };

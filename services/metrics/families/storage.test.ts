@@ -5,6 +5,7 @@ import { createTestStore } from '#manager/store/testing/test-store';
 import {
   Backup,
   BackupTarget,
+  TargetDamage,
   TrackedVolume,
   VolumeOperation,
   VolumeOperationPhase,
@@ -43,5 +44,21 @@ test('metrics of backups: records and operations → their series, but none of r
     `shoal_volume_backup_warning${labels} 0`,
     'shoal_volume_operations{kind="move",phase="copying"} 2',
     'shoal_volume_operation_failure_timestamp_seconds{kind="move"} 9',
+  ]);
+});
+
+test('metrics of backups: a damaged target → a warning, and the time of its check', async () => {
+  const store = createTestStore(new FakeClock());
+  const target = BackupTarget.create({
+    damage: TargetDamage.create(),
+    checkedAt: timestampOfMs(7_000),
+  });
+  await store.update((tx) => backupTargets.put(tx, 'nas', target));
+  const state = readStorage(store.view, 0);
+  const texts = await Promise.all(storageFamilies.map((each) => renderFamily(each, state)));
+  assert.deepEqual(texts.join('').match(/^shoal_backup_target.*/gm), [
+    'shoal_backup_target_warning{target=""} 1',
+    'shoal_backup_target_damaged{target=""} 1',
+    'shoal_backup_target_check_timestamp_seconds{target=""} 7',
   ]);
 });

@@ -111,6 +111,16 @@ export const storageFamilies: readonly Family<StorageState>[] = [
     "Whether a target, or the backups of the cluster's state in it, need attention.",
     ({ warning }) => warning !== '',
   ),
+  perTarget(
+    'shoal_backup_target_damaged',
+    'Whether the repository of a target is damaged.',
+    ({ target }) => target?.damage !== undefined,
+  ),
+  perTarget(
+    'shoal_backup_target_check_timestamp_seconds',
+    'When a check of a target last came to a verdict.',
+    ({ target }) => target?.checkedAt && msOfTimestamp(target.checkedAt) / msPerSecond,
+  ),
   family('shoal_volume_operations', 'Open moves, backups and restores.', ({ operations }) =>
     operations
       .filter(isOpen)

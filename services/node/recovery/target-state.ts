@@ -32,13 +32,14 @@ export function stateSaver(
   { clusterId, nodeId, version }: Author,
   { clock, random, repositories }: TargetStateDeps,
 ): BackUpState {
-  return async (repository, signal) => {
+  return async (repository, signal, isManual = false) => {
     if (repositories === undefined) throw missingRestic();
     const timeMs = clock.now();
     const hostname = manager().store.view.node.get(nodeId)?.description?.hostname ?? nodeId;
     const head = { clusterId, shoal: version };
     const content = await backupOf(manager(), head, passwordOf(repository), signal, clock, random);
-    return repositories.uploadState(repository, { clusterId, hostname, timeMs, content }, signal);
+    const state = { clusterId, hostname, timeMs, isManual, content };
+    return repositories.uploadState(repository, state, signal);
   };
 }
 

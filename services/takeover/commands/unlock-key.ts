@@ -2,7 +2,7 @@
 import { isSystemError } from '#lib/disk/problem';
 import { messageOf } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
-import { parseUnlockKey } from '#proto/model/unlock-key';
+import { parseUnlockKey, unlockKeyIn } from '#proto/model/unlock-key';
 import { isTyped, readSecret } from '#services/cli/commands/unlock';
 import type { Context } from '#services/cli/context';
 import { isLocked } from '../state/read-member.ts';
@@ -14,7 +14,7 @@ async function keyIn(file: string): Promise<Uint8Array> {
     throw new Error(`cannot read the unlock key from ${file}: ${messageOf(cause)}`, { cause });
   });
   try {
-    return parseUnlockKey(/SWMKEY-\S*/.exec(text)?.[0] ?? '');
+    return parseUnlockKey(unlockKeyIn(text) ?? '');
   } catch (cause) {
     throw new Error(`${file}: ${messageOf(cause)}`, { cause });
   }

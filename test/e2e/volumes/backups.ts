@@ -83,7 +83,7 @@ export function backupTests(): void {
     const labels = [
       'shoal.backup.schedule=0 0 29 2 *',
       'shoal.backup.keep=last=1',
-      'shoal.backup.before=test ! -e /data/refuse || { echo the dump broke; exit 3; }',
+      'shoal.backup.before=test ! -e /data/refuse || { echo the dump broke; exit 3; } | cat',
     ];
     await ledger.create('w1', labels, '--secret', 'token');
   });
@@ -201,6 +201,16 @@ export function backupTests(): void {
     const file = lab.path('w1', 'data', 'volumes', copy, '_data', 'ledger.db');
     assertHasRows(await mustRun('sqlite3', [file, checkQuery]), lost);
     assert.deepEqual(await ledger.containersOn('w1'), []);
+  });
+
+  test('a check finds no damage, and a restore into a new volume leaves the task alone', async () => {
+    const containers = await ledger.containersOn('w2');
+    assert.match(await lab.mustShoal('m1', 'backup check --read-data'), /No damage/);
+    await lab.mustShoal('m1', 'backup restore db --to rehearsal');
+    const file = lab.path('w2', 'data', 'volumes', 'rehearsal', '_data', 'ledger.db');
+    assertHasRows(await mustRun('sqlite3', [file, checkQuery]), saved.rows);
+    assert.deepEqual(await ledger.containersOn('w2'), containers);
+    await lab.mustDocker('w2', 'volume', 'rm', 'rehearsal');
   });
 
   test('a restore brings back the backup of a time, and sets the present data aside', async () => {

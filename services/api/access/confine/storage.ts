@@ -26,6 +26,7 @@ function withoutAccess({ target, warning }: BackupTargetStatus): BackupTargetSta
       spec: BackupTargetSpec.create({ name, schedule, keep }),
       createdAt: target?.createdAt,
       lastStateBackup: target?.lastStateBackup,
+      checkedAt: target?.checkedAt,
     }),
     warning: warning && `the backups to target ${name} need attention: ask an admin`,
   };

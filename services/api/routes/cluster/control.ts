@@ -59,8 +59,10 @@ export function localView(swarm: Backend['swarm']): ReadTx | undefined {
 /** Explains a call that the leader does not know. `lack` continues "a version", as "without users". */
 export function olderLeader(lack: string): (error: unknown) => never {
   return (error) => {
-    if (!isShoalError(error, 'unimplemented')) throw error;
-    const message = `the leader runs a version ${lack}: upgrade all managers`;
+    const start = 'the leader runs a version';
+    // An inner call may have said more exactly what the leader lacks.
+    if (!isShoalError(error, 'unimplemented') || error.message.startsWith(start)) throw error;
+    const message = `${start} ${lack}: upgrade all managers`;
     throw new ShoalError('unimplemented', message, { cause: error });
   };
 }

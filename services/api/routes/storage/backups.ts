@@ -8,7 +8,7 @@ import type { Reader } from '../../convert/reader.ts';
 import { backupJson, backupStatusJson, operationJson } from '../../convert/storage.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { callOptions, listNodes } from '../cluster/control.ts';
+import { callOptions, listNodes, olderLeader } from '../cluster/control.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields, repositoryCallOptions } from './calls.ts';
 
@@ -60,7 +60,12 @@ async function restore(
 ): Promise<Answer> {
   const control = backend.swarm.control();
   const fields = ['From', 'To', 'At', 'BackupID', 'Target', 'DryRun'];
-  const body = await readFields(request, [...fields, isRecovery ? 'AllowEmpty' : 'Together']);
+  const body = await readFields(request, [
+    ...fields,
+    ...(isRecovery ? ['AllowEmpty'] : ['Together', 'NewName']),
+  ]);
+  const isCopy = body.has('NewName');
+  if (isCopy && body.flag('Together')) throw invalidJson('Together', 'NewName takes one volume');
   const query = RestoreBackupRequest.create({
     volumeName: request.param('name'),
     fromNode: body.text('From'),
@@ -72,8 +77,14 @@ async function restore(
     allowsEmpty: body.flag('AllowEmpty'),
     includesGroup: body.flag('Together'),
     isDryRun: body.flag('DryRun'),
+    newName: body.text('NewName'),
   });
-  const begun = await control.restoreBackup(query, repositoryCallOptions(request));
+  const options = repositoryCallOptions(request);
+  const begun = await (isCopy
+    ? control
+        .restoreBackupCopy(query, options)
+        .catch(olderLeader('that cannot restore into a new volume'))
+    : control.restoreBackup(query, options));
   return json(operationJson(begun), query.isDryRun ? 200 : 201);
 }
 
@@ -94,7 +105,8 @@ export const volumeBackupRoutes: Routes = [
   }),
   route('POST', `${volume}/restore`, (deps, request) => restore(deps, request, false), {
     role: 'admin',
-    description: 'Starts to replace the data of a volume with a backup.',
+    description:
+      'Starts to replace the data of a volume with a backup, or to create `NewName` from it.',
   }),
   route('POST', `${volume}/recover`, (deps, request) => restore(deps, request, true), {
     role: 'admin',

@@ -170,7 +170,24 @@ describe('backups and moves in the API', () => {
 
   test('update of a target → keeps the fields that are absent, and resets empty ones', async () => {
     await site.post('/shoal/v1/backup-targets/nas/update', { Secret: 's3', Keep: '' });
-    assert.deepEqual(sent.pop().spec, { ...spec, secret: 's3', keep: '', schedule: '' });
+    assert.deepEqual(sent.pop().spec, {
+      ...spec,
+      secret: 's3',
+      keep: '',
+      schedule: '',
+      checkSchedule: '',
+    });
+  });
+
+  test('restore into a new volume: an older leader → refused, and nothing is restored', async () => {
+    const restoreBackupCopy = (): Promise<never> =>
+      Promise.reject(new ShoalError('unimplemented', 'no'));
+    await withLeader({ restoreBackupCopy }, async () => {
+      const body = { NewName: 'test' };
+      const { text } = await site.api.call('POST', '/shoal/v1/volumes/db/restore', { body });
+      assert.match(text, /cannot restore into a new volume: upgrade all managers/);
+    });
+    assert.equal(sent.length, 0);
   });
 
   test('restore: a misspelled field or a bad time → refused before the leader sees it', async () => {

@@ -1,17 +1,17 @@
 /** `/shoal/v1/backup-targets`: the restic repositories of the swarm. */
 import { ShoalError } from '#lib/errors';
-import { type BackupTargetResponse, BackupTargetSpec } from '#proto/gen/swarm';
+import { type BackupTargetResponse, BackupTargetSpec, TargetCheck } from '#proto/gen/swarm';
 import type { BackupTargetJson, SavedTargetJson } from '#services/api-types/storage';
 import type { Reader } from '../../convert/reader.ts';
 import { targetJson } from '../../convert/storage.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { callOptions } from '../cluster/control.ts';
+import { callOptions, olderLeader } from '../cluster/control.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields, repositoryCallOptions } from './calls.ts';
 
 const pattern = '/shoal/v1/backup-targets';
-const fields = ['URL', 'PasswordSecret', 'Secret', 'Schedule', 'Keep'] as const;
+const fields = ['URL', 'PasswordSecret', 'Secret', 'Schedule', 'Keep', 'CheckSchedule'] as const;
 
 async function all({ backend }: RouteDeps, request: ApiRequest): Promise<BackupTargetJson[]> {
   const { targets } = await backend.swarm.control().getBackupStatus({}, callOptions(request));
@@ -36,6 +36,7 @@ function specOf(name: string, body: Reader, before?: BackupTargetJson): BackupTa
     secret: text('Secret'),
     schedule: text('Schedule'),
     keep: text('Keep'),
+    checkSchedule: text('CheckSchedule'),
   });
 }
 
@@ -66,6 +67,24 @@ async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   return empty(204);
 }
 
+async function check(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+  repairs: boolean,
+): Promise<Answer> {
+  const body = await readFields(request, repairs ? ['ReadData', 'Remove'] : ['ReadData']);
+  const wanted = TargetCheck.create({
+    repairs,
+    readsAll: body.flag('ReadData'),
+    removeBackupIds: body.texts('Remove'),
+  });
+  const { target } = await backend.swarm
+    .control()
+    .checkBackupTarget({ name: request.param('name'), check: wanted }, callOptions(request))
+    .catch(olderLeader('that cannot check backup targets'));
+  return json(targetJson({ target, warning: '' }), 202);
+}
+
 export const targetRoutes: Routes = [
   route('GET', pattern, async (deps, request) => json(await all(deps, request)), {
     role: 'admin',
@@ -82,6 +101,14 @@ export const targetRoutes: Routes = [
   route('POST', `${pattern}/{name}/update`, update, {
     role: 'admin',
     description: 'Changes the fields of a backup target that the body names.',
+  }),
+  route('POST', `${pattern}/{name}/check`, (deps, request) => check(deps, request, false), {
+    role: 'admin',
+    description: 'Starts a check of a backup target, which has `Pending` until that has ended.',
+  }),
+  route('POST', `${pattern}/{name}/repair`, (deps, request) => check(deps, request, true), {
+    role: 'admin',
+    description: 'Starts to repair a backup target, and then checks it.',
   }),
   route('DELETE', `${pattern}/{name}`, remove, {
     role: 'admin',

@@ -109,3 +109,56 @@ test('volume recover --all: → each task of a lost node once, and names what it
   assert.match(run.err, /Error: volume new was not recovered: it has no backup\n$/);
   assert.match((await shoal(['volume', 'recover'])).err, /name volumes, or use --all/);
 });
+
+test('backup restore --to: → no question, and exactly the backup that it has shown', async () => {
+  const copy = {
+    ...restore,
+    Phase: 'succeeded',
+    Volumes: [{ ID: 'v2', Name: 'test', Backup: backup }],
+  };
+  const answers = { ...restoring, 'POST /shoal/v1/volumes/db/restore': { body: copy } };
+  const run = await shoal('backup restore db --to test'.split(' '), { answers });
+  assert.deepEqual(posted(run)[1], { NewName: 'test', To: 'id-w1', BackupID: backup.ID });
+  assert.deepEqual([run.code, run.out], [0, 'Restored db as test on w1 (backup 1a2b3c4d)\n']);
+});
+
+test('backup status: a warning → exit code 1, but not in the forms for scripts', async () => {
+  const answers = { [status]: { body: { Volumes: [], Targets: [{ Name: 't', Warning: 'bad' }] } } };
+  const codes: number[] = [];
+  for (const flags of [[], ['-q'], ['--format', 'json']]) {
+    codes.push((await shoal(['backup', 'status', ...flags], { answers })).code);
+  }
+  assert.deepEqual(codes, [1, 0, 0]);
+});
+
+const target = '/shoal/v1/backup-targets/t';
+const damaged = { body: { Name: 't', Damage: { BackupIDs: [backup.ID] }, Warning: 'damaged' } };
+
+test('backup check: → waits for the verdict; damage → exit code 1', async () => {
+  const answers = {
+    'GET /shoal/v1/backup-targets': { body: [{ Name: 't' }] },
+    [`POST ${target}/check`]: { body: {} },
+    [`GET ${target}`]: [{ body: { Name: 't', Pending: 'check' } }, damaged],
+  };
+  const run = await shoal(['backup', 'check', '-q', '--read-data'], { answers });
+  assert.deepEqual(
+    [posted(run), run.code, run.err],
+    [[{ ReadData: true }], 1, 'Error: target t: damaged\n'],
+  );
+});
+
+test('backup repair --remove: → names the backups, and removes them only with consent', async () => {
+  const repair = (...flags: string[]): Promise<Outcome> =>
+    shoal(['backup', 'repair', 't', '--remove', ...flags], {
+      answers: {
+        'GET /shoal/v1/backups': { body: { Backups: [backup] } },
+        [`POST ${target}/repair`]: { body: {} },
+        [`GET ${target}`]: [damaged, { body: { Name: 't' } }],
+      },
+    });
+  const refused = await repair();
+  assert.deepEqual([posted(refused), refused.code], [[{}], 1]);
+  assert.match(refused.err, /1a2b3c4d of db, made at .*add --yes/s);
+  const agreed = await repair('--yes');
+  assert.deepEqual([posted(agreed), agreed.code], [[{}, { Remove: [backup.ID] }], 0]);
+});

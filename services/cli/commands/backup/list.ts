@@ -20,7 +20,11 @@ interface ListFlags extends ListOptions {
   readonly trunc: boolean;
 }
 
-function backupColumns(nowMs: number, { trunc }: ListFlags): readonly Column<BackupJson>[] {
+function backupColumns(
+  nowMs: number,
+  { trunc }: ListFlags,
+  all: readonly BackupJson[],
+): readonly Column<BackupJson>[] {
   return [
     { head: 'ID', name: 'ID', cell: (backup) => (trunc ? backupId(backup) : backup.ID) },
     {
@@ -34,6 +38,12 @@ function backupColumns(nowMs: number, { trunc }: ListFlags): readonly Column<Bac
     { head: 'TIME', name: 'Time', cell: backupTime },
     { head: 'AGE', name: 'Age', cell: ({ Time }) => ago(nowMs, Time) },
     { head: 'SIZE', name: 'Size', cell: ({ Size }) => (Size === undefined ? '' : humanSize(Size)) },
+    {
+      head: 'WARNING',
+      name: 'Warning',
+      cell: ({ Flaw = '' }) => Flaw,
+      hidden: all.every(({ Flaw }) => Flaw === undefined),
+    },
     { head: 'VOLUME ID', name: 'VolumeID', cell: ({ VolumeID = '' }) => VolumeID, hidden: true },
   ];
 }
@@ -43,7 +53,7 @@ async function list(context: Context, volume: string | undefined, flags: ListFla
   const { Backups, Warnings } = await context.client().get<BackupsJson>('/shoal/v1/backups', query);
   const shown = Backups.filter(({ Hostname }) => (flags.node ?? Hostname) === Hostname);
   const idOf = (backup: BackupJson): string => (flags.trunc ? backupId(backup) : backup.ID);
-  context.print(renderList(shown, backupColumns(context.nowMs(), flags), idOf, flags));
+  context.print(renderList(shown, backupColumns(context.nowMs(), flags, shown), idOf, flags));
   for (const warning of Warnings) context.note(`WARNING: ${warning}\n`);
   // A script must not take the list for complete.
   if (Warnings.length > 0) throw new Exit(1);
@@ -93,6 +103,10 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
   for (const { Name, Warning } of Targets) {
     if (Warning !== undefined) context.note(`WARNING: target ${Name}: ${Warning}\n`);
   }
+  // Scripts that read the warnings from the output rely on exit code 0.
+  const isForScript = flags.quiet === true || flags.format !== undefined;
+  const hasWarning = [...Volumes, ...Targets].some(({ Warning }) => Warning !== undefined);
+  if (hasWarning && !isForScript) throw new Exit(1);
 }
 
 export function addLists(backup: ShoalCommand, context: Context): void {
@@ -110,7 +124,11 @@ export function addLists(backup: ShoalCommand, context: Context): void {
     .action((volume: string | undefined, flags: ListFlags) => list(context, volume, flags));
   backup
     .command('status')
-    .description('Show the last and next backup of each volume, and what has failed')
+    .summary('Show the last and next backup of each volume, and what has failed')
+    .description(
+      'Show the last and next backup of each volume, and what has failed. Without --quiet and ' +
+        '--format, the exit code is 1 if there is a warning.',
+    )
     .option('-q, --quiet', 'Only display volume names')
     .option('--format <string>', 'Format output: "table", "json" or a template')
     .examples('shoal backup status')

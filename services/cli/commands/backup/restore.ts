@@ -20,6 +20,7 @@ export interface RestoreFlags extends FollowFlags {
   readonly target?: string;
   readonly allowEmpty?: boolean;
   readonly together?: boolean;
+  readonly to?: string;
   readonly yes?: boolean;
   readonly dryRun?: boolean;
 }
@@ -53,6 +54,7 @@ export async function planRestore(
     Target: flags.target,
     AllowEmpty: flags.allowEmpty,
     Together: flags.together,
+    NewName: flags.to,
     DryRun: true,
   });
   return { kind, name, at, operation };
@@ -97,9 +99,10 @@ function begin(
   flags: RestoreFlags,
   isAlone: boolean,
 ): Promise<OperationJson> {
-  const backup = operation.Volumes.find(({ Name }) => Name === name)?.Backup;
+  const backup = operation.Volumes.find(({ Name }) => Name === (flags.to ?? name))?.Backup;
   return post(context, kind, name, {
-    From: operation.From.NodeID || flags.from,
+    NewName: flags.to,
+    From: (flags.to === undefined && operation.From.NodeID) || flags.from,
     // Plans do not know of each other, so several may have chosen a node that has room for one.
     To: isAlone ? operation.To.NodeID : flags.node,
     BackupID: backup?.ID,
@@ -128,7 +131,7 @@ export async function carryOut(
   if (plans.length > 1 && flags.node === undefined) {
     context.note('The scheduler may choose other nodes.\n');
   }
-  await requireConsent(context, first.kind, flags);
+  if (flags.to === undefined) await requireConsent(context, first.kind, flags);
   const begun: OperationJson[] = [];
   const refusals: unknown[] = [];
   for (const plan of plans) {
@@ -160,17 +163,27 @@ export function addRestoreOptions(command: ShoalCommand): ShoalCommand {
 export function addRestore(backup: ShoalCommand, context: Context): void {
   const command = backup
     .command('restore')
-    .summary('Replace the data of a volume with a backup')
+    .summary('Replace the data of a volume with a backup, or restore it into a new one')
     .description(
       'Replace the data of a volume with a backup, by default the newest. The task runs during ' +
         'the download, and then restarts. The present data is set aside under another name. For ' +
-        'a volume of a lost node, use "shoal volume recover".',
+        'a volume of a lost node, use "shoal volume recover". With --to, a new volume gets the ' +
+        'backup, and no task is touched.',
     )
     .argument('<volume>')
-    .option('--node <node>', 'Restore on this node, and move the task there', notEmpty)
+    .addOption(
+      new Option('--to <name>', 'Restore into a new volume with this name')
+        .conflicts('together')
+        .argParser(notEmpty),
+    )
+    .option('--node <node>', 'Restore on this node; without --to, the task moves there', notEmpty)
     .option('--together', "Also restore the task's other volumes from the same moment");
   addRestoreOptions(command)
-    .examples('shoal backup restore db', 'shoal backup restore db --at 2026-12-01 --node worker3')
+    .examples(
+      'shoal backup restore db',
+      'shoal backup restore db --at 2026-12-01 --node worker3',
+      'shoal backup restore db --to db-test',
+    )
     .action(async (name: string, flags: RestoreFlags) => {
       const plan = await planRestore(context, 'restore', name, flags);
       throwAll(await carryOut(context, [plan], flags));

@@ -10,7 +10,7 @@ import { compareNatural } from '../../output/natural.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 
-const targetsPath = '/shoal/v1/backup-targets';
+export const targetsPath = '/shoal/v1/backup-targets';
 
 interface SpecFlags {
   readonly url?: string;
@@ -18,19 +18,21 @@ interface SpecFlags {
   readonly secret?: string;
   readonly schedule?: string;
   readonly keep?: string;
+  readonly checkSchedule?: string;
 }
 
-function routeOf(name: string): string {
+export function routeOf(name: string): string {
   return `${targetsPath}${path`/${name}`}`;
 }
 
-function bodyOf({ url, passwordSecret, secret, schedule, keep }: SpecFlags) {
+function bodyOf({ url, passwordSecret, secret, schedule, keep, checkSchedule }: SpecFlags) {
   return {
     URL: url,
     PasswordSecret: passwordSecret,
     Secret: secret,
     Schedule: schedule,
     Keep: keep,
+    CheckSchedule: checkSchedule,
   };
 }
 
@@ -63,6 +65,12 @@ function columns(nowMs: number, all: readonly BackupTargetJson[]): Column<Backup
       shown: ({ LastStateBackup }) => ago(nowMs, LastStateBackup?.Time) || 'never',
     },
     {
+      head: 'LAST CHECK',
+      name: 'CheckedAt',
+      cell: ({ CheckedAt = '' }) => CheckedAt,
+      shown: ({ CheckedAt }) => ago(nowMs, CheckedAt) || 'never',
+    },
+    {
       head: 'WARNING',
       name: 'Warning',
       cell: ({ Warning = '' }) => Warning,
@@ -86,7 +94,8 @@ function addSpecOptions(command: ShoalCommand, isNew: boolean): ShoalCommand {
   return command
     .option('--secret <string>', 'Secret with the credentials of the storage')
     .option('--schedule <cron>', "When to back up the cluster's state (default: hourly), or off")
-    .option('--keep <rules>', "Backups of the cluster's state to keep (daily=7,weekly=4)");
+    .option('--keep <rules>', "Backups of the cluster's state to keep (daily=7,weekly=4)")
+    .option('--check-schedule <cron>', 'When to check the repository (default: daily), or off');
 }
 
 export function targetCommand(context: Context): Command {
@@ -125,7 +134,9 @@ export function targetCommand(context: Context): Command {
     );
   addSpecOptions(target.command('update'), false)
     .summary('Update a backup target')
-    .description('Update a backup target. An empty value resets --secret, --schedule and --keep.')
+    .description(
+      'Update a backup target. An empty value resets --secret, --keep and the schedules.',
+    )
     .argument('<target>')
     .examples('shoal backup target update offsite --keep daily=14,monthly=12')
     .action((name: string, flags: SpecFlags) => update(context, name, flags));
