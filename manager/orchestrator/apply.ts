@@ -30,6 +30,8 @@ function stillFits(tx: WriteTx, serviceId: string, change: Change): boolean {
       const stored = tx.task.get(change.task.id);
       return stored !== undefined && stored.spec === change.task.spec && !hasEnded(stored);
     }
+    case 'depart':
+      return tx.task.get(change.task.id)?.desiredState === change.task.desiredState;
     case 'set-desired': {
       const { task } = change;
       const stored = tx.task.get(task.id);
@@ -55,6 +57,11 @@ function applyChange(tx: WriteTx, serviceId: string, change: Change): void {
     case 'adopt': {
       const stored = tx.task.get(change.task.id);
       if (stored !== undefined) tx.update('task', { ...stored, ...change.adoption });
+      return;
+    }
+    case 'depart': {
+      const stored = tx.task.get(change.task.id);
+      if (stored !== undefined) tx.update('task', { ...stored, departure: change.departure });
       return;
     }
     case 'explain': {

@@ -3,8 +3,15 @@
  * parts of a plan (restart, scale, adopt, update) work on it in turn, without contradictions.
  */
 import { assert, must } from '#lib/assert';
-import { type Service, type Task, TaskState, TaskStatus } from '#proto/gen/swarm';
+import {
+  type Service,
+  type Task,
+  type TaskDeparture,
+  TaskState,
+  TaskStatus,
+} from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
+import { timestampOfMs } from '#proto/model/time';
 import { newTask } from './new-task.ts';
 import type { Adoption, Change, Plan, PlanInput, ServicePatch } from './plan.ts';
 import {
@@ -15,6 +22,7 @@ import {
   type SlotKey,
   slotKeyOf,
   slotKeyText,
+  successorOf,
 } from './slot.ts';
 import { isOutOfReach } from './task.ts';
 import type { SpecDifference } from './update/spec-comparer.ts';
@@ -100,12 +108,12 @@ export class Draft {
 
   /** Adds a step: the tasks get this desired state. */
   setDesired(tasks: readonly Task[], desired: TaskState): void {
-    if (tasks.length > 0) this.#steps.push(tasks.map((task) => this.#desire(task, desired)));
+    if (tasks.length > 0) this.#steps.push(this.#desireAll(tasks, desired));
   }
 
   /** Adds a step: sets `retired` to the desired state `to` and adds a new task. */
   replace(retired: readonly Task[], to: TaskState, key: SlotKey, desired: TaskState): void {
-    const changes = retired.map((task) => this.#desire(task, to));
+    const changes = this.#desireAll(retired, to);
     const first = this.#waitReason === '' ? desired : TaskState.READY;
     changes.push(this.#create(key, newTask(this.info, this.#service, key, first)));
     this.#steps.push(changes);
@@ -115,6 +123,27 @@ export class Draft {
   addOn(nodeId: string, key: SlotKey, desired: TaskState): void {
     const task = newTask(this.info, this.#service, { ...key, nodeId }, desired);
     this.#steps.push([this.#create(key, task)]);
+  }
+
+  /** Adds a step: the task has this departure from now on, or none. */
+  depart(task: Task, departure: TaskDeparture | undefined): void {
+    this.#steps.push([this.#depart(task, departure)]);
+  }
+
+  /** Adds a step: the task gets a successor, which the scheduler may place on any node. */
+  addSuccessor(old: Task, departure: TaskDeparture, desired: TaskState): void {
+    const key = slotKeyOf(old, this.#grouping);
+    const task = newTask(this.info, this.#service, key, desired);
+    const noted = this.#depart(old, { ...departure, successorId: task.id });
+    this.#steps.push([noted, this.#create(key, task)]);
+  }
+
+  /** Adds a step: the task is retired, and its successor takes its place. */
+  handOver(old: Task): void {
+    const departure = must(old.departure, 'a task with a successor has a departure');
+    const handedOverAt = timestampOfMs(this.info.nowMs);
+    const noted = this.#depart(old, { ...departure, handedOverAt, problem: '', isStuck: false });
+    this.#steps.push([noted, this.#desire(old, TaskState.SHUTDOWN)]);
   }
 
   /** A draft of its own for some of the tasks, which treats them as all tasks of `service`. */
@@ -148,6 +177,21 @@ export class Draft {
   #create(key: SlotKey, task: Task): Change {
     this.#slots.set(slotKeyText(key), { key, tasks: [...this.slotAt(key).tasks, task] });
     return { kind: 'create-task', task };
+  }
+
+  #depart(task: Task, departure: TaskDeparture | undefined): Change {
+    return { kind: 'depart', task: this.#change(task, { departure }), departure };
+  }
+
+  /** A task that is retired takes its successor with it. */
+  #desireAll(tasks: readonly Task[], desired: TaskState): Change[] {
+    const successors = (desired > TaskState.COMPLETE ? tasks : [])
+      .flatMap((task) => successorOf(this.slotAt(slotKeyOf(task, this.#grouping)), task) ?? [])
+      .filter((successor) => !tasks.includes(successor));
+    return [
+      ...tasks.map((task) => this.#desire(task, desired)),
+      ...successors.map((task) => this.#desire(task, TaskState.REMOVE)),
+    ];
   }
 
   #desire(task: Task, desired: TaskState): Change {

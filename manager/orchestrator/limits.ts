@@ -34,6 +34,18 @@ export const updateProgressDeadlineMs = 10 * 60_000;
  */
 export const reportWaitMs = 60_000;
 
+/**
+ * A plain drain stops a task after this time, even if no replacement is ready: Docker's users expect an
+ * empty node. It is enough to pull a usual image and start it.
+ */
+export const drainDeadlineMs = 2 * 60_000;
+
+/** The pause after a replacement in a drain has failed. A client that polls sees the failure in it. */
+export const drainRetryMs = 5_000;
+
+/** How often a drain looks at what sends it no event: other replicas, services and nodes. */
+export const drainPollMs = 500;
+
 /** A report on a monitor period takes milliseconds. After this time, the update says that it waits. */
 export const lateReportMs = 2_000;
 

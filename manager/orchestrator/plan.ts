@@ -2,7 +2,7 @@
  * A plan for one service: the steps to write and when to plan again. Each step is written
  * completely or not at all, so that no task is retired without its replacement.
  */
-import type { Cluster, Node, Service, Task, TaskState } from '#proto/gen/swarm';
+import type { Cluster, Node, Service, Task, TaskDeparture, TaskState } from '#proto/gen/swarm';
 import type { ServiceLookup } from './depends-on/wait.ts';
 import type { NodeLookup } from './task.ts';
 import type { RunTimes } from './update/run-times.ts';
@@ -64,6 +64,8 @@ export type Change =
     }
   /** Gives a task that continues parts of its service's current spec. */
   | { readonly kind: 'adopt'; readonly task: Task; readonly adoption: Adoption }
+  /** Notes how far the task is in leaving its drained node; undefined if it stays. */
+  | { readonly kind: 'depart'; readonly task: Task; readonly departure: TaskDeparture | undefined }
   /** Tells the user why a prepared task does not start; an empty reason removes the last one. */
   | { readonly kind: 'explain'; readonly task: Task; readonly reason: string }
   | { readonly kind: 'patch-service'; readonly patch: ServicePatch };

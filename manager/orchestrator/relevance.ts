@@ -46,6 +46,8 @@ export function taskMatters(
   // A prepared task that is held back must say what it waits for.
   const isHeld = task.desiredState === TaskState.READY && state === TaskState.READY;
   if (isHeld && (observedState(previous) !== state || errOf(task) !== errOf(previous))) return true;
+  // The successor in a drain may have found no node.
+  if (errOf(task) !== errOf(previous) && task.slot > 0 && sharesSlot(view, task)) return true;
   if (state !== observedState(previous)) {
     if (isTerminal(state)) return true;
     return state === TaskState.RUNNING && (isUpdating() || sharesSlot(view, task));

@@ -1,10 +1,12 @@
 /**
  * A slot is one replica over time: the tasks with this number (replicated services) or on this node
- * (global services), oldest first. Only a start-first update or a move has two active tasks in a slot.
+ * (global services), oldest first. Only a start-first update, a move or a drain has two active tasks
+ * in a slot.
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
-import { isActive } from './task.ts';
+import { msOfTimestamp } from '#proto/model/time';
+import { createdAtMs, isActive } from './task.ts';
 
 /** Identifies a slot: by a number from 1 in replicated services, by the node in global ones. */
 export interface SlotKey {
@@ -54,8 +56,26 @@ export function groupSlots(tasks: readonly Task[], grouping: Grouping): Map<stri
   return slots;
 }
 
+/** Leaves out the successor of an active task: until it takes over, `replicated/drain.ts` manages it. */
 export function activeTasks(slot: Slot): Task[] {
-  return slot.tasks.filter(isActive);
+  return slot.tasks.filter((task) => isActive(task) && !isSuccessor(slot, task));
+}
+
+/** Whether the task is to take over from one that still runs on a drained node. */
+export function isSuccessor({ tasks }: Slot, { id }: Task): boolean {
+  return tasks.some((old) => old.departure?.successorId === id && isActive(old));
+}
+
+/** The successor of an active task. */
+export function successorOf({ tasks }: Slot, old: Task): Task | undefined {
+  if (old.departure === undefined || !isActive(old)) return undefined;
+  return tasks.find((task) => task.id === old.departure?.successorId && isActive(task));
+}
+
+/** When the task became one of the slot's own: at its creation, or when it took over in a drain. */
+export function enteredAtMs({ tasks }: Slot, task: Task, nowMs: number): number {
+  const old = tasks.find(({ departure }) => departure?.successorId === task.id);
+  return Math.max(createdAtMs(task, nowMs), msOfTimestamp(old?.departure?.handedOverAt));
 }
 
 /**

@@ -52,7 +52,9 @@ export class StoredTimes {
     const meta = this.#translate(task.meta, 'createdAt');
     const reported = task.status?.appliedAt === undefined ? 'timestamp' : 'appliedAt';
     const status = this.#translate(task.status, reported);
-    return meta === task.meta && status === task.status ? task : { ...task, meta, status };
+    const departure = this.#translate(this.#translate(task.departure, 'beganAt'), 'handedOverAt');
+    const isRight = meta === task.meta && status === task.status && departure === task.departure;
+    return isRight ? task : { ...task, meta, status, departure };
   }
 
   service(service: Service): Service {

@@ -18,7 +18,7 @@ import { settings } from '#proto/model/settings/table';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
-import { awaitsMove } from '#proto/model/volumes/drain';
+import { awaitsMove, awaitsSuccessor } from '#proto/model/volumes/drain';
 import { machineStopMsMax, machineStopSlackMs } from './limits.ts';
 
 export type NodeLookup = (nodeId: string) => Node | undefined;
@@ -70,9 +70,13 @@ export function mustDrain(node: Node | undefined): boolean {
   return isLost(node) || node?.spec?.availability === NodeSpecAvailability.DRAIN;
 }
 
-/** Like `mustDrain`, except that a task stays on a drained node until its volumes have moved. */
+/**
+ * Like `mustDrain`, except that a task stays on a drained node until its volumes have moved, or until
+ * `replicated/drain.ts` has a successor for it.
+ */
 export function isDrivenOut(task: Task, service: Service, node: Node | undefined): boolean {
-  return mustDrain(node) && (isLost(node) || !awaitsMove(task, service, node));
+  if (!mustDrain(node)) return false;
+  return isLost(node) || !(awaitsMove(task, service, node) || awaitsSuccessor(task, service, node));
 }
 
 /**

@@ -816,11 +816,30 @@ export interface NodeDrain {
   readonly tasksLeft: number;
   /** The volumes that are still on the node. */
   readonly volumes: readonly DrainedVolume[];
+  /** Those of `tasks_left` that are meant to run on, because the node keeps its volumes. */
+  readonly tasksKept: number;
+  /** Those of `tasks_left` that belong to replicated services and do not wait for their volumes. */
+  readonly leavingTasks: readonly LeavingTask[];
 }
 export declare const NodeDrain: MessageType<NodeDrain>;
 export declare function createNodeDrain(init?: Partial<NodeDrain>): NodeDrain;
 export declare function readNodeDrain(reader: Reader, end: number): NodeDrain;
 export declare function writeNodeDrain(message: NodeDrain, writer: Writer): Writer;
+
+export interface LeavingTask {
+  readonly serviceId: string;
+  readonly serviceName: string;
+  readonly slot: number;
+  /** As in `TaskDeparture`. */
+  readonly problem: string;
+  readonly isStuck: boolean;
+  /** It has been told to stop. */
+  readonly isStopping: boolean;
+}
+export declare const LeavingTask: MessageType<LeavingTask>;
+export declare function createLeavingTask(init?: Partial<LeavingTask>): LeavingTask;
+export declare function readLeavingTask(reader: Reader, end: number): LeavingTask;
+export declare function writeLeavingTask(message: LeavingTask, writer: Writer): Writer;
 
 export interface DrainedVolume {
   readonly name: string;
@@ -3635,6 +3654,8 @@ export interface Task {
   readonly eviction: string;
   /** Shoal only. The ports on which the task serves routes, by `HOST` or `HOST/PATH`. */
   readonly routePorts: Readonly<Record<string, number>>;
+  /** Shoal only. Set once the task's node is drained and the task waits for its replacement. */
+  readonly departure: TaskDeparture | undefined;
   /** Shoal only. The id of the `VolumeOperation` that needs the task's volumes to rest. The task is replaced, whatever its restart policy says. */
   readonly stoppedFor: string;
 }
@@ -3642,6 +3663,23 @@ export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;
 export declare function readTask(reader: Reader, end: number): Task;
 export declare function writeTask(message: Task, writer: Writer): Writer;
+
+/** How far a running task is in leaving its drained node. */
+export interface TaskDeparture {
+  readonly beganAt: Timestamp | undefined;
+  /** The task that is to take over. While both are wanted, it does not count as a task of the slot for restarts, scaling, updates and releases. */
+  readonly successorId: string;
+  /** When the task was told to stop in favour of that one. */
+  readonly handedOverAt: Timestamp | undefined;
+  /** What holds up the departure now. */
+  readonly problem: string;
+  /** Whether that problem lasts until a user changes something. */
+  readonly isStuck: boolean;
+}
+export declare const TaskDeparture: MessageType<TaskDeparture>;
+export declare function createTaskDeparture(init?: Partial<TaskDeparture>): TaskDeparture;
+export declare function readTaskDeparture(reader: Reader, end: number): TaskDeparture;
+export declare function writeTaskDeparture(message: TaskDeparture, writer: Writer): Writer;
 
 /** A connection to a network, with addresses. */
 export interface NetworkAttachment {

@@ -1603,11 +1603,13 @@ export function readGetNodeDrainRequest(r, end) {
 export const GetNodeDrainRequest = messageType('docker.swarmkit.v1.GetNodeDrainRequest', createGetNodeDrainRequest, writeGetNodeDrainRequest, readGetNodeDrainRequest);
 
 export function createNodeDrain(init) {
-  return { tasksLeft: 0, volumes: emptyList, ...init };
+  return { tasksLeft: 0, volumes: emptyList, tasksKept: 0, leavingTasks: emptyList, ...init };
 }
 export function writeNodeDrain(m, w) {
   if (m.tasksLeft !== 0) w.uint32(8).uint32(m.tasksLeft);
   if (m.volumes !== emptyList) for (const v of m.volumes) writeDrainedVolume(v, w.uint32(18).fork()).ldelim();
+  if (m.tasksKept !== 0) w.uint32(8880).uint32(m.tasksKept);
+  if (m.leavingTasks !== emptyList) for (const v of m.leavingTasks) writeLeavingTask(v, w.uint32(8890).fork()).ldelim();
   return w;
 }
 export function readNodeDrain(r, end) {
@@ -1623,6 +1625,14 @@ export function readNodeDrain(r, end) {
         m.volumes = withElement(m.volumes, readDrainedVolume(r, readEnd(r)));
         break;
       }
+      case 1110: {
+        m.tasksKept = r.uint32();
+        break;
+      }
+      case 1111: {
+        m.leavingTasks = withElement(m.leavingTasks, readLeavingTask(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -1630,6 +1640,55 @@ export function readNodeDrain(r, end) {
   return m;
 }
 export const NodeDrain = messageType('docker.swarmkit.v1.NodeDrain', createNodeDrain, writeNodeDrain, readNodeDrain);
+
+export function createLeavingTask(init) {
+  return { serviceId: '', serviceName: '', slot: 0, problem: '', isStuck: false, isStopping: false, ...init };
+}
+export function writeLeavingTask(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.serviceName !== '') w.uint32(18).string(m.serviceName);
+  if (m.slot !== 0) writeUint64(w.uint32(24), m.slot);
+  if (m.problem !== '') w.uint32(34).string(m.problem);
+  if (m.isStuck !== false) w.uint32(40).bool(m.isStuck);
+  if (m.isStopping !== false) w.uint32(48).bool(m.isStopping);
+  return w;
+}
+export function readLeavingTask(r, end) {
+  const m = createLeavingTask();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.serviceName = r.string();
+        break;
+      }
+      case 3: {
+        m.slot = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.problem = r.string();
+        break;
+      }
+      case 5: {
+        m.isStuck = r.bool();
+        break;
+      }
+      case 6: {
+        m.isStopping = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LeavingTask = messageType('docker.swarmkit.v1.LeavingTask', createLeavingTask, writeLeavingTask, readLeavingTask);
 
 export function createDrainedVolume(init) {
   return { name: '', move: undefined, refusal: '', isNeeded: false, ...init };
@@ -9916,7 +9975,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', routePorts: emptyMap, stoppedFor: '', ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -9946,6 +10005,7 @@ export function writeTask(m, w) {
     w.uint32(16).uint32(m.routePorts[k]);
     w.ldelim();
   }
+  if (m.departure !== undefined) writeTaskDeparture(m.departure, w.uint32(8882).fork()).ldelim();
   if (m.stoppedFor !== '') w.uint32(8962).string(m.stoppedFor);
   return w;
 }
@@ -10055,6 +10115,10 @@ export function readTask(r, end) {
         m.routePorts = withEntry(m.routePorts, key, value);
         break;
       }
+      case 1110: {
+        m.departure = readTaskDeparture(r, readEnd(r));
+        break;
+      }
       case 1120: {
         m.stoppedFor = r.string();
         break;
@@ -10066,6 +10130,50 @@ export function readTask(r, end) {
   return m;
 }
 export const Task = messageType('docker.swarmkit.v1.Task', createTask, writeTask, readTask);
+
+export function createTaskDeparture(init) {
+  return { beganAt: undefined, successorId: '', handedOverAt: undefined, problem: '', isStuck: false, ...init };
+}
+export function writeTaskDeparture(m, w) {
+  if (m.beganAt !== undefined) writeTimestamp(m.beganAt, w.uint32(10).fork()).ldelim();
+  if (m.successorId !== '') w.uint32(18).string(m.successorId);
+  if (m.handedOverAt !== undefined) writeTimestamp(m.handedOverAt, w.uint32(26).fork()).ldelim();
+  if (m.problem !== '') w.uint32(34).string(m.problem);
+  if (m.isStuck !== false) w.uint32(40).bool(m.isStuck);
+  return w;
+}
+export function readTaskDeparture(r, end) {
+  const m = createTaskDeparture();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.beganAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.successorId = r.string();
+        break;
+      }
+      case 3: {
+        m.handedOverAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.problem = r.string();
+        break;
+      }
+      case 5: {
+        m.isStuck = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TaskDeparture = messageType('docker.swarmkit.v1.TaskDeparture', createTaskDeparture, writeTaskDeparture, readTaskDeparture);
 
 export function createNetworkAttachment(init) {
   return { network: undefined, addresses: emptyList, aliases: emptyList, driverAttachmentOpts: emptyMap, ...init };

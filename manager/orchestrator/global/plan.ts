@@ -3,16 +3,18 @@
  * depends only on the stored objects and the time.
  */
 
-import { type Node, NodeSpecAvailability, TaskState } from '#proto/gen/swarm';
+import { type Node, NodeSpecAvailability, type Task, TaskState } from '#proto/gen/swarm';
+import { outlastsReplicas } from '#proto/model/volumes/drain';
 import { checkDependencies } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
 import { isFilled } from '../filled.ts';
+import { drainPollMs } from '../limits.ts';
 import { placementCheck } from '../placement.ts';
 import type { Plan, PlanInput } from '../plan.ts';
 import { firstDesiredState } from '../restart/delay.ts';
 import { restartTasks, startHeldTasks } from '../restart/restart.ts';
 import type { SlotKey } from '../slot.ts';
-import { mustDrain } from '../task.ts';
+import { isLost, mustDrain } from '../task.ts';
 import { adoptSpec } from '../update/adopt.ts';
 import { rollOut } from '../update/roll-out.ts';
 import { stopFailedUpdate } from '../update/update.ts';
@@ -51,10 +53,20 @@ function retireElsewhere(draft: Draft, allowed: ReadonlySet<string>): void {
     const isGone = draft.info.nodeOf(nodeId) === undefined;
     const to = isGone ? TaskState.REMOVE : TaskState.SHUTDOWN;
     const retired = slot.tasks.filter((task) =>
-      isGone ? task.desiredState < TaskState.REMOVE : task.desiredState <= TaskState.RUNNING,
+      isGone
+        ? task.desiredState < TaskState.REMOVE
+        : task.desiredState <= TaskState.RUNNING && !stopsLater(draft, task),
     );
     draft.setDesired(retired, to);
   }
+}
+
+function stopsLater(draft: Draft, task: Task): boolean {
+  const { nodeOf, tasksOn, nowMs } = draft.info;
+  const node = nodeOf(task.nodeId);
+  const stays = !isLost(node) && outlastsReplicas(task, draft.service, node, tasksOn(task.nodeId));
+  if (stays) draft.wakeAt(nowMs + drainPollMs);
+  return stays;
 }
 
 function fill(draft: Draft, key: SlotKey): void {

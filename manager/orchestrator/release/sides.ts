@@ -6,10 +6,11 @@ import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isCanary, isDiscarded } from '#proto/model/release/release';
 import { isServing } from '#proto/model/release/transitions';
 import type { Draft } from '../draft.ts';
+import { advanceDrains } from '../replicated/drain.ts';
 import { scale } from '../replicated/scale.ts';
 import { replaceTasks, restartTasks, startHeldTasks } from '../restart/restart.ts';
 import { activeTasks, type Slot, type SlotKey } from '../slot.ts';
-import { hasEnded, isActive } from '../task.ts';
+import { hasEnded } from '../task.ts';
 import { adoptSpec } from '../update/adopt.ts';
 import { extendRoutes } from '../update/adopt-routes.ts';
 import { isDirty } from '../update/dirty.ts';
@@ -47,6 +48,7 @@ export function keepStable(stable: Draft, canary: Draft, replicas: number): read
   for (const task of stable.slots().flatMap(activeTasks)) {
     if (!hasEnded(task)) extendRoutes(stable, task, canary.service.spec);
   }
+  advanceDrains(stable);
   for (const { key } of stable.slots()) {
     keepOne(stable, key);
     restartTasks(stable, key, true);
@@ -90,6 +92,7 @@ export function keepCanaries(
   for (const slot of canary.slots()) {
     if (!numbers.has(slot.key.slot)) removeAll(canary, slot.tasks);
   }
+  advanceDrains(canary);
   for (const key of chosen) {
     keepOne(canary, key);
     restartTasks(canary, key, true);
@@ -99,7 +102,7 @@ export function keepCanaries(
     if (mustMove || (active.length === 0 && mayAdd)) replaceTasks(canary, key, active);
     startHeldTasks(canary, key);
   }
-  return chosen.flatMap((key) => canary.slotAt(key).tasks.filter(isActive));
+  return chosen.flatMap((key) => activeTasks(canary.slotAt(key)));
 }
 
 /** Removes the discarded tasks of slots that the service no longer has. */

@@ -68,7 +68,7 @@ function advanceMove(draft: Draft, move: TaskMove, isWanted: boolean): Outcome {
   const isOldLost = hasEnded(old) || mustLeave(old, draft.service, draft.info.nodeOf);
   const isCalledOff = !isWanted || isOldLost || active.some((task) => isDirty(draft, task));
   if (next === undefined) {
-    if (isCalledOff) return 'dropped';
+    if (isCalledOff || old.departure !== undefined) return 'dropped';
     draft.addOn(move.toNodeId, slot.key, firstDesiredState(slot, draft.info, 0));
     return 'under way';
   }
@@ -84,19 +84,32 @@ function judge(
   next: Task,
   { isOldLost, isCalledOff }: { readonly isOldLost: boolean; readonly isCalledOff: boolean },
 ): Outcome {
-  const { nodeOf, nowMs, runTimes } = draft.info;
   const err = next.status?.err ?? '';
   const isPlaced = observedState(next) >= TaskState.ASSIGNED;
-  if (mustDrain(nodeOf(next.nodeId))) return { failure: 'the node is down or drained' };
-  if (next.eviction !== '') return { failure: `the node no longer suits: ${next.eviction}` };
+  const unfit = whyUnfit(draft, next);
+  if (unfit !== undefined) return { failure: unfit };
   if (hasEnded(next) || (!isPlaced && err !== '')) return { failure: err || 'its new task ended' };
   if (isOldLost && isPlaced) return 'moved';
   if (isCalledOff) return 'dropped';
+  return trialOf(draft, slot, next, updateConfigOf(draft.service.spec).monitorMs);
+}
+
+/** Why the new task of a move cannot stay on its node. */
+export function whyUnfit({ info }: Draft, { nodeId, eviction }: Task): string | undefined {
+  if (nodeId !== '' && mustDrain(info.nodeOf(nodeId))) return 'the node is down or drained';
+  return eviction === '' ? undefined : `the node no longer suits: ${eviction}`;
+}
+
+/** A move is done when its new task has run for `monitorMs`, and fails if that does not start. */
+export function trialOf(
+  draft: Draft,
+  slot: Slot,
+  next: Task,
+  monitorMs: number,
+): Exclude<Outcome, 'dropped'> {
+  const { nowMs, runTimes } = draft.info;
   const sinceMs = runTimes.runningSinceMs(next);
-  const dueMs =
-    sinceMs === undefined
-      ? progressDeadlineMs(draft, next, slot)
-      : sinceMs + updateConfigOf(draft.service.spec).monitorMs;
+  const dueMs = sinceMs === undefined ? progressDeadlineMs(draft, next, slot) : sinceMs + monitorMs;
   if (nowMs < dueMs) {
     draft.wakeAt(dueMs);
     return 'under way';

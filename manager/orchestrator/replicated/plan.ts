@@ -15,6 +15,7 @@ import { restartTasks, startHeldTasks } from '../restart/restart.ts';
 import { adoptSpec } from '../update/adopt.ts';
 import { rollOut } from '../update/roll-out.ts';
 import { stopFailedUpdate } from '../update/update.ts';
+import { advanceDrains } from './drain.ts';
 import { advanceMoves, dropMoves } from './moves.ts';
 import { scale } from './scale.ts';
 
@@ -29,6 +30,7 @@ export function planReplicated(info: PlanInput): Plan {
     return draft.finish();
   }
   adoptSpec(draft);
+  advanceDrains(draft);
   const moving = advanceMoves(draft);
   const before = draft.slots().map(({ key }) => key);
   if (draft.waitReason === '' && stopFailedUpdate(draft, before)) return draft.finish();

@@ -7,7 +7,7 @@ import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { stopWaitMs } from '../limits.ts';
 import type { PlanInput } from '../plan.ts';
-import { compareAge, type Slot } from '../slot.ts';
+import { compareAge, enteredAtMs, type Slot } from '../slot.ts';
 import {
   createdAtMs,
   drainMsOf,
@@ -89,7 +89,7 @@ export function stopDeadlineMs(
   const stopping = stoppingTasks(slot, nodeOf, nowMs);
   const drainMs = Math.max(0, ...stopping.map((other) => drainMsOf(other, service)));
   const graces = slot.tasks.map(({ spec }) => stopGraceMs(spec));
-  const sinceMs = Math.max(createdAtMs(task, nowMs), leadsSinceMs);
+  const sinceMs = Math.max(enteredAtMs(slot, task, nowMs), leadsSinceMs);
   const limitMs = sinceMs + drainMs + Math.max(stopWaitMs, ...graces);
   // A container's end is not reported if its machine shuts down.
   const ends = stopping.map((other) => shutdownDeadlineMs(other, nodeOf));

@@ -5,7 +5,7 @@
 import { type Task, TaskState, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
 import { explainHeldTasks } from '../depends-on/hold.ts';
 import type { Draft } from '../draft.ts';
-import { activeTasks, compareAge, type SlotKey } from '../slot.ts';
+import { activeTasks, compareAge, type Slot, type SlotKey } from '../slot.ts';
 import { endedByItself, hasEnded, mustLeave, runState } from '../task.ts';
 import { updateConfig } from '../update/config.ts';
 import {
@@ -83,14 +83,16 @@ export function replaceTasks(draft: Draft, key: SlotKey, retired: readonly Task[
 export function startHeldTasks(draft: Draft, key: SlotKey): void {
   explainHeldTasks(draft, key);
   if (draft.waitReason !== '') return;
-  const { nodeOf, nowMs } = draft.info;
   const slot = draft.slotAt(key);
-  for (const task of slot.tasks) {
-    if (task.desiredState !== TaskState.READY || hasEnded(task)) continue;
-    const delayMs = delayEndMs(task, slot, draft.info);
-    const waits = stoppingTasks(slot, nodeOf, nowMs).length > 0;
-    const dueMs = waits ? Math.max(delayMs, stopDeadlineMs(task, slot, draft.info)) : delayMs;
-    if (dueMs <= nowMs) draft.setDesired([task], runState(draft.service));
-    else draft.wakeAt(dueMs);
-  }
+  for (const task of activeTasks(slot)) startWhenDue(draft, slot, task);
+}
+
+export function startWhenDue(draft: Draft, slot: Slot, task: Task): void {
+  if (task.desiredState !== TaskState.READY || hasEnded(task)) return;
+  const { nodeOf, nowMs } = draft.info;
+  const delayMs = delayEndMs(task, slot, draft.info);
+  const waits = stoppingTasks(slot, nodeOf, nowMs).length > 0;
+  const dueMs = waits ? Math.max(delayMs, stopDeadlineMs(task, slot, draft.info)) : delayMs;
+  if (dueMs <= nowMs) draft.setDesired([task], runState(draft.service));
+  else draft.wakeAt(dueMs);
 }

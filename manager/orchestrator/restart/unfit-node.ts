@@ -18,7 +18,7 @@ import { mustDrain } from '../task.ts';
  * Whether the task has reached a node that refuses to start it. Its state does not tell, because the
  * report of a start may be on its way. So the task must be held, or its node must say that it waits.
  */
-function isStranded(draft: Draft, task: Task): boolean {
+export function isStranded(draft: Draft, task: Task): boolean {
   const state = observedState(task);
   if (state < TaskState.ASSIGNED || state >= TaskState.RUNNING) return false;
   const node = draft.info.nodeOf(task.nodeId);

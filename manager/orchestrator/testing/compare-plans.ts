@@ -10,7 +10,8 @@ import { ServicePlanner } from '../service-planner.ts';
 function describeChange(change: Change): string {
   if (change.kind === 'patch-service') return JSON.stringify(change);
   const { id, meta, slot, nodeId, desiredState } = change.task;
-  return JSON.stringify({ ...change, task: [meta && id, slot, nodeId, desiredState] });
+  const described = { ...change, task: [meta && id, slot, nodeId, desiredState] };
+  return JSON.stringify(described, (key, value) => (key === 'successorId' ? undefined : value));
 }
 
 function describeSteps({ steps }: Plan): string[] {

@@ -37,7 +37,10 @@ type Event =
   | { readonly kind: 'spec'; readonly name: string }
   | { readonly kind: 'rollback' }
   | { readonly kind: 'new-leader' };
-const nodeChanges = ['down', 'up', 'drain', 'pause', 'active', 'unknown', 'full', 'free'] as const;
+const nodeChanges = [
+  ...(['down', 'up', 'unknown', 'full', 'free'] as const),
+  ...(['drain', 'careful drain', 'pause', 'active'] as const),
+] as const;
 type NodeChange = (typeof nodeChanges)[number];
 
 function restartPolicy(delayS: number): RestartPolicy {
@@ -136,6 +139,9 @@ async function setNode(cluster: TestCluster, id: string, to: NodeChange): Promis
       return;
     case 'drain':
       await cluster.setNode(id, { availability: NodeSpecAvailability.DRAIN });
+      return;
+    case 'careful drain':
+      await cluster.drainCarefully(id);
       return;
     case 'pause':
       await cluster.setNode(id, { availability: NodeSpecAvailability.PAUSE });

@@ -14,7 +14,7 @@ import { isBetweenRuns } from '#proto/model/schedule/status';
 import { rollbackConfigOf, serviceModeOf, updateConfigOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { stopWaitMs } from '../limits.ts';
-import { groupSlots, type Slot } from '../slot.ts';
+import { activeTasks, groupSlots, type Slot } from '../slot.ts';
 import { createdAtMs, isActive, mayStillRun } from '../task.ts';
 
 export function checkCommit(view: ReadTx, commit: Commit, nowMs: number): void {
@@ -81,8 +81,8 @@ function checkJob(service: Service, tasks: readonly Task[], commit: Commit): voi
   assert(mayRun.every(isWanted), 'a job keeps TotalCompletions');
 }
 
-function checkSlot({ tasks }: Slot, startsFirst: boolean): void {
-  const wanted = tasks.filter(isActive).length;
+function checkSlot(slot: Slot, startsFirst: boolean): void {
+  const wanted = activeTasks(slot).length;
   assert(wanted <= (startsFirst ? 2 : 1), 'a slot has one active task');
 }
 

@@ -141,6 +141,17 @@ export class TestCluster {
     });
   }
 
+  /** Does the same as `shoal node drain`, but the label outlasts the drain. */
+  async drainCarefully(id: string, volumes = 'move'): Promise<void> {
+    await this.store.update((tx) => {
+      const node = must(tx.node.get(id), 'the node exists');
+      const labels = { 'shoal.volumes.drain': volumes };
+      const annotations = Annotations.create({ name: id, labels });
+      const spec = NodeSpec.create({ annotations, availability: NodeSpecAvailability.DRAIN });
+      tx.update('node', { ...node, spec });
+    });
+  }
+
   /** A node with a full disk takes no new tasks. */
   async setFull(id: string, isFull: boolean): Promise<void> {
     const full = NodeCondition.create({ summary: 'disk full: /data', refusesTasks: true });

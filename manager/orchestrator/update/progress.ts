@@ -9,9 +9,8 @@ import { observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { reportWaitMs, stopWaitMs, updateProgressDeadlineMs } from '../limits.ts';
-import { representatives, type Slot } from '../slot.ts';
+import { enteredAtMs, isSuccessor, representatives, type Slot } from '../slot.ts';
 import {
-  createdAtMs,
   drainMsOf,
   endedByItself,
   hasEnded,
@@ -40,13 +39,14 @@ export type Progress =
 
 /**
  * The update's attempts in this slot. A task that was stopped, lost its node or is being removed says
- * nothing about the spec.
+ * nothing about the spec. The successor in a drain becomes an attempt when it takes over.
  */
 export function attemptsOf(draft: Draft, slot: Slot): Task[] {
   const version = specVersionOf(draft.service);
   return slot.tasks.filter(
     (task) =>
       specVersionOf(task) === version &&
+      !isSuccessor(slot, task) &&
       (isActive(task) || (endedByItself(task) && task.desiredState < TaskState.REMOVE)),
   );
 }
@@ -91,7 +91,7 @@ export function progressDeadlineMs({ info, service }: Draft, task: Task, slot: S
   const drainMs = Math.max(0, ...told.map((other) => drainMsOf(other, service)));
   const waitMs = updateProgressDeadlineMs + drainMs + Math.max(0, graceMs - stopWaitMs);
   const releasedMs = msOfTimestamp(service.dependenciesMet?.at);
-  const sinceMs = Math.max(createdAtMs(task, info.nowMs), releasedMs);
+  const sinceMs = Math.max(enteredAtMs(slot, task, info.nowMs), releasedMs);
   return Math.max(sinceMs + waitMs, info.leadsSinceMs + reportWaitMs);
 }
 

@@ -9,7 +9,7 @@ import { awaitedByUpdate } from '../depends-on/wait.ts';
 import type { Draft } from '../draft.ts';
 import { replaceTasks } from '../restart/restart.ts';
 import { blockingNode } from '../restart/unfit-node.ts';
-import type { SlotKey } from '../slot.ts';
+import { activeTasks, type SlotKey } from '../slot.ts';
 import { isRollback, updateConfig } from './config.ts';
 import { assessSlots, hasFailed } from './failure.ts';
 import { makeRoom } from './make-room.ts';
@@ -136,7 +136,7 @@ function startPending(
   }
   for (const { key, progress } of states) {
     if (busy >= slotsMax) return;
-    if (progress.kind !== 'pending') continue;
+    if (progress.kind !== 'pending' || awaitedDrain(draft, key) !== '') continue;
     if (!startFirst && blockingNode(draft, key) !== '') continue;
     // After an interrupted update a slot may have two old tasks, of which only one is needed.
     const stays = startFirst ? preferred(progress.old) : undefined;
@@ -144,6 +144,14 @@ function startPending(
     replaceTasks(draft, key, retired);
     busy++;
   }
+}
+
+/** A drain gives the slot a task with the current spec, so the update waits. Empty without one. */
+function awaitedDrain(draft: Draft, key: SlotKey): string {
+  const task = activeTasks(draft.slotAt(key)).find(({ departure }) => departure !== undefined);
+  if (task === undefined) return '';
+  const problem = task.departure?.problem;
+  return `task ${task.id} to leave its drained node${problem ? `: ${problem}` : ''}`;
 }
 
 /**
@@ -157,7 +165,8 @@ function reportWaiting(draft: Draft, states: readonly SlotState[], awaited: stri
     const err = progress.task.status?.err ?? '';
     if (err !== '') reason = `task ${progress.task.id}: ${err}`;
   }
-  for (const { key } of states.filter(isPending)) reason ||= blockingNode(draft, key);
+  for (const { key } of states.filter(isPending))
+    reason ||= awaitedDrain(draft, key) || blockingNode(draft, key);
   const patch = waitingPatch(draft.service, reason);
   if (patch !== undefined) draft.patchService(patch);
 }

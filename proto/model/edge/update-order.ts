@@ -48,6 +48,19 @@ export function whyNoOverlap({ task, endpoint }: ServiceSpec): string | undefine
   return hasDevices ? 'the old task may hold a device that the new one needs' : undefined;
 }
 
+/**
+ * Whether a replica may run on two nodes at once while it moves. Unless the user has named an order,
+ * the spec must show that the program has no need to be alone: it serves routes, or it has several
+ * replicas that do not know their slots. A lone worker, such as a scheduler of jobs, may have that need.
+ */
+export function mayRunTwice(spec: ServiceSpec | undefined, replicas: number): boolean {
+  if (!isOrderOpen(spec?.update)) return spec?.update?.order === START_FIRST;
+  const { mounts = [], env = [], hostname = '' } = spec?.task?.container ?? {};
+  if (mounts.some(isSharedForWriting)) return false;
+  const hasIdentity = [hostname, ...env].some((text) => text.includes('.Task.Slot'));
+  return hasRoutes(spec) || (replicas > 1 && !hasIdentity);
+}
+
 /** Each container has its own tmpfs and its own volumes without a name. */
 function isSharedForWriting({ type, source, readonly }: Mount): boolean {
   return !readonly && source !== '' && (type === MountType.VOLUME || type === MountType.BIND);

@@ -1,8 +1,14 @@
-/** Which tasks keep running on a drained node until their volumes have moved. */
-import { type Node, NodeSpecAvailability, type Service, type Task } from '#proto/gen/swarm';
-import { readStored } from '../settings/read.ts';
+/** Which tasks keep running on a drained node, and until when. */
+import {
+  type Node,
+  NodeSpecAvailability,
+  type Service,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
 import { type Labels, settings } from '../settings/table.ts';
 import { serviceModeOf } from '../spec-defaults.ts';
+import { isTerminal, observedState } from '../task-state.ts';
 import { lastingSources, namesOn } from './names.ts';
 import { reportedVolume } from './report.ts';
 
@@ -10,20 +16,75 @@ export function isDrained(node: Node | undefined): boolean {
   return node?.spec?.availability === NodeSpecAvailability.DRAIN;
 }
 
-/** Whether a service or a node with these labels asks for moves. */
+/** What a service or a node with these labels asks of a drain. Undefined for a plain one. */
+function wishOf(labels: Labels | undefined): 'move' | 'keep' | undefined {
+  const value = labels?.[settings.volumesDrain.name];
+  return value === 'move' || value === 'keep' ? value : undefined;
+}
+
 export function asksForMoves(labels: Labels | undefined): boolean {
-  return readStored(labels, settings.volumesDrain) === 'move';
+  return wishOf(labels) === 'move';
+}
+
+/** Whether the drain is that of `shoal node drain`, which stops no task that cannot be replaced. */
+export function isCarefulDrain(node: Node | undefined): boolean {
+  return isDrained(node) && wishOf(node?.spec?.annotations?.labels) !== undefined;
+}
+
+/** What the drain of the node does with the service's volumes. The node's label decides first. */
+export function volumesInDrain(
+  node: Node | undefined,
+  { spec }: Service,
+): 'move' | 'keep' | undefined {
+  if (!isDrained(node)) return undefined;
+  return wishOf(node?.spec?.annotations?.labels) ?? wishOf(spec?.annotations?.labels);
 }
 
 /** Whether the node is drained, and the service's volumes are to leave it with their data. */
-export function drainMoves(node: Node | undefined, { spec }: Service): boolean {
-  if (!isDrained(node)) return false;
-  return asksForMoves(node?.spec?.annotations?.labels) || asksForMoves(spec?.annotations?.labels);
+export function drainMoves(node: Node | undefined, service: Service): boolean {
+  return volumesInDrain(node, service) === 'move';
+}
+
+function isBound(task: Task, node: Node | undefined): boolean {
+  const names = namesOn(task, lastingSources(task), node);
+  return names.some((name) => reportedVolume(node, name)?.nodeBound !== false);
 }
 
 /** Whether the task may run on the drained node, because that still has its volumes. */
 export function awaitsMove(task: Task, service: Service, node: Node | undefined): boolean {
-  if (!drainMoves(node, service) || serviceModeOf(service.spec) !== 'replicated') return false;
-  const names = namesOn(task, lastingSources(task), node);
-  return names.some((name) => reportedVolume(node, name)?.nodeBound !== false);
+  if (volumesInDrain(node, service) === undefined) return false;
+  return serviceModeOf(service.spec) === 'replicated' && isBound(task, node);
+}
+
+/** Whether the task runs on the drained node until another one is ready to take over. */
+export function awaitsSuccessor(task: Task, service: Service, node: Node | undefined): boolean {
+  if (!isDrained(node) || observedState(task) !== TaskState.RUNNING) return false;
+  return serviceModeOf(service.spec) === 'replicated' && !isBound(task, node);
+}
+
+/**
+ * Whether the task of a global service runs on beside `neighbours`, the tasks of its drained node. It
+ * may be their proxy or collect their logs, so it stops last.
+ */
+export function outlastsReplicas(
+  task: Task,
+  service: Service,
+  node: Node | undefined,
+  neighbours: readonly Task[],
+): boolean {
+  if (!isCarefulDrain(node) || serviceModeOf(service.spec) !== 'global') return false;
+  if (observedState(task) !== TaskState.RUNNING || task.stoppedFor !== '') return false;
+  if (isBound(task, node)) return volumesInDrain(node, service) === 'keep';
+  return neighbours.some((other) => isReplica(other) && isOnNode(other));
+}
+
+/** Whether the task belongs to a replicated service. */
+export function isReplica({ slot, jobIteration }: Task): boolean {
+  return slot > 0 && jobIteration === undefined;
+}
+
+/** Whether a node has got the task and has not reported its end. */
+export function isOnNode(task: Task): boolean {
+  const state = observedState(task);
+  return state >= TaskState.ASSIGNED && !isTerminal(state);
 }

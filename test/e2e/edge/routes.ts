@@ -104,7 +104,7 @@ export function routeTests(): void {
     assert.match((await lab.docker('m1', ...deploy)).stderr, /shop\.internal.*belongs to/);
   });
 
-  test('updates, a drain, 20 new routes and killed daemons → no POST fails, a WebSocket stays', async (t) => {
+  test('updates, drains, 20 new routes and killed daemons → no POST fails, a WebSocket stays', async (t) => {
     await lab.createApp('chat', `--route ${chat}:8080 --constraint node.hostname==m2`);
     await lab.mustShoal('m1', 'service update --constraint-add node.hostname!=m2 shop');
     await servedEverywhere(chat);
@@ -117,15 +117,17 @@ export function routeTests(): void {
     await lab.mustDocker('m1', 'service', 'update', '-d', '--env-add', 'VERSION=3', 'shop');
     await waitFor('version 3', deadlineMs, async () => (await served('m1', shop)).version === '3');
 
-    await lab.mustShoal('m1', 'service scale shop=2');
-    const [task] = await lab.awaitRunning('m1', 'shop', 2);
+    const [task] = await lab.awaitRunning('m1', 'shop', 1);
     await lab.mustShoal('m1', `node update --availability drain ${task?.NodeID}`);
     await waitFor('the task has stopped', deadlineMs, async () => {
       const tasks = await lab.tasks('m1', 'shop');
       return tasks.some(({ ID, Status }) => ID === task?.ID && Status.State === 'shutdown');
     });
     await lab.mustShoal('m1', `node update --availability active ${task?.NodeID}`);
-    await lab.mustShoal('m1', 'service scale shop=1');
+    const refused = await lab.shoal('m1', 'node', 'drain', 'm2');
+    assert.match(refused.stderr, /task chat\.1 keeps running on m2: .*no suitable node/);
+    assert.equal(refused.code, 1);
+    await lab.mustShoal('m1', 'node update --availability active m2');
 
     for (let number = 1; number <= 20; number++) {
       const host = `shop-${number}.internal`;
