@@ -45,4 +45,5 @@ export type OperationJson = ReturnType<typeof operationJson>;
 export type ReplicaJson = ReturnType<typeof replicaJson>;
 
 export type DrainJson = ReturnType<typeof drainJson>;
+export type LeavingTaskJson = Item<NonNullable<DrainJson['Leaving']>>;
 export type DrainedVolumeJson = Item<DrainJson['Volumes']>;

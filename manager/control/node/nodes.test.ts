@@ -121,6 +121,21 @@ describe('control: updating nodes', () => {
     await assert.rejects(update(fixture, node, {}), errorWith('aborted', 'update out of sequence'));
   });
 
+  it('a drain is asked for again → ends one that keeps volumes, but not one that moves them', async () => {
+    for (const [volumes, left] of [
+      ['keep', undefined],
+      ['move', 'move'],
+    ] as const) {
+      const fixture = createFixture();
+      const annotations = Annotations.create({ labels: { 'shoal.volumes.drain': volumes } });
+      const drain = { annotations, availability: NodeSpecAvailability.DRAIN };
+      const drained = await update(fixture, await addNode(fixture, 'w1'), drain);
+      assert.deepEqual(drained.spec?.annotations, annotations);
+      const { spec } = await update(fixture, drained, {});
+      assert.equal(spec?.annotations?.labels['shoal.volumes.drain'], left);
+    }
+  });
+
   it('promotion → changes the desired role, but not the role itself', async () => {
     const fixture = await managers(1);
     const worker = await addNode(fixture, 'w1');

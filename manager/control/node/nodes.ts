@@ -8,6 +8,7 @@ import {
   RaftMemberStatusReachability,
   type UpdateNodeRequest,
 } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
 import { predatesPolicy, refuseOlderManager } from '#proto/model/host-access/policy';
 import {
   predatesHolds,
@@ -100,12 +101,16 @@ function updateNode(deps: ControlDeps, request: UpdateNodeRequest): Promise<Node
   });
 }
 
-/** The label of `shoal node drain` ends with the drain, so that a later plain one moves nothing. */
+/**
+ * The label of `shoal node drain` ends with the drain, so that a later plain one moves nothing. A drain
+ * that keeps volumes also becomes a plain one by `--availability drain`, which sends the same spec.
+ */
 function afterDrain(spec: NodeSpec, before: Node): NodeSpec {
   const { annotations } = spec;
-  if (annotations === undefined || !isDrained(before) || isDrained({ ...before, spec }))
-    return spec;
-  const { [settings.volumesDrain.name]: _ended, ...labels } = annotations.labels;
+  if (annotations === undefined || !isDrained(before)) return spec;
+  const { [settings.volumesDrain.name]: volumes, ...labels } = annotations.labels;
+  const becomesPlain = volumes === 'keep' && deepEqual(spec, before.spec);
+  if (isDrained({ ...before, spec }) && !becomesPlain) return spec;
   return { ...spec, annotations: { ...annotations, labels } };
 }
 

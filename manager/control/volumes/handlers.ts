@@ -2,10 +2,10 @@
 import type { ReadTx } from '#manager/store/types';
 import { beginMove } from '#manager/volumes/begin';
 import { leavingVolumes } from '#manager/volumes/drain/plan';
+import { tasksInDrain } from '#manager/volumes/drain/tasks';
 import { resolveMove } from '#manager/volumes/move-request';
 import { cancelOperation } from '#manager/volumes/transitions';
-import { type NodeDrain, type Task, TaskState, type VolumeOperation } from '#proto/gen/swarm';
-import { isTerminal, observedState } from '#proto/model/task-state';
+import type { NodeDrain, VolumeOperation } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
 import { volumeOperations } from '#proto/model/volumes/operations';
 import { requireId, requireObject, requireStored } from '../request.ts';
@@ -48,12 +48,6 @@ function requireOperation(view: ReadTx, id: string): VolumeOperation {
   return requireObject(what, id, volumeOperations.get(view, requireId(what, id)));
 }
 
-/** A task without a container only attaches a stand-alone container to a network. */
-function isLeft(task: Task): boolean {
-  const state = observedState(task);
-  return task.spec?.container !== undefined && state >= TaskState.ASSIGNED && !isTerminal(state);
-}
-
 function drainOf(deps: ControlDeps, nodeId: string): NodeDrain {
   const { view } = deps.store;
   const node = requireStored(view, 'node', nodeId);
@@ -63,5 +57,5 @@ function drainOf(deps: ControlDeps, nodeId: string): NodeDrain {
       move: move && statusOf(deps, move),
     }),
   );
-  return { tasksLeft: view.task.where('node', nodeId).filter(isLeft).length, volumes };
+  return { ...tasksInDrain(view, node), volumes };
 }

@@ -22,6 +22,7 @@ import { openOperations, putOperation, volumeNamesOf } from '#proto/model/volume
 import { putTracked, trackedOn } from '#proto/model/volumes/tracked';
 import { Drainer } from './drainer.ts';
 import { attemptsMax, leavingVolumes, movesPerNodeMax, retryMs } from './plan.ts';
+import { tasksInDrain } from './tasks.ts';
 import { unrecoveredVolumes } from './unrecovered.ts';
 
 const { STOPPING, SUCCEEDED, FAILED } = VolumeOperationPhase;
@@ -64,6 +65,17 @@ function leaving({ store: { view }, clock }: DataCluster) {
 test('a plain drain stops the task and moves nothing', async (t) => {
   const cluster = await drained(t, {}, {});
   assert.deepEqual([runningOn(cluster), open(cluster)], [[], []]);
+});
+
+test('a node that keeps its volumes moves none, and the task runs on until the plain drain', async (t) => {
+  const cluster = await drained(t, {}, { 'shoal.volumes.drain': 'keep' }, ['spare']);
+  const { view } = cluster.store;
+  assert.deepEqual([runningOn(cluster), open(cluster), leaving(cluster)], [['a'], [], []]);
+  const tasks = tasksInDrain(view, must(view.node.get('a'), 'the node exists'));
+  assert.deepEqual(tasks, { tasksLeft: 1, tasksKept: 1, leavingTasks: [] });
+  await cluster.changeNode('a', { annotations: Annotations.create() });
+  await cluster.run();
+  assert.deepEqual(runningOn(cluster), []);
 });
 
 test('a service that opts in keeps running until its volume has moved', async (t) => {

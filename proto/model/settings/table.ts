@@ -244,9 +244,9 @@ export const settings = {
     initial: 'wait',
     help: 'Whether a task waits for the node that has its volumes, or moves and gets new ones',
   }),
-  volumesDrain: drains('shoal.volumes.drain', word('wait', 'move'), {
+  volumesDrain: drains('shoal.volumes.drain', word('wait', 'move', 'keep'), {
     initial: 'wait',
-    help: 'Whether tasks wait for a drained node that has their volumes, or the volumes move',
+    help: 'Whether tasks with volumes on a drained node stop and wait, move with them, or run on',
   }),
   // `backups/policy.ts` parses these two together.
   backupSchedule: backups('shoal.backup.schedule', text('a cron expression'), {

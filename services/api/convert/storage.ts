@@ -7,6 +7,7 @@ import {
   BackupTargetSpec,
   type BackupTargetStatus,
   VolumeOperationKind as Kind,
+  type LeavingTask,
   type Node,
   type NodeDrain,
   VolumeOperationPhase as Phase,
@@ -167,12 +168,29 @@ export function operationJson(status: VolumeOperationStatus) {
   };
 }
 
-export function drainJson(node: Node, { tasksLeft, volumes }: NodeDrain) {
+function leavingJson(task: LeavingTask) {
+  const { serviceId, serviceName, slot, problem, isStuck, isStopping } = task;
+  return {
+    Name: `${serviceName}.${slot}`,
+    ServiceID: serviceId,
+    Slot: slot,
+    // What holds up the task now, and whether that lasts until a user changes something.
+    ...ifSet('Problem', problem),
+    ...ifSet('Stuck', isStuck),
+    ...ifSet('Stopping', isStopping),
+  };
+}
+
+export function drainJson(node: Node, { tasksLeft, tasksKept, leavingTasks, volumes }: NodeDrain) {
   return {
     NodeID: node.id,
     Hostname: node.description?.hostname ?? '',
     NodeState: nodeStateText(node.status),
     TasksLeft: tasksLeft,
+    // Those of them that are meant to run on, because the node keeps its volumes.
+    ...ifSet('TasksKept', tasksKept),
+    // Those of them that leave as replicas without volumes. Absent if there are none.
+    ...(leavingTasks.length > 0 && { Leaving: leavingTasks.map(leavingJson) }),
     /** The volumes that are still on the node. */
     Volumes: volumes.map(({ name, move, refusal, isNeeded }) => ({
       Name: name,

@@ -125,7 +125,7 @@ export function operationPath(id: string): string {
   return `${operationsPath}${path`/${id}`}`;
 }
 
-function replicaStep({ Name, State, Problem }: ReplicaJson): Step {
+export function replicaStep({ Name, State, Problem }: ReplicaJson): Step {
   return { key: Name, text: `task ${Name}: ${State}${Problem ? ` (${Problem})` : ''}` };
 }
 
@@ -135,7 +135,7 @@ function notRunning({ Name, State, Problem = State }: ReplicaJson): Error {
 }
 
 /** A task that pulls its image or waits for its health check has no problem, and no time limit. */
-class ReplicaWatch {
+export class ReplicaWatch {
   /** By task id. */
   readonly #runningSinceMs = new Map<string, number>();
   /** By replica, because a task that fails is replaced. */

@@ -61,10 +61,13 @@ async function cancel({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   return json(operationJson(await control.cancelVolumeOperation({ id }, callOptions(request))));
 }
 
-function isDraining({ spec }: Node): boolean {
+/** What a drain does with the node's volumes. */
+type Volumes = 'move' | 'keep';
+
+function isDraining({ spec }: Node, volumes: Volumes): boolean {
   return (
     spec?.availability === NodeSpecAvailability.DRAIN &&
-    spec.annotations?.labels[settings.volumesDrain.name] === 'move'
+    spec.annotations?.labels[settings.volumesDrain.name] === volumes
   );
 }
 
@@ -83,30 +86,48 @@ async function showDrain({ backend }: RouteDeps, request: ApiRequest): Promise<A
   return drainAnswer(control, request, node);
 }
 
-/** Sets the label together with the availability, so that no task stops before its volume moves. */
-async function markDrained(control: Control, request: ApiRequest, node: Node): Promise<void> {
+/** Sets the label together with the availability, so that no task stops as in a plain drain. */
+async function markDrained(
+  control: Control,
+  request: ApiRequest,
+  node: Node,
+  volumes: Volumes,
+): Promise<void> {
   const spec = must(node.spec, 'a node has a spec');
-  const labels = { ...spec.annotations?.labels, [settings.volumesDrain.name]: 'move' };
+  const labels = { ...spec.annotations?.labels, [settings.volumesDrain.name]: volumes };
   const annotations = Annotations.create({ ...spec.annotations, labels });
   const drained = { ...spec, annotations, availability: NodeSpecAvailability.DRAIN };
   const change = { nodeId: node.id, nodeVersion: node.meta?.version, spec: drained };
   await control.updateNode(change, callOptions(request));
 }
 
-async function startDrain({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+async function startDrain(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+  volumes: Volumes,
+): Promise<Answer> {
   const control = backend.swarm.control();
   // An older leader would stop the tasks and leave their volumes. It does not know this call.
   await control.listVolumeOperations({}, callOptions(request));
   for (let attempt = 1; ; attempt++) {
     const node = await resolveNode(control, request, request.param('id'));
     try {
-      if (!isDraining(node)) await markDrained(control, request, node);
+      if (!isDraining(node, volumes)) await markDrained(control, request, node, volumes);
     } catch (error) {
       if (isShoalError(error, 'aborted') && attempt < drainAttemptsMax) continue;
+      // Version 0.3.0 does not know this value of the label.
+      if (volumes === 'keep' && isShoalError(error, 'invalid_argument')) {
+        const message = 'the leader runs a version whose drains cannot keep volumes';
+        throw new ShoalError('unimplemented', `${message}: upgrade all managers`, { cause: error });
+      }
       throw error;
     }
     return drainAnswer(control, request, node);
   }
+}
+
+function drainRoute(volumes: Volumes): (deps: RouteDeps, request: ApiRequest) => Promise<Answer> {
+  return (deps, request) => startDrain(deps, request, volumes);
 }
 
 const pattern = '/shoal/v1/volume-operations';
@@ -132,9 +153,14 @@ export const operationRoutes: Routes = [
     role: 'admin',
     description: 'Cancels a move, backup or restore that has not been committed.',
   }),
-  route('POST', '/shoal/v1/nodes/{id}/drain', startDrain, {
+  route('POST', '/shoal/v1/nodes/{id}/drain', drainRoute('move'), {
     role: 'admin',
     description: 'Drains a node and moves its volumes.',
+  }),
+  // An older daemon would ignore a parameter, and move the volumes.
+  route('POST', '/shoal/v1/nodes/{id}/drain/keep-volumes', drainRoute('keep'), {
+    role: 'admin',
+    description: 'Drains a node, except for its volumes and the tasks that use them.',
   }),
   route('GET', '/shoal/v1/nodes/{id}/drain', showDrain, {
     role: 'admin',

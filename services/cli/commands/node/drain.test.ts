@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { killedText } from '#proto/model/replacement';
-import type { DrainedVolumeJson, OperationJson } from '#services/api-types/storage';
+import type {
+  DrainedVolumeJson,
+  LeavingTaskJson,
+  OperationJson,
+} from '#services/api-types/storage';
 import { on, operation, replica } from '../../testing/operations.ts';
 import { type Answer, type Outcome, shoal } from '../../testing/shoal.ts';
 
@@ -66,6 +70,71 @@ test('node drain: again after a failed move → repeats that move', async () => 
     [[failed], [failed, succeeded]],
   );
   assert.deepEqual([code, seen[2]?.body], [0, { From: 'id-w1' }]);
+});
+
+const web = { Name: 'web.1', ServiceID: 's1', Slot: 1 };
+
+function leaving(...tasks: readonly Partial<LeavingTaskJson>[]): Answer {
+  const Leaving = tasks.map((task) => ({ ...web, ...task }));
+  return {
+    body: { ...on('w1'), NodeState: 'ready', TasksLeft: tasks.length, Leaving, Volumes: [] },
+  };
+}
+
+function replacement(State: string, DesiredState = 'running', Err = ''): object[] {
+  return [
+    { ID: 't2', ServiceID: 's1', Slot: 1, NodeID: 'id-w2', DesiredState, Status: { State, Err } },
+  ];
+}
+
+test('node drain: the node is empty → returns only when the replacement runs', async () => {
+  const states = [leaving({}), leaving({}), leaving({ Stopping: true }), state(0)];
+  const tasks = [[], [], replacement('starting'), replacement('running')];
+  const { code, out, err } = await drain(states, [[]], tasks);
+  assert.deepEqual([code, out], [0, 'Node w1 is drained\n']);
+  assert.deepEqual(err.trimEnd().split('\n'), [
+    'task web.1: waits for its replacement',
+    'task web.1: stopping',
+    'task web.1: starting',
+    'task web.1: running',
+  ]);
+});
+
+test('node drain: the replacement fails for good after the stop → exit code 1', async () => {
+  const tasks = [[], [], replacement('failed', 'shutdown', 'exit code 3')];
+  const { code, err } = await drain([leaving({}), state(0)], [[]], tasks);
+  assert.equal(code, 1);
+  assert.match(err, /web\.1 has left, but its replacement does not run: exit code 3/);
+});
+
+test('node drain: a task is stuck → waits for the others, then names it', async () => {
+  const pinned = { Problem: 'no suitable node', Stuck: true };
+  const both = Array.from({ length: 20 }, () => leaving(pinned, { Name: 'web.2', Slot: 2 }));
+  const { code, err, seen } = await drain([...both, leaving(pinned)], [[]]);
+  assert.equal(code, 1);
+  assert.equal(seen.filter(({ request }) => request.endsWith('/drain')).length, 21);
+  assert.match(
+    err,
+    /--label-rm shoal.volumes.drain w1".*web.1 keeps running on w1: no suitable node\n$/s,
+  );
+});
+
+test('node drain: replacements fail → exit code 1 only if they keep failing', async () => {
+  const failing = leaving({ Problem: 'its replacement ended' });
+  assert.equal((await drain([failing, failing, leaving({}), state(0)], [[]])).code, 0);
+  assert.match((await drain([failing, failing], [[]])).err, /keeps running on w1: its replacement/);
+});
+
+test('node drain --keep-volumes: → does not wait for the tasks with volumes', async () => {
+  const body = { ...on('w1'), NodeState: 'ready', TasksLeft: 1, TasksKept: 1, Volumes: [] };
+  const answers = {
+    'POST /shoal/v1/nodes/w1/drain/keep-volumes': { body },
+    'GET /shoal/v1/nodes/id-w1/drain': { body },
+    'GET /shoal/v1/volume-operations': { body: [] },
+    'GET /tasks': { body: [] },
+  };
+  const { code, out } = await shoal(['node', 'drain', '--keep-volumes', 'w1'], { answers });
+  assert.deepEqual([code, out], [0, 'Node w1 is drained, and keeps its volumes with 1 task\n']);
 });
 
 test('node drain: a task is killed → a warning, but none for an earlier kill', async () => {

@@ -1,6 +1,7 @@
-/** `shoal node drain`: moves the tasks and volumes off a node, and waits until it is empty. */
+/** `shoal node drain`: moves the tasks and volumes off a node, and waits until they run elsewhere. */
 
 import { wasKilled } from '#proto/model/replacement';
+import { settings } from '#proto/model/settings/table';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
 import { ApiError, filtersParameter, path } from '../../client.ts';
@@ -15,6 +16,12 @@ import {
   throwAll,
 } from '../../wait/operations.ts';
 import { beginMove } from '../volume/move.ts';
+import { LeavingTasks } from './leaving-tasks.ts';
+
+export interface DrainFlags extends FollowFlags {
+  /** No volume moves, and the tasks that use one keep running on the node. */
+  readonly keepVolumes?: boolean;
+}
 
 function routeOf(node: string): string {
   return path`/shoal/v1/nodes/${node}/drain`;
@@ -47,15 +54,24 @@ async function retryMoves(context: Context, drain: DrainJson): Promise<void> {
   }
 }
 
-function stepsOf(drain: DrainJson, open: readonly OperationJson[]): readonly Step[] {
+function tasksText(count: number): string {
+  return `${count} ${count === 1 ? 'task' : 'tasks'}`;
+}
+
+function stepsOf(
+  drain: DrainJson,
+  open: readonly OperationJson[],
+  leaving: LeavingTasks,
+): readonly Step[] {
   const { TasksLeft, Volumes, Hostname } = drain;
   const queued = Volumes.filter(isQueued).map(({ Name }) => ({
     key: Name,
     text: `move of ${Name} from ${Hostname}: waits for its turn`,
   }));
-  const steps = [...open.map(stepOf), ...queued];
-  const tasks = `${TasksLeft} ${TasksLeft === 1 ? 'task' : 'tasks'}`;
-  return steps.length > 0 ? steps : [{ key: '', text: `${tasks} left on ${Hostname}` }];
+  const steps = [...open.map(stepOf), ...queued, ...leaving.steps];
+  return steps.length > 0
+    ? steps
+    : [{ key: '', text: `${tasksText(TasksLeft)} left on ${Hostname}` }];
 }
 
 interface Drained {
@@ -68,6 +84,7 @@ async function awaitDrain(
   follower: Follower,
   nodeId: string,
   earlier: ReadonlySet<string>,
+  leaving: LeavingTasks,
 ): Promise<Drained> {
   const moved = new Map<string, OperationJson>();
   for (;;) {
@@ -81,13 +98,17 @@ async function awaitDrain(
       follower.print(successText(move));
     }
     const open = moves.filter((move) => !isEnded(move));
-    const { Volumes, TasksLeft, NodeState } = drain;
+    const { Volumes, TasksLeft, TasksKept = 0, NodeState, Hostname } = drain;
+    leaving.follow(drain);
     const mayMove = Volumes.some((each) => isQueued(each) || (each.Move && !isEnded(each.Move)));
     // A task whose volume stays may stay, too.
-    const isStuck = Volumes.some((volume) => hasFailed(volume) || isBlocked(volume));
-    const isOver = NodeState === 'down' || (!mayMove && (TasksLeft === 0 || isStuck));
+    const isStuck =
+      Volumes.some((volume) => hasFailed(volume) || isBlocked(volume)) ||
+      leaving.staying(Hostname).length > 0;
+    const isAtRest = !mayMove && !leaving.isUnderWay;
+    const isOver = NodeState === 'down' || (isAtRest && (TasksLeft === TasksKept || isStuck));
     if (open.length === 0 && isOver) return { drain, moved: [...moved.values()] };
-    follower.display.show(stepsOf(drain, open));
+    follower.display.show(stepsOf(drain, open, leaving));
     await follower.pause();
   }
 }
@@ -129,11 +150,31 @@ async function warnOfKills(
   }
 }
 
-async function drainNode(context: Context, name: string, flags: FollowFlags): Promise<void> {
+function drainedText({ Hostname, NodeState, TasksKept = 0 }: DrainJson): string {
+  const drained = `Node ${Hostname} is drained`;
+  if (NodeState === 'down') return `${drained}, but down: its tasks may still run`;
+  return TasksKept === 0
+    ? drained
+    : `${drained}, and keeps its volumes with ${tasksText(TasksKept)}`;
+}
+
+function notEmptyText(hostname: string): string {
+  const undo = `"shoal node update --availability active ${hostname}"`;
+  const force = `"shoal node update --label-rm ${settings.volumesDrain.name} ${hostname}"`;
+  return (
+    `Node ${hostname} is not empty. It stays drained until you run ${undo}.\n` +
+    `To stop its tasks anyway, run ${force}.\n`
+  );
+}
+
+/** Throws if a task or a needed volume cannot leave. The node then stays drained. */
+export async function drainNode(context: Context, name: string, flags: DrainFlags): Promise<void> {
   const client = context.client();
   const before = await client.get<OperationJson[]>(operationsPath);
   const earlier = new Set(before.filter(isEnded).map(({ ID }) => ID));
-  const begun = await client.post<DrainJson>(routeOf(name));
+  const begun = await client.post<DrainJson>(
+    `${routeOf(name)}${flags.keepVolumes === true ? '/keep-volumes' : ''}`,
+  );
   const { NodeID, Hostname, Volumes } = begun;
   const failedEarlier = Volumes.filter(({ Move }) => earlier.has(Move?.ID ?? ''));
   await retryMoves(context, { ...begun, Volumes: failedEarlier });
@@ -143,20 +184,17 @@ async function drainNode(context: Context, name: string, flags: FollowFlags): Pr
     `"shoal node update --availability active ${Hostname}" ends it.`;
   await following(context, flags, goesOn, async (follower) => {
     const killed = await killedTasks(follower, NodeID);
-    const { drain, moved } = await awaitDrain(follower, NodeID, earlier);
+    const leaving = new LeavingTasks(context);
+    leaving.follow(begun);
+    const { drain, moved } = await awaitDrain(follower, NodeID, earlier, leaving);
     await warnOfKills(follower, NodeID, killed);
     const notRunning = await follower.awaitTasks(moved);
+    const notReplaced = await leaving.awaitReplacements(follower, NodeID);
     follower.display.leave();
-    const staying = judgeRest(context, drain);
-    if (staying.length > 0) {
-      const undo = `"shoal node update --availability active ${Hostname}"`;
-      context.note(`Node ${Hostname} is not empty. It stays drained until you run ${undo}.\n`);
-    }
-    throwAll([...staying, ...notRunning]);
-    const isDown = drain.NodeState === 'down';
-    follower.print(
-      `Node ${Hostname} is drained${isDown ? ', but down: its tasks may still run' : ''}`,
-    );
+    const staying = [...judgeRest(context, drain), ...leaving.staying(Hostname)];
+    if (staying.length > 0) context.note(notEmptyText(Hostname));
+    throwAll([...staying, ...notRunning, ...notReplaced]);
+    follower.print(drainedText(drain));
   });
 }
 
@@ -169,14 +207,16 @@ export function addDrain(
     .command('drain')
     .summary('Move the tasks and volumes off a node')
     .description(
-      'Move the tasks and the volumes of services off a node, and wait until it is empty. A task ' +
-        'runs until its volumes are copied. Run the command again to repeat moves that have failed.',
+      'Move the tasks and the volumes of services off a node, and wait until they run elsewhere. ' +
+        'A task runs until its replacement is ready or its volumes are copied. One that cannot ' +
+        'leave keeps running, and the command fails. Run it again to repeat moves that have failed.',
     )
     .argument('<node>', 'ID or hostname, or "self" for this node')
     .option('-d, --detach', 'Do not wait for the node to become empty')
+    .option('--keep-volumes', 'Move no volumes, and let the tasks that use them run on')
     .option('-q, --quiet', 'Suppress progress output')
     .examples('shoal node drain worker1')
-    .action(async (name: string, flags: FollowFlags) =>
+    .action(async (name: string, flags: DrainFlags) =>
       drainNode(context, await resolve(name), flags),
     );
 }

@@ -1,0 +1,126 @@
+/** Follows the replicas that leave a drained node, until their replacements run. */
+import { groupBy } from '#lib/collections';
+import type { TaskJson } from '#services/api-types/cluster';
+import type { DrainJson, LeavingTaskJson, ReplicaJson } from '#services/api-types/storage';
+import { filtersParameter, hasStatus } from '../../client.ts';
+import type { Context } from '../../context.ts';
+import type { Step } from '../../output/operations.ts';
+import { type Follower, ReplicaWatch, replicaStep } from '../../wait/operations.ts';
+import { stalledMsMax } from '../../wait/wait.ts';
+
+/** Room that stopping tasks give back may still end a lack of it. */
+const stuckMsMin = 2_000;
+
+export class LeavingTasks {
+  readonly #context: Context;
+  /** All that were seen on the node, by name. */
+  readonly #seen = new Map<string, LeavingTaskJson>();
+  readonly #problemSinceMs = new Map<string, number>();
+  /** The problems of those that are not waited for any longer. */
+  readonly #givenUp = new Map<string, string>();
+  #present: readonly LeavingTaskJson[] = [];
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  follow({ Leaving = [] }: DrainJson): void {
+    const nowMs = this.#context.nowMs();
+    this.#present = Leaving;
+    for (const task of Leaving) {
+      const { Name, Problem, Stuck, Stopping } = task;
+      // A replacement that keeps failing has no problem while it starts again, so that stays noted.
+      if (Stopping || (this.#seen.get(Name)?.Stuck && !Stuck)) {
+        this.#problemSinceMs.delete(Name);
+        this.#givenUp.delete(Name);
+      }
+      this.#seen.set(Name, task);
+      if (Problem === undefined) continue;
+      const sinceMs = this.#problemSinceMs.get(Name) ?? nowMs;
+      this.#problemSinceMs.set(Name, sinceMs);
+      if (nowMs - sinceMs >= (Stuck ? stuckMsMin : stalledMsMax)) this.#givenUp.set(Name, Problem);
+    }
+  }
+
+  /** Whether a task is still on the node, and may yet leave. */
+  get isUnderWay(): boolean {
+    return this.#present.some(({ Name }) => !this.#givenUp.has(Name));
+  }
+
+  get steps(): readonly Step[] {
+    return this.#present.map(({ Name, Stopping, Problem = 'waits for its replacement' }) => ({
+      key: Name,
+      text: `task ${Name}: ${Stopping ? 'stopping' : Problem}`,
+    }));
+  }
+
+  /** An error for each task that cannot leave. */
+  staying(hostname: string): Error[] {
+    return this.#present.flatMap(({ Name }) => {
+      const problem = this.#givenUp.get(Name);
+      return problem ? [new Error(`task ${Name} keeps running on ${hostname}: ${problem}`)] : [];
+    });
+  }
+
+  /** Waits until those that have left run elsewhere. Returns an error for each that does not. */
+  async awaitReplacements(follower: Follower, nodeId: string): Promise<readonly Error[]> {
+    const left = [...this.#seen.values()].filter(({ Name }) => !this.#stays(Name));
+    const byService = groupBy(left, ({ ServiceID }) => ServiceID);
+    const watch = new ReplicaWatch();
+    for (;;) {
+      const replicas: ReplicaJson[] = [];
+      for (const [serviceId, own] of byService) {
+        const tasks = (await tasksOf(follower, serviceId)).filter(
+          ({ NodeID }) => NodeID !== nodeId,
+        );
+        replicas.push(...own.flatMap((task) => replacementsOf(task, tasks)));
+      }
+      const { awaited, hopeless } = watch.judge(replicas, this.#context.nowMs());
+      if (awaited.length === 0) return hopeless.map(notRunning);
+      follower.display.show(awaited.map(replicaStep));
+      await follower.pause();
+    }
+  }
+
+  #stays(name: string): boolean {
+    return this.#givenUp.has(name) && this.#present.some(({ Name }) => Name === name);
+  }
+}
+
+/** None if the service has been removed. */
+async function tasksOf(follower: Follower, serviceId: string): Promise<TaskJson[]> {
+  try {
+    const filters = filtersParameter([`service=${serviceId}`]);
+    return await follower.read<TaskJson[]>('/tasks', { filters });
+  } catch (error) {
+    if (hasStatus(error, 404)) return [];
+    throw error;
+  }
+}
+
+function hasFailed({ Status }: TaskJson): boolean {
+  return Status.State === 'failed' || Status.State === 'rejected';
+}
+
+/** None if the replica was scaled away. During a release it has a task on each side. */
+function replacementsOf(
+  { Name, Slot }: LeavingTaskJson,
+  tasks: readonly TaskJson[],
+): ReplicaJson[] {
+  const own = tasks
+    .filter((task) => task.Slot === Slot && task.DesiredState !== 'remove')
+    .sort((a, b) => Date.parse(a.CreatedAt) - Date.parse(b.CreatedAt));
+  const wanted = own.filter(({ DesiredState }) => DesiredState !== 'shutdown');
+  const failed = own.slice(-2).findLast(hasFailed);
+  return (wanted.length > 0 ? wanted : own.slice(-1).filter(hasFailed)).map(({ ID, Status }) => {
+    const Problem = Status.State === 'running' ? '' : Status.Err || failed?.Status.Err;
+    return { Name, TaskID: ID, State: Status.State, ...(Problem ? { Problem } : {}) };
+  });
+}
+
+function notRunning({ Name, State, Problem = State }: ReplicaJson): Error {
+  const advice = `"shoal service explain ${Name.replace(/\.[^.]*$/, '')}" says more`;
+  return new Error(
+    `task ${Name} has left, but its replacement does not run: ${Problem}; ${advice}`,
+  );
+}
