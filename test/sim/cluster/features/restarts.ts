@@ -33,6 +33,8 @@ interface Restart {
 function replacedBy(next: TaskRecord, changes: readonly TaskChange[]): TaskRecord | undefined {
   const ended = next.slot.at(-2);
   if (ended === undefined || next !== next.slot.at(-1)) return undefined;
+  // A replacement in a drain that fails is removed and tried again, whatever the policy says.
+  if (ended.task.desiredState === TaskState.REMOVE) return undefined;
   const before = changes.find(({ record }) => record === ended)?.before;
   const isRetired = before !== undefined && isWanted(before) && !isWanted(ended.task);
   return isRetired && endedByItself(before) && isSameRun(before, next.task) ? ended : undefined;

@@ -15,7 +15,7 @@ import type { SimCluster } from '../cluster.ts';
 import { paths } from '../daemon.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
-import { staysWithVolumes } from '../support/ledger/operations.ts';
+import { isDrainedCarefully, staysWithVolumes } from '../support/ledger/operations.ts';
 import { objectionTo } from '../support/placement.ts';
 import { runningContainers, taskIdOf } from '../support/services.ts';
 import { whyUnsettled } from '../support/settled.ts';
@@ -121,7 +121,9 @@ function watchSlots(cluster: SimCluster): () => void {
     for (const [slot, atMs] of doubled) {
       const tasks = counted(slot).map(({ task }) => task);
       const [one, other] = tasks;
-      if (one && other && tasks.length === 2 && isOtherSide(cluster, one, other)) {
+      // A careful drain watches the replacement for the monitor period. Its user waits for the end.
+      const isWatched = tasks.some(({ nodeId }) => isDrainedCarefully(cluster.view.node.get(nodeId)));
+      if (isWatched || (one && other && tasks.length === 2 && isOtherSide(cluster, one, other))) {
         doubled.set(slot, cluster.nowMs);
         continue;
       }

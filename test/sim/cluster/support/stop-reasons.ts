@@ -160,6 +160,11 @@ export class StopReasons {
     if (others.some((other) => slotOf(other) === slotOf(task) && hasTakenOver(other))) {
       return 'another task of its slot has started';
     }
+    const wasToReplace = ({ departure, status }: Task): boolean =>
+      departure?.successorId === task.id && (status?.state ?? TaskState.NEW) > TaskState.RUNNING;
+    if (others.some(wasToReplace) && task.desiredState === TaskState.REMOVE) {
+      return 'the task that it was to replace has ended for good';
+    }
     // A lost node may report late that the work of a job's slot is done.
     const hasCompleted = (other: Task): boolean =>
       other.status?.state === TaskState.COMPLETE &&

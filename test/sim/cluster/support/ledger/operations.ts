@@ -44,11 +44,17 @@ export function hasVolumeOf({ volumes }: VolumeOperation, task: Task): boolean {
   return volumes.some(({ name }) => volumesOf(task).includes(name));
 }
 
-/** Whether the node is drained, and a user has asked that the task's volumes leave it first. */
+/** Whether the node is drained as by `shoal node drain`. */
+export function isDrainedCarefully(node: Node | undefined): boolean {
+  const isAsked = node?.spec?.annotations?.labels[drainLabel] !== undefined;
+  return isAsked && node?.spec?.availability === NodeSpecAvailability.DRAIN;
+}
+
+/** Whether the node is drained, and a user has asked that the task runs as long as its volumes stay. */
 export function leavesWithVolumes(view: ReadTx, task: Task, node: Node | undefined): boolean {
   if (node?.spec?.availability !== NodeSpecAvailability.DRAIN) return false;
-  const specs = [node.spec, view.service.get(task.serviceId)?.spec];
-  const isAsked = specs.some((spec) => spec?.annotations?.labels[drainLabel] === 'move');
+  const labels = view.service.get(task.serviceId)?.spec?.annotations?.labels;
+  const isAsked = isDrainedCarefully(node) || labels?.[drainLabel] === 'move';
   return isAsked && volumesOf(task).length > 0;
 }
 
@@ -73,10 +79,12 @@ export function staysWithVolumes(cluster: SimCluster, task: Task, view: ReadTx):
   return isHome && leavesWithVolumes(view, task, node);
 }
 
-/** Whether the volumes of a task on a drained node have failed to move, or have nowhere to go. */
+/** Whether the volumes of a task on a drained node are to stay, have failed to move, or fit nowhere. */
 export function isKeptByVolumes(cluster: SimCluster, task: Task): boolean {
   const { view } = cluster;
-  if (!leavesWithVolumes(view, task, view.node.get(task.nodeId))) return false;
+  const node = view.node.get(task.nodeId);
+  if (!leavesWithVolumes(view, task, node)) return false;
+  if (node?.spec?.annotations?.labels[drainLabel] === 'keep') return true;
   const hasFailed = (operation: VolumeOperation): boolean =>
     operation.kind === VolumeOperationKind.MOVE &&
     operation.phase === VolumeOperationPhase.FAILED &&

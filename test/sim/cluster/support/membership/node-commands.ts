@@ -5,13 +5,15 @@ import {
   NodeRole,
   type NodeSpec,
   NodeSpecAvailability,
+  type Task,
   TaskState,
   UpdateNodeRequest,
 } from '#proto/gen/swarm';
 import type { Outcome, SimCluster } from '../../cluster.ts';
 import type { SimHost } from '../../host.ts';
-import { drainLabel, isKeptByVolumes } from '../ledger/operations.ts';
+import { drainLabel, isDrainedCarefully, isKeptByVolumes } from '../ledger/operations.ts';
 import { taskIdOf } from '../services.ts';
+import { endedByItself, isWanted, taskLog } from '../task-log.ts';
 import { taskContainersOf } from './host-facts.ts';
 import { insist } from './patience.ts';
 
@@ -25,6 +27,8 @@ const changes = {
   drain: { availability: NodeSpecAvailability.DRAIN },
   /** `shoal node drain`, which also sets the label that moves the node's volumes. */
   empty: { availability: NodeSpecAvailability.DRAIN },
+  /** `shoal node drain --keep-volumes`. */
+  keep: { availability: NodeSpecAvailability.DRAIN },
   pause: { availability: NodeSpecAvailability.PAUSE },
   activate: { availability: NodeSpecAvailability.ACTIVE },
   promote: { desiredRole: NodeRole.MANAGER },
@@ -32,6 +36,8 @@ const changes = {
 } satisfies Record<string, Partial<NodeSpec>>;
 
 export type NodeVerb = keyof typeof changes;
+
+const drainLabels: Partial<Record<NodeVerb, string>> = { empty: 'move', keep: 'keep' };
 
 export function updateNode(
   cluster: SimCluster,
@@ -42,7 +48,8 @@ export function updateNode(
   return cluster.control(random, `${verb} ${name}`, async (control) => {
     const { node } = await control.getNode({ nodeId });
     const { annotations: stored = Annotations.create() } = node?.spec ?? {};
-    const labels = { ...stored.labels, ...(verb === 'empty' && { [drainLabel]: 'move' }) };
+    const volumes = drainLabels[verb];
+    const labels = { ...stored.labels, ...(volumes && { [drainLabel]: volumes }) };
     const annotations = { ...stored, labels };
     const spec = node?.spec && { ...node.spec, annotations, ...changes[verb] };
     const nodeVersion = node?.meta?.version;
@@ -73,10 +80,30 @@ export async function changeNode(
   return !isRefused;
 }
 
+/** Whether the task says why it cannot leave, or a replacement has failed. */
+function lacksReplacement(cluster: SimCluster, task: Task): boolean {
+  const slot =
+    taskLog(cluster)
+      .get(task.id)
+      ?.slot.map((record) => record.task) ?? [];
+  const later = slot.slice(slot.findIndex(({ id }) => id === task.id) + 1);
+  return isWanted(task) && (Boolean(task.departure?.problem) || later.some(endedByItself));
+}
+
+/** A careful drain keeps the replicas that cannot leave, and with them the tasks of global services. */
+function keptOn(cluster: SimCluster, nodeId: string): Task[] {
+  const tasks = cluster.view.task.where('node', nodeId);
+  const isCareful = isDrainedCarefully(cluster.view.node.get(nodeId));
+  const kept = tasks.filter(
+    (task) => isKeptByVolumes(cluster, task) || (isCareful && lacksReplacement(cluster, task)),
+  );
+  return isCareful && kept.length > 0 ? [...kept, ...tasks.filter(({ slot }) => slot === 0)] : kept;
+}
+
 /** A task that should run on the node, or still does, although nothing keeps it there. */
 export function taskLeftOn(cluster: SimCluster, host: SimHost, nodeId: string): string | undefined {
   const tasks = cluster.view.task.where('node', nodeId);
-  const kept = tasks.filter((each) => isKeptByVolumes(cluster, each)).map(({ id }) => id);
+  const kept = keptOn(cluster, nodeId).map(({ id }) => id);
   const task = tasks.find(
     ({ id, desiredState, status, serviceId }) =>
       !kept.includes(id) &&

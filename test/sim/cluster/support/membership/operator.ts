@@ -54,11 +54,11 @@ export class Operator {
 
   setAside(
     random: Random,
-    verb: 'drain' | 'empty' | 'pause',
+    verb: 'drain' | 'empty' | 'keep' | 'pause',
     hosts = this.#cluster.hosts,
   ): Promise<void> {
     const cluster = this.#cluster;
-    const kind = verb === 'empty' ? 'drain' : verb;
+    const kind = verb === 'pause' ? verb : 'drain';
     return this.#withOneOf(random, hosts, (subject) =>
       this.#recorded(kind, subject, async () => {
         await changeNode(cluster, random, verb, subject);

@@ -1,0 +1,27 @@
+/** Bugs in drains: a task stops before its replacement is ready, or runs twice. */
+import type { Mutant } from '../mutant.ts';
+
+const by = 'cluster';
+const needs = ['drains'];
+const path = 'manager/orchestrator/replicated/drain.ts';
+
+export const mutants: readonly Mutant[] = [
+  {
+    ...{ by, needs, path: 'proto/model/volumes/drain.ts' },
+    name: 'a drain stops healthy tasks before their replacements run',
+    search: "=== 'replicated' && !isBound(task, node);",
+    replace: "=== 'replicated' && false;",
+  },
+  {
+    ...{ by, needs, path },
+    name: 'a careful drain stops a task that has nowhere to go',
+    search: "const isHopeless = !isCareful && typeof wait === 'object'",
+    replace: "const isHopeless = typeof wait === 'object'",
+  },
+  {
+    ...{ by, needs, path },
+    name: 'a drain runs a lone worker twice',
+    search: 'return mayRunTwice(service.spec, desiredReplicas(service));',
+    replace: 'return true;',
+  },
+];
