@@ -5,7 +5,8 @@ export const tasksPerRoundMax = 150;
 
 /**
  * A replacement waits at most this long until its predecessor has stopped, so that a container
- * which cannot be stopped does not keep the slot empty. A longer grace period extends this.
+ * which cannot be stopped does not keep the slot empty. A longer grace period extends this,
+ * and `restart/shared-volume.ts` has an exception.
  */
 export const stopWaitMs = 60_000;
 

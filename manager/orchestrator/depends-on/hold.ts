@@ -6,6 +6,7 @@ import { observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { placeKeptMs } from '../limits.ts';
+import { volumeInUse } from '../restart/shared-volume.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
 import { createdAtMs, hasEnded } from '../task.ts';
 import { isDirty } from '../update/dirty.ts';
@@ -52,10 +53,13 @@ export function replaceHeldTasks(draft: Draft, keys: readonly SlotKey[]): void {
   }
 }
 
-/** Says in the status of each prepared task what the service waits for. */
+/** Says in the status of each prepared task which service or volume it waits for. */
 export function explainHeldTasks(draft: Draft, key: SlotKey): void {
-  for (const task of activeTasks(draft.slotAt(key))) {
-    if (observedState(task) !== TaskState.READY || task.status?.err === draft.waitReason) continue;
-    draft.explain(task, draft.waitReason);
+  const slot = draft.slotAt(key);
+  for (const task of activeTasks(slot)) {
+    if (observedState(task) !== TaskState.READY) continue;
+    const isHeld = task.desiredState === TaskState.READY;
+    const reason = draft.waitReason || (isHeld ? volumeInUse(task, slot, draft.info) : '');
+    if (task.status?.err !== reason) draft.explain(task, reason);
   }
 }

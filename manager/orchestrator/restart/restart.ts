@@ -16,6 +16,7 @@ import {
   stoppingTasks,
 } from './delay.ts';
 import { shouldRestart } from './policy.ts';
+import { volumeInUse } from './shared-volume.ts';
 import { moveStrandedTasks } from './unfit-node.ts';
 
 /** Retires tasks of the slot that have ended or must leave. Replaces them if `mayReplace`. */
@@ -93,6 +94,8 @@ export function startWhenDue(draft: Draft, slot: Slot, task: Task): void {
   const delayMs = delayEndMs(task, slot, draft.info);
   const waits = stoppingTasks(slot, nodeOf, nowMs).length > 0;
   const dueMs = waits ? Math.max(delayMs, stopDeadlineMs(task, slot, draft.info)) : delayMs;
-  if (dueMs <= nowMs) draft.setDesired([task], runState(draft.service));
-  else draft.wakeAt(dueMs);
+  if (dueMs > nowMs) draft.wakeAt(dueMs);
+  else if (volumeInUse(task, slot, draft.info) === '') {
+    draft.setDesired([task], runState(draft.service));
+  }
 }

@@ -15,7 +15,7 @@ import type { SimCluster } from '../cluster.ts';
 import { paths } from '../daemon.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
-import { isDrainedCarefully, staysWithVolumes } from '../support/ledger/operations.ts';
+import { isDrainedCarefully, staysWithVolumes, volumesOf } from '../support/ledger/operations.ts';
 import { objectionTo } from '../support/placement.ts';
 import { runningContainers, taskIdOf } from '../support/services.ts';
 import { whyUnsettled } from '../support/settled.ts';
@@ -96,10 +96,13 @@ function checkRelease(cluster: SimCluster, { record, before }: TaskChange): void
     !isWanted(old.task) &&
     !isOtherSide(cluster, old.task, task) &&
     !log.wasLost(old.task, createdMs);
-  const old = slot.find(isBlocking);
   // The task may have waited to be committed.
   const hasWaited = releasedMs - createdMs > stopWaitMs / 2;
-  if (old === undefined || hasWaited) return;
+  const sharesVolume = (it: TaskRecord): boolean =>
+    it.task.nodeId === task.nodeId &&
+    volumesOf(it.task).some((name) => volumesOf(task).includes(name));
+  const old = slot.find((it) => isBlocking(it) && (!hasWaited || sharesVolume(it)));
+  if (old === undefined) return;
   const facts = `${labelOf(task)} may start while the container of ${describe(old.task)} runs`;
   cluster.fail('a replacement waits until its predecessor has stopped', facts);
 }
@@ -122,7 +125,9 @@ function watchSlots(cluster: SimCluster): () => void {
       const tasks = counted(slot).map(({ task }) => task);
       const [one, other] = tasks;
       // A careful drain watches the replacement for the monitor period. Its user waits for the end.
-      const isWatched = tasks.some(({ nodeId }) => isDrainedCarefully(cluster.view.node.get(nodeId)));
+      const isWatched = tasks.some(({ nodeId }) =>
+        isDrainedCarefully(cluster.view.node.get(nodeId)),
+      );
       if (isWatched || (one && other && tasks.length === 2 && isOtherSide(cluster, one, other))) {
         doubled.set(slot, cluster.nowMs);
         continue;
