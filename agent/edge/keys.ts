@@ -11,6 +11,7 @@ export const noKeys: EdgeKeys = {
   certificates: new Map(),
   challenges: new Map(),
   trustedProxies: [],
+  isLeaving: false,
 };
 
 export function withUpdate(before: EdgeKeys, update: EdgeUpdate): EdgeKeys {
@@ -21,15 +22,15 @@ export function withUpdate(before: EdgeKeys, update: EdgeUpdate): EdgeKeys {
   for (const host of update.removedCertificates) certificates.delete(host);
   const challenges = new Map([...before.challenges, ...Object.entries(update.setChallenges)]);
   for (const token of update.removedChallenges) challenges.delete(token);
-  const { isServing, trustedProxies } = update.settings ?? before;
-  return { isServing, trustedProxies, certificates, challenges };
+  const { isServing, trustedProxies, isLeaving } = update.settings ?? before;
+  return { isServing, trustedProxies, isLeaving, certificates, challenges };
 }
 
 /** The update that leads from `noKeys` to `keys`. */
 export function asUpdate(keys: EdgeKeys): EdgeUpdate {
-  const { isServing, trustedProxies, certificates, challenges } = keys;
+  const { isServing, trustedProxies, isLeaving, certificates, challenges } = keys;
   return EdgeUpdate.create({
-    settings: { isServing, trustedProxies },
+    settings: { isServing, trustedProxies, isLeaving },
     setCertificates: [...certificates].map(([host, certificate]) => ({ host, ...certificate })),
     setChallenges: Object.fromEntries(challenges),
     isComplete: true,

@@ -178,8 +178,8 @@ export class ProxyLoop {
     this.#mayRun = true;
     this.#isCleared = false;
     this.#applyAtMs = clock.monotonic() + repairPeriodMs;
-    const { certificates, challenges, trustedProxies } = keys;
-    const desired = { routes: plan.routes, certificates, challenges, trustedProxies };
+    const { certificates, challenges, trustedProxies, isLeaving } = keys;
+    const desired = { routes: plan.routes, certificates, challenges, trustedProxies, isLeaving };
     return { plan, failure: undefined, omissions: await proxy.apply(desired) };
   }
 

@@ -57,6 +57,7 @@ export function accept(desired: EdgeDesired): Accepted {
     routes: [...routes.values()],
     challenges: new Map(challenges),
     trustedProxies: [...new Set(trustedProxies)].sort(),
+    isLeaving: desired.isLeaving,
     problems,
   };
 }

@@ -35,7 +35,7 @@ export function commandsFor(change: Change): Command[] {
   const before = serversOf(served);
   const after = serversOf(next);
   // A preview's key contains its route's entry, so it must be there first.
-  const maps: readonly MapFile[] = ['challenges.map', 'previews.map', 'routes.map'];
+  const maps: readonly MapFile[] = ['challenges.map', 'previews.map', 'routes.map', 'node.map'];
   const reweighted = (isWanted: (from: number, to: number) => boolean): Command[] =>
     [...after]
       .filter(([server, weight]) => isWanted(before.get(server) ?? weight, weight))

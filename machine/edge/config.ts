@@ -2,7 +2,13 @@
 import { sha256Hex } from '#lib/sha256';
 import { filterFile, filterSource, loadFilter, useFilter } from './answer-filter.ts';
 import { type Layout, mapFiles, parseServerName, slotName } from './layout.ts';
-import { awaitSmallBody, headersKiBMax, requestRules, type Scheme } from './rules.ts';
+import {
+  awaitSmallBody,
+  closeWhileLeaving,
+  headersKiBMax,
+  requestRules,
+  type Scheme,
+} from './rules.ts';
 
 export const configFile = 'haproxy.cfg';
 export const certificateList = 'certificates.list';
@@ -195,6 +201,7 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
       'http-request allow if { stopping }',
       ...requestRules(scheme, settings.trustedProxies.length > 0),
       `http-response track-sc0 srv_name,concat(/,txn.target) table ${streamsTable}`,
+      closeWhileLeaving,
       `use_backend successor-${scheme} unless { var(txn.target) -m found }`,
       'use_backend %[var(txn.target),field(1,:)]',
     ]),

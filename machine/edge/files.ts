@@ -54,7 +54,11 @@ export class ProxyFiles {
       const saved = JSON.parse(text ?? '', (_, value) =>
         Array.isArray(value?.entries) ? new Map(value.entries) : value,
       ) as { readonly format?: number; readonly served?: Served } | null;
-      return saved?.format === servedFormat ? saved.served : undefined;
+      if (saved?.format !== servedFormat || saved.served === undefined) return undefined;
+      const { layout } = saved.served;
+      // Shoal 0.3 does not have this map. Its worker has other rules, so it is reloaded anyway.
+      const maps = { ...layout.maps, 'node.map': layout.maps['node.map'] ?? new Map() };
+      return { ...saved.served, layout: { ...layout, maps } };
     } catch {
       return undefined;
     }

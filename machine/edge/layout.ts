@@ -9,7 +9,7 @@ import type { EdgeBackend, EdgeRoute } from './types.ts';
 /** An empty slot costs about 8 KiB. */
 export const slotsMin = 256;
 
-export const mapFiles = ['routes.map', 'previews.map', 'challenges.map'] as const;
+export const mapFiles = ['routes.map', 'previews.map', 'challenges.map', 'node.map'] as const;
 export type MapFile = (typeof mapFiles)[number];
 
 /** The servers of a route, or those of its preview. */
@@ -33,6 +33,7 @@ export interface Layout {
 
 export interface Wanted extends Pick<Accepted, 'routes' | 'challenges'> {
   readonly certificates: Layout['certificates'];
+  readonly isLeaving?: boolean;
 }
 
 /** The layout for a new worker, in which at least half of the slots are free. */
@@ -74,7 +75,7 @@ export function isNearlyFull({ pools, slotCount }: Layout): boolean {
 }
 
 function place(
-  { routes, challenges, certificates }: Wanted,
+  { routes, challenges, certificates, isLeaving }: Wanted,
   slotFor: (key: string) => number,
 ): Pick<Layout, 'pools' | 'maps' | 'certificates'> {
   const pools = new Map<string, Pool>();
@@ -101,7 +102,12 @@ function place(
       ),
     );
   }
-  const maps = { 'routes.map': targets, 'previews.map': previews, 'challenges.map': challenges };
+  const maps = {
+    'routes.map': targets,
+    'previews.map': previews,
+    'challenges.map': challenges,
+    'node.map': new Map<string, string>(isLeaving ? [['leaving', 'true']] : []),
+  };
   return { pools, maps, certificates };
 }
 

@@ -6,4 +6,5 @@ export const nothingToServe: EdgeDesired = {
   certificates: new Map(),
   challenges: new Map(),
   trustedProxies: [],
+  isLeaving: false,
 };

@@ -23,6 +23,10 @@ const isSmall = `{ req.hdr_val(content-length) le ${smallBodyBytesMax} }`;
  */
 export const awaitSmallBody = `http-request wait-for-body time 10m if ${isSmall} !{ req.fhdr(expect) -m found }`;
 
+const isLeaving = '{ str(leaving),map(node.map) -m found }';
+/** A balancer that passes TCP on keeps its open connections to a node that fails the check. */
+export const closeWhileLeaving = `http-response set-header connection close if ${isLeaving} !{ status 101 }`;
+
 /** Applications behind CGI cannot tell an underscore from a hyphen. */
 const forwardedHeaders = '^(x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$';
 /** `.` and `..`, also in the spellings that Windows and Java accept. */
@@ -60,6 +64,7 @@ function ownAnswers(): string[] {
   const tooLarge = text(431, `The headers of the request exceed ${headersKiBMax} KiB.`);
   return [
     `${tooLarge} if { req.hdrs,length gt ${headersKiBMax * 1024} }`,
+    `${text(503, 'This node is about to reboot.')} if { path ${healthPath} } ${isLeaving}`,
     `${text(200, 'ok')} if { path ${healthPath} }`,
     `return status 200 content-type text/plain lf-string "%[${answer}]" if ${isChallenge}`,
   ];

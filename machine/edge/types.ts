@@ -36,6 +36,8 @@ export interface EdgeDesired {
   readonly challenges: ReadonlyMap<string, string>;
   /** CIDR blocks whose forwarded headers are believed. */
   readonly trustedProxies: readonly string[];
+  /** Whether balancers should take the node out: its health check fails, and its routes serve. */
+  readonly isLeaving: boolean;
 }
 
 /** The requests of one backend of a route. */

@@ -21,7 +21,7 @@ import { type EdgeAgent, type NodeEdgeStatus, NodeLink } from './node-link.ts';
 import { type Answer, type Publication, publicationOf } from './publication.ts';
 import { type EdgeObservations, hostnameOf } from './route-status.ts';
 import { TrafficTotals } from './traffic.ts';
-import { type EdgeState, notServing, servingStateOf, updatesBetween } from './updates.ts';
+import { type EdgeState, servingStateOf, stateFor, updatesBetween } from './updates.ts';
 
 export interface LeaderEdgeDeps {
   readonly store: Store;
@@ -154,7 +154,7 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
     const serving = this.#serving ?? servingStateOf(view);
     this.#serving = serving;
     const [cluster] = view.cluster.all();
-    for (const node of nodes) this.#serve(node, servesRoutes(node, cluster) ? serving : notServing);
+    for (const node of nodes) this.#serve(node, stateFor(node, cluster, serving));
     this.#tellWaiters();
     if (nowMs - this.#sweptAtMs >= sweepPeriodMs) this.#sweep(nowMs);
     const periodMs = this.#hasRoutes || !this.#traffic.isEmpty ? sweepPeriodMs : idlePeriodMs;

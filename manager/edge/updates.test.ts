@@ -3,15 +3,22 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { noKeys, withUpdate } from '#agent/edge/keys';
 import { EdgeUpdate } from '#proto/gen/shoal';
+import {
+  Annotations,
+  Node,
+  NodeDescription,
+  NodeSpec,
+  NodeSpecAvailability,
+} from '#proto/gen/swarm';
 import { updateBytesMax } from './limits.ts';
-import { type EdgeState, notServing, updatesBetween } from './updates.ts';
+import { type EdgeState, notServing, stateFor, updatesBetween } from './updates.ts';
 
 const names = fc.constantFrom('a', 'b', 'c', 'd', 'constructor');
 const chains = fc.constantFrom('one', 'two', 'x'.repeat(updateBytesMax / 3));
 const serving: fc.Arbitrary<EdgeState> = fc.record({
   settings: fc
-    .subarray(['10.0.0.0/8'])
-    .map((trustedProxies) => ({ isServing: true, trustedProxies })),
+    .tuple(fc.subarray(['10.0.0.0/8']), fc.boolean())
+    .map(([trustedProxies, isLeaving]) => ({ isServing: true, trustedProxies, isLeaving })),
   certificates: fc
     .array(fc.record({ host: names, chain: chains, key: names }))
     .map((all) => new Map(all.map((each) => [each.host, { ...each }]))),
@@ -33,9 +40,9 @@ test('edge updates: any sequence of states → the node has each one, from small
       const certificates = new Map(
         [...keys.certificates].map(([host, it]) => [host, { host, ...it }]),
       );
-      const { isServing, trustedProxies, challenges } = keys;
+      const { isServing, trustedProxies, isLeaving, challenges } = keys;
       assert.deepEqual(
-        { settings: { isServing, trustedProxies }, certificates, challenges },
+        { settings: { isServing, trustedProxies, isLeaving }, certificates, challenges },
         { ...wanted },
       );
       assert.deepEqual(updatesBetween(wanted, wanted), []);
@@ -43,4 +50,24 @@ test('edge updates: any sequence of states → the node has each one, from small
     }
   });
   fc.assert(property, { seed: 1, numRuns: 50 });
+});
+
+test('edge state: a node → leaves only while it is drained and its reboot is open', () => {
+  const { ACTIVE, DRAIN } = NodeSpecAvailability;
+  const isLeaving = (
+    labels: Record<string, string>,
+    availability: NodeSpecAvailability = DRAIN,
+  ): boolean => {
+    const annotations = Annotations.create({ labels });
+    const node = Node.create({
+      spec: NodeSpec.create({ annotations, availability }),
+      description: NodeDescription.create({ edge: { haproxyVersion: '2.6.12' } }),
+    });
+    const state = { ...notServing, settings: { ...notServing.settings, isServing: true } };
+    return stateFor(node, undefined, state).settings.isLeaving;
+  };
+  assert.equal(isLeaving({}), false);
+  assert.equal(isLeaving({ 'shoal.reboot': 'active:1' }, ACTIVE), false);
+  assert.equal(isLeaving({ 'shoal.reboot': 'drain:1' }), true);
+  assert.equal(isLeaving({ 'shoal.reboot': 'done:1:2026-01-01T00:00:00.000Z' }), false);
 });

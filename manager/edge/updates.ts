@@ -1,10 +1,12 @@
 /** Decides what the edge of a node should have, and which updates bring it there. Pure. */
 import type { ReadTx } from '#manager/store/types';
 import { type EdgeCertificate, EdgeSettings, EdgeUpdate } from '#proto/gen/shoal';
+import type { Cluster, Node } from '#proto/gen/swarm';
 import { certificateOf } from '#proto/model/edge/certificates';
-import { edgeSettingsOf } from '#proto/model/edge/edge-settings';
+import { edgeSettingsOf, servesRoutes } from '#proto/model/edge/edge-settings';
 import { routedHosts } from '#proto/model/edge/routes';
 import { deepEqual } from '#proto/model/equal';
+import { isDrainedForReboot } from '#proto/model/node/reboot';
 import { updateBytesMax } from './limits.ts';
 
 export interface EdgeState {
@@ -32,7 +34,17 @@ export function servingStateOf(view: ReadTx): EdgeState {
     if (challenge !== undefined) challenges.set(challenge.token, challenge.answer);
   }
   const { trustedProxies } = edgeSettingsOf(view.cluster.all()[0]);
-  return { settings: { isServing: true, trustedProxies }, certificates, challenges };
+  return {
+    settings: { isServing: true, trustedProxies, isLeaving: false },
+    certificates,
+    challenges,
+  };
+}
+
+export function stateFor(node: Node, cluster: Cluster | undefined, serving: EdgeState): EdgeState {
+  if (!servesRoutes(node, cluster)) return notServing;
+  if (!isDrainedForReboot(node)) return serving;
+  return { ...serving, settings: { ...serving.settings, isLeaving: true } };
 }
 
 /**

@@ -1429,11 +1429,12 @@ export function readEdgeUpdate(r, end) {
 export const EdgeUpdate = messageType('shoal.v1.EdgeUpdate', createEdgeUpdate, writeEdgeUpdate, readEdgeUpdate);
 
 export function createEdgeSettings(init) {
-  return { isServing: false, trustedProxies: emptyList, ...init };
+  return { isServing: false, trustedProxies: emptyList, isLeaving: false, ...init };
 }
 export function writeEdgeSettings(m, w) {
   if (m.isServing !== false) w.uint32(8).bool(m.isServing);
   if (m.trustedProxies !== emptyList) for (const v of m.trustedProxies) w.uint32(18).string(v);
+  if (m.isLeaving !== false) w.uint32(24).bool(m.isLeaving);
   return w;
 }
 export function readEdgeSettings(r, end) {
@@ -1447,6 +1448,10 @@ export function readEdgeSettings(r, end) {
       }
       case 2: {
         m.trustedProxies = withElement(m.trustedProxies, r.string());
+        break;
+      }
+      case 3: {
+        m.isLeaving = r.bool();
         break;
       }
       default:

@@ -2,6 +2,7 @@
 import { seededRandom } from '#lib/random';
 import { createRoot, issueLeaf } from '#lib/tls/certificate';
 import { generateKey, privateKeyOf, publicKeyDer } from '#lib/tls/keys';
+import { nothingToServe } from '../nothing.ts';
 import type { EdgeBackend, EdgeDesired, EdgeRoute } from '../types.ts';
 
 const random = seededRandom(1);
@@ -28,7 +29,7 @@ export function desiredOf(
   routes: readonly EdgeRoute[],
   rest: Partial<EdgeDesired> = {},
 ): EdgeDesired {
-  return { routes, certificates: new Map(), challenges: new Map(), trustedProxies: [], ...rest };
+  return { ...nothingToServe, routes, ...rest };
 }
 
 export function certificateFor(

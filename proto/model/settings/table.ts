@@ -81,6 +81,7 @@ const prometheus = rowsOf('prometheus', 'admin', 'cluster');
 const edge = rowsOf('edge', 'admin', 'cluster');
 const acme = rowsOf('acme', 'admin', 'cluster');
 const images = rowsOf('images', 'admin', 'node');
+const reboots = rowsOf('reboots', 'admin', 'node');
 const versions = rowsOf('versions', 'shoal', 'secret', 'config');
 
 const { count, duration, list, percentage, text, word } = values;
@@ -366,6 +367,9 @@ export const settings = {
     initial: '',
     flag: '--acme-dns-secret <name>',
     help: 'Secret with the TSIG key, or the credentials of the hook',
+  }),
+  reboot: reboots('shoal.reboot', text('AVAILABILITY:BOOT_ID or done:BATCH:TIME'), {
+    help: 'How far "shoal node reboot" has come with the node. That command sets and removes it',
   }),
   imageTags: images('shoal.image-tags', word('trusted', 'ignored'), {
     // A mistyped value must not trust a node that the operator wanted to ignore.

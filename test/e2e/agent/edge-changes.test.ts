@@ -34,6 +34,26 @@ async function requestsOf(edge: Edge): Promise<Record<string, number>> {
   return Object.fromEntries(traffic.map(({ taskId, requests }) => [taskId, requests]));
 }
 
+test(
+  'edge: the node leaves → only the health check fails, without a reload',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t);
+    const app = await startApp(t, 'app');
+    const agent = new Agent({ keepAlive: true });
+    t.after(() => agent.destroy());
+    for (const isLeaving of [true, false, true, false]) {
+      await edge.proxy.apply({ ...serving([app]), isLeaving });
+      assert.equal(await edge.who('any/.shoal/health'), isLeaving ? 503 : 200);
+      const { status, headers } = await edge.call('a.test/', { isPlain, agent });
+      assert.deepEqual([status, headers.connection === 'close'], [200, isLeaving]);
+      assert.equal(await (await edge.webSocket(t, 'a.test'))('hello'), 'hello');
+      await edge.restartDaemon();
+    }
+    assert.equal(edge.reloads, 0);
+  },
+);
+
 test('edge: a task is removed → busy until it has answered, then deleted', options, async (t) => {
   const edge = await Edge.open(t);
   const [old, next] = await Promise.all([startApp(t, 'old'), startApp(t, 'next')]);
