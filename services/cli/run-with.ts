@@ -3,16 +3,26 @@ import { spawn } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 
-/** Resolves with the exit code. Rejects if the program is not installed. */
+/**
+ * Resolves with the exit code. Rejects if the program is not installed. With `onOutput`, its output
+ * and its errors go there instead of to the terminal.
+ */
 export type RunWith = (
   program: string,
   args: readonly string[],
   input: AsyncIterable<Uint8Array>,
+  onOutput?: (text: string) => void,
 ) => Promise<number>;
 
-export const runWith: RunWith = (program, args, input) =>
+export const runWith: RunWith = (program, args, input, onOutput) =>
   new Promise((resolve, reject) => {
-    const child = spawn(program, args, { stdio: ['pipe', 'inherit', 'inherit'] });
+    const child =
+      onOutput === undefined
+        ? spawn(program, args, { stdio: ['pipe', 'inherit', 'inherit'] })
+        : spawn(program, args);
+    for (const stream of [child.stdout, child.stderr]) {
+      stream?.setEncoding('utf8').on('data', (text: string) => onOutput?.(text));
+    }
     child.on('error', (cause) => {
       reject(new Error(`cannot run ${program}: ${cause.message}`, { cause }));
     });

@@ -17,6 +17,7 @@ import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { printTasksOf, type TaskFlags } from '../tasks.ts';
 import { addCommand } from './add.ts';
 import { addDrain } from './drain.ts';
+import { addUpkeep } from './upkeep/commands.ts';
 
 /** Replaces `self` by the id of this node, because the API does not know the name. */
 async function resolveNode(client: Client, name: string): Promise<string> {
@@ -141,6 +142,7 @@ export function nodeCommand(context: Context): Command {
   addChanging(node, context);
   addDrain(node, context, (name) => resolveNode(context.client(), name));
   node.addCommand(addCommand(context));
+  addUpkeep(node, context, (name) => resolveNode(context.client(), name));
   return node;
 }
 

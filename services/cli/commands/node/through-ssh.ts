@@ -15,7 +15,7 @@ export interface SshFlags {
 export interface RemoteCommand {
   /** Shell variables of one line each. They may be secret. */
   readonly values: Readonly<Record<string, string>>;
-  /** A line of shell without single quotes. `$sudo` makes a program run as root. */
+  /** Shell commands without single quotes. `$sudo` makes a program run as root. */
   readonly line: string;
 }
 
@@ -40,7 +40,11 @@ sudo=
 folder=$(mktemp -d)
 trap "rm -rf $folder" EXIT
 cat >"$folder/shoal.$kind"
-case $kind in
+${line}
+`;
+}
+
+const setUp = `case $kind in
   deb) $sudo env DEBIAN_FRONTEND=noninteractive apt-get install --yes "$folder/shoal.deb" </dev/null ;;
   tgz) $sudo npm install --global "$folder/shoal.tgz" </dev/null; $sudo shoal-setup </dev/null ;;
 esac
@@ -50,10 +54,7 @@ command -v shoal >/dev/null || {
 }
 if [ -d /run/systemd/system ]; then
   $sudo systemctl enable --now shoald.socket shoald-docker.socket shoald.service
-fi
-${line}
-`;
-}
+fi`;
 
 /** Returns `deb` or `tgz`, or nothing without a package. Throws if the file cannot be used. */
 export async function packageKind(path: string | undefined): Promise<string> {
@@ -69,15 +70,26 @@ async function* inputOf(lines: readonly string[], path: string | undefined) {
   if (path !== undefined) yield* createReadStream(path) as AsyncIterable<Uint8Array>;
 }
 
-/** Returns whether the command has succeeded. Its output goes to the user's terminal. */
-export async function runThroughSsh(
+/** Returns the exit code. The command finds the package in `$folder/shoal.$kind`. */
+export async function runScript(
   context: Context,
   target: string,
   command: RemoteCommand,
   flags: SshFlags,
-): Promise<boolean> {
+  onOutput?: (text: string) => void,
+): Promise<number> {
   const lines = [...Object.values(command.values), await packageKind(flags.package)];
   const options = flags.sshOption.flatMap((option) => ['-o', option]);
   const args = [...options, '--', target, `sh -c '${scriptOf(command)}'`];
-  return (await context.runWith('ssh', args, inputOf(lines, flags.package))) === 0;
+  return context.runWith('ssh', args, inputOf(lines, flags.package), onOutput);
+}
+
+/** Returns whether the command has succeeded. Its output goes to the user's terminal. */
+export async function runThroughSsh(
+  context: Context,
+  target: string,
+  { values, line }: RemoteCommand,
+  flags: SshFlags,
+): Promise<boolean> {
+  return (await runScript(context, target, { values, line: `${setUp}\n${line}` }, flags)) === 0;
 }

@@ -1,0 +1,190 @@
+/** `shoal node upgrade` and `shoal node reboot`: their flags, their questions and their output. */
+import { readFile } from 'node:fs/promises';
+import { InvalidArgumentError, Option } from 'commander';
+import { messageOf } from '#lib/errors';
+import { parseDurationMs } from '#lib/text/duration';
+import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
+import { path } from '../../../client.ts';
+import type { ShoalCommand } from '../../../command.ts';
+import type { Context } from '../../../context.ts';
+import { Display } from '../../../output/progress.ts';
+import { renderTable } from '../../../output/table.ts';
+import { confirms } from '../../confirm.ts';
+import { unlockKeyOption } from '../../takeover/flags.ts';
+import { readSecret } from '../../unlock.ts';
+import { packageKind } from '../through-ssh.ts';
+import { bootIdFile, type LoginFlags, machinesThroughSsh } from './machines.ts';
+import { isManager, nameOf, runsShoal } from './plan.ts';
+import { rebootNodes } from './reboot.ts';
+import { swarmThroughApi } from './swarm.ts';
+import type { Plan, Upkeep } from './types.ts';
+import { upgradeNodes } from './upgrade.ts';
+
+interface Flags extends LoginFlags {
+  readonly all?: boolean;
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+  readonly unlockKeyFile?: string;
+  /** In milliseconds. */
+  readonly waitTimeout: number;
+}
+
+interface RebootFlags extends Flags {
+  readonly ifRequired?: boolean;
+  readonly moveVolumes?: boolean;
+  readonly stopTasks?: boolean;
+  /** In milliseconds. */
+  readonly balancerDelay: number;
+}
+
+type Resolve = (name: string) => Promise<string>;
+
+async function select(
+  context: Context,
+  names: readonly string[],
+  { all = false }: Flags,
+  resolve: Resolve,
+): Promise<[NodeJson, ...NodeJson[]]> {
+  if (all === names.length > 0) throw new Error('give either the names of nodes or --all');
+  const client = context.client();
+  const nodes = all ? await client.get<NodeJson[]>('/nodes') : [];
+  for (const name of names) {
+    const node = await client.get<NodeJson>(path`/nodes/${await resolve(name)}`);
+    if (!runsShoal(node)) throw new Error(`node ${name} does not run Shoal`);
+    if (!nodes.some(({ ID }) => ID === node.ID)) nodes.push(node);
+  }
+  for (const node of nodes.filter((one) => !runsShoal(one))) {
+    context.note(`Note: node ${nameOf(node)} is left out, because it does not run Shoal\n`);
+  }
+  const [first, ...rest] = nodes.filter(runsShoal);
+  if (first === undefined) throw new Error('no node runs Shoal');
+  return [first, ...rest];
+}
+
+/** The swarm would tell the key, but the user needs it if the command is interrupted. */
+async function askUnlockKey(context: Context, { unlockKeyFile }: Flags): Promise<string> {
+  const client = context.client();
+  const { Spec } = await client.get<SwarmJson>('/swarm');
+  if (Spec.EncryptionConfig?.AutoLockManagers !== true) return '';
+  const key =
+    unlockKeyFile === undefined
+      ? await readSecret(context, 'Managers are locked after a restart. Enter unlock key: ')
+      : (await readFile(unlockKeyFile, 'utf8')).trim();
+  const { UnlockKey } = await client.get<{ UnlockKey: string }>('/swarm/unlockkey');
+  if (key === UnlockKey) return key;
+  throw new Error('that is not the unlock key of the swarm: "shoal swarm unlock-key" shows it');
+}
+
+function renderPlan({ steps }: Plan): string {
+  const roleOf = ({ ManagerStatus }: NodeJson): string => {
+    if (ManagerStatus === undefined) return 'worker';
+    return ManagerStatus.Leader === true ? 'leader' : 'manager';
+  };
+  const rows = steps.map(({ node, text }) => [nameOf(node), roleOf(node), text]);
+  return renderTable(['NODE', 'ROLE', 'PLAN'], rows);
+}
+
+function upkeepOf(context: Context, flags: Flags): Upkeep {
+  // Each step keeps its line, because ssh and the drain write to the terminal, too.
+  const display = new Display({ ...context, isTerminal: false }, false);
+  let unlockKey = '';
+  const agree = async (plan: Plan): Promise<boolean> => {
+    const warning = plan.warnings.join('\n');
+    if (plan.steps.length > 0) context.print(renderPlan(plan));
+    if (warning !== '' && (flags.yes === true || flags.dryRun === true)) {
+      context.note(`WARNING! ${warning}\n`);
+    } else if (warning !== '' && !(await confirms(context, warning))) {
+      throw new Error('no node was changed: answer y, or add --yes');
+    }
+    if (flags.dryRun === true) return false;
+    if (plan.steps.some(({ node }) => isManager(node))) {
+      unlockKey = await askUnlockKey(context, flags);
+    }
+    return true;
+  };
+  return {
+    swarm: swarmThroughApi(context),
+    machines: machinesThroughSsh(context, flags, () => unlockKey),
+    timeoutMs: flags.waitTimeout,
+    nowMs: () => context.nowMs(),
+    sleep: (ms) => context.sleep(ms, new AbortController().signal),
+    show: (node, text) => display.show(`${nameOf(node)}: ${text}`),
+    print: (line) => context.print(`${line}\n`),
+    agree,
+  };
+}
+
+function durationOption(flags: string, help: string, initial: string): Option {
+  return new Option(flags, help).default(parseDurationMs(initial), initial).argParser((text) => {
+    try {
+      return parseDurationMs(text);
+    } catch (error) {
+      throw new InvalidArgumentError(messageOf(error));
+    }
+  });
+}
+
+function withSharedOptions(command: ShoalCommand, timeout: string): ShoalCommand {
+  const timeoutHelp = 'How long to wait for each node, and then for the services';
+  return command
+    .argument('[node...]', 'ID or hostname, or "self" for this node')
+    .option('--all', 'All nodes of the swarm')
+    .option('--dry-run', 'Only check the machines and print the plan')
+    .option('-y, --yes', 'Do not prompt for confirmation')
+    .option('--ssh-user <user>', 'Log in as this user: root, or one with sudo and no password')
+    .option('--ssh-by-name', 'Log in at the hostnames of the nodes instead of their addresses')
+    .listOption('--ssh-option <list>', 'Option for ssh, as in its configuration file')
+    .addOption(unlockKeyOption())
+    .addOption(durationOption('--wait-timeout <duration>', timeoutHelp, timeout));
+}
+
+function addUpgrade(node: ShoalCommand, context: Context, resolve: Resolve): void {
+  const command = node
+    .command('upgrade')
+    .summary('Install a new version of Shoal on nodes, one at a time')
+    .description(
+      'Install a new version of Shoal on nodes through ssh, one at a time and the managers first. ' +
+        'Containers keep running. The command stops at the first failure, and continues when repeated.',
+    )
+    .requiredOption('--package <file>', 'Package to install: a .deb, or a .tgz of npm');
+  withSharedOptions(command, '2m')
+    .examples('shoal node upgrade --package shoal_0.4.0_amd64.deb --all')
+    .action(async (names: string[], flags: Flags) => {
+      await packageKind(flags.package);
+      const selected = await select(context, names, flags, resolve);
+      await upgradeNodes(upkeepOf(context, flags), selected);
+    });
+}
+
+function addReboot(node: ShoalCommand, context: Context, resolve: Resolve): void {
+  const delayHelp = 'How long a balancer takes to see that /.shoal/health fails or passes again';
+  const command = node
+    .command('reboot')
+    .summary('Drain and reboot nodes, one at a time')
+    .description(
+      'Drain and reboot nodes through ssh, one at a time, and give each its former availability. ' +
+        'The command stops at the first failure, and continues when repeated.',
+    )
+    .option('--if-required', 'Only nodes whose updates ask for a reboot')
+    .option('--move-volumes', 'Move tasks with their volumes, instead of stopping them meanwhile')
+    .option('--stop-tasks', 'Stop tasks that cannot leave their node, instead of failing')
+    .addOption(durationOption('--balancer-delay <duration>', delayHelp, '30s'));
+  withSharedOptions(command, '15m')
+    .examples('shoal node reboot --all --if-required', 'shoal node reboot --move-volumes worker1')
+    .action(async (names: string[], flags: RebootFlags) => {
+      const selected = await select(context, names, flags, resolve);
+      await rebootNodes(upkeepOf(context, flags), selected, {
+        ifRequired: flags.ifRequired === true,
+        movesVolumes: flags.moveVolumes === true,
+        stopsTasks: flags.stopTasks === true,
+        balancerMs: flags.balancerDelay,
+        // A client without this file does not run on a node.
+        localBootId: (await readFile(bootIdFile, 'utf8').catch(() => 'none')).trim(),
+      });
+    });
+}
+
+export function addUpkeep(node: ShoalCommand, context: Context, resolve: Resolve): void {
+  addUpgrade(node, context, resolve);
+  addReboot(node, context, resolve);
+}

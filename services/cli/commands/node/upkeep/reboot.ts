@@ -1,0 +1,271 @@
+/**
+ * Drains and reboots one node after the other. A label of the node holds its former availability
+ * and boot id, so a repeated command finds out what is left to do.
+ */
+import { messageOf } from '#lib/errors';
+import { routeLabel } from '#proto/model/edge/route';
+import { type RebootMark, withRebootMark } from '#proto/model/node/reboot';
+import { settings } from '#proto/model/settings/table';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import { Exit } from '../../../exit.ts';
+import { isJob } from '../../../output/convergence.ts';
+import {
+  batchOf,
+  type Counts,
+  isOpen,
+  isSameAs,
+  majorityWarnings,
+  markOf,
+  nameOf,
+  olderManagerProblem,
+  otherRebootProblem,
+  planReboot,
+  predatesReboots,
+  runningCounts,
+  shortages,
+} from './plan.ts';
+import {
+  awaitReturn,
+  awaitServices,
+  inTurn,
+  refuse,
+  requireMajority,
+  survey,
+  until,
+} from './steps.ts';
+import type { Member, Plan, Upkeep } from './types.ts';
+
+export interface RebootOptions {
+  readonly ifRequired: boolean;
+  readonly movesVolumes: boolean;
+  /** Whether to stop the tasks that cannot leave their node. */
+  readonly stopsTasks: boolean;
+  /** How long a balancer takes to notice that a health check fails, or passes again. */
+  readonly balancerMs: number;
+  readonly localBootId: string;
+}
+
+type OpenMark = Extract<RebootMark, { kind: 'open' }>;
+
+function runs({ Status }: TaskJson): boolean {
+  return Status.State === 'starting' || Status.State === 'running';
+}
+
+function hasRoute({ Spec }: ServiceJson): boolean {
+  return Spec.Labels?.[routeLabel] !== undefined;
+}
+
+/** The names of the services whose running tasks have a named volume. */
+function volumeUsers(tasks: readonly TaskJson[], services: readonly ServiceJson[]): string[] {
+  const hasVolume = ({ Spec }: TaskJson): boolean =>
+    (Spec.ContainerSpec?.Mounts ?? []).some(({ Type, Source }) => Type === 'volume' && Source);
+  const ids = new Set(
+    tasks.filter((task) => runs(task) && hasVolume(task)).map((t) => t.ServiceID),
+  );
+  return services.filter((one) => ids.has(one.ID) && !isJob(one)).map(({ Spec }) => `${Spec.Name}`);
+}
+
+class Reboot {
+  readonly #upkeep: Upkeep;
+  readonly #options: RebootOptions;
+  /** 0 without routes. */
+  #balancerMs = 0;
+
+  constructor(upkeep: Upkeep, options: RebootOptions) {
+    this.#upkeep = upkeep;
+    this.#options = options;
+  }
+
+  async run(selected: readonly NodeJson[]): Promise<void> {
+    const upkeep = this.#upkeep;
+    const { swarm, machines } = upkeep;
+    refuse([olderManagerProblem(await swarm.nodes()) ?? []].flat());
+    for (const node of selected.filter(isOpen)) {
+      await until(upkeep, node, 'the machine', () => machines.read(node).then(() => undefined));
+    }
+    const members = await survey(upkeep, selected);
+    const nodes = await swarm.nodes();
+    const request = { ...this.#options, batch: batchOf(selected), nowMs: upkeep.nowMs() };
+    const { turns, problems } = planReboot(nodes, members, request);
+    refuse(problems);
+    const services = await swarm.services();
+    if (services.some(hasRoute)) this.#balancerMs = this.#options.balancerMs;
+    if (turns.length === 0) upkeep.print('No node needs a reboot');
+    if (!(await upkeep.agree(await this.#describe(nodes, turns, services)))) return;
+    for (const [index, member] of turns.entries()) {
+      await inTurn(member.node, () => this.#takeTurn(member, request.batch));
+      upkeep.print(`Node ${nameOf(member.node)} has rebooted`);
+      if (index < turns.length - 1) await this.#letBalancersSee(member.node, 'is back');
+    }
+    for (const node of await swarm.nodes()) {
+      if (markOf(node)?.kind !== 'done' || !selected.some(isSameAs(node))) continue;
+      await this.#set(node, undefined);
+    }
+    if (turns.length === 0) return;
+    upkeep.print('Tasks do not move back by themselves: "shoal service rebalance" spreads them');
+  }
+
+  async #describe(
+    nodes: readonly NodeJson[],
+    turns: readonly Member[],
+    services: readonly ServiceJson[],
+  ): Promise<Plan> {
+    const { movesVolumes, localBootId } = this.#options;
+    const steps: Plan['steps'][number][] = [];
+    const warnings = majorityWarnings(nodes, turns);
+    const waiting = new Set<string | undefined>();
+    for (const { node, facts } of turns) {
+      const tasks = await this.#upkeep.swarm.tasksOn(node);
+      if (isOpen(node)) for (const { ServiceID } of tasks) waiting.add(ServiceID);
+      const users = volumeUsers(tasks, services).join(', ');
+      const fate = movesVolumes ? 'moves with its volumes' : 'stops until the node is back';
+      const parts = [
+        isOpen(node) ? 'finish its reboot' : 'drain and reboot',
+        ...(users === '' ? [] : [`what has local volumes ${fate}: ${users}`]),
+        ...(facts.bootId === localBootId ? ['this machine: repeat the command afterwards'] : []),
+      ];
+      steps.push({ node, text: parts.join('; ') });
+      if (this.#balancerMs > 0 && predatesReboots(node)) {
+        warnings.push(`Node ${nameOf(node)} is too old to warn balancers before it reboots.`);
+      }
+    }
+    const short = shortages(services.filter(({ ID }) => turns.length > 0 && !waiting.has(ID)));
+    return {
+      steps,
+      warnings: [...warnings, ...short.map((text) => `Before any reboot, ${text}.`)],
+    };
+  }
+
+  async #takeTurn({ node, facts }: Member, batch: string): Promise<void> {
+    const upkeep = this.#upkeep;
+    const before = await this.#countsToRegain(node);
+    const mark = await this.#open(node, facts.bootId);
+    if (facts.bootId === mark.bootId) {
+      try {
+        await this.#empty(node, mark);
+        await requireMajority(upkeep, node);
+        const isLocal = facts.bootId === this.#options.localBootId;
+        if (isLocal) upkeep.print('This machine reboots now. Repeat the command when it is back');
+        else upkeep.show(node, 'rebooting');
+        await upkeep.machines.reboot(node, mark.bootId);
+      } catch (error) {
+        if (!(error instanceof Exit)) await this.#giveUp(node, mark, before);
+        throw error;
+      }
+    }
+    await awaitReturn(upkeep, node, { formerBootId: mark.bootId });
+    await this.#restore(node, mark, before, { kind: 'done', batch, atMs: upkeep.nowMs() });
+  }
+
+  /** After an interruption, the counts from before the drain are unknown. */
+  async #countsToRegain(node: NodeJson): Promise<Counts> {
+    const { swarm } = this.#upkeep;
+    const counts = new Map(runningCounts(await swarm.services()));
+    for (const { ServiceID = '' } of isOpen(node) ? await swarm.tasksOn(node) : []) {
+      counts.set(ServiceID, Number.POSITIVE_INFINITY);
+    }
+    return counts;
+  }
+
+  async #open(node: NodeJson, bootId: string): Promise<OpenMark> {
+    const nodes = await this.#upkeep.swarm.nodes();
+    const now = nodes.find(isSameAs(node)) ?? node;
+    const found = markOf(now);
+    if (found?.kind === 'open') return found;
+    const problem = otherRebootProblem(nodes, now);
+    if (problem !== undefined) throw new Error(problem);
+    await requireMajority(this.#upkeep, node);
+    const mark: OpenMark = { kind: 'open', availability: now.Spec.Availability, bootId };
+    await this.#set(node, mark);
+    return mark;
+  }
+
+  /** Tasks that wait for the node stop last, so that they are away for the shortest time. */
+  async #empty(node: NodeJson, mark: OpenMark): Promise<void> {
+    const upkeep = this.#upkeep;
+    const { swarm } = upkeep;
+    const startMs = upkeep.nowMs();
+    const running = async (): Promise<number> => (await swarm.tasksOn(node)).filter(runs).length;
+    const work = async (): Promise<string | undefined> => (await swarm.volumeWorkOn(node))[0];
+    const isEmpty = node.Spec.Availability === 'drain' && (await running()) === 0;
+    if (!isEmpty) await this.#drain(node);
+    await this.#letBalancersSee(node, 'leaves', startMs);
+    await until(upkeep, node, 'the work on its volumes', work);
+    await requireMajority(upkeep, node);
+    if (isEmpty && mark.availability === 'drain') return;
+    // Without this label, the drain stops the tasks that are left.
+    await swarm.update(node, (spec) => {
+      const { [settings.volumesDrain.name]: _ended, ...Labels } = spec.Labels ?? {};
+      return { ...spec, Labels, Availability: 'drain' };
+    });
+    await until(upkeep, node, 'its tasks to stop', async () => {
+      const count = await running();
+      return count === 0 ? work() : `${count} left`;
+    });
+  }
+
+  async #drain(node: NodeJson): Promise<void> {
+    const { movesVolumes, stopsTasks } = this.#options;
+    this.#upkeep.show(node, 'draining');
+    try {
+      await this.#upkeep.swarm.drain(node, !movesVolumes);
+    } catch (error) {
+      // Only a drain that has judged its tasks throws this.
+      if (!(error instanceof AggregateError)) throw error;
+      if (stopsTasks) return this.#upkeep.show(node, error.errors.map(messageOf).join('; '));
+      const advice = 'with --stop-tasks, what cannot leave a node stops until the node is back';
+      throw new AggregateError([...error.errors, new Error(advice)], error.message);
+    }
+  }
+
+  async #letBalancersSee(node: NodeJson, what: string, sinceMs?: number): Promise<void> {
+    const nowMs = this.#upkeep.nowMs();
+    const leftMs = (sinceMs ?? nowMs) + this.#balancerMs - nowMs;
+    if (leftMs <= 0) return;
+    const seconds = Math.ceil(leftMs / 1000);
+    this.#upkeep.show(node, `waiting ${seconds}s, so that balancers see that it ${what}`);
+    await this.#upkeep.sleep(leftMs);
+  }
+
+  /** The node has not rebooted, so what ran before runs on. */
+  async #giveUp(node: NodeJson, mark: OpenMark, before: Counts): Promise<void> {
+    await this.#restore(node, mark, before, undefined).then(
+      () =>
+        this.#upkeep.print(
+          `Node ${nameOf(node)} has not rebooted, and has its former availability`,
+        ),
+      (error: unknown) => this.#upkeep.print(`Node ${nameOf(node)}: ${messageOf(error)}`),
+    );
+  }
+
+  /** A paused node is active for a moment: otherwise the tasks that wait for it would not start. */
+  async #restore(
+    node: NodeJson,
+    mark: OpenMark,
+    before: Counts,
+    last: RebootMark | undefined,
+  ): Promise<void> {
+    if (mark.availability !== 'drain') await this.#set(node, mark, 'active');
+    const end = (): Promise<void> => this.#set(node, last, mark.availability);
+    await awaitServices(this.#upkeep, node, before).then(end, async (error: unknown) => {
+      await end();
+      throw error;
+    });
+  }
+
+  #set(node: NodeJson, mark: RebootMark | undefined, availability?: string): Promise<void> {
+    return this.#upkeep.swarm.update(node, (spec) => ({
+      ...spec,
+      Labels: withRebootMark(spec.Labels, mark),
+      Availability: (availability ?? spec.Availability) as typeof spec.Availability,
+    }));
+  }
+}
+
+export function rebootNodes(
+  upkeep: Upkeep,
+  selected: readonly NodeJson[],
+  options: RebootOptions,
+): Promise<void> {
+  return new Reboot(upkeep, options).run(selected);
+}

@@ -1,0 +1,58 @@
+/** `Swarm` through the API of the client's manager, which restarts in its turn like any other. */
+import { systemClock, within } from '#lib/clock';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { OperationJson } from '#services/api-types/storage';
+import { ApiError, path } from '../../../client.ts';
+import type { Context } from '../../../context.ts';
+import { isEnded, operationText } from '../../../output/operations.ts';
+import { operationsPath } from '../../../wait/operations.ts';
+import { drainNode } from '../drain.ts';
+import type { Swarm } from './types.ts';
+
+const retryMs = 500;
+/** Enough for an election, and for managers to find each other after a restart. */
+const outageMsMax = 60_000;
+/** A machine that has rebooted does not close its former connections. */
+const answerMsMax = 30_000;
+const conflictStatus = 409;
+const serverErrorStatus = 500;
+
+function isTemporary(error: unknown): boolean {
+  if (!(error instanceof ApiError)) return true;
+  return error.status === conflictStatus || error.status >= serverErrorStatus;
+}
+
+export function swarmThroughApi(context: Context): Swarm {
+  const client = context.client();
+  const persist = async <T>(call: () => Promise<T>): Promise<T> => {
+    const startMs = context.nowMs();
+    for (;;) {
+      try {
+        const answer = call().then((value) => ({ value }));
+        const result = await within(systemClock, answerMsMax, answer);
+        if (result !== undefined) return result.value;
+        client.close();
+        throw new Error(`${client.host} does not answer`);
+      } catch (error) {
+        if (!isTemporary(error) || context.nowMs() - startMs >= outageMsMax) throw error;
+      }
+      await context.sleep(retryMs, new AbortController().signal);
+    }
+  };
+  return {
+    nodes: () => persist(() => client.get<NodeJson[]>('/nodes')),
+    services: () => persist(() => client.get<ServiceJson[]>('/services', { status: true })),
+    tasksOn: ({ ID }) => persist(() => client.list<TaskJson>('/tasks', [`node=${ID}`])),
+    volumeWorkOn: async ({ ID }) =>
+      (await persist(() => client.get<OperationJson[]>(operationsPath)))
+        .filter((one) => !isEnded(one) && [one.From.NodeID, one.To.NodeID].includes(ID))
+        .map(operationText),
+    update: ({ ID }, change) =>
+      persist(async () => {
+        const { Version, Spec } = await client.get<NodeJson>(path`/nodes/${ID}`);
+        const query = { version: String(Version.Index) };
+        await client.post(path`/nodes/${ID}/update`, { query, body: change(Spec) });
+      }),
+    drain: ({ ID }, keepVolumes) => drainNode(context, ID, { keepVolumes }),
+  };
+}

@@ -1,0 +1,74 @@
+/** What a rolling upgrade or reboot needs of the swarm, of its machines and of the user. */
+import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+
+/** What a machine says about itself. */
+export interface Facts {
+  readonly bootId: string;
+  readonly needsReboot: boolean;
+  /** In the words of dpkg; empty without dpkg. */
+  readonly architecture: string;
+  /** The version of the Debian package; empty without one. */
+  readonly packageVersion: string;
+  /** Whether dpkg has finished the installation of that version. */
+  readonly isConfigured: boolean;
+  /** The `LocalNodeState` of its daemon; empty if that does not answer. */
+  readonly state: string;
+  /** Empty if the daemon is locked or does not answer. */
+  readonly nodeId: string;
+}
+
+export interface Member {
+  readonly node: NodeJson;
+  readonly facts: Facts;
+}
+
+export interface Package {
+  readonly kind: 'deb' | 'tgz';
+  readonly version: string;
+  readonly architecture: string;
+}
+
+/** Each call rejects if the machine cannot be reached, or the work fails there. */
+export interface Machines {
+  read(node: NodeJson): Promise<Facts>;
+  /** Lets that machine read the package, because the client may lack the tools. */
+  inspectPackage(node: NodeJson): Promise<Package>;
+  /** Resolves when the daemon has been started again. */
+  install(node: NodeJson): Promise<void>;
+  unlock(node: NodeJson): Promise<void>;
+  /** Resolves when the reboot has begun. Does nothing if the machine has another boot id by now. */
+  reboot(node: NodeJson, bootId: string): Promise<void>;
+}
+
+/** Calls outlast an election, and a restart of the client's manager. */
+export interface Swarm {
+  nodes(): Promise<readonly NodeJson[]>;
+  /** With their counts of tasks. */
+  services(): Promise<readonly ServiceJson[]>;
+  tasksOn(node: NodeJson): Promise<readonly TaskJson[]>;
+  /** Describes the open moves, backups and restores in which the node takes part. */
+  volumeWorkOn(node: NodeJson): Promise<readonly string[]>;
+  /** `change` may be applied more than once. */
+  update(node: NodeJson, change: (spec: NodeJson['Spec']) => NodeJson['Spec']): Promise<void>;
+  /** Rejects if a task that should leave the node cannot. */
+  drain(node: NodeJson, keepVolumes: boolean): Promise<void>;
+}
+
+export interface Upkeep {
+  readonly swarm: Swarm;
+  readonly machines: Machines;
+  /** How long to wait for a node, and then for the services. */
+  readonly timeoutMs: number;
+  nowMs(): number;
+  sleep(ms: number): Promise<void>;
+  /** Shows progress. */
+  show(node: NodeJson, text: string): void;
+  print(line: string): void;
+  /** Shows the plan, and asks what it needs. Resolves to false in a dry run; rejects at a refusal. */
+  agree(plan: Plan): Promise<boolean>;
+}
+
+export interface Plan {
+  readonly steps: readonly { readonly node: NodeJson; readonly text: string }[];
+  readonly warnings: readonly string[];
+}

@@ -1,0 +1,174 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { messageOf } from '#lib/errors';
+import { runs } from '#test/support/runs';
+import { doneMsMax } from './plan.ts';
+import { type RebootOptions, rebootNodes } from './reboot.ts';
+import { balancerMs, Host, Model } from './testing/model.ts';
+import { upgradeNodes } from './upgrade.ts';
+
+const usual = {
+  ifRequired: false,
+  movesVolumes: false,
+  stopsTasks: false,
+  balancerMs,
+  localBootId: '',
+};
+const five = (): Model => new Model(['w2', 'm1', 'm2', 'w1', 'm3'].map((name) => new Host(name)));
+
+/** Resolves to the errors, a line each; empty after a success. */
+function errorsOf(run: Promise<void>): Promise<string> {
+  return run.then(
+    () => '',
+    (error: unknown) =>
+      (error instanceof AggregateError ? error.errors : [error]).map(messageOf).join('\n'),
+  );
+}
+
+function reboot(model: Model, options: Partial<RebootOptions> = {}, steps?: number) {
+  const localBootId = model.local?.bootId ?? '';
+  const all = { ...usual, localBootId, ...options };
+  return errorsOf(rebootNodes(model.upkeep(steps), model.nodes(), all));
+}
+
+function upgrade(model: Model, steps?: number): Promise<string> {
+  return errorsOf(upgradeNodes(model.upkeep(steps), model.nodes()));
+}
+
+const hosts = fc.record({
+  availability: fc.constantFrom('active', 'pause', 'drain'),
+  hasDatabase: fc.boolean(),
+  needsReboot: fc.boolean(),
+});
+const swarms = fc.record({
+  members: fc.array(hosts, { minLength: 1, maxLength: 5 }),
+  managers: fc.integer({ min: 1, max: 5 }),
+  local: fc.nat(8),
+  hasAutolock: fc.boolean(),
+  kills: fc.array(fc.nat(90), { maxLength: 12 }),
+});
+
+function modelOf(swarm: typeof swarms extends fc.Arbitrary<infer T> ? T : never): Model {
+  const model = new Model(
+    swarm.members.map(({ availability, hasDatabase, needsReboot }, index) =>
+      Object.assign(new Host(`${index < swarm.managers ? 'm' : 'w'}${index + 1}`, availability), {
+        hasDatabase: hasDatabase && availability !== 'drain',
+        needsReboot,
+      }),
+    ),
+  );
+  return Object.assign(model, { local: model.hosts[swarm.local], hasAutolock: swarm.hasAutolock });
+}
+
+test('node reboot: killed at any steps, and repeated → all ends as it began, without harm', async () => {
+  const property = fc.asyncProperty(swarms, fc.boolean(), async (swarm, ifRequired) => {
+    const model = modelOf(swarm);
+    const specs = model.hosts.map(({ spec }) => spec);
+    const due = model.hosts.map(({ needsReboot }) => Number(needsReboot || !ifRequired));
+    const isAllDone = (): boolean => model.hosts.every((host, at) => host.reboots === due[at]);
+    let errors = 'not run';
+    for (const steps of [...swarm.kills, undefined, undefined]) {
+      // A kill between the removals of the last labels would make some nodes reboot again.
+      if (errors !== '')
+        errors = await reboot(model, { ifRequired }, isAllDone() ? undefined : steps);
+    }
+    assert.deepEqual([errors, model.violations, isAllDone()], ['', [], true]);
+    assert.deepEqual(
+      model.hosts.map(({ spec }) => spec),
+      specs,
+    );
+    for (const host of model.hosts) {
+      assert.deepEqual([model.databaseRuns(host), host.isLocked], [host.hasDatabase, false]);
+    }
+  });
+  await fc.assert(property, { seed: 1, numRuns: runs(300) });
+});
+
+test('node upgrade: killed at any steps, and repeated → all nodes run it, one away at a time', async () => {
+  const property = fc.asyncProperty(swarms, async (swarm) => {
+    const model = modelOf(swarm);
+    for (const steps of swarm.kills) await upgrade(model, steps % 30);
+    assert.deepEqual([await upgrade(model), model.violations], ['', []]);
+    for (const host of model.hosts)
+      assert.deepEqual([host.version, host.isLocked], ['0.5.0', false]);
+    model.restarted.length = 0;
+    assert.deepEqual([await upgrade(model), model.restarted], ['', []]);
+  });
+  await fc.assert(property, { seed: 1, numRuns: runs(300) });
+});
+
+test('upkeep: → followers, the leader, workers; the local machine reboots last', async () => {
+  const model = five();
+  model.local = model.host('m2');
+  await upgrade(model);
+  assert.equal(model.restarted.splice(0).join(), 'm2,m3,m1,w1,w2');
+  await reboot(model);
+  assert.equal(model.restarted.join(), 'm3,m1,w1,w2,m2');
+  assert.match(model.plans.at(-1)?.steps.at(-1)?.text ?? '', /this machine/);
+});
+
+test('node upgrade: a broken package → stops after one node, and a good one repairs that', async () => {
+  const model = Object.assign(five(), { isPackageBroken: true });
+  assert.match(await upgrade(model), /shoald does not answer.*\nstopped at node m2/);
+  assert.deepEqual(model.restarted, ['m2']);
+  model.isPackageBroken = false;
+  assert.deepEqual([await upgrade(model), model.violations], ['', []]);
+});
+
+test('upkeep: one of three managers is down → nothing restarts', async () => {
+  const model = five();
+  model.host('m3').awayUntilMs = Number.POSITIVE_INFINITY;
+  const others = model.nodes().filter(({ ID }) => ID !== 'm3');
+  const errors = await errorsOf(
+    upgradeNodes(model.upkeep(), [model.nodes()[0], ...others.slice(1)]),
+  );
+  assert.match(errors, /lose its majority without manager m2, because it does not reach m3/);
+  assert.match(await reboot(model), /node m3 is not ready/);
+  model.host('m3').offUntilMs = Number.POSITIVE_INFINITY;
+  assert.match(await upgrade(model), /node m3: no route to host\nno node was changed/);
+  assert.deepEqual(model.restarted, []);
+});
+
+test('node upgrade: the package does not fit the last nodes → refused before the first', async () => {
+  const model = five();
+  model.host('w1').architecture = 'arm64';
+  model.host('w2').version = '0.10.0';
+  assert.match(await upgrade(model), /w1 is an arm64 machine.*\n.*w2 runs 0.10.0, which is newer/);
+  model.package = { kind: 'tgz', version: '0.11.0', architecture: 'all' };
+  assert.match(await upgrade(model), /m2 was installed by apt/);
+  assert.deepEqual(model.restarted, []);
+});
+
+test('node reboot: a task cannot leave → the node is restored, unless tasks may stop', async () => {
+  const model = five();
+  const host = Object.assign(model.host('w1'), { hasPinnedTask: true, hasDatabase: true });
+  const { spec } = host;
+  assert.match(await reboot(model), /no other node\nwith --stop-tasks.*\nstopped at node w1/);
+  assert.deepEqual([host.spec, model.databaseRuns(host)], [spec, true]);
+  assert.equal(await reboot(model, { stopsTasks: true }), '');
+  assert.equal(model.restarted.join(), 'm2,m3,m1,w1,w2');
+  assert.match(model.plans[0]?.steps[3]?.text ?? '', /stops until the node is back: db-w1/);
+});
+
+test('node reboot: a failure, then a day later or for other nodes → no node is skipped', async () => {
+  const model = five();
+  model.host('m3').hasPinnedTask = true;
+  await reboot(model);
+  await rebootNodes(model.upkeep(), model.nodes().slice(2, 3), usual);
+  await reboot(model);
+  model.rest(doneMsMax);
+  await reboot(model, { stopsTasks: true });
+  assert.equal(model.restarted.join(), 'm2,m2,m2,m2,m3,m1,w1,w2');
+});
+
+test('node reboot: an older manager, or the open reboot of another node → refused', async () => {
+  const model = five();
+  const host = model.host('w2');
+  host.spec = { ...host.spec, Labels: { 'shoal.reboot': 'active:other' } };
+  const run = rebootNodes(model.upkeep(), model.nodes().slice(1), usual);
+  assert.match(await errorsOf(run), /finish it with "shoal node reboot w2"/);
+  model.host('m3').version = '0.3.0';
+  assert.match(await reboot(model), /before 0.4.0: upgrade m3/);
+  assert.deepEqual(model.restarted, []);
+});
