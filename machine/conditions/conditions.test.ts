@@ -10,6 +10,7 @@ import { conditionsOf } from '#proto/model/node/conditions';
 import { probeBareNode } from '../network/probe/testing/probed-node.ts';
 import { watchPeriodMs, writePeriodMs } from './disk-watch.ts';
 import { conditionsShownMax, NodeConditions } from './node-conditions.ts';
+import { rebootPeriodMs, rebootWatch } from './reboot-watch.ts';
 import { piecesMax, Reserve } from './reserve.ts';
 import { FakeDisk } from './testing/fake-disk.ts';
 
@@ -79,6 +80,25 @@ test('disk watch: removals on a full disk → the reserve is spent as needed, an
   assert.ok(disk.freeInodes > 1);
   await after({ freeBytes: 1e9, freeInodes: 1e6 });
   assert.equal(disk.pieces, piecesMax);
+});
+
+test('reboot watch: the file comes and goes → so does a condition that refuses no task', async (t) => {
+  const clock = new FakeClock();
+  const disk = new MemoryDisk().mount();
+  const conditions = new NodeConditions({ log: nullLogger });
+  const watch = rebootWatch({ clock, log: nullLogger, disk, conditions });
+  watch.start();
+  t.after(() => watch.stop());
+  const later = async (): Promise<unknown> => {
+    await clock.advanceAsync(2 * rebootPeriodMs);
+    return conditions.all.map(({ summary, refusesTasks }) => [summary, refusesTasks]);
+  };
+  assert.deepEqual(await later(), []);
+  await disk.makeDirectory('/run', 0o755);
+  await disk.create('/run/reboot-required', '', 0o644);
+  assert.deepEqual(await later(), [['reboot required', false]]);
+  await disk.remove('/run/reboot-required');
+  assert.deepEqual(await later(), []);
 });
 
 test('reserve: filled, spent and filled again → all files are back', async () => {

@@ -24,6 +24,7 @@ import { readVersion } from '#lib/version';
 import { acmeNetworkOf } from '#machine/acme/network';
 import { DiskWatch } from '#machine/conditions/disk-watch';
 import { NodeConditions } from '#machine/conditions/node-conditions';
+import { rebootWatch } from '#machine/conditions/reboot-watch';
 import { Reserve } from '#machine/conditions/reserve';
 import { Haproxy } from '#machine/edge/haproxy';
 import { nothingToServe } from '#machine/edge/nothing';
@@ -80,6 +81,7 @@ interface SharedDeps extends DaemonDeps, MachineDeps {
 export class Daemon {
   readonly #flags: Flags;
   readonly #deps: SharedDeps;
+  readonly #rebootWatch: ReturnType<typeof rebootWatch>;
   #machine: Machine | undefined;
   #swarm: SwarmBackend | undefined;
   #archive: NatsArchive | undefined;
@@ -93,6 +95,7 @@ export class Daemon {
     const conditions = new NodeConditions(deps);
     const reserve = new Reserve(`${flags.dataRoot}/reserve`, deps);
     const diskWatch = new DiskWatch(flags, { ...deps, reserve, conditions });
+    this.#rebootWatch = rebootWatch({ ...deps, conditions });
     const kernel = openKernel({ netnsDirectory }, { run: runCommand, clock: deps.clock });
     this.#deps = {
       ...deps,
@@ -120,6 +123,7 @@ export class Daemon {
     const paths = pathsOf(dataRoot, execRoot);
     const groupId = await socketGroupId(this.#flags.group);
     await diskWatch.start();
+    this.#rebootWatch.start();
     const version = readVersion();
     const facts = await readMachine(this.#flags, version, this.#deps);
     const sockets = await this.#chooseSockets(groupId);
@@ -285,6 +289,7 @@ export class Daemon {
     }
     await this.#archive?.stop(containersEndWithinMs !== undefined);
     await runtime?.close();
+    await this.#rebootWatch.stop();
     await this.#deps.diskWatch.stop();
   }
 
