@@ -1,4 +1,4 @@
-/** A lab for real applications. They run on the workers, and their clients on the one manager. */
+/** A lab for real applications. They run on the workers, and their clients on the first manager. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,8 +31,8 @@ export class AppsLab extends EdgeLab {
   /** The root of the routes' certificates, once `trustRoutes` has run. */
   readonly rootFile = join(this.directory, 'root.pem');
 
-  constructor(workers: number) {
-    super(1, workers);
+  constructor(workers: number, managers = 1) {
+    super(managers, workers);
   }
 
   /** Starts the swarm. Only the manager gets the images, and the workers copy them. */
