@@ -5,7 +5,7 @@ import type { CallContext } from '#lib/rpc/types';
 import { abortable, deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { db, facts, never, WorkNode, workOf } from '#machine/volumes/work/testing/work-node';
-import { createVolumeProgress, type VolumeProgress } from '#proto/gen/shoal';
+import { createVolumeProgress, createVolumeWork, type VolumeProgress } from '#proto/gen/shoal';
 import { VolumeReport } from '../description/volume-report.ts';
 import { progressOf } from './progress.ts';
 import { workCalls } from './work-calls.ts';
@@ -24,7 +24,8 @@ test('volume calls: a malformed id, name or list → refused before the disk is 
     workOf({ volumes: [db, db] }),
     workOf({ volumes: [] }),
   ]) {
-    const request = { work, volumes: [facts], mayReplace: false };
+    const volumes = [{ ...facts, notes: [] }];
+    const request = { work: work && createVolumeWork(work), volumes, mayReplace: false };
     await assert.rejects(async () => calls.stageVolumes(request, context), {
       code: 'invalid_argument',
     });
@@ -35,7 +36,7 @@ test('volume calls: the disk is full → the leader gets the reason', async () =
   const node = await WorkNode.boot({});
   node.memory.capacityBytes = 0;
   await assert.rejects(
-    async () => workCalls(node.work, node.clock).fenceVolumes(workOf(), context),
+    async () => workCalls(node.work, node.clock).fenceVolumes(createVolumeWork(workOf()), context),
     {
       code: 'resource_exhausted',
       message: /no space left/,

@@ -52,14 +52,15 @@ function stepCalls(node: VolumeWork): StepCalls {
       const volumes = await explained(
         node.adopt(refuseMalformedWork(request.work), request, signal),
       );
-      return createAdoptVolumesResponse({ volumes });
+      return createAdoptVolumesResponse({ volumes: volumes.map((one) => ({ notes: [], ...one })) });
     },
     stageVolumes: async ({ work, volumes, mayReplace }) =>
       done(node.stage(refuseMalformedWork(work), volumes, mayReplace)),
     sealVolumes: async (work) => done(node.seal(refuseMalformedWork(work))),
     fenceVolumes: async (work) => done(node.fence(refuseMalformedWork(work))),
     publishVolumes: async ({ work }) => done(node.publish(refuseMalformedWork(work))),
-    releaseVolumes: async (work) => done(node.release(refuseMalformedWork(work).operationId)),
+    releaseVolumes: async (work) =>
+      done(node.release(refuseMalformedWork(work).operationId, work.keepsCopies)),
     async setAsideVolume({ volume, isMoved }) {
       const asideName = await explained(node.setAside(refuseMalformedVolume(volume), isMoved));
       return createSetAsideVolumeResponse({ asideName });

@@ -27,6 +27,7 @@ import { accessOf } from '#proto/model/backups/targets';
 import { msOfTimestamp } from '#proto/model/time';
 import { holderOf, isCopy, putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
+import { keepsCopies } from './chores/plan.ts';
 import { includeLate, lateNames } from './late-volumes.ts';
 import { callMsMax, longCallMsMax, noteCharsMax, notesMax } from './limits.ts';
 import { type Call, copiedVolumes, presentVolumes } from './next-step.ts';
@@ -116,12 +117,15 @@ export class OperationCalls {
   }
 
   release(operation: VolumeOperation, nodeId: string, signal: AbortSignal): Promise<unknown> {
-    const work = this.#work(operation, operation.volumes.map(refOf));
+    const work = {
+      ...this.#work(operation, operation.volumes.map(refOf)),
+      keepsCopies: keepsCopies(this.#deps.store.view, operation),
+    };
     return this.#deps.agentOf(nodeId).releaseVolumes(work, { signal, deadlineMs: callMsMax });
   }
 
   #work({ id }: VolumeOperation, volumes: readonly VolumeRef[]): VolumeWork {
-    return { operationId: id, term: this.#deps.term, volumes };
+    return { operationId: id, term: this.#deps.term, volumes, keepsCopies: false };
   }
 
   #holder(operation: VolumeOperation): VolumeAgent {
@@ -148,6 +152,7 @@ export class OperationCalls {
     for (const [index, { name }] of refs.entries()) {
       this.#adopted.set(name, volumes[index] ?? AdoptedVolume.create());
     }
+    for (const note of volumes.flatMap(({ notes }) => notes)) this.#note(note);
     if (newIds.length === 0) return;
     await store.update((tx) => {
       for (const record of newIds.flatMap((id) => trackedVolumes.get(tx, id) ?? [])) {

@@ -111,7 +111,7 @@ test('restore: in place and elsewhere → the present data is set aside for good
     assertRestored(cluster, toNodeId, backup.id);
     assert.deepEqual([...cluster.trusted], [toNodeId]);
     assert.deepEqual([cluster.record().id, cluster.record().generation], [backup.volumeId, 2]);
-    await cluster.jump(2 * movedCopyKeptMs);
+    await cluster.skip(movedCopyKeptMs + 60_000);
     assert.deepEqual(kindsOn(cluster, 'a'), left);
   }
 });
@@ -177,7 +177,7 @@ test('recovery: the owner returns afterwards → it sets its copy aside, with or
     assertRestored(cluster, 'b', backup.id);
     await cluster.data.connect('a', true);
     await cluster.run();
-    await cluster.jump(2 * movedCopyKeptMs);
+    await cluster.skip(movedCopyKeptMs + 60_000);
     const [aside = ''] = cluster.node('a').names;
     assert.match(aside, /^db\.outdated-/);
     assert.deepEqual(cluster.node('a').find(aside)?.writes, lost);
@@ -198,7 +198,7 @@ test('recovery: the owner returns before the commit → it fails, and nothing is
 });
 
 test('recovery: the replica has started empty on the target → that volume is retired and set aside', async (t) => {
-  const cluster = await started(t);
+  const cluster = await started(t, { moves: true });
   const backup = await backUp(cluster);
   await cluster.data.removeNode('a');
   await cluster.run();
@@ -246,7 +246,7 @@ test('recovery: after a move → the moved copy, which may be newer than the bac
   await cluster.finish(cluster.move('c'));
   await cluster.data.connect('c', false);
   await cluster.finish(cluster.restore(backup, { ...recovery, fromNodeId: 'c' }));
-  await cluster.jump(2 * movedCopyKeptMs);
+  await cluster.skip(movedCopyKeptMs + 60_000);
   assert.deepEqual(kindsOn(cluster, 'a'), ['db.moved']);
 });
 

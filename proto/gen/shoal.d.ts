@@ -776,11 +776,21 @@ export declare function createTransferResult(init?: Partial<TransferResult>): Tr
 export declare function readTransferResult(reader: Reader, end: number): TransferResult;
 export declare function writeTransferResult(message: TransferResult, writer: Writer): Writer;
 
+export interface VolumeNames {
+  readonly names: readonly string[];
+}
+export declare const VolumeNames: MessageType<VolumeNames>;
+export declare function createVolumeNames(init?: Partial<VolumeNames>): VolumeNames;
+export declare function readVolumeNames(reader: Reader, end: number): VolumeNames;
+export declare function writeVolumeNames(message: VolumeNames, writer: Writer): Writer;
+
 /** Names the operation of a call. A node refuses the calls of an operation that it has released, and those of an older term than it has seen for the operation. Publishing and releasing follow from committed state, so any term may ask for them. */
 export interface VolumeWork {
   readonly operationId: string;
   readonly term: number;
   readonly volumes: readonly VolumeRef[];
+  /** Only in a release: the source of the move is away, so its copies here may be the only ones. The node sets those aside that have had a whole pass, instead of deleting them. */
+  readonly keepsCopies: boolean;
 }
 export declare const VolumeWork: MessageType<VolumeWork>;
 export declare function createVolumeWork(init?: Partial<VolumeWork>): VolumeWork;
@@ -844,6 +854,8 @@ export declare function writeAdoptVolumesResponse(message: AdoptVolumesResponse,
 export interface AdoptedVolume {
   readonly labels: Readonly<Record<string, string>>;
   readonly sizeBytes: number;
+  /** From the owner: what the user should know, such as data of its tasks that the volume lacks. */
+  readonly notes: readonly string[];
 }
 export declare const AdoptedVolume: MessageType<AdoptedVolume>;
 export declare function createAdoptedVolume(init?: Partial<AdoptedVolume>): AdoptedVolume;
@@ -1537,6 +1549,13 @@ export declare const ImagesService: {
     readonly locate: Method<LocateImageRequest, ImageLocation, false, false>;
     readonly findUnused: Method<FindUnusedImagesRequest, UnusedImages, false, false>;
     readonly fetch: Method<FetchImageRequest, ImageChunk, false, true>;
+  };
+};
+
+export declare const VolumesService: {
+  readonly name: 'shoal.v1.Volumes';
+  readonly methods: {
+    readonly findNeeded: Method<VolumeNames, VolumeNames, false, false>;
   };
 };
 

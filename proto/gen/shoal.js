@@ -2307,13 +2307,38 @@ export function readTransferResult(r, end) {
 }
 export const TransferResult = messageType('shoal.v1.TransferResult', createTransferResult, writeTransferResult, readTransferResult);
 
+export function createVolumeNames(init) {
+  return { names: emptyList, ...init };
+}
+export function writeVolumeNames(m, w) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
+  return w;
+}
+export function readVolumeNames(r, end) {
+  const m = createVolumeNames();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.names = withElement(m.names, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeNames = messageType('shoal.v1.VolumeNames', createVolumeNames, writeVolumeNames, readVolumeNames);
+
 export function createVolumeWork(init) {
-  return { operationId: '', term: 0, volumes: emptyList, ...init };
+  return { operationId: '', term: 0, volumes: emptyList, keepsCopies: false, ...init };
 }
 export function writeVolumeWork(m, w) {
   if (m.operationId !== '') w.uint32(10).string(m.operationId);
   if (m.term !== 0) writeUint64(w.uint32(16), m.term);
   if (m.volumes !== emptyList) for (const v of m.volumes) writeVolumeRef(v, w.uint32(26).fork()).ldelim();
+  if (m.keepsCopies !== false) w.uint32(8800).bool(m.keepsCopies);
   return w;
 }
 export function readVolumeWork(r, end) {
@@ -2331,6 +2356,10 @@ export function readVolumeWork(r, end) {
       }
       case 3: {
         m.volumes = withElement(m.volumes, readVolumeRef(r, readEnd(r)));
+        break;
+      }
+      case 1100: {
+        m.keepsCopies = r.bool();
         break;
       }
       default:
@@ -2497,7 +2526,7 @@ export function readAdoptVolumesResponse(r, end) {
 export const AdoptVolumesResponse = messageType('shoal.v1.AdoptVolumesResponse', createAdoptVolumesResponse, writeAdoptVolumesResponse, readAdoptVolumesResponse);
 
 export function createAdoptedVolume(init) {
-  return { labels: emptyMap, sizeBytes: 0, ...init };
+  return { labels: emptyMap, sizeBytes: 0, notes: emptyList, ...init };
 }
 export function writeAdoptedVolume(m, w) {
   if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
@@ -2506,6 +2535,7 @@ export function writeAdoptedVolume(m, w) {
     w.ldelim();
   }
   if (m.sizeBytes !== 0) writeUint64(w.uint32(16), m.sizeBytes);
+  if (m.notes !== emptyList) for (const v of m.notes) w.uint32(8802).string(v);
   return w;
 }
 export function readAdoptedVolume(r, end) {
@@ -2528,6 +2558,10 @@ export function readAdoptedVolume(r, end) {
       }
       case 2: {
         m.sizeBytes = readUint64(r);
+        break;
+      }
+      case 1100: {
+        m.notes = withElement(m.notes, r.string());
         break;
       }
       default:
@@ -4763,6 +4797,20 @@ export const ImagesService = {
       response: ImageChunk,
       requestStream: false,
       responseStream: true,
+      roles: ["worker","manager"],
+    },
+  },
+};
+
+export const VolumesService = {
+  name: 'shoal.v1.Volumes',
+  methods: {
+    findNeeded: {
+      path: '/shoal.v1.Volumes/FindNeeded',
+      request: VolumeNames,
+      response: VolumeNames,
+      requestStream: false,
+      responseStream: false,
       roles: ["worker","manager"],
     },
   },

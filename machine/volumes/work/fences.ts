@@ -28,6 +28,8 @@ export interface StagedVolume extends NamedVolume {
   readonly labels: Readonly<Record<string, string>>;
   /** `written`: a power cut may have torn any of its files. `sealed`: all of it is on disk. */
   readonly state: 'empty' | 'written' | 'sealed';
+  /** It has had all files once, although a later pass may have changed some. */
+  readonly wasSealed?: boolean;
 }
 
 export interface Note {

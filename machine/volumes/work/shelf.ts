@@ -145,7 +145,7 @@ export class Shelf {
     kind: AsideKind,
     requireIdle: () => Promise<void>,
   ): Promise<string> {
-    const { disk, records, exclusively, onChange } = this.#deps;
+    const { disk, records, onChange } = this.#deps;
     const formerName = volume.name;
     // A copy that was found outdated may have data of its own, so it never counts as moved.
     const kept = volume.aside?.kind === 'outdated' ? 'outdated' : kind;
@@ -157,12 +157,7 @@ export class Shelf {
     if (isFree) await disk.syncDirectory(join(this.#directory, formerName));
     else await records.write(formerName, { ...recordOf(volume), aside });
     await requireIdle();
-    await exclusively(name, async () => {
-      if ((await records.find(name)) !== undefined) {
-        throw new ShoalError('unavailable', `volume ${name} was created just now: try again`);
-      }
-      await this.#rename(join(this.#directory, formerName), name);
-    });
+    await this.#renameUnlessTaken(join(this.#directory, formerName), name);
     records.forget(formerName);
     onChange({ action: 'destroy', name: formerName });
     onChange({ action: 'create', name });
@@ -175,6 +170,16 @@ export class Shelf {
       const name = asideName(formerName, kind, atMs);
       if ((await records.find(name)) === undefined) return name;
     }
+  }
+
+  #renameUnlessTaken(from: string, name: string): Promise<void> {
+    const { records, exclusively } = this.#deps;
+    return exclusively(name, async () => {
+      if ((await records.find(name)) !== undefined) {
+        throw new ShoalError('unavailable', `volume ${name} was created just now: try again`);
+      }
+      await this.#rename(from, name);
+    });
   }
 
   /** Makes the directory the volume `name`. No such volume may exist. */
@@ -217,6 +222,19 @@ export class Shelf {
       } else await disk.syncDirectory(this.#directory);
       await removals.forget(name);
     });
+  }
+
+  /** Makes the copy in `folder` a volume that is set aside. Returns its name. */
+  async keep({ name: formerName, labels }: StagedVolume, folder: string): Promise<string> {
+    const { clock, disk, onChange } = this.#deps;
+    const name = await this.#freeName(formerName, 'outdated');
+    const aside = { kind: 'outdated', name, formerName };
+    const createdAt = new Date(clock.now()).toISOString();
+    const record = { labels, options: {}, createdAt, ownerTaskId: '', aside };
+    await writeDurable(disk, join(folder, recordFile), JSON.stringify(record));
+    await this.#renameUnlessTaken(folder, name);
+    onChange({ action: 'create', name });
+    return name;
   }
 
   async #clear(present: Volume, staged: StagedVolume): Promise<void> {

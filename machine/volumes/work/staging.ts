@@ -178,6 +178,18 @@ export class Staging {
     );
   }
 
+  /** Sets the copies aside that have had a whole pass. No pass may run. */
+  async keep(operationId: string): Promise<void> {
+    const { disk, fences, log, volumes } = this.#deps;
+    for (const copy of fences.find(operationId)?.staged ?? []) {
+      const data = this.#copies.data(operationId, 'staged', copy.name);
+      if (copy.wasSealed !== true || !(await disk.hasEntries(data))) continue;
+      const folder = this.#copies.folder(operationId, 'staged', copy.name);
+      const name = await volumes.shelf.keep(copy, folder);
+      log.warn('the source of a move is away, so its unfinished copy stays', { volume: name });
+    }
+  }
+
   forget(operationId: string): void {
     this.#passes.delete(operationId);
   }
@@ -195,10 +207,13 @@ export class Staging {
     names: readonly string[],
     state: StagedVolume['state'],
   ): Promise<void> {
+    const change = { state, ...(state === 'sealed' && { wasSealed: true }) };
     return this.#deps.fences.change(operationId, (note) => ({
       ...note,
       term,
-      staged: note.staged.map((copy) => (names.includes(copy.name) ? { ...copy, state } : copy)),
+      staged: note.staged.map((copy) =>
+        names.includes(copy.name) ? { ...copy, ...change } : copy,
+      ),
     }));
   }
 

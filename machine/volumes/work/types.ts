@@ -14,6 +14,7 @@ export type { Work };
 export interface VolumeFacts {
   readonly labels: Readonly<Record<string, string>>;
   readonly sizeBytes: number;
+  readonly notes?: readonly string[];
 }
 
 export interface Progress {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { abortable, deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
+import type { MountRequest } from '../../runtime/types.ts';
 import { FencedError } from '../gate.ts';
 import { spacePeriodMs } from './copies.ts';
 import { asideName } from './rules.ts';
@@ -24,6 +25,39 @@ async function receive(node: WorkNode, mayReplace: boolean, generation = 1): Pro
   await node.work.seal(staged);
   await node.work.publish({ ...staged, volumes: [{ ...db, generation: generation + 1 }] });
 }
+
+test('adopt: a task has files in an anonymous volume → a note; below the volume → no move', async () => {
+  const node = await WorkNode.boot(rows);
+  const { mountpoint } = await node.volumes.create({ ...requestOf('anon'), ownerTaskId: 't' });
+  await node.run('t');
+  const mounts = node.runtime.container('t').request.mounts as MountRequest[];
+  const mount = { type: 'bind', source: mountpoint, options: [], volume: 'anon' } as const;
+  const notes = async (target: string, isExclusive = true): Promise<string | undefined> => {
+    mounts[1] = { ...mount, target };
+    return (await node.work.adopt(work, { newIds: [], isExclusive }, never))[0]?.notes?.join();
+  };
+  assert.equal(await notes('/data/pg'), undefined);
+  node.memory.place(`${mountpoint}/rows`, '1');
+  await assert.rejects(notes('/data/pg'), /the files in \/data\/pg are not in volume db/);
+  assert.match((await notes('/data/pg', false)) ?? '', /^the files in \/data\/pg/);
+  assert.match((await notes('/database')) ?? '', /^the files in \/database/);
+});
+
+test('release: the source is away → a copy that was whole once is set aside', async () => {
+  for (const wasWhole of [true, false]) {
+    const node = await WorkNode.boot();
+    await node.work.stage(work, [facts], false);
+    await node.pass(work, 'db', rows);
+    if (wasWhole) await node.work.seal(work);
+    await node.pass(work, 'db', { more: '2' });
+    await node.restart();
+    for (let call = 0; call < 2; call++) await node.work.release(work.operationId, true);
+    await node.work.settled();
+    const files = (await node.names()).map((name) => [name, node.files(name)]);
+    const kept = ['db.outdated-20260101-000000', { ...rows, more: '2' }];
+    assert.deepEqual(files, wasWhole ? [kept] : []);
+  }
+});
 
 test('adopt: another volume, generation or kind than the leader means → says which', async () => {
   const node = await WorkNode.boot(rows);

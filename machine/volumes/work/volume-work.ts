@@ -19,7 +19,7 @@ import { isCopyOf, namesOf, requireOwned, requireRenamable, volumeIn } from './r
 import { withSources } from './sources.ts';
 import { Staging, withFences } from './staging.ts';
 import type { OnProgress, UseDirectory, VolumeFacts, Work, WorkDeps } from './types.ts';
-import { containersUsing, refuseStandalone, requireIdle } from './users.ts';
+import { anonymousData, containersUsing, refuseStandalone, requireIdle } from './users.ts';
 
 export interface CaptureRequest {
   readonly step: 'prepare' | 'finish' | 'live';
@@ -132,8 +132,14 @@ export class VolumeWork {
     for (const volume of adopted) {
       const measure = async (): Promise<number> =>
         (await volumeHost?.measure(volume.mountpoint, signal)) ?? 0;
+      const notes = await anonymousData(this.#deps, volume.name, isExclusive);
       const release = await volumes.hold([volume.name], 'read');
-      facts.push({ labels: recordOf(volume).labels, sizeBytes: await measure().finally(release) });
+      const sizeBytes = await measure().finally(release);
+      facts.push({
+        labels: recordOf(volume).labels,
+        sizeBytes,
+        ...(notes.length > 0 && { notes }),
+      });
     }
     return facts;
   }
@@ -227,15 +233,16 @@ export class VolumeWork {
     });
   }
 
-  /** Thaws the operation's containers, lifts its fences, and begins to delete its copies. */
-  release(operationId: string): Promise<void> {
-    return this.#operations.inTurn(operationId, () => this.#release(operationId));
+  /** Thaws the operation's containers, lifts its fences, and deletes its copies or keeps them. */
+  release(operationId: string, keepsCopies = false): Promise<void> {
+    return this.#operations.inTurn(operationId, () => this.#release(operationId, keepsCopies));
   }
 
-  async #release(operationId: string): Promise<void> {
+  async #release(operationId: string, keepsCopies = false): Promise<void> {
     const { treeCopier, fences, log } = this.#deps;
     await this.#operations.close(operationId);
     await this.#freezer.thaw(operationId);
+    if (keepsCopies) await this.#staging.keep(operationId);
     const hasCopies = fences.operationIds.includes(operationId);
     await fences.remove(operationId);
     this.#staging.forget(operationId);

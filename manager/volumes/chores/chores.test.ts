@@ -11,7 +11,7 @@ import { timestampOfMs } from '#proto/model/time';
 import { putOperation, volumeOperations } from '#proto/model/volumes/operations';
 import { movedCopyKeptMs, putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import * as limits from '../limits.ts';
-import { assertWhole, backUp, failing, started } from '../testing/checks.ts';
+import { assertWhole, backUp, failing, hanging, started } from '../testing/checks.ts';
 import type { StorageCluster } from '../testing/storage-cluster.ts';
 
 /** Gives node c the disk of node a, as if that machine had joined again. */
@@ -30,16 +30,33 @@ test('chores: a cluster without operations → no calls and no commits', async (
   assert.deepEqual([cluster.calls, cluster.data.store.version], [[], version]);
 });
 
-test('chores: a moved copy → it goes after a day, and only while the new owner has the volume', async (t) => {
+test('chores: a moved copy → it goes after a day, whatever the clock says, and only while the new owner has the volume', async (t) => {
   const cluster = await started(t);
   await cluster.finish(cluster.move('b'));
-  await cluster.jump(movedCopyKeptMs - 60_000);
+  cluster.data.clock.jump(2 * movedCopyKeptMs);
+  await cluster.changeLeader();
+  await cluster.skip(movedCopyKeptMs - 60_000);
   await cluster.data.connect('b', false);
   await cluster.skip(120_000);
   assert.equal(cluster.node('a').names.length, 1);
   await cluster.data.connect('b', true);
   await cluster.run(2);
   assert.deepEqual([cluster.node('a').names, cluster.record().formerCopies], [[], []]);
+});
+
+test('chores: a move fails → the target keeps its copy only if the source is away', async (t) => {
+  for (const lost of [[], ['a'], ['a', 'b']]) {
+    const cluster = await started(t);
+    cluster.interceptors.set('last-pass', hanging);
+    const move = await cluster.move('b');
+    await cluster.run(4);
+    for (const id of lost) await cluster.data.connect(id, false);
+    if (lost.length === 0) await cluster.cancel(move);
+    await cluster.finish(move);
+    await cluster.data.connect('b', true);
+    await cluster.run(2);
+    assert.equal(cluster.keepers.has('b'), lost.length > 0);
+  }
 });
 
 test('chores: the copy cannot be set aside → its fence stays, also if the operation is forgotten', async (t) => {

@@ -9,7 +9,7 @@ import { changesPerTransactionMax } from '#manager/loop/leader-loop';
 import type { Change, ReadTx } from '#manager/store/types';
 import type { Node } from '#proto/gen/swarm';
 import { volumeOperations } from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { movedCopyKeptMs, trackedVolumes } from '#proto/model/volumes/tracked';
 import * as limits from '../limits.ts';
 import type { VolumeDeps } from '../types.ts';
 import { type Chore, choreKey, planChores } from './plan.ts';
@@ -54,6 +54,8 @@ export class VolumeChores {
   /** By node id: each node does one chore at a time, and a slow one holds up no other. */
   readonly #busy = new Map<string, Promise<void>>();
   #attempts = new Map<string, Attempts>();
+  /** When each moved copy may go, on the monotonic clock: the time of day may jump. */
+  readonly #expiries = new Map<string, number>();
   /** Since when the reports contradict a record, by its id and generation. */
   #doubts = new Map<string, number>();
 
@@ -81,11 +83,10 @@ export class VolumeChores {
 
   async #round(signal: AbortSignal): Promise<number> {
     const { store, clock } = this.#deps;
-    const { chores, dueAtMs } = planChores(store.view, clock.now());
-    const retryAtMs = this.#begin(chores, signal);
+    const retryAtMs = this.#begin(planChores(store.view), signal);
     const doubtAtMs = await this.#correct();
     await this.#trim();
-    return Math.min(dueAtMs, clock.now() + Math.min(retryAtMs, doubtAtMs) - clock.monotonic());
+    return clock.now() + Math.min(retryAtMs, doubtAtMs) - clock.monotonic();
   }
 
   /** Returns when the next of the chores may be tried again, on the monotonic clock. */
@@ -97,7 +98,10 @@ export class VolumeChores {
     );
     let dueAtMs = never;
     for (const chore of chores) {
-      const { nextAtMs = nowMs } = this.#attempts.get(choreKey(chore)) ?? {};
+      const key = choreKey(chore);
+      const isNew = chore.kind === 'remove-copy' && !this.#expiries.has(key);
+      if (isNew) this.#expiries.set(key, nowMs + movedCopyKeptMs);
+      const nextAtMs = this.#attempts.get(key)?.nextAtMs ?? this.#expiries.get(key) ?? nowMs;
       if (nextAtMs > nowMs) dueAtMs = Math.min(dueAtMs, nextAtMs);
       else if (!this.#busy.has(chore.nodeId))
         this.#busy.set(chore.nodeId, this.#try(chore, signal));
@@ -111,6 +115,7 @@ export class VolumeChores {
     const before = this.#attempts.get(key)?.failures ?? 0;
     try {
       await this.#do(chore, signal);
+      this.#expiries.delete(key);
       this.#attempts.set(key, { failures: 0, nextAtMs: clock.monotonic() + limits.chorePauseMs });
     } catch (error) {
       if (!isShoalError(error)) throw error;
@@ -129,7 +134,8 @@ export class VolumeChores {
     const agent = this.#deps.agentOf(chore.nodeId);
     const options = { signal, deadlineMs: limits.callMsMax };
     if (chore.kind === 'release') {
-      await agent.releaseVolumes({ operationId: chore.operationId, term, volumes: [] }, options);
+      const { operationId, keepsCopies } = chore;
+      await agent.releaseVolumes({ operationId, term, volumes: [], keepsCopies }, options);
     } else if (chore.kind === 'set-aside') {
       const { volume, isMoved } = chore;
       const { asideName } = await agent.setAsideVolume({ term, volume, isMoved }, options);

@@ -2,12 +2,12 @@
 import type { ReadTx } from '#manager/store/types';
 import type { VolumeRef } from '#proto/gen/shoal';
 import {
-  type FormerCopy,
   type Node,
   type TrackedVolume,
+  type VolumeOperation,
+  VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
 import { isOutdated, recordOfReported } from '#proto/model/volumes/holds';
 import {
   isOpen,
@@ -37,6 +37,7 @@ export interface Release {
   readonly kind: 'release';
   readonly nodeId: string;
   readonly operationId: string;
+  readonly keepsCopies: boolean;
 }
 
 export type Chore = SetAside | RemoveCopy | Release;
@@ -94,6 +95,12 @@ export function mayRelease(
   return !isOpen(operation) && !outdated.some(({ volume }) => names.includes(volume.name));
 }
 
+/** Whether the target of a failed move may have the only copy, because the source is away. */
+export function keepsCopies(view: ReadTx, operation: VolumeOperation | undefined): boolean {
+  if (operation?.kind !== VolumeOperationKind.MOVE || operation.error === '') return false;
+  return !isReady(view.node.get(operation.fromNodeId));
+}
+
 /** The moved copy is the only other one, so it stays unless the new owner shows that it has the data. */
 function isRedundant(view: ReadTx, record: TrackedVolume): boolean {
   const owner = view.node.get(record.nodeId);
@@ -102,18 +109,8 @@ function isRedundant(view: ReadTx, record: TrackedVolume): boolean {
   return isReady(owner) && hasIt && !record.isRetired;
 }
 
-function expiryMs({ asideName, expiresAt }: FormerCopy): number {
-  const expires = asideName !== '' && expiresAt !== undefined;
-  return expires ? msOfTimestamp(expiresAt) : Number.POSITIVE_INFINITY;
-}
-
-export interface ChorePlan {
-  readonly chores: readonly Chore[];
-  /** When the next copy expires. */
-  readonly dueAtMs: number;
-}
-
-export function planChores(view: ReadTx, nowMs: number): ChorePlan {
+/** The caller lets a day pass before it removes a copy. */
+export function planChores(view: ReadTx): Chore[] {
   const pending = pendingCopies(view);
   // Until the new owner has the data in place, a move may be given back.
   const undecided = new Set(
@@ -129,18 +126,16 @@ export function planChores(view: ReadTx, nowMs: number): ChorePlan {
     chores.push(...outdated.filter(({ volume }) => !undecided.has(volume.id)));
     for (const operationId of node.description?.volumeSupport?.operationIds ?? []) {
       if (!mayRelease(view, node, operationId, outdated)) continue;
-      chores.push({ kind: 'release', nodeId: node.id, operationId });
+      const keeps = keepsCopies(view, volumeOperations.get(view, operationId));
+      chores.push({ kind: 'release', nodeId: node.id, operationId, keepsCopies: keeps });
     }
   }
-  let dueAtMs = Number.POSITIVE_INFINITY;
   for (const record of trackedVolumes.all(view)) {
-    for (const copy of record.formerCopies) {
-      const { nodeId, generation, asideName } = copy;
-      if (expiryMs(copy) > nowMs) dueAtMs = Math.min(dueAtMs, expiryMs(copy));
-      else if (isAble(view.node.get(nodeId)) && isRedundant(view, record)) {
-        chores.push({ kind: 'remove-copy', nodeId, volume: refOf(record, generation), asideName });
-      }
+    for (const { nodeId, generation, asideName, expiresAt } of record.formerCopies) {
+      if (asideName === '' || expiresAt === undefined) continue;
+      if (!isAble(view.node.get(nodeId)) || !isRedundant(view, record)) continue;
+      chores.push({ kind: 'remove-copy', nodeId, volume: refOf(record, generation), asideName });
     }
   }
-  return { chores, dueAtMs };
+  return chores;
 }

@@ -68,6 +68,8 @@ export class StorageCluster {
   readonly acknowledged = new Map<string, number[]>();
   /** `NODE/NAME` of the fenced volumes with which a task has run. */
   readonly violations: string[] = [];
+  /** The nodes that were told to keep the copies of a move. */
+  readonly keepers = new Set<string>();
   /** Nodes whose reports do not arrive. */
   readonly late = new Set<string>();
   operations: VolumeOperations;
@@ -160,13 +162,6 @@ export class StorageCluster {
   async skip(ms: number): Promise<void> {
     await this.data.clock.advanceAsync(ms);
     await this.run(1);
-  }
-
-  /** Lets much time pass at no cost: a new leader finds the clock set forward. */
-  async jump(ms: number): Promise<void> {
-    this.data.clock.jump(ms);
-    await this.changeLeader();
-    await this.run(2);
   }
 
   async runUntil(condition: () => boolean): Promise<void> {
@@ -313,8 +308,11 @@ export class StorageCluster {
       fenceVolumes: (work, options) => this.#call('fence', id, options, (node) => node.fence(work)),
       publishVolumes: ({ work }, options) =>
         this.#call('publish', id, options, (node) => node.publish(of(work))),
-      releaseVolumes: ({ operationId }, options) =>
-        this.#call('release', id, options, (node) => node.release(operationId)),
+      releaseVolumes: ({ operationId, keepsCopies }, options) =>
+        this.#call('release', id, options, (node) => {
+          if (keepsCopies) this.keepers.add(id);
+          node.release(operationId);
+        }),
       setAsideVolume: async ({ volume, isMoved }, options) => {
         const copy = must(volume, 'the call has a volume');
         let asideName = '';
