@@ -89,6 +89,7 @@ function nodeVolumeOf(volume: Volume): NodeVolume {
     generation,
     setAside: asideOf(volume)?.kind ?? '',
     createdAt: createdMs > 0 ? timestampOfMs(Math.floor(createdMs / 1000) * 1000) : undefined,
+    createdMs: createdMs > 0 ? createdMs % 1000 : 0,
   });
 }
 

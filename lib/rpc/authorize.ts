@@ -63,7 +63,7 @@ function refusalOfNode(
     return new ShoalError(
       'unauthenticated',
       `certificate of node ${nodeId} expired on ${iso(caller.notAfterMs)}; ` +
-        'remove the node and let it join again',
+        'let the node leave and join again, and then remove its former entry',
     );
   }
   // A manager whose clock was ahead may have signed it. The node must be able to renew it.

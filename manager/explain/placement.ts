@@ -6,16 +6,15 @@ import { slices } from '#lib/slices';
 import { isRollback } from '#manager/orchestrator/update/config';
 import { hostPortsOf, NodeInfo, occupies, reservationsOf } from '#manager/scheduler/node-info';
 import { revisionOf } from '#manager/scheduler/plan';
-import { hostnameOf } from '#manager/scheduler/volumes/places';
-import { type AwaitedVolume, awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
+import { awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
 import { type Node, Task } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { openRelease } from '#proto/model/release/release';
 import { blockedByOldTask } from '#proto/model/replacement';
-import { settings } from '#proto/model/settings/table';
 import { conditionsOf } from './conditions.ts';
 import { type Finding, hint, type Scope, sliceSize, updateHint } from './finding.ts';
 import { judgeNodes, type Verdict } from './refusals.ts';
+import { explainVolume } from './volume.ts';
 
 const capacityConditions = ['resources', 'host-port', 'max-replicas'];
 
@@ -86,10 +85,7 @@ function explainGroup(
     return judgeNodes(scope, conditionsOf(scope, task), infos);
   };
   const volume = awaitedVolume(task);
-  if (volume !== undefined) {
-    const homes = [...nodes.values()].filter(({ node }) => hostnameOf(node) === volume.hostname);
-    return volumeFinding(scope, task, volume, judge(homes.map(({ id }) => id)));
-  }
+  if (volume !== undefined) return explainVolume(scope, task, volume, judge);
   const isBound = task.nodeId !== '';
   const { fits, refusals, hints } = judge(
     isBound ? new Set(tasks.map(({ nodeId }) => nodeId)) : nodes.keys(),
@@ -103,18 +99,6 @@ function explainGroup(
   );
   const more = isFull && !isBound ? [hint('Add a node that meets the conditions')] : [];
   return { kind: 'placement', needsAction: true, reason, refusals, hints: [...hints, ...more] };
-}
-
-function volumeFinding(scope: Scope, task: Task, volume: AwaitedVolume, home: Verdict): Finding {
-  const { reason, isBrief } = volume;
-  const { refusals, hints } = home;
-  if (isBrief) return { kind: 'volume', needsAction: false, reason };
-  // The label of the container wins over that of the service.
-  const { name } = settings.volumesAway;
-  const isOwn = task.spec?.container?.labels[name] !== undefined;
-  const flags = [isOwn ? '--container-label-add' : '--label-add', `${name}=move`];
-  const move = updateHint(scope, 'Run on another node, without the data of the volume', ...flags);
-  return { kind: 'volume', needsAction: true, reason, refusals, hints: [...hints, move] };
 }
 
 /** `nodes` have no task of a global service. The orchestrator tests only two of the conditions. */

@@ -8,6 +8,7 @@ import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { settings } from '#proto/model/settings/table';
 import { hasFailed } from '#proto/model/task-state';
 import { volumeOperations } from '#proto/model/volumes/operations';
+import { replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { NodeSet } from './node-set.ts';
 import { revisionOf } from './plan.ts';
@@ -32,8 +33,12 @@ function movesOf(service: Service | undefined): string {
   return `${labels?.[settings.volumesAway.name]} ${labels?.[settings.volumesDrain.name]}`;
 }
 
-/** The resources that decide whether a task may start with a volume. */
-const holdKinds: readonly string[] = [volumeOperations.kind, trackedVolumes.kind];
+/** The resources that decide whether and where a task may start with a volume. */
+const holdKinds: readonly string[] = [
+  volumeOperations.kind,
+  trackedVolumes.kind,
+  replicaVolumesKind,
+];
 
 export class Mirror {
   readonly nodes = new NodeSet();
@@ -81,6 +86,7 @@ export class Mirror {
       this.pending.set(task.id, task);
       // If only the explanation changed, the scheduler wrote it, and there is nothing new to do.
       if (known === undefined || known.desiredState !== task.desiredState) this.hasWork = true;
+      if (known?.localVolumes?.mayLeave !== task.localVolumes?.mayLeave) this.hasWork = true;
     } else {
       this.pending.delete(task.id);
     }

@@ -1736,6 +1736,8 @@ export interface NodeVolume {
   readonly generation: number;
   /** For a copy that is set aside: `moved`, `outdated` or `replaced`. */
   readonly setAside: string;
+  /** The milliseconds of `created_at`, which has whole seconds. 0 if they are not known. */
+  readonly createdMs: number;
 }
 export declare const NodeVolume: MessageType<NodeVolume>;
 export declare function createNodeVolume(init?: Partial<NodeVolume>): NodeVolume;
@@ -2240,6 +2242,8 @@ export declare function readRemoveNodeRequest(reader: Reader, end: number): Remo
 export declare function writeRemoveNodeRequest(message: RemoveNodeRequest, writer: Writer): Writer;
 
 export interface RemoveNodeResponse {
+  /** Shoal only. Names the node's volumes that replicas need. */
+  readonly warnings: readonly string[];
 }
 export declare const RemoveNodeResponse: MessageType<RemoveNodeResponse>;
 export declare function createRemoveNodeResponse(init?: Partial<RemoveNodeResponse>): RemoveNodeResponse;
@@ -4245,7 +4249,7 @@ export interface ReplicaVolumes {
   readonly replica: string;
   /** Oldest first. */
   readonly places: readonly VolumePlace[];
-  /** The constraints and the limit per node with which the replica last ran. */
+  /** The constraints and the limit per node with which the replica last ran. Only leaders of version 0.3.0 decide by them. */
   readonly constraints: readonly string[];
   readonly maxReplicas: number;
   /** Tasks on nodes that the replica has left. Their late reports do not move it back. */
@@ -4270,6 +4274,8 @@ export interface VolumePlace {
   /** What the node reported while the volume was in use: its creation, and an earlier removal of the same name. These times only identify the two; they are never ordered. */
   readonly createdAt: Timestamp | undefined;
   readonly outdatedRemoval: Timestamp | undefined;
+  /** See `NodeVolume`. */
+  readonly createdMs: number;
 }
 export declare const VolumePlace: MessageType<VolumePlace>;
 export declare function createVolumePlace(init?: Partial<VolumePlace>): VolumePlace;
@@ -4295,11 +4301,46 @@ export interface TaskVolumes {
   readonly unapproved: readonly string[];
   /** Set if the task starts without data that its replica had, and says why. */
   readonly note: string;
+  /** Only on a pending task: a user has allowed it to start without the data that it waits for. */
+  readonly mayLeave: boolean;
 }
 export declare const TaskVolumes: MessageType<TaskVolumes>;
 export declare function createTaskVolumes(init?: Partial<TaskVolumes>): TaskVolumes;
 export declare function readTaskVolumes(reader: Reader, end: number): TaskVolumes;
 export declare function writeTaskVolumes(message: TaskVolumes, writer: Writer): Writer;
+
+export interface UseVolumeRequest {
+  readonly name: string;
+  /** Names or ids. `node` has the volume that the replicas are to use. `from_node` has the one that they leave, and is needed unless there is only one such node, which is down or removed. */
+  readonly node: string;
+  readonly fromNode: string;
+}
+export declare const UseVolumeRequest: MessageType<UseVolumeRequest>;
+export declare function createUseVolumeRequest(init?: Partial<UseVolumeRequest>): UseVolumeRequest;
+export declare function readUseVolumeRequest(reader: Reader, end: number): UseVolumeRequest;
+export declare function writeUseVolumeRequest(message: UseVolumeRequest, writer: Writer): Writer;
+
+export interface AbandonVolumeRequest {
+  readonly name: string;
+  /** A host name. Needed if replicas wait for volumes of this name on several nodes. */
+  readonly fromNode: string;
+}
+export declare const AbandonVolumeRequest: MessageType<AbandonVolumeRequest>;
+export declare function createAbandonVolumeRequest(init?: Partial<AbandonVolumeRequest>): AbandonVolumeRequest;
+export declare function readAbandonVolumeRequest(reader: Reader, end: number): AbandonVolumeRequest;
+export declare function writeAbandonVolumeRequest(message: AbandonVolumeRequest, writer: Writer): Writer;
+
+/** The replicas that a request has separated from their data, which stays on its node. */
+export interface LeftVolumes {
+  /** Such as `db.1`. */
+  readonly replicas: readonly string[];
+  readonly names: readonly string[];
+  readonly hostname: string;
+}
+export declare const LeftVolumes: MessageType<LeftVolumes>;
+export declare function createLeftVolumes(init?: Partial<LeftVolumes>): LeftVolumes;
+export declare function readLeftVolumes(reader: Reader, end: number): LeftVolumes;
+export declare function writeLeftVolumes(message: LeftVolumes, writer: Writer): Writer;
 
 /** The volume mounts of one service that no admin has approved, by their sources. */
 export interface UnapprovedVolumes {
@@ -5299,6 +5340,8 @@ export declare const ControlService: {
     readonly syncTakeover: Method<TakeoverPart, TakeoverResults, false, false>;
     readonly compareTakeover: Method<TakeoverPart, TakeoverResults, false, false>;
     readonly moveVolume: Method<MoveVolumeRequest, VolumeOperationStatus, false, false>;
+    readonly useVolume: Method<UseVolumeRequest, LeftVolumes, false, false>;
+    readonly abandonVolume: Method<AbandonVolumeRequest, LeftVolumes, false, false>;
     readonly getVolumeOperation: Method<GetVolumeOperationRequest, VolumeOperationStatus, false, false>;
     readonly listVolumeOperations: Method<ListVolumeOperationsRequest, ListVolumeOperationsResponse, false, false>;
     readonly cancelVolumeOperation: Method<CancelVolumeOperationRequest, VolumeOperationStatus, false, false>;

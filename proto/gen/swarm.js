@@ -4320,7 +4320,7 @@ export function readEdgeSupport(r, end) {
 export const EdgeSupport = messageType('docker.swarmkit.v1.EdgeSupport', createEdgeSupport, writeEdgeSupport, readEdgeSupport);
 
 export function createNodeVolume(init) {
-  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', ...init };
+  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, ...init };
 }
 export function writeNodeVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -4333,6 +4333,7 @@ export function writeNodeVolume(m, w) {
   if (m.trackedId !== '') w.uint32(66).string(m.trackedId);
   if (m.generation !== 0) writeUint64(w.uint32(72), m.generation);
   if (m.setAside !== '') w.uint32(82).string(m.setAside);
+  if (m.createdMs !== 0) w.uint32(8800).uint32(m.createdMs);
   return w;
 }
 export function readNodeVolume(r, end) {
@@ -4378,6 +4379,10 @@ export function readNodeVolume(r, end) {
       }
       case 10: {
         m.setAside = r.string();
+        break;
+      }
+      case 1100: {
+        m.createdMs = r.uint32();
         break;
       }
       default:
@@ -5866,9 +5871,10 @@ export function readRemoveNodeRequest(r, end) {
 export const RemoveNodeRequest = messageType('docker.swarmkit.v1.RemoveNodeRequest', createRemoveNodeRequest, writeRemoveNodeRequest, readRemoveNodeRequest);
 
 export function createRemoveNodeResponse(init) {
-  return { ...init };
+  return { warnings: emptyList, ...init };
 }
 export function writeRemoveNodeResponse(m, w) {
+  if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(8802).string(v);
   return w;
 }
 export function readRemoveNodeResponse(r, end) {
@@ -5876,6 +5882,10 @@ export function readRemoveNodeResponse(r, end) {
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
+      case 1100: {
+        m.warnings = withElement(m.warnings, r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -11923,7 +11933,7 @@ export function readReplicaVolumes(r, end) {
 export const ReplicaVolumes = messageType('docker.swarmkit.v1.ReplicaVolumes', createReplicaVolumes, writeReplicaVolumes, readReplicaVolumes);
 
 export function createVolumePlace(init) {
-  return { name: '', nodeId: '', hostname: '', state: 0, taskId: '', createdAt: undefined, outdatedRemoval: undefined, ...init };
+  return { name: '', nodeId: '', hostname: '', state: 0, taskId: '', createdAt: undefined, outdatedRemoval: undefined, createdMs: 0, ...init };
 }
 export function writeVolumePlace(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -11933,6 +11943,7 @@ export function writeVolumePlace(m, w) {
   if (m.taskId !== '') w.uint32(42).string(m.taskId);
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(50).fork()).ldelim();
   if (m.outdatedRemoval !== undefined) writeTimestamp(m.outdatedRemoval, w.uint32(58).fork()).ldelim();
+  if (m.createdMs !== 0) w.uint32(8800).uint32(m.createdMs);
   return w;
 }
 export function readVolumePlace(r, end) {
@@ -11966,6 +11977,10 @@ export function readVolumePlace(r, end) {
       }
       case 7: {
         m.outdatedRemoval = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 1100: {
+        m.createdMs = r.uint32();
         break;
       }
       default:
@@ -12011,12 +12026,13 @@ export function readVolumeReset(r, end) {
 export const VolumeReset = messageType('docker.swarmkit.v1.VolumeReset', createVolumeReset, writeVolumeReset, readVolumeReset);
 
 export function createTaskVolumes(init) {
-  return { expected: emptyList, unapproved: emptyList, note: '', ...init };
+  return { expected: emptyList, unapproved: emptyList, note: '', mayLeave: false, ...init };
 }
 export function writeTaskVolumes(m, w) {
   if (m.expected !== emptyList) for (const v of m.expected) w.uint32(10).string(v);
   if (m.unapproved !== emptyList) for (const v of m.unapproved) w.uint32(18).string(v);
   if (m.note !== '') w.uint32(26).string(m.note);
+  if (m.mayLeave !== false) w.uint32(8800).bool(m.mayLeave);
   return w;
 }
 export function readTaskVolumes(r, end) {
@@ -12036,6 +12052,10 @@ export function readTaskVolumes(r, end) {
         m.note = r.string();
         break;
       }
+      case 1100: {
+        m.mayLeave = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -12043,6 +12063,103 @@ export function readTaskVolumes(r, end) {
   return m;
 }
 export const TaskVolumes = messageType('docker.swarmkit.v1.TaskVolumes', createTaskVolumes, writeTaskVolumes, readTaskVolumes);
+
+export function createUseVolumeRequest(init) {
+  return { name: '', node: '', fromNode: '', ...init };
+}
+export function writeUseVolumeRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.node !== '') w.uint32(18).string(m.node);
+  if (m.fromNode !== '') w.uint32(26).string(m.fromNode);
+  return w;
+}
+export function readUseVolumeRequest(r, end) {
+  const m = createUseVolumeRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.node = r.string();
+        break;
+      }
+      case 3: {
+        m.fromNode = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UseVolumeRequest = messageType('docker.swarmkit.v1.UseVolumeRequest', createUseVolumeRequest, writeUseVolumeRequest, readUseVolumeRequest);
+
+export function createAbandonVolumeRequest(init) {
+  return { name: '', fromNode: '', ...init };
+}
+export function writeAbandonVolumeRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.fromNode !== '') w.uint32(18).string(m.fromNode);
+  return w;
+}
+export function readAbandonVolumeRequest(r, end) {
+  const m = createAbandonVolumeRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.fromNode = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AbandonVolumeRequest = messageType('docker.swarmkit.v1.AbandonVolumeRequest', createAbandonVolumeRequest, writeAbandonVolumeRequest, readAbandonVolumeRequest);
+
+export function createLeftVolumes(init) {
+  return { replicas: emptyList, names: emptyList, hostname: '', ...init };
+}
+export function writeLeftVolumes(m, w) {
+  if (m.replicas !== emptyList) for (const v of m.replicas) w.uint32(10).string(v);
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(18).string(v);
+  if (m.hostname !== '') w.uint32(26).string(m.hostname);
+  return w;
+}
+export function readLeftVolumes(r, end) {
+  const m = createLeftVolumes();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.replicas = withElement(m.replicas, r.string());
+        break;
+      }
+      case 2: {
+        m.names = withElement(m.names, r.string());
+        break;
+      }
+      case 3: {
+        m.hostname = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LeftVolumes = messageType('docker.swarmkit.v1.LeftVolumes', createLeftVolumes, writeLeftVolumes, readLeftVolumes);
 
 export function createUnapprovedVolumes(init) {
   return { sources: emptyList, ...init };
@@ -15365,6 +15482,22 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/MoveVolume',
       request: MoveVolumeRequest,
       response: VolumeOperationStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    useVolume: {
+      path: '/docker.swarmkit.v1.Control/UseVolume',
+      request: UseVolumeRequest,
+      response: LeftVolumes,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    abandonVolume: {
+      path: '/docker.swarmkit.v1.Control/AbandonVolume',
+      request: AbandonVolumeRequest,
+      response: LeftVolumes,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

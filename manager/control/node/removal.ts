@@ -6,6 +6,7 @@ import { X509Certificate } from 'node:crypto';
 import { ShoalError } from '#lib/errors';
 import type { WriteTx } from '#manager/store/types';
 import { unrecoveredVolumes } from '#manager/volumes/drain/unrecovered';
+import { leaveNode } from '#manager/volumes/places';
 import {
   BlacklistedCertificate,
   type Cluster,
@@ -33,18 +34,19 @@ export async function removeNode(
 ): Promise<RemoveNodeResponse> {
   const id = requireId('node', request.nodeId);
   for (;;) {
-    const isGone = await deps.store.update((tx) => {
+    const warnings = await deps.store.update((tx) => {
       const node = requireStored(tx, 'node', id);
       refuseUnlessRemovable(deps, node, request.force);
       if (!request.force) refuseUnrecovered(tx, node);
       // The node goes with its last tasks. Otherwise a global service would replace its task there
       // between two transactions, again and again.
-      if (orphanTasks(tx, id, deps.clock.now())) return false;
+      if (orphanTasks(tx, id, deps.clock.now())) return undefined;
+      const texts = leaveNode(tx, node);
       blacklist(tx, node, deps.clock.now());
       tx.remove('node', id);
-      return true;
+      return texts;
     });
-    if (isGone) return {};
+    if (warnings !== undefined) return { warnings };
   }
 }
 
@@ -64,7 +66,7 @@ function refuseUnlessRemovable(deps: ControlDeps, node: Node, force: boolean): v
   );
 }
 
-/** The replicas of a removed node start with empty volumes, although a backup has their data. */
+/** The replicas of a removed node would wait for it, although a backup has their data. */
 function refuseUnrecovered(tx: WriteTx, node: Node): void {
   const names = unrecoveredVolumes(tx, node.id);
   if (names.length === 0) return;
@@ -72,7 +74,7 @@ function refuseUnrecovered(tx: WriteTx, node: Node): void {
     'failed_precondition',
     `node ${node.description?.hostname || node.id} has volumes of services that have backups: run ` +
       `"shoal volume recover ${names.join(' ')}" first, or remove it with force to let the ` +
-      'services start with empty volumes',
+      'services wait for their data',
   );
 }
 

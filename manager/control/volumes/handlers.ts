@@ -1,9 +1,12 @@
-/** Begins moves of volumes, shows and cancels operations, and shows how far a drain is. */
+/** Moves volumes and their replicas, shows and cancels operations, and shows how far a drain is. */
+
+import { requireNode } from '#manager/backups/places';
 import type { ReadTx } from '#manager/store/types';
 import { beginMove } from '#manager/volumes/begin';
 import { leavingVolumes } from '#manager/volumes/drain/plan';
 import { tasksInDrain } from '#manager/volumes/drain/tasks';
 import { resolveMove } from '#manager/volumes/move-request';
+import { abandonVolume, useVolume } from '#manager/volumes/places';
 import { cancelOperation } from '#manager/volumes/transitions';
 import type { NodeDrain, VolumeOperation } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
@@ -13,7 +16,7 @@ import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { statusOf } from './status.ts';
 
 type Methods =
-  | 'moveVolume'
+  | `${'move' | 'use' | 'abandon'}Volume`
   | `${'get' | 'cancel'}VolumeOperation`
   | 'listVolumeOperations'
   | 'getNodeDrain';
@@ -27,6 +30,11 @@ export function volumeHandlers(deps: ControlDeps): Required<Pick<ControlHandlers
       );
       return statusOf(deps, operation);
     },
+    useVolume: (request) =>
+      store.update((tx) =>
+        useVolume(tx, request, requireNode(tx, requireId('node', request.node))),
+      ),
+    abandonVolume: (request) => store.update((tx) => abandonVolume(tx, request)),
     getVolumeOperation: async ({ id }) => statusOf(deps, requireOperation(store.view, id)),
     listVolumeOperations: async () => ({
       operations: [...volumeOperations.all(store.view)]

@@ -62,7 +62,7 @@ export function claim(record: ReplicaVolumes, task: Task, node: Node, nodeOf: No
     const tried = here.filter(({ state }) => state === ASSIGNED || state === UNUSED);
     // A volume that was there before the replica's first task has data, whatever the task does.
     const isFound = reportedVolume(node, name) !== undefined && tried.length === 0;
-    const isHome = isFound && homeOf(volume, nodeOf) === undefined;
+    const isHome = isFound && nodeOf(homeOf(volume, nodeOf)?.nodeId ?? '') === undefined;
     const place = placeOn(node, name, isHome ? {} : { state: ASSIGNED, taskId: task.id });
     // What earlier tasks may have written stays in doubt, whatever this task does.
     const doubt = tried.find(({ state }) => state === ASSIGNED);

@@ -13,6 +13,7 @@ import { refusalOf } from '#proto/model/node/conditions';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import { VolumeHolds } from '#proto/model/volumes/holds';
+import { driverOptionsOf } from '#proto/model/volumes/mounts';
 import { lastingSources, namesOn } from '#proto/model/volumes/names';
 import { openOperations, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
@@ -150,11 +151,18 @@ export class Destinations {
   /** Why the volumes belong on their node, whatever the other nodes are like. */
   #tie({ names, fromNodeId }: DestinationRequest): string | undefined {
     const from = this.#view.node.get(fromNodeId);
-    const withOptions = names.find((name) => reportedVolume(from, name)?.hasOptions === true);
+    const volumes = volumesAt(this.#inventory, fromNodeId, names);
+    const withOptions =
+      names.find((name) => reportedVolume(from, name)?.hasOptions === true) ??
+      volumes.find(({ mount }) => Object.keys(driverOptionsOf(mount)).length > 0)?.name;
     if (withOptions !== undefined) {
-      return `${withOptions} has driver options, so its data is not in the node's directory of volumes`;
+      return (
+        `${withOptions} has driver options, so its data is not in the node's directory of volumes; ` +
+        'copy the files to the other node, or restore them there with restic, create the volume ' +
+        `with its options, and run "shoal volume use ${withOptions} --node NODE --from ${fromNodeId}"`
+      );
     }
-    for (const { service, record } of volumesAt(this.#inventory, fromNodeId, names)) {
+    for (const { service, record } of volumes) {
       const name = service.spec?.annotations?.name;
       if (!isSlot(record)) return `service ${name} is global, and has its own data on each node`;
       const task = nextTaskOf(service, record);

@@ -4,7 +4,7 @@ import type { WriteTx } from '#manager/store/types';
 import { type VolumePlace, VolumePlaceState } from '#proto/gen/swarm';
 import { formerTasksMax } from './learn.ts';
 import { placeOn } from './places.ts';
-import { allRecords, currentRecord, putRecord, tasksOf } from './records.ts';
+import { allRecords, currentRecord, isSlot, putRecord, tasksOf } from './records.ts';
 
 const { USED } = VolumePlaceState;
 
@@ -25,6 +25,8 @@ export function handOver(tx: WriteTx, { names, fromNodeId, toNodeId }: HandOver)
     state === USED && tx.node.get(nodeId) !== undefined;
   for (const stored of allRecords(tx)) {
     if (!stored.places.some(isMoved)) continue;
+    // A replica of a global service stays on its node.
+    if (fromNodeId !== toNodeId && !isSlot(stored)) continue;
     const tasks = tx.service
       .where('name', stored.serviceName)
       .flatMap(({ id }) => tasksOf(tx, stored, id));

@@ -6,12 +6,14 @@ import {
   ReplicaVolumes,
   type Task,
   TaskState,
+  type VolumePlace,
 } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
 import { observedState } from '#proto/model/task-state';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
 import { awaitsMove } from '#proto/model/volumes/drain';
 import { VolumeHolds } from '#proto/model/volumes/holds';
+import { Heirs } from './heirs.ts';
 import { mayHaveData } from './places.ts';
 import { allRecords, currentRecord, replicaOf, tasksOf } from './records.ts';
 
@@ -28,6 +30,8 @@ export interface Homes {
   recordOf(task: Task): ReplicaVolumes;
   /** The replicas of all services, also of removed ones, with data in a volume of this name. */
   holdersOf(name: string): readonly Holder[];
+  /** See `Heirs`. */
+  heirOf(place: VolumePlace): Node | undefined;
   /** Whether the task may run without its volumes while their node is away. */
   mayMove(task: Task): boolean;
   /** See `mayStay`. */
@@ -41,6 +45,7 @@ export interface Homes {
 export const noHomes: Homes = {
   recordOf: () => ReplicaVolumes.create(),
   holdersOf: () => [],
+  heirOf: () => undefined,
   mayMove: () => false,
   mayStay: () => false,
   isInterrupted: () => false,
@@ -71,6 +76,7 @@ function interruptedBefore(view: ReadTx, task: Task): Task | undefined {
 /** Valid as long as the view. */
 export function readHomes(view: ReadTx): Homes {
   let holders: ReadonlyMap<string, readonly Holder[]> | undefined;
+  const heirs = new Heirs(view);
   return {
     recordOf: (task) => {
       const key = replicaOf(view, task);
@@ -81,7 +87,9 @@ export function readHomes(view: ReadTx): Homes {
       holders ??= readHolders(view);
       return holders.get(name) ?? [];
     },
+    heirOf: (place) => heirs.of(place),
     mayMove: (task) =>
+      task.localVolumes?.mayLeave === true ||
       mayLeaveVolumes(task, view.service.get(task.serviceId)?.spec?.annotations?.labels),
     mayStay: (task, node) => mayStay(view, task, node),
     isInterrupted: (task) => interruptedBefore(view, task) !== undefined,

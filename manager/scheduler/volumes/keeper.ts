@@ -1,11 +1,19 @@
 /**
  * Keeps the records of replicas' volumes up to date. Runs on the leader. It also learns the places
- * of tasks that a leader of an older version has assigned, and removes records that are of no use.
+ * of tasks that a leader of an older version has assigned, follows machines that have joined again,
+ * and removes records that are of no use.
  */
 import type { Planner } from '#manager/loop/leader-loop';
 import { checkCost } from '#manager/loop/leader-loop';
 import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/store/types';
-import { type ReplicaVolumes, type Resource, type Task, TaskState } from '#proto/gen/swarm';
+import {
+  NodeStatusState,
+  type ReplicaVolumes,
+  type Resource,
+  type Task,
+  TaskState,
+  type VolumePlace,
+} from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { observedState } from '#proto/model/task-state';
 import { unapprovedId, unapprovedKind } from '#proto/model/volumes/approval';
@@ -17,6 +25,7 @@ import {
 } from '#proto/model/volumes/replica-volumes';
 import { isActive } from '../node-info.ts';
 import { claim, lateReset } from './claim.ts';
+import { Heirs, inherit } from './heirs.ts';
 import { mayHaveData, type NodeLookup } from './places.ts';
 import {
   allRecords,
@@ -43,7 +52,7 @@ export class VolumeKeeper implements Planner {
   readonly #store: Store;
   /** By the id of the record. */
   readonly #checks = new Map<string, Check>();
-  /** Nodes that are gone, or whose volumes have changed. */
+  /** Nodes that are gone or back, or whose volumes have changed. */
   readonly #nodeIds = new Set<string>();
   /** Ids of resources to remove. */
   #surplus: string[] = [];
@@ -71,7 +80,9 @@ export class VolumeKeeper implements Planner {
     if (!isFull && this.#nodeIds.size === 0) return;
     const { view } = this.#store;
     for (const record of allRecords(view)) {
-      const isDue = isFull || record.places.some(({ nodeId }) => this.#nodeIds.has(nodeId));
+      const isDue =
+        isFull ||
+        record.places.some((place) => this.#nodeIds.has(place.nodeId) || isStranded(view, place));
       const id = replicaVolumesId(record);
       const key = { serviceName: record.serviceName, replica: record.replica };
       if (isDue && !this.#checks.has(id)) this.#checks.set(id, { key, serviceId: '' });
@@ -93,18 +104,27 @@ export class VolumeKeeper implements Planner {
       return;
     }
     let left = changesMax;
+    const heirs = new Heirs(tx);
     for (const [id, check] of this.#checks) {
       this.#checks.delete(id);
       update(tx, check);
+      for (const place of storedRecord(tx, check.key).places) {
+        if (isStranded(tx, place)) inherit(tx, place, heirs.of(place));
+      }
       left -= checkCost;
       if (left <= 0) return;
     }
   }
 }
 
+/** Whether the place may have data, and its node was removed. */
+function isStranded(view: ReadTx, place: VolumePlace): boolean {
+  return view.node.get(place.nodeId) === undefined && mayHaveData(place, () => undefined);
+}
+
 function changesVolumes({ kind, object, previous }: Change & { table: 'node' }): boolean {
   const [now, before] = [object.description, previous?.description];
-  if (kind === 'remove') return true;
+  if (kind === 'remove' || previous?.status?.state === NodeStatusState.DOWN) return true;
   if (now === before) return false;
   return !deepEqual([now?.volumes, now?.removedVolumes], [before?.volumes, before?.removedVolumes]);
 }

@@ -3,39 +3,12 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { Annotations, NodeSpecAvailability, TaskState } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
-import { errorWithVolumeNote, replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import { replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
 import { runs } from '#test/support/runs';
-import { DataCluster, type Settings, type Start } from './testing/data-cluster.ts';
+import { DataCluster, type Start } from './testing/data-cluster.ts';
+import { outcome, story } from './testing/stories.ts';
 
 const { ACTIVE, DRAIN } = NodeSpecAvailability;
-
-/** The story begins with the service running on node a, which no constraint demands. */
-function story(
-  title: string,
-  tell: (cluster: DataCluster) => Promise<void>,
-  settings: Partial<Settings> = {},
-): void {
-  test(title, async (t) => {
-    const cluster = await DataCluster.start(1);
-    t.after(() => cluster.stop());
-    for (const id of ['b', 'c']) await cluster.changeNode(id, { availability: DRAIN });
-    await cluster.deploy(settings);
-    await cluster.run();
-    for (const id of ['b', 'c']) await cluster.changeNode(id, { availability: ACTIVE });
-    await tell(cluster);
-  });
-}
-
-/** For each task that should run: its node if it runs, and what `service ps` says. */
-async function outcome(cluster: DataCluster, name = 'db'): Promise<string> {
-  await cluster.run();
-  const lines = cluster.wanted(name).map((task) => {
-    const where = observedState(task) === TaskState.RUNNING ? task.nodeId : '-';
-    return `${where} ${errorWithVolumeNote(task)}`.trim();
-  });
-  return lines.sort().join('\n');
-}
 
 const waitsForA = /^- no suitable node \(volume "db" is on node a, which is down\): .*away=move$/;
 
@@ -126,6 +99,35 @@ describe('a replica with data waits for its node', () => {
     },
   );
 
+  story('a new constraint excludes its node → waits', async (cluster) => {
+    await cluster.deploy({ constraints: ['node.id!=a'] });
+    assert.match(
+      await outcome(cluster),
+      /on node a, which does not meet the constraint node.id!=a/,
+    );
+  });
+
+  story(
+    'a lower limit per node → one replica waits',
+    async (cluster) => {
+      await cluster.deploy({ maxReplicas: 1 });
+      assert.match(await outcome(cluster), /^- .*as many replicas as are allowed.*\na$/);
+    },
+    { replicas: 2, sources: ['db-{{.Task.Slot}}'] },
+  );
+
+  story(
+    'its node and its service are removed → a new service of that name waits',
+    async (cluster) => {
+      await cluster.removeService();
+      await cluster.run();
+      await cluster.removeNode('a');
+      await cluster.run();
+      await cluster.deploy();
+      assert.match(await outcome(cluster), /^- .*on node a, which was removed from the swarm\)/);
+    },
+  );
+
   story('the volume has vanished from its disk → no task starts', async (cluster) => {
     await cluster.deploy({ replicas: 0 });
     await cluster.run();
@@ -170,22 +172,8 @@ describe('a user gives the data up', () => {
     },
   );
 
-  story('by a new constraint → moves and says so', async (cluster) => {
-    await cluster.deploy({ constraints: ['node.id!=a'] });
-    await assertTold(cluster, staysOnA);
-  });
-
   story(
-    'by a lower limit per node → one replica moves',
-    async (cluster) => {
-      await cluster.deploy({ maxReplicas: 1 });
-      assert.match(await outcome(cluster), /^a\n[bc] starts with an empty volume "db-[12]"/);
-    },
-    { replicas: 2, sources: ['db-{{.Task.Slot}}'] },
-  );
-
-  story(
-    'by removing the node → moves and says so, also with the host in the name',
+    'by the label, and the node is removed → moves and says so, also with the host in the name',
     async (cluster) => {
       await cluster.removeNode('a');
       await assertTold(
@@ -193,7 +181,7 @@ describe('a user gives the data up', () => {
         /^[bc] starts with an empty volume "db-[bc]": its data was on node a, which was removed/,
       );
     },
-    { sources: ['db-{{.Node.Hostname}}'] },
+    { sources: ['db-{{.Node.Hostname}}'], moves: true },
   );
 
   for (const when of ['before', 'after']) {
@@ -248,15 +236,6 @@ describe('a user gives the data up', () => {
     await cluster.run();
     await cluster.deploy({ replicas: 1 });
     await assertTold(cluster, /^c starts with another copy of volume "db"/);
-  });
-
-  story('together with the service → a new service of that name says so', async (cluster) => {
-    await cluster.removeService();
-    await cluster.run();
-    await cluster.removeNode('a');
-    await cluster.run();
-    await cluster.deploy();
-    await assertTold(cluster, /^[bc] starts with an empty volume "db": its data was on node a/);
   });
 
   story(
@@ -363,7 +342,10 @@ const acts: Readonly<Record<string, Act>> = {
   removeService: ({ cluster }) => cluster.removeService(),
   crash: ({ cluster }, node) => cluster.end(node),
   down: ({ cluster }, node) => cluster.connect(node, false),
-  up: ({ cluster }, node) => cluster.store.view.node.get(node) && cluster.connect(node, true),
+  up: ({ cluster }, node) =>
+    cluster.store.view.node.get(node) &&
+    !cluster.hosts.has(`${node}2`) &&
+    cluster.connect(node, true),
   drain: ({ cluster }, node, number) =>
     cluster.changeNode(node, { availability: number < 2 ? DRAIN : ACTIVE }),
   changeLeader: ({ cluster }) => cluster.changeLeader(),
@@ -375,11 +357,10 @@ const acts: Readonly<Record<string, Act>> = {
   },
   removeVolume: (oracle, node, number) =>
     oracle.giveUp([oracle.cluster.removeVolume(node, number === 0 ? 'db' : `db-${number}`)]),
-  removeNode: (oracle, node, number) => {
-    if (number > 0) return undefined;
-    oracle.giveUp(oracle.cluster.host(node).volumes.values());
-    return oracle.cluster.removeNode(node);
-  },
+  removeNode: ({ cluster }, node, number) => number === 0 && cluster.removeNode(node),
+  rejoin: ({ cluster }, node) => cluster.hosts.has(`${node}2`) || cluster.rejoin(node, `${node}2`),
+  exclude: ({ cluster }, node, number) =>
+    cluster.deploy({ constraints: number === 0 ? [`node.id!=${node}`] : [] }),
   move: (oracle, _, number) => {
     if (number === 0) oracle.allowMoves();
     return oracle.cluster.deploy({ moves: number === 0 });

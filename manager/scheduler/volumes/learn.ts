@@ -15,9 +15,9 @@ import { deepEqual } from '#proto/model/equal';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { namesOn } from '#proto/model/volumes/names';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
+import { reportedRemoval } from '#proto/model/volumes/report';
 import { isActive } from '../node-info.ts';
-import { isBoundTo, type NodeLookup, placeOn, volumesOf } from './places.ts';
+import { creationOn, isBoundTo, type NodeLookup, placeOn, volumesOf } from './places.ts';
 
 const { USED, ASSIGNED, UNUSED, REMOVED } = VolumePlaceState;
 
@@ -63,14 +63,15 @@ function findWitness(record: ReplicaVolumes, tasks: readonly Task[]): Witness | 
   const started = tasks.filter(mayHaveRun).sort(compareCreation);
   const used = places.filter(({ state }) => state === USED);
   // In a start-first update the replica stays where it is until its old task is retired.
-  const running = started.filter(isActive);
+  const former = new Set(formerTaskIds);
+  const isLeaving = ({ id, stoppedFor }: Task): boolean => stoppedFor !== '' && former.has(id);
+  const running = started.filter((task) => isActive(task) && !isLeaving(task));
   const atHome = running.filter((task) => used.some(({ nodeId }) => nodeId === task.nodeId));
   const sent = started.filter(
     (task) => hasSurelyRun(task) && places.some(({ taskId }) => taskId === task.id),
   );
   const certain = atHome.at(-1) ?? running.at(-1) ?? sent.at(-1);
   if (certain !== undefined) return { task: certain, isCertain: true };
-  const former = new Set(formerTaskIds);
   const task = started.findLast(
     ({ id, desiredState }) =>
       !former.has(id) && (desiredState < TaskState.REMOVE || places.length === 0),
@@ -101,6 +102,8 @@ function follow(
     const name = names[index];
     const others = places.filter(isUnderWay);
     if (name === undefined || !isBoundTo(node, name)) return others;
+    // The volume may have been a share, which only the node could tell.
+    if (node === undefined && places.length === 0) return [];
     const known = places.findLast(isHere);
     // Only a volume that is in use now cannot have been removed.
     const past = isActive(task) ? {} : { outdatedRemoval: known?.outdatedRemoval };
@@ -138,6 +141,10 @@ function refreshed(
   const isRemoved = removal !== undefined && !deepEqual(removal, place.outdatedRemoval);
   if (place.state === UNUSED) return isRemoved || node === undefined ? undefined : place;
   if (isRemoved) return { ...place, state: REMOVED, taskId: '' };
-  if (place.state !== USED || place.createdAt !== undefined) return place;
-  return { ...place, createdAt: reportedVolume(node, place.name)?.createdAt };
+  if (place.state === REMOVED) return place;
+  if (!isBoundTo(node, place.name)) return undefined;
+  if (place.state !== USED) return place;
+  const creation = creationOn(node, place.name);
+  const isSame = place.createdAt === undefined || deepEqual(place.createdAt, creation.createdAt);
+  return isSame && place.createdMs === 0 ? { ...place, ...creation } : place;
 }

@@ -49,6 +49,7 @@ for (const [name, settings, nodes] of interrupted) {
       [
         {
           reason: 'volume "db" is on node a, where it is being backed up',
+          name: 'db',
           hostname: 'a',
           isBrief: true,
         },

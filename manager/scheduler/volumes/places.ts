@@ -48,17 +48,30 @@ export function isBoundTo(node: Node | undefined, name: string): boolean {
   return reportedVolume(node, name)?.nodeBound !== false;
 }
 
-/** Whether the place has, or may have, data of the replica that no user has given up. */
+/**
+ * Whether the place has, or may have, data of the replica that no user has given up. The removal of
+ * a node gives nothing up: its machine may join again.
+ */
 export function mayHaveData({ state, nodeId, name }: VolumePlace, nodeOf: NodeLookup): boolean {
   if (state !== VolumePlaceState.USED && state !== VolumePlaceState.ASSIGNED) return false;
-  const node = nodeOf(nodeId);
-  return node !== undefined && isBoundTo(node, name);
+  return isBoundTo(nodeOf(nodeId), name);
 }
 
-/** The place to which the volume ties its replica, if any. */
+/** The place to which the volume ties its replica, if any. Its node may have been removed. */
 export function homeOf({ places }: MountedVolume, nodeOf: NodeLookup): VolumePlace | undefined {
-  const valid = places.filter((place) => mayHaveData(place, nodeOf));
+  const all = places.filter((place) => mayHaveData(place, nodeOf));
+  const ofMembers = all.filter(({ nodeId }) => nodeOf(nodeId) !== undefined);
+  const valid = ofMembers.length > 0 ? ofMembers : all;
   return valid.find(({ state }) => state === VolumePlaceState.USED) ?? valid[0];
+}
+
+/** When the node says that the volume was created. This tells it from others of its name. */
+export function creationOn(
+  node: Host | undefined,
+  name: string,
+): Pick<VolumePlace, 'createdAt' | 'createdMs'> {
+  const { createdAt, createdMs = 0 } = reportedVolume(node, name) ?? {};
+  return { createdAt, createdMs };
 }
 
 /** A place of a volume that is in use now, so that any removal that its node reports is past. */
@@ -67,7 +80,7 @@ export function placeOn(node: Host, name: string, change: Partial<VolumePlace> =
     name,
     nodeId: node.id,
     hostname: hostnameOf(node),
-    createdAt: reportedVolume(node, name)?.createdAt,
+    ...creationOn(node, name),
     outdatedRemoval: reportedRemoval(node, name),
     ...change,
   });

@@ -1,8 +1,10 @@
 /** Reads and writes the records of replicas' volumes in the store. */
 
+import { shortId } from '#lib/restic/problems';
 import { type ReadTx, slotKey, type WriteTx } from '#manager/store/types';
 import {
   type Node,
+  NodeStatusState,
   ReplicaVolumes,
   type Task,
   TaskVolumes,
@@ -10,6 +12,7 @@ import {
 } from '#proto/gen/swarm';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { unapprovedOf } from '#proto/model/volumes/approval';
+import { volumeNoteStart } from '#proto/model/volumes/away';
 import { namedVolumeMounts, sourceKeysOf } from '#proto/model/volumes/mounts';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import {
@@ -18,9 +21,13 @@ import {
   replicaVolumesKind,
   replicaVolumesOf,
 } from '#proto/model/volumes/replica-volumes';
+import { reportedVolume } from '#proto/model/volumes/report';
 import { putResource } from '#proto/model/volumes/resources';
+import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { mountedNames } from '#proto/model/volumes/users';
 import { claim } from './claim.ts';
 import { learn } from './learn.ts';
+import { hostnameOf } from './places.ts';
 
 /** Undefined for a task that has no service, or no volume on its node. */
 export function replicaOf(view: ReadTx, task: Task): ReplicaKey | undefined {
@@ -97,5 +104,27 @@ export function claimVolumes(tx: WriteTx, task: Task, node: Node): TaskVolumes |
   const before = currentRecord(tx, key, tasksOf(tx, key, task.serviceId));
   const { record, expected, note } = claim(before, task, node, (id) => tx.node.get(id));
   putRecord(tx, record);
-  return TaskVolumes.create({ expected, unapproved, note });
+  const isNewGlobal = !isSlot(key) && before.places.length === 0;
+  return TaskVolumes.create({
+    expected,
+    unapproved,
+    note: isNewGlobal ? backupNote(tx, task, node) : note,
+  });
+}
+
+/**
+ * A global service has other data on each node, so its task on a new node waits for none. That node
+ * may take the place of a lost one, whose backup the task should then get.
+ */
+function backupNote(view: ReadTx, task: Task, node: Node): string {
+  const names = mountedNames(task, node).filter((name) => !reportedVolume(node, name));
+  const lost = trackedVolumes
+    .all(view)
+    .filter(({ name, isRetired, lastBackup }) => names.includes(name) && !isRetired && lastBackup)
+    .filter(({ nodeId }) => view.node.get(nodeId)?.status?.state !== NodeStatusState.READY);
+  const volume = lost.find(({ hostname }) => hostname === hostnameOf(node)) ?? lost[0];
+  if (volume?.lastBackup === undefined) return '';
+  const { name, hostname, lastBackup } = volume;
+  const command = `shoal backup restore ${name} --id ${shortId(lastBackup.id)} --from ${node.id}`;
+  return `${volumeNoteStart} an empty volume "${name}": "${command}" brings the data of node ${hostname}`;
 }

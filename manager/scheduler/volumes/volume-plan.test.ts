@@ -172,9 +172,9 @@ describe('volumes: a replica that had a container', () => {
     });
   }
 
-  test('its node is gone, or has the volume as a share → any node', () => {
+  test('its node is gone → waits; it has the volume as a share → any node', () => {
     const pending = [makeTask('t')];
-    assert.deepEqual(plan(pending, [free], { 1: 'a' }), { t: 'b' });
+    assert.match(plan(pending, [free], { 1: 'a' }).t ?? '', /host-a, which was removed/);
     const share = makeNode('a', {
       state: NodeStatusState.DOWN,
       volumes: [{ name: 'db', nodeBound: false }],
@@ -188,11 +188,10 @@ describe('volumes: a replica that had a container', () => {
     assert.match(t, /is on node host-a, which cannot run the task/);
   });
 
-  test('new constraints exclude its node → another node, even while that node is down', () => {
+  test('new constraints exclude its node → it waits; with the label, it moves', () => {
     const pending = [makeTask('t', { placement: { constraints: ['node.id==b'] } })];
-    assert.deepEqual(plan(pending, [withData, free], { 1: 'a' }), { t: 'b' });
-    const down = makeNode('a', { volumes: ['db'], state: NodeStatusState.DOWN });
-    assert.deepEqual(plan(pending, [down, free], { 1: 'a' }), { t: 'b' });
+    assert.match(plan(pending, [withData, free], { 1: 'a' }).t ?? '', /does not meet/);
+    assert.deepEqual(plan(pending, [withData, free], { 1: 'a' }, [], true), { t: 'b' });
   });
 
   test('its predecessor still runs in a start-first update → it waits for a port or a place', () => {

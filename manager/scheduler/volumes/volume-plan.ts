@@ -1,10 +1,11 @@
 /**
  * Places the tasks of a group by their node-bound volumes. A replica goes to the node that has its
- * data, and waits if that node cannot run it now. It goes elsewhere only if a user has asked for
- * that: by the label, by a new placement, or by removing the volume or the node.
+ * data, and waits if that node cannot run it or was removed. It goes elsewhere only if a user has
+ * asked for that: by the label, or by abandoning or removing the volume.
  */
 import {
-  type ReplicaVolumes,
+  NodeRole,
+  NodeStatusState,
   type Task,
   TaskState,
   type VolumePlace,
@@ -69,15 +70,15 @@ function pipelineAtHome(task: Task, { node }: NodeInfo, input: VolumeFinderInput
 function returnHome(task: Task, input: VolumeFinderInput): Decision | Seeker {
   const { nodes, homes } = input;
   const nodeOf: NodeLookup = (id) => nodes.get(id)?.node;
-  const record = homes.recordOf(task);
-  const volumes = volumesOf(task, record.places, nodeOf);
+  const volumes = volumesOf(task, homes.recordOf(task).places, nodeOf);
   const mayMove = homes.mayMove(task);
-  const tied = volumes.flatMap((volume): Found[] => {
-    const place = homeOf(volume, nodeOf);
-    const info = nodes.get(place?.nodeId ?? '');
-    if (place === undefined || info === undefined) return [];
-    const isAway = mayMove && !pipelineAtHome(task, info, input).allows(info);
-    const leaves = isAway || isPlacedElsewhere(task, record, info);
+  const withData = volumes.flatMap((volume) => homeOf(volume, nodeOf) ?? []);
+  const [held] = mayMove ? [] : withData.flatMap((one) => waitForMachine(task, one, input) ?? []);
+  if (held !== undefined) return held;
+  const tied = withData.flatMap((place): Found[] => {
+    const info = nodes.get(place.nodeId);
+    if (info === undefined) return [];
+    const leaves = mayMove && !pipelineAtHome(task, info, input).allows(info);
     return leaves ? [] : [{ info, name: place.name }];
   });
   const counts = new Map<NodeInfo, number>();
@@ -101,20 +102,29 @@ function returnHome(task: Task, input: VolumeFinderInput): Decision | Seeker {
   };
 }
 
-/**
- * Whether a user has changed the placement so that it excludes the replica's node. A node that has
- * changed, or that other replicas have filled, is not a reason to leave data behind.
- */
-function isPlacedElsewhere(task: Task, record: ReplicaVolumes, info: NodeInfo): boolean {
-  const { constraints = [], maxReplicas = 0 } = task.spec?.placement ?? {};
-  const added = constraints.filter((text) => !record.constraints.includes(text));
-  if (unmetConstraint(added, info.node) !== undefined) return true;
-  const isLowered =
-    maxReplicas > 0 && (record.maxReplicas === 0 || maxReplicas < record.maxReplicas);
-  if (!isLowered) return false;
-  const isSibling = (other: Task): boolean =>
-    other.serviceId === task.serviceId && other.slot !== task.slot && isActive(other);
-  return [...info.tasks()].filter(isSibling).length >= maxReplicas;
+/** Holds a task whose node was removed, or is down while its machine has joined again. */
+function waitForMachine(
+  task: Task,
+  place: VolumePlace,
+  { nodes, homes }: VolumeFinderInput,
+): Decision | undefined {
+  const { name, nodeId, hostname } = place;
+  const former = nodes.get(nodeId)?.node;
+  if (former !== undefined && former.status?.state !== NodeStatusState.DOWN) return undefined;
+  const heir = homes.heirOf(place);
+  if (heir === undefined) {
+    const remedy = `let the machine join again or, ${withoutData(name, hostname)}`;
+    return former ? undefined : waiting(task, place, 'which was removed from the swarm', remedy);
+  }
+  const unmet = unmetConstraint(task.spec?.placement?.constraints ?? [], heir);
+  const renamed = hostnameOf(heir) === hostname ? '' : ` (${hostnameOf(heir)})`;
+  const lack = unmet === undefined ? '' : ` but does not meet the constraint ${unmet}`;
+  const demotion = former?.role === NodeRole.MANAGER ? `shoal node demote ${nodeId}; ` : '';
+  const command = former
+    ? `${demotion}shoal node rm ${nodeId}`
+    : `shoal volume use ${name} --node ${heir.id} --from ${nodeId}`;
+  const reason = `which has joined again as node ${heir.id}${renamed}${lack}`;
+  return waiting(task, place, reason, `to continue there, run "${command}"`);
 }
 
 const beingStopped = 'where the task that it replaces is still being stopped';
@@ -129,29 +139,46 @@ function join(task: Task, found: Found, { pipeline, nodes }: VolumeFinderInput):
   return isBeingLeft(info, task) ? wait(task, found, beingStopped) : assign(task, info, nodes);
 }
 
-const remedy = `: the task waits for its data; to start without it, set the label ${settings.volumesAway.name}=move`;
+function withoutData(name: string, hostname: string): string {
+  const command = `shoal volume abandon ${name} --from ${hostname}`;
+  return `to start without it, run "${command}" or set the label ${settings.volumesAway.name}=move`;
+}
+
+function waiting(
+  task: Task,
+  { name, hostname }: Pick<VolumePlace, 'name' | 'hostname'>,
+  reason: string,
+  remedy: string,
+): Decision {
+  const text = `no suitable node (volume "${name}" is on node ${hostname}, ${reason})`;
+  const end = remedy && `: the task waits for its data; ${remedy}`;
+  return { kind: 'explain', task, reason: `${text}${end}` };
+}
 
 function wait(task: Task, { info, name }: Found, reason: string): Decision {
-  const text = `no suitable node (volume "${name}" is on node ${hostnameOf(info.node)}, ${reason})`;
-  return { kind: 'explain', task, reason: reason === beingStopped ? text : `${text}${remedy}` };
+  const hostname = hostnameOf(info.node);
+  const remedy = reason === beingStopped ? '' : withoutData(name, hostname);
+  return waiting(task, { name, hostname }, reason, remedy);
 }
 
 export interface AwaitedVolume {
   readonly reason: string;
+  readonly name: string;
   /** The host name of the volume's node or, if it has none, its id. */
   readonly hostname: string;
   /** Whether the wait ends by itself. */
   readonly isBrief: boolean;
 }
 
-/** What `wait` said about the task's volume; undefined if the task does not wait for one. */
+/** What `waiting` said about the task's volume; undefined if the task does not wait for one. */
 export function awaitedVolume({ status }: Task): AwaitedVolume | undefined {
-  const text = status?.err.replace(remedy, '') ?? '';
-  const [, reason, hostname] =
-    /^no suitable node \((volume "[^"]*" is on node ([^,]*), .*)\)(?:; .*)?$/.exec(text) ?? [];
+  const text = status?.err.replace(/\): the task waits for its data; .*/, ')') ?? '';
+  const [, reason, name = '', hostname] =
+    /^no suitable node \((volume "([^"]*)" is on node ([^,]*), .*)\)(?:; .*)?$/.exec(text) ?? [];
   if (reason === undefined || hostname === undefined) return undefined;
   return {
     reason,
+    name,
     hostname,
     isBrief: reason.endsWith(beingStopped) || reason.includes(inOperation),
   };

@@ -105,7 +105,7 @@ async function restoreFile(context: Context, file: string, flags: RestoreFlags):
     return sendBackup(context, content, former, flags);
   });
   context.note(
-    'The nodes of the backup are shown as Down: remove them, and let the machines join again.\n',
+    'The nodes of the backup are shown as Down: let the machines join again, then remove these entries.\n',
   );
 }
 

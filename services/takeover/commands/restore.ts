@@ -78,7 +78,7 @@ function adviceFor(store: StoreSnapshot): string {
       ? ''
       : `The backup has no volumes. Replicas wait for ${counted(volumes.length, 'volume')}: ` +
         `${listed(volumes)}. Bring the data to a new node with \`shoal volume restore\` before you ` +
-        'remove the old entry: after that, a replica whose volume is missing starts with an empty one.',
+        'remove the old entry: the replica then continues there.',
     store.clusters[0]?.spec?.encryptionConfig?.autoLockManagers
       ? 'Autolock stays on, with the same unlock key.'
       : '',

@@ -46,7 +46,7 @@ import { namesOn } from '#proto/model/volumes/names';
 import { Scheduler } from '../../scheduler.ts';
 
 export class Host {
-  /** A number for each volume, which a volume that is created again does not share. */
+  /** The second of each volume's creation, which a volume that is created again does not share. */
   readonly volumes = new Map<string, number>();
   readonly removals = new Map<string, number>();
   /** Whether the managers hear from it. */
@@ -110,6 +110,13 @@ function specOf(name: string, settings: Settings): ServiceSpec {
   });
 }
 
+function newNode(id: string, hostname: string): Node {
+  const status = NodeStatus.create({ state: NodeStatusState.READY });
+  const resources = Resources.create({ memoryBytes: nodeMemoryBytes });
+  const description = NodeDescription.create({ hostname, volumeSupport, resources });
+  return Node.create({ id, spec: NodeSpec.create(), status, description });
+}
+
 export class DataCluster {
   readonly clock = new FakeClock();
   readonly store: Store = createTestStore(this.clock);
@@ -139,10 +146,7 @@ export class DataCluster {
       );
       for (const id of ['a', 'b', 'c']) {
         cluster.hosts.set(id, new Host());
-        const status = NodeStatus.create({ state: NodeStatusState.READY });
-        const resources = Resources.create({ memoryBytes: nodeMemoryBytes });
-        const description = NodeDescription.create({ hostname: id, volumeSupport, resources });
-        tx.create('node', Node.create({ id, spec: NodeSpec.create(), status, description }));
+        tx.create('node', newNode(id, id));
       }
     });
     await cluster.changeLeader();
@@ -225,6 +229,15 @@ export class DataCluster {
     });
   }
 
+  /** The node's machine leaves, and joins again with its volumes but without its labels. */
+  async rejoin(id: string, newId: string, hostname = id): Promise<void> {
+    const host = new Host();
+    for (const [name, volume] of this.host(id).volumes) host.volumes.set(name, volume);
+    await this.connect(id, false);
+    this.hosts.set(newId, host);
+    await this.store.update((tx) => tx.create('node', newNode(newId, hostname)));
+  }
+
   /** Returns the number of the volume; undefined if the node has none or refuses. */
   removeVolume(id: string, name: string): number | undefined {
     const { volumes, removals } = this.host(id);
@@ -288,7 +301,12 @@ export class DataCluster {
     if (!host.isConnected || host.report === 'late') return;
     const listed = (all: ReadonlyMap<string, number>): NodeVolume[] =>
       [...(host.report === 'whole' ? all : [])].map(([name, number]) =>
-        NodeVolume.create({ name, nodeBound: true, createdAt: timestampOfMs(number * 1000) }),
+        NodeVolume.create({
+          name,
+          nodeBound: true,
+          createdAt: timestampOfMs(Math.floor(number) * 1000),
+          createdMs: 1 + Math.round((number % 1) * 100),
+        }),
       );
     const lists = { volumes: listed(host.volumes), removedVolumes: listed(host.removals) };
     const description = NodeDescription.create({ ...node.description, ...lists });

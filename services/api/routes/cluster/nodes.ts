@@ -106,8 +106,8 @@ async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   const control = backend.swarm.control();
   const node = await resolveNode(control, request, request.param('id'));
   const change = { nodeId: node.id, force: request.flag('force') };
-  await control.removeNode(change, callOptions(request));
-  return empty();
+  const { warnings } = await control.removeNode(change, callOptions(request));
+  return warnings.length === 0 ? empty() : json({ Warnings: warnings });
 }
 
 export const nodeRoutes: Routes = [

@@ -1,12 +1,13 @@
-/** `GET /shoal/v1/volumes`: the named volumes of all nodes, as the nodes last reported them. */
+/** `/shoal/v1/volumes`: the named volumes of all nodes, and which of them replicas use. */
 import { isShoalError, messageOf } from '#lib/errors';
 import { filterInTurns } from '#lib/slices';
-import type { Node } from '#proto/gen/swarm';
+import type { LeftVolumes, Node } from '#proto/gen/swarm';
 import { clusterVolumesJson, type StorageFacts } from '../../convert/cluster-volumes.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { type Control, callOptions, listNodes } from './control.ts';
+import { readFields } from '../storage/calls.ts';
+import { type Control, callOptions, listNodes, olderLeader } from './control.ts';
 
 const filterKeys = ['driver', 'name', 'node'] as const;
 
@@ -55,9 +56,41 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   return json({ Volumes: volumes, ...(Warnings.length === 0 ? {} : { Warnings }) });
 }
 
+const explainOlderLeader = olderLeader('that cannot change which volume a replica uses');
+
+function leftJson({ replicas, names, hostname }: LeftVolumes): Answer {
+  return json({ Replicas: replicas, Volumes: names, Hostname: hostname });
+}
+
+async function use({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const body = await readFields(request, ['Node', 'From']);
+  const query = {
+    name: request.param('name'),
+    node: body.text('Node'),
+    fromNode: body.text('From'),
+  };
+  const call = backend.swarm.control().useVolume(query, callOptions(request));
+  return leftJson(await call.catch(explainOlderLeader));
+}
+
+async function abandon({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const body = await readFields(request, ['From']);
+  const query = { name: request.param('name'), fromNode: body.text('From') };
+  const call = backend.swarm.control().abandonVolume(query, callOptions(request));
+  return leftJson(await call.catch(explainOlderLeader));
+}
+
 export const clusterVolumeRoutes: Routes = [
   route('GET', '/shoal/v1/volumes', list, {
     role: 'viewer',
     description: 'Lists the volumes of all nodes, with their last backups.',
+  }),
+  route('POST', '/shoal/v1/volumes/{name}/use', use, {
+    role: 'admin',
+    description: 'Sends the replicas of a volume to another node that has a volume of that name.',
+  }),
+  route('POST', '/shoal/v1/volumes/{name}/abandon', abandon, {
+    role: 'admin',
+    description: 'Lets the tasks that wait for a volume start without it.',
   }),
 ];

@@ -17,6 +17,7 @@ import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { printTasksOf, type TaskFlags } from '../tasks.ts';
 import { addCommand } from './add.ts';
 import { addDrain } from './drain.ts';
+import { announceRole } from './role-change.ts';
 import { addUpkeep } from './upkeep/commands.ts';
 
 /** Replaces `self` by the id of this node, because the API does not know the name. */
@@ -95,6 +96,7 @@ async function findNode(context: Context, name: string): Promise<NodeJson> {
 }
 
 async function send(context: Context, node: NodeJson, spec: NodeJson['Spec']): Promise<void> {
+  await announceRole(context, node, spec.Role);
   const query = { version: String(node.Version.Index) };
   await context.client().post(path`/nodes/${node.ID}/update`, { query, body: spec });
 }
@@ -127,6 +129,13 @@ async function setRole(context: Context, names: readonly string[], role: string)
     await send(context, node, { ...node.Spec, Role: role });
     context.print(`Node ${name} ${done} in the swarm.\n`);
   });
+}
+
+async function remove(context: Context, name: string, force: boolean | undefined): Promise<void> {
+  const answer = await context
+    .client()
+    .delete<{ Warnings?: string[] } | undefined>(path`/nodes/${name}`, { force });
+  for (const warning of answer?.Warnings ?? []) context.note(`WARNING: ${warning}\n`);
 }
 
 async function ps(context: Context, names: readonly string[], flags: TaskFlags): Promise<void> {
@@ -220,8 +229,6 @@ function addChanging(node: ShoalCommand, context: Context): void {
     .option('-f, --force', 'Remove a node even if it is not down')
     .examples('shoal node rm worker3')
     .action((names: string[], { force }: { force?: boolean }) =>
-      changeEach(context, names, (name) =>
-        context.client().delete(path`/nodes/${name}`, { force }),
-      ),
+      changeEach(context, names, (name) => remove(context, name, force)),
     );
 }

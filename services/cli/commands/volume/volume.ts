@@ -12,6 +12,7 @@ import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { addArchives } from './archive.ts';
 import { type ListFlags, listVolumes } from './list.ts';
 import { addMoves } from './move.ts';
+import { addPlaces } from './places.ts';
 import { addRecover } from './recover.ts';
 
 interface CreateFlags {
@@ -91,5 +92,6 @@ export function volumeCommand(context: Context): Command {
   addArchives(volume, context);
   addMoves(volume, context);
   addRecover(volume, context);
+  addPlaces(volume, context);
   return volume;
 }

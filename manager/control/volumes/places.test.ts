@@ -1,0 +1,180 @@
+/** The commands that separate a replica from its data, and those that the managers then advise. */
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { must } from '#lib/assert';
+import { explainPending } from '#manager/explain/placement';
+import type { DataCluster } from '#manager/scheduler/volumes/testing/data-cluster';
+import { outcome, story } from '#manager/scheduler/volumes/testing/stories';
+import { keptFromPrune, unusedNote } from '#manager/volumes/guard';
+import { Backup, NodeDescription, TrackedVolume } from '#proto/gen/swarm';
+import { putTracked } from '#proto/model/volumes/tracked';
+import { removeNode } from '../node/removal.ts';
+import { context, createFixture } from '../testing/fixture.ts';
+import { volumeHandlers } from './handlers.ts';
+
+function controlOf({ store }: DataCluster): ReturnType<typeof volumeHandlers> {
+  return volumeHandlers({ ...createFixture().deps, store });
+}
+
+async function use(cluster: DataCluster, node: string, fromNode = ''): Promise<unknown> {
+  return controlOf(cluster).useVolume({ name: 'db', node, fromNode }, context);
+}
+
+async function abandon(cluster: DataCluster, fromNode = ''): Promise<unknown> {
+  return controlOf(cluster).abandonVolume({ name: 'db', fromNode }, context);
+}
+
+async function remove(cluster: DataCluster, nodeId: string): Promise<string> {
+  await cluster.connect(nodeId, false);
+  const deps = { ...createFixture().deps, store: cluster.store };
+  return (await removeNode(deps, { nodeId, force: false })).warnings.join('\n');
+}
+
+async function advice(cluster: DataCluster): Promise<string[]> {
+  await cluster.run();
+  const { view } = cluster.store;
+  const service = must(view.service.all()[0], 'the service exists');
+  const [first] = await explainPending({ view, service, nowMs: 0 }, cluster.wanted());
+  return (first?.finding.hints ?? []).map(({ command }) => command).filter(Boolean);
+}
+
+describe('node rm', () => {
+  story(
+    'a replica needs a volume → names it; the replica starts once it is abandoned',
+    async (cluster) => {
+      await assert.rejects(abandon(cluster), /no task waits for it/);
+      assert.match(
+        await remove(cluster, 'a'),
+        /^volume db on node a has data of service db, which waits/,
+      );
+      assert.equal((await advice(cluster))[0], 'shoal volume abandon db --from a');
+      await assert.rejects(abandon(cluster, 'b'), /no task waits for it on a node named b/);
+      assert.deepEqual(await abandon(cluster, 'a'), {
+        replicas: ['db.1'],
+        names: ['db'],
+        hostname: 'a',
+      });
+      const [node = '', ...note] = (await outcome(cluster)).split(' ');
+      assert.match(note.join(' '), /^starts with an empty volume "db": its data was on node a/);
+      await cluster.connect(node, false);
+      assert.match(await outcome(cluster), /^- .*which is down/, 'only that task may leave');
+    },
+  );
+
+  story('the machine has joined again → the replica continues there', async (cluster) => {
+    await cluster.rejoin('a', 'a2');
+    assert.deepEqual(await advice(cluster), ['shoal node rm a']);
+    assert.match(await remove(cluster, 'a'), /continues with it on node a \(a2\)$/);
+    assert.equal(await outcome(cluster), 'a2');
+  });
+
+  story(
+    'a Docker Engine, whose volume a user has restored elsewhere → continues there',
+    async (cluster) => {
+      await cluster.removeService();
+      await cluster.run();
+      cluster.host('a').volumes.clear();
+      cluster.host('a').report = 'late';
+      await cluster.store.update((tx) => {
+        const description = NodeDescription.create({ hostname: 'a' });
+        tx.update('node', { ...must(tx.node.get('a'), 'it exists'), description });
+      });
+      await cluster.deploy({ sources: ['shop'], constraints: ['node.id==a'] }, 'shop');
+      await cluster.run();
+      await cluster.deploy({ constraints: [] }, 'shop');
+      await cluster.connect('a', false);
+      cluster.host('c').volumes.set('shop', 99);
+      await cluster.run();
+      await remove(cluster, 'a');
+      assert.equal(await outcome(cluster, 'shop'), 'c');
+    },
+  );
+
+  story('the volume is a share → no warning, and the replica goes elsewhere', async (cluster) => {
+    cluster.host('a').report = 'late';
+    await cluster.store.update((tx) => {
+      const node = must(tx.node.get('a'), 'it exists');
+      const volumes = node.description?.volumes.map((one) => ({ ...one, nodeBound: false })) ?? [];
+      tx.update('node', { ...node, description: NodeDescription.create({ volumes }) });
+    });
+    await cluster.run();
+    assert.equal(await remove(cluster, 'a'), '');
+    assert.match(await outcome(cluster), /^[bc]$/);
+  });
+});
+
+describe('volume use', () => {
+  story('the replica runs with an empty volume → it returns to its data', async (cluster) => {
+    await cluster.deploy({ constraints: ['node.id==b'] });
+    assert.ok((await advice(cluster)).includes('shoal volume move db --from a'));
+    await abandon(cluster);
+    await cluster.run();
+    await cluster.deploy({ constraints: [] });
+    assert.match(await outcome(cluster), /^b/);
+    assert.match(unusedNote(cluster.store.view, 'db', ['a']).join(), /use db --node a --from b"/);
+    await assert.rejects(use(cluster, 'c'), /reports no such volume/);
+    await assert.rejects(use(cluster, 'a'), /add --from b to leave that data behind/);
+    await use(cluster, 'a', 'b');
+    assert.equal(await outcome(cluster), 'a');
+    await cluster.restart();
+    assert.equal(await outcome(cluster), 'a');
+    assert.deepEqual(unusedNote(cluster.store.view, 'db', ['a']), []);
+  });
+
+  story(
+    'its node is removed, and another has a copy → only the command sends it there',
+    async (cluster) => {
+      cluster.host('c').volumes.set('db', 99);
+      await remove(cluster, 'a');
+      assert.equal((await advice(cluster))[0], 'shoal volume use db --node c --from a');
+      await use(cluster, 'c');
+      assert.equal(await outcome(cluster), 'c');
+    },
+  );
+
+  story('the node has the data of another replica → refused', async (cluster) => {
+    await cluster.deploy({ replicas: 2, constraints: ['node.id!=c'] });
+    await cluster.run();
+    await assert.rejects(use(cluster, 'b', 'a'), /it has the data of replica db.2/);
+  });
+
+  story(
+    'the node lacks another volume of the task → refused',
+    async (cluster) => {
+      cluster.host('c').volumes.set('db', 99);
+      await cluster.run();
+      await assert.rejects(use(cluster, 'c', 'a'), /lacks volume wal/);
+    },
+    { sources: ['db', 'wal'] },
+  );
+});
+
+describe('prune', () => {
+  story(
+    'scaled to 0, or waiting for a machine that is back → kept, until the service goes',
+    async (cluster) => {
+      const kept = (id: string): string[] => keptFromPrune(cluster.store.view, id, ['db', 'other']);
+      await cluster.deploy({ replicas: 0 });
+      await cluster.run();
+      assert.deepEqual([kept('a'), kept('b')], [['db'], []]);
+      await cluster.rejoin('a', 'a2');
+      assert.deepEqual(kept('a2'), ['db']);
+      await cluster.removeService();
+      assert.deepEqual(kept('a2'), []);
+    },
+  );
+});
+
+story(
+  'a global service starts on a new node, and a lost one has a backup → the task names the command',
+  async (cluster) => {
+    const lastBackup = Backup.create({ id: '2131b7ff00' });
+    const volume = TrackedVolume.create({ id: 'v', name: 'db', nodeId: 'gone', hostname: 'w1' });
+    await cluster.store.update((tx) => putTracked(tx, { ...volume, lastBackup }));
+    assert.match(
+      await outcome(cluster),
+      /^a\nb starts .*"shoal backup restore db --id 2131b7ff --from b"/,
+    );
+  },
+  { mode: 'global' },
+);

@@ -1,0 +1,93 @@
+/** Explains a task that waits for its data, with the ways to the data and those without it. */
+import { readHomes } from '#manager/scheduler/volumes/homes';
+import { hostnameOf } from '#manager/scheduler/volumes/places';
+import type { AwaitedVolume } from '#manager/scheduler/volumes/volume-plan';
+import {
+  type Node,
+  NodeRole,
+  NodeStatusState,
+  type Task,
+  type VolumePlace,
+} from '#proto/gen/swarm';
+import { settings } from '#proto/model/settings/table';
+import { reportedVolume } from '#proto/model/volumes/report';
+import { trackedOn } from '#proto/model/volumes/tracked';
+import { type Finding, type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
+import type { Verdict } from './refusals.ts';
+
+export function explainVolume(
+  scope: Scope,
+  task: Task,
+  { reason, name, hostname, isBrief }: AwaitedVolume,
+  judge: (nodeIds: readonly string[]) => Verdict,
+): Finding {
+  if (isBrief) return { kind: 'volume', needsAction: false, reason };
+  const { view } = scope;
+  const homes = readHomes(view);
+  const place = homes
+    .recordOf(task)
+    .places.find((one) => one.name === name && one.hostname === hostname);
+  const nodes = view.node
+    .all()
+    .filter((node) => (place ? node.id === place.nodeId : hostnameOf(node) === hostname));
+  const isLost = nodes.every(({ status }) => status?.state === NodeStatusState.DOWN);
+  const heir = place && isLost ? homes.heirOf(place) : undefined;
+  const { refusals, hints } = judge((heir ? [heir] : nodes).map(({ id }) => id));
+  const finding = { kind: 'volume', needsAction: true, reason, refusals } as const;
+  if (place && heir) return { ...finding, hints: [...hints, ...heirHints(scope, place, heir)] };
+  const move = hint(
+    'Move the volume to a node that can run the task',
+    'volume',
+    'move',
+    name,
+    '--from',
+    nodes[0] ? nodeName(scope, nodes[0]) : hostname,
+  );
+  const withData = isLost ? (place ? lossHints(scope, place) : []) : [move];
+  // The label of the container wins over that of the service.
+  const label = settings.volumesAway.name;
+  const isOwn = task.spec?.container?.labels[label] !== undefined;
+  const flags = [isOwn ? '--container-label-add' : '--label-add', `${label}=move`];
+  const without = [
+    hint('Start without the data of the volume', 'volume', 'abandon', name, '--from', hostname),
+    updateHint(scope, 'Do so whenever its node cannot run the task', ...flags),
+  ];
+  return { ...finding, hints: [...hints, ...withData, ...without] };
+}
+
+function useHint(scope: Scope, text: string, { name, nodeId }: VolumePlace, node: Node): Hint {
+  return hint(text, 'volume', 'use', name, '--node', nodeName(scope, node), '--from', nodeId);
+}
+
+function heirHints(scope: Scope, place: VolumePlace, heir: Node): Hint[] {
+  const former = scope.view.node.get(place.nodeId);
+  const text = `Continue with the data on ${hostnameOf(heir)}`;
+  if (former === undefined) return [useHint(scope, text, place, heir)];
+  const removal = hint(`${text}: remove its former entry`, 'node', 'rm', former.id);
+  if (former.role !== NodeRole.MANAGER) return [removal];
+  return [hint('Demote its former entry', 'node', 'demote', former.id), removal];
+}
+
+/** For data on a node that is down or removed. */
+function lossHints(scope: Scope, place: VolumePlace): Hint[] {
+  const { view } = scope;
+  const { name, nodeId, hostname } = place;
+  const hasBackup = trackedOn(view, nodeId, name)?.lastBackup !== undefined;
+  const holders = readHomes(view).holdersOf(name);
+  const other = view.node
+    .all()
+    .filter(
+      ({ id, status }) =>
+        status?.state === NodeStatusState.READY && holders.every((one) => one.nodeId !== id),
+    )
+    .find((node) => reportedVolume(node, name) !== undefined);
+  return [
+    ...(view.node.get(nodeId) ? [] : [hint(`Let the machine ${hostname} join the swarm again`)]),
+    ...(hasBackup
+      ? [hint('Continue with its backup', 'volume', 'recover', name, '--from', nodeId)]
+      : []),
+    ...(other
+      ? [useHint(scope, `Use the other volume of that name on ${hostnameOf(other)}`, place, other)]
+      : []),
+  ];
+}

@@ -1,0 +1,96 @@
+/**
+ * Answers what would be lost: which volumes of a node have data that replicas need. The commands that
+ * take a node or its volumes away ask here. Pure.
+ */
+import { unmetConstraint } from '#manager/scheduler/filters/constraint';
+import { isPending } from '#manager/scheduler/mirror';
+import type { Heirs } from '#manager/scheduler/volumes/heirs';
+import {
+  nextTaskOf,
+  type ServiceVolume,
+  serviceVolumes,
+} from '#manager/scheduler/volumes/inventory';
+import { isSlot } from '#manager/scheduler/volumes/records';
+import type { ReadTx } from '#manager/store/types';
+import type { Node, VolumePlace } from '#proto/gen/swarm';
+import { mayLeaveVolumes } from '#proto/model/volumes/away';
+import { trackedOn } from '#proto/model/volumes/tracked';
+import { mountedNames } from '#proto/model/volumes/users';
+import { hostnameOf, isLost } from './nodes.ts';
+
+/** A longer list would scroll the first lines away. */
+const warningsMax = 50;
+
+export interface NeededVolume extends ServiceVolume {
+  readonly place: VolumePlace;
+}
+
+/** The node's volumes with data of the replicas of a service, whether they run or not. */
+export function neededOn(view: ReadTx, nodeId: string): NeededVolume[] {
+  return serviceVolumes(view).flatMap((volume) => {
+    const place = volume.record.places.find(
+      (one) => one.nodeId === nodeId && one.name === volume.name,
+    );
+    return volume.nodeId === nodeId && place ? [{ ...volume, place }] : [];
+  });
+}
+
+/**
+ * Those of the node's volumes that a prune must keep. Besides the data of replicas, these are all
+ * that a replica may be waiting for, such as the volumes of a machine that has joined again.
+ */
+export function keptFromPrune(view: ReadTx, nodeId: string, names: readonly string[]): string[] {
+  const node = view.node.get(nodeId);
+  const ofReplicas = serviceVolumes(view)
+    .filter((one) => one.nodeId === nodeId || isLost(view.node.get(one.nodeId)))
+    .map(({ name }) => name);
+  const awaited = view.task
+    .all()
+    .filter(isPending)
+    .flatMap((task) => mountedNames(task, node));
+  const kept = new Set([...ofReplicas, ...awaited]);
+  return names.filter((name) => kept.has(name));
+}
+
+/** Says for each volume that replicas need what becomes of them when the node is removed. */
+export function removalWarnings(view: ReadTx, node: Node, heirs: Heirs): string[] {
+  const all = new Set(
+    neededOn(view, node.id).map((volume) => {
+      const service = volume.service.spec?.annotations?.name;
+      const subject = `volume ${volume.name} on node ${hostnameOf(node)} has data of service ${service}`;
+      return `${subject}, ${fateOf(view, volume, heirs.of(volume.place))}`;
+    }),
+  );
+  const more = all.size - warningsMax;
+  const rest = more > 0 ? [`replicas need ${more} more volumes of node ${hostnameOf(node)}`] : [];
+  return [...[...all].sort().slice(0, warningsMax), ...rest];
+}
+
+function fateOf(view: ReadTx, volume: NeededVolume, heir: Node | undefined): string {
+  const { name, nodeId, hostname, service, record } = volume;
+  if (heir !== undefined) {
+    const unmet = unmetConstraint(service.spec?.task?.placement?.constraints ?? [], heir);
+    const condition = unmet === undefined ? '' : ` once that meets the constraint ${unmet}`;
+    return `which continues with it on node ${hostnameOf(heir)} (${heir.id})${condition}`;
+  }
+  const labels = service.spec?.annotations?.labels;
+  if (!isSlot(record) || mayLeaveVolumes(nextTaskOf(service, record), labels)) {
+    return 'which continues without it';
+  }
+  const hasBackup = trackedOn(view, nodeId, name)?.lastBackup !== undefined;
+  const recovery = hasBackup ? `"shoal volume recover ${name}" restores its backup, and ` : '';
+  const remedy = `${recovery}"shoal volume abandon ${name} --from ${hostname}" starts without it`;
+  return `which waits until the machine joins again; ${remedy}`;
+}
+
+/** Says that no task will use a volume on these nodes, because its replicas have theirs elsewhere. */
+export function unusedNote(view: ReadTx, name: string, nodeIds: readonly string[]): string[] {
+  const used = serviceVolumes(view).filter((one) => one.name === name);
+  const [first] = used;
+  if (first === undefined || used.some(({ nodeId }) => nodeIds.includes(nodeId))) return [];
+  const command = `shoal volume use ${name} --node ${nodeIds.at(-1)} --from ${first.nodeId}`;
+  return [
+    `No task will use it: service ${first.record.serviceName} has its volume ${name} on node ` +
+      `${first.hostname}. "${command}" changes that afterwards.`,
+  ];
+}
