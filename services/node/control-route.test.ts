@@ -41,7 +41,7 @@ function status(change: Partial<RaftStatus>): RaftStatus {
 
 const led = (raftId: number) => ({ raftId, nodeId: `n${raftId}`, address: `h${raftId}:2377` });
 
-function setUp(first: RaftStatus) {
+function setUp(first: RaftStatus, problem?: string) {
   const clock = new FakeClock();
   const world = { status: first, calls: [] as string[] };
   const answers = new Map<string, () => Promise<unknown>>();
@@ -74,7 +74,7 @@ function setUp(first: RaftStatus) {
   };
   const self = { role: 'manager', nodeId: 'n1', organization: 'c', address: '' } as const;
   const known = { status: () => world.status, handlers, ownCopy };
-  const deps = { ...known, clock, connect: remote, self };
+  const deps = { ...known, clock, connect: remote, self, certificateProblem: () => problem };
   return { clock, world, answers, control: routeControl(deps) };
 }
 
@@ -92,6 +92,14 @@ describe('control route', () => {
     const { control, world } = setUp(status({ leader: led(2) }));
     await control.createService(create);
     assert.deepEqual(world.calls, ['h2:2377']);
+  });
+
+  test('no leader, and the certificate has expired → says that instead of blaming the network', async () => {
+    const { control } = setUp(
+      status({ noLeaderSinceMs: -2 * leaderWaitMs }),
+      'certificate expired',
+    );
+    await assert.rejects(control.createService(create), /reaches no leader: certificate expired$/);
   });
 
   test('election: a request → waits for the new leader, at most as long as an election', async () => {

@@ -38,6 +38,8 @@ export interface ControlRouteDeps {
   readonly connect: (address: string) => ControlClient;
   /** The identity of this node, as the caller of its own handlers. */
   readonly self: Peer;
+  /** Why the other managers refuse this one's certificate; undefined while it is valid. */
+  readonly certificateProblem?: () => string | undefined;
 }
 
 /**
@@ -58,7 +60,11 @@ async function awaitLeader(deps: ControlRouteDeps): Promise<RaftStatus> {
     const sinceMs = nowMs - (status.noLeaderSinceMs ?? nowMs);
     const isHopeless = isQuorumLost(status, nowMs) || status.condition === 'failed';
     if (nowMs >= end || sinceMs > leaderWaitMs || isHopeless) {
-      throw new ShoalError('unavailable', explainNoLeader(status, nowMs));
+      const problem = deps.certificateProblem?.();
+      const message = problem
+        ? `this manager reaches no leader: ${problem}`
+        : explainNoLeader(status, nowMs);
+      throw new ShoalError('unavailable', message);
     }
     await sleep(clock, electionPollMs);
   }

@@ -26,7 +26,7 @@ import { CAService, ControlService, RaftMember, RaftMembershipService } from '#p
 import { parseHostPort } from './address.ts';
 import type { Connections } from './connections.ts';
 import { routeControl } from './control-route.ts';
-import { type Material, serverTlsOf } from './identity/material.ts';
+import { expiryProblem, type Material, serverTlsOf } from './identity/material.ts';
 import { LockReconciler } from './lock/lock-reconciler.ts';
 import type { LockSettings, NodeLock } from './lock/node-lock.ts';
 import { RaftKeys } from './lock/raft-keys.ts';
@@ -154,6 +154,7 @@ export class LocalManager {
       ownCopy: this.manager.localControl,
       connect: (target) => connections.client(ControlService, target),
       self: this.self,
+      certificateProblem: () => expiryProblem(deps.material(), clock.now()),
     });
     this.manager.serve(this.#server);
     this.#lockReconciler = new LockReconciler({

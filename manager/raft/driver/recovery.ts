@@ -89,7 +89,9 @@ async function ensureIdentity(
   if (identity === undefined) {
     throw new ShoalError(
       'not_found',
-      `${directory} holds no raft member; join or create a cluster`,
+      `the Raft log in ${directory} is missing. If other managers have a majority, run "docker swarm ` +
+        'leave --force" here, demote this node on another manager, join again, and then remove its ' +
+        'former entry; its volumes stay. Otherwise restore a backup of the swarm',
     );
   }
   if (identity.clusterId !== clusterId || identity.nodeId !== nodeId) {
