@@ -18,6 +18,7 @@ import {
   type NotifyRequest,
   RaftPeerService,
   RelayService,
+  VolumesService,
 } from '#proto/gen/shoal';
 import {
   CAService,
@@ -62,6 +63,7 @@ import { NodeCalls } from './relay/node-calls.ts';
 import { previewMoves } from './scheduler/rebalance/preview.ts';
 import { MemoryStore } from './store/store.ts';
 import { actingAs } from './store/types.ts';
+import { keptFromPrune } from './volumes/guard.ts';
 
 type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 
@@ -249,6 +251,12 @@ export class Manager {
       delegate(NetworkTablesService, () => this.#serving?.networkTables.handlers, refuse),
     );
     offerUnlessClone(ResourceAllocatorService, () => this.#serving?.attachments.handlers);
+    const volumes: Handlers<typeof VolumesService> = {
+      findNeeded: async ({ names }, { peer }) => ({
+        names: keptFromPrune(this.store.view, peer.nodeId, names),
+      }),
+    };
+    offer(VolumesService, () => this.#serving && volumes);
     server.handle(ImagesService, {
       ...delegate(ImagesService, () => this.#serving && this.#images.handlers, refuse),
       fetch: (request, { peer, signal }) => this.blobs.fetch(request, peer.nodeId, signal),

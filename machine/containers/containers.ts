@@ -74,6 +74,11 @@ export class NodeContainers {
   readonly pause: Containers['pause'] = (...args) => this.#runtime.pause(...args);
   readonly resume: Containers['resume'] = (...args) => this.#runtime.resume(...args);
 
+  /** See `Containers`. */
+  damagedUsers(volume: string): readonly string[] {
+    return this.#runtime.damagedUsers?.(volume) ?? [];
+  }
+
   /** Whether `docker run` or `docker create` made the container. */
   isStandalone(id: string): boolean {
     return this.#deps.own.find(id) !== undefined;

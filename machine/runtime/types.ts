@@ -342,9 +342,9 @@ export interface Containers {
   remove(id: string, keptLogMs?: number): Promise<void>;
   inspect(id: string): Promise<ContainerInfo | undefined>;
   list(): Promise<readonly ContainerInfo[]>;
-  /**
-   * Returns the disk usage of the container's own files, without its image; 0 if it does not exist.
-   */
+  /** The ids of the containers that `list` has left out as damaged, and that may have the volume. */
+  damagedUsers?(volume: string): readonly string[];
+  /** The disk usage of the container's own files, without its image; 0 if it does not exist. */
   writtenBytes(id: string, signal: AbortSignal): Promise<number>;
   /** Yields the lines in batches. */
   logs(id: string, query: LogQuery, signal: AbortSignal): AsyncIterable<readonly LogLine[]>;

@@ -300,6 +300,8 @@ export interface Backend {
   resolveImage(name: string, signal: AbortSignal): Promise<ImageLocation | undefined>;
   /** The ids of the images that no service names. Rejects unless the leader answers. */
   findUnusedImages(images: readonly ImageNames[], signal: AbortSignal): Promise<readonly string[]>;
+  /** Those of this node's volumes that replicas need. Rejects in a swarm without a leader. */
+  findNeededVolumes(names: readonly string[], signal: AbortSignal): Promise<readonly string[]>;
   /** This node's table of the gateway network; undefined until the leader has sent it. */
   gatewayTable(): NetworkTable | undefined;
   /** Who is at the other end of a connection to the API. Never rejects. */

@@ -334,6 +334,7 @@ function makeBackend(swarm: SwarmBackend, machine: Machine, info: () => EngineIn
     networks: { verifications: (networkId, signal) => verificationsOf(swarm, networkId, signal) },
     resolveImage: async (name, signal) => swarm.node?.images.resolve(name, signal),
     findUnusedImages: (images, signal) => findUnused(swarm, images, signal),
+    findNeededVolumes: (names, signal) => neededVolumesOf(swarm, names, signal),
     gatewayTable: () => swarm.node?.agent.tables.tables().find(({ gateway }) => gateway),
     requesterOf,
     tasks: () => machine.tasks(),
@@ -355,7 +356,18 @@ async function verificationsOf(
   // Throws the appropriate error on a worker and outside a swarm.
   swarm.control();
   const node = must(swarm.node, 'a node with a control service is in a swarm');
-  return node.verifications(networkId, signal);
+  return node.leader.verifications(networkId, signal);
+}
+
+async function neededVolumesOf(
+  swarm: SwarmBackend,
+  names: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  if (swarm.node !== undefined) return swarm.node.leader.neededVolumes(names, signal);
+  const { state } = swarm.membership();
+  if (state === 'inactive') return [];
+  throw new ShoalError('unavailable', `the swarm's state is "${state}"`);
 }
 
 function attachmentsOf(swarm: SwarmBackend): NetworkAttachments {

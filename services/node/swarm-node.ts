@@ -26,7 +26,7 @@ import type { RunCommand } from '#machine/network/command';
 import type { ReadProcNet } from '#machine/network/listeners';
 import type { NetworkAttachments } from '#machine/network/table-source';
 import type { StartMode } from '#manager/raft/types';
-import { type AgentService, RelayService, type VerificationsResponse } from '#proto/gen/shoal';
+import { type AgentService, RelayService } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
 import { IssuanceStatusState, NodeRole, ResourceAllocatorService } from '#proto/gen/swarm';
 import { localAddressOf } from './address.ts';
@@ -38,6 +38,7 @@ import { expiryProblem, type Material, tlsInfoOf } from './identity/material.ts'
 import { nodeSealing } from './identity/node-sealing.ts';
 import { ownAuthority } from './identity/own-authority.ts';
 import { CertificateRenewer } from './identity/renewer.ts';
+import { LeaderQueries } from './leader-queries.ts';
 import {
   announceLeave,
   fetchLockSettings,
@@ -54,7 +55,6 @@ import type { Paths } from './paths.ts';
 import { ManagerResumer } from './recovery/manager-resumer.ts';
 import { sessionClients } from './session-clients.ts';
 import { PortChange } from './takeover/port-change.ts';
-import { askVerifications } from './verifications.ts';
 
 /** How long the node keeps its tasks while its agent restarts, which a slow disk can delay. */
 const agentReturnMs = 120_000;
@@ -176,9 +176,8 @@ export class SwarmNode {
     return this.material.role === NodeRole.MANAGER && !this.#roles.isDemoted && !this.#clone.isSet;
   }
 
-  verifications(networkId: string, signal: AbortSignal): Promise<VerificationsResponse> {
-    const deps = { connections: this.#connections, addresses: () => this.#addresses() };
-    return askVerifications(networkId, signal, { ...this.#deps, ...deps });
+  get leader(): LeaderQueries {
+    return new LeaderQueries(this.#connections, () => this.#addresses(), this.#deps);
   }
 
   /** Attaches containers to networks, through the leader. */

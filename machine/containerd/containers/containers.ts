@@ -173,6 +173,10 @@ export class ContainerdContainers implements Containers {
     );
   }
 
+  damagedUsers(volume: string): readonly string[] {
+    return this.#records.damagedUsers(volume);
+  }
+
   writtenBytes(id: string, signal: AbortSignal): Promise<number> {
     return this.#deps.store.snapshotBytes(id, { signal });
   }

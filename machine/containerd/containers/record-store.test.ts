@@ -43,6 +43,23 @@ test('record store: a running container → read once, and again after the wait 
   assert.equal(await status(), Status.STOPPED);
 });
 
+test('record store: a damaged record → its container uses the volumes that its spec names', async () => {
+  const text = (value: string) => ({ type_url: '', value: Buffer.from(value) });
+  const [name = ''] = Object.keys(renderExtension({ request: {} } as StoredRecord));
+  const specs = { a: '{"mounts":[{"source":"/volumes/db/_data"}]}', b: '{}', c: '{"mou' };
+  async function* listStream(): AsyncGenerator<{ container: Container }> {
+    for (const [id, spec] of Object.entries(specs)) {
+      yield {
+        container: createContainer({ id, spec: text(spec), extensions: { [name]: text('{') } }),
+      };
+    }
+  }
+  const clients = { containers: { listStream } };
+  const records = new RecordStore({ clients } as unknown as Connection);
+  assert.deepEqual(await records.observeAll(), []);
+  assert.deepEqual([records.damagedUsers('db'), records.damagedUsers('data')], [['a', 'c'], ['c']]);
+});
+
 test('record store: paused during a read → neither state stays in the cache', async () => {
   const { containerd, records, status } = runningContainer();
   const reading = status();

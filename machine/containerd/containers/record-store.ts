@@ -58,14 +58,28 @@ export class RecordStore {
   /** Exits that the disk has refused. Their tasks stay in containerd, where a restart finds them. */
   readonly #unsavedExits = new Map<string, ExitStatus>();
   /** Containers whose records cannot be read. Lists leave them out; other reads throw the error. */
-  readonly #damaged = new Map<string, ShoalError>();
+  readonly #damaged = new Map<string, { error: ShoalError; container: Container | undefined }>();
 
   constructor(connection: Connection) {
     this.#connection = connection;
   }
 
   get damaged(): readonly ShoalError[] {
-    return [...this.#damaged.values()];
+    return [...this.#damaged.values()].map(({ error }) => error);
+  }
+
+  /** The ids of those that name the volume in what is left of them, or have no spec to tell by. */
+  damagedUsers(volume: string): readonly string[] {
+    const mayUse = (container: Container | undefined): boolean => {
+      const spec = textOf(container?.spec);
+      const text =
+        spec +
+        Object.values(container?.extensions ?? {})
+          .map(textOf)
+          .join();
+      return !spec.endsWith('}') || text.includes(`/${volume}/`) || text.includes(`"${volume}"`);
+    };
+    return [...this.#damaged].filter(([, { container }]) => mayUse(container)).map(([id]) => id);
   }
 
   /** Fills the cache and returns all records. Call it after each new connection to containerd. */
@@ -83,7 +97,7 @@ export class RecordStore {
           this.#damaged.delete(id);
         } catch (error) {
           if (!isShoalError(error, 'data_loss')) throw error;
-          this.#damaged.set(id, error);
+          this.#damaged.set(id, { error, container });
         }
       }
     } finally {
@@ -237,7 +251,7 @@ export class RecordStore {
 
   async #read(id: string): Promise<Entry | undefined> {
     const damage = this.#damaged.get(id);
-    if (damage !== undefined) throw damage;
+    if (damage !== undefined) throw damage.error;
     const entry = await this.#readStored(id);
     const exit = this.#unsavedExits.get(id);
     if (entry === undefined || exit === undefined) return entry;

@@ -128,6 +128,7 @@ export class FakeBackend implements Backend {
   };
   resolveImage: Backend['resolveImage'] = async () => undefined;
   findUnusedImages: Backend['findUnusedImages'] = async (images) => images.map(({ id }) => id);
+  findNeededVolumes: Backend['findNeededVolumes'] = async () => [];
   gatewayTable: Backend['gatewayTable'] = () => undefined;
   localRegistry: Backend['localRegistry'] = {
     open: async () => ({ address: '127.0.0.1:1', username: 'shoal', password: 'secret' }),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { PluginNode, remote } from '#machine/volumes/plugins/testing/plugin-node';
 import {
@@ -180,6 +181,25 @@ describe('volumes', () => {
     assert.equal((await harness.call('DELETE', '/volumes/media')).status, 204);
     assert.equal((await harness.call('DELETE', '/volumes/media')).status, 404);
     assert.equal(plugin.volumes.size, 0);
+  });
+
+  test('prune: a replica or a damaged container needs it, or the leader is away → stays', async (t) => {
+    const { backend } = harness;
+    const prune = async (): Promise<Loose> =>
+      (await harness.call('POST', `/volumes/prune?${filters({ all: ['true'] })}`)).value as Loose;
+    for (const Name of ['db', 'hidden', 'old']) await create({ Name });
+    t.mock.method(backend.containers, 'damagedUsers', (name: string) =>
+      name === 'hidden' ? ['c'] : [],
+    );
+    const find = t.mock.method(backend, 'findNeededVolumes', async (): Promise<string[]> => {
+      throw new ShoalError('unavailable', 'no leader');
+    });
+    assert.match((await prune()).Warnings.join(), /volume old stays, .*no leader/);
+    find.mock.mockImplementation(async () => ['db']);
+    const { VolumesDeleted, Warnings } = await prune();
+    assert.deepEqual(VolumesDeleted, ['old']);
+    assert.match(Warnings.join(), /^volume db stays, because a service needs it/);
+    assert.equal((await harness.call('DELETE', '/volumes/hidden')).status, 409);
   });
 
   test('prune: a copy that was set aside → stays', async () => {

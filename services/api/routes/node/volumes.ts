@@ -149,10 +149,14 @@ async function create({ backend, random }: RouteDeps, request: ApiRequest) {
   return json(volumeJson(volume), 201);
 }
 
+async function readUsers(backend: Backend, name: string): Promise<readonly string[]> {
+  const listed = usersOf(name, await backend.containers.list(), backend.tasks());
+  return [...listed, ...backend.containers.damagedUsers(name)];
+}
+
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const name = request.param('name');
-  const containers = await backend.containers.list();
-  const users = usersOf(name, containers, backend.tasks());
+  const users = await readUsers(backend, name);
   const isForced = request.flag('force');
   try {
     await backend.localVolumes.remove(name, users);
@@ -168,7 +172,7 @@ async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
  * Removes unused volumes without options: the data of the others is not on this node. A damaged
  * volume stays, because the labels that would protect it are not known. So does one that is shared
  * with Docker, whose containers may use it. Copies that were set aside stay, too, and as
- * in Docker so do the volumes of plugins.
+ * in Docker so do the volumes of plugins, and those that replicas need.
  */
 async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const filters = request.filters(pruneFilterKeys);
@@ -181,26 +185,52 @@ async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promi
       (withNamed || Object.hasOwn(volume.labels, anonymousLabel)) &&
       filters.allowsLabels(volume.labels),
   );
+  const kept = await keptForReplicas(backend, chosen, request.signal);
   const VolumesDeleted: string[] = [];
+  const Warnings: string[] = [];
   let SpaceReclaimed = 0;
   for (const volume of chosen) {
     const { name } = volume;
     // Read again for each volume: measuring and removing the one before may have taken long.
-    const containers = await backend.containers.list();
-    if (usersOf(name, containers, backend.tasks()).length > 0) continue;
+    if ((await readUsers(backend, name)).length > 0) continue;
+    if (kept.names.has(name)) {
+      Warnings.push(`volume ${name} stays, because ${kept.reason}; "volume rm" removes it`);
+      continue;
+    }
     const bytes = await volumeBytes(backend, volume);
     if (!(await pruneOne(backend, name))) continue;
     VolumesDeleted.push(name);
     SpaceReclaimed += bytes;
   }
   emitPrune({ events }, 'volume', SpaceReclaimed);
-  return json({ VolumesDeleted, SpaceReclaimed });
+  return json({ VolumesDeleted, SpaceReclaimed, ...(Warnings.length > 0 && { Warnings }) });
+}
+
+/** Without an answer from the leader, all volumes with a name count. */
+async function keptForReplicas(
+  backend: Backend,
+  volumes: readonly VolumeInfo[],
+  signal: AbortSignal,
+): Promise<{ readonly names: ReadonlySet<string>; readonly reason: string }> {
+  const named = volumes
+    .filter(({ labels }) => !Object.hasOwn(labels, anonymousLabel))
+    .map(({ name }) => name);
+  try {
+    const needed = named.length === 0 ? [] : await backend.findNeededVolumes(named, signal);
+    return { names: new Set(needed), reason: 'a service needs it' };
+  } catch (error) {
+    if (!isShoalError(error) || signal.aborted) throw error;
+    const why = error.code === 'unimplemented' ? 'upgrade the managers' : error.message;
+    return {
+      names: new Set(named),
+      reason: `the leader has not said whether a service needs it (${why})`,
+    };
+  }
 }
 
 /** False if the volume has come into use or was removed in the meantime. */
 async function pruneOne(backend: Backend, name: string): Promise<boolean> {
-  const containers = await backend.containers.list();
-  const users = usersOf(name, containers, backend.tasks());
+  const users = await readUsers(backend, name);
   return isRemoved(backend.localVolumes.remove(name, users), 'already_exists');
 }
 

@@ -14,7 +14,7 @@ export interface PruneFlags {
 
 type Kind = 'Containers' | 'Networks' | 'Volumes' | 'Images' | 'Caches';
 
-type PrunedJson = { readonly SpaceReclaimed?: number } & {
+type PrunedJson = { readonly SpaceReclaimed?: number; readonly Warnings?: readonly string[] } & {
   readonly [K in Kind as `${K}Deleted`]?: readonly (string | RemovedJson)[] | null;
 };
 
@@ -51,6 +51,7 @@ async function prune(
     const pruned = await context.client().post<PrunedJson>(path, { query });
     const lines = (pruned[`${kind}Deleted`] ?? []).map(removedLine);
     if (lines.length > 0) context.print(`Deleted ${kind}:\n${lines.join('\n')}\n\n`);
+    for (const warning of pruned.Warnings ?? []) context.note(`WARNING: ${warning}\n`);
     bytes += pruned.SpaceReclaimed ?? 0;
   }
   context.print(`Total reclaimed space: ${humanSize(bytes)}\n`);

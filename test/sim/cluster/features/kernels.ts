@@ -180,7 +180,7 @@ class Kernels {
       if (missing() === undefined) return;
       const { value = [] } = await cluster.attempt('network verify', () =>
         (cluster.leader ?? host).call(async ({ node }) => {
-          return (await node?.verifications('', new AbortController().signal))?.nodes;
+          return (await node?.leader.verifications('', new AbortController().signal))?.nodes;
         }),
       );
       const reports = value.filter(({ nodeId }) => nodeId === host.nodeId);
