@@ -30,8 +30,8 @@ export const mutants: readonly Mutant[] = [
     also: [
       {
         path: 'manager/scheduler/volumes/volume-plan.ts',
-        search: 'if (place === undefined || info === undefined) return [];',
-        replace: 'if (!place || !info || !volumeOn(info, place.name)) return [];',
+        search: 'if (info === undefined) return [];',
+        replace: 'if (!info || !volumeOn(info, place.name)) return [];',
       },
       {
         path: 'manager/scheduler/volumes/volume-finder.ts',
@@ -54,6 +54,34 @@ export const mutants: readonly Mutant[] = [
     needs: ['maintenance of a database'],
     ...forgetsHome('earlier.length === 0'),
     also: [onlyPrefersVolumes],
+    by: 'cluster',
+  },
+  {
+    name: 'the removal of a node lets its replicas start on empty volumes',
+    needs: ['replace the node of a database'],
+    path: 'manager/scheduler/volumes/places.ts',
+    search: 'return isBoundTo(nodeOf(nodeId), name);',
+    replace: 'return nodeOf(nodeId) !== undefined && isBoundTo(nodeOf(nodeId), name);',
+    by: 'cluster',
+  },
+  {
+    name: 'a replica leaves its data on a machine that has joined again without its labels',
+    needs: ['replace the node of a database'],
+    path: 'manager/scheduler/volumes/volume-plan.ts',
+    search: 'const leaves = mayMove && !pipelineAtHome(task, info, input).allows(info);',
+    replace: `
+      const labels = task.spec?.placement?.constraints.filter((text) => text.includes('.labels.'));
+      const leaves =
+        unmetConstraint(labels ?? [], info.node) !== undefined ||
+        (mayMove && !pipelineAtHome(task, info, input).allows(info));`,
+    by: 'cluster',
+  },
+  {
+    name: 'a prune deletes the volume of a replica that has no task',
+    needs: ['volumes'],
+    path: 'manager/volumes/guard.ts',
+    search: 'const kept = new Set([...ofReplicas, ...awaited]);',
+    replace: 'const kept = new Set(awaited);',
     by: 'cluster',
   },
   {

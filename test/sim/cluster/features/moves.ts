@@ -15,6 +15,7 @@ import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Action, Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
+import { answerWaits } from '../support/data-waits.ts';
 import { refuseWrites } from '../support/disks.ts';
 import { Ledger, ledgerName, ledgerVolumes } from '../support/ledger/ledger.ts';
 import { LedgerUser } from '../support/ledger/ledger-user.ts';
@@ -50,6 +51,7 @@ const lossesMs = [9_000, 14_000, 25_000];
 /** A move is given back after its target has been away for 60 s. */
 const givingBackMs = 66_000;
 const copyPeriodMs = 40;
+const repairPeriodMs = 2_000;
 
 /** A swarm may have no leader, and an operation may name a node that is gone. */
 function victimAmong(random: Random, hosts: readonly (SimHost | undefined)[]): SimHost | undefined {
@@ -62,6 +64,7 @@ class Moves {
   readonly #cluster: SimCluster;
   /** Other features expect their volumes to stay where they are. */
   #hasOtherVolumes = false;
+  #repairMs = 0;
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
@@ -194,7 +197,7 @@ class Moves {
     if (this.ledger.owner === this.#cluster.leader) await this.#reach(random, 'move', SUCCEEDED);
   }
 
-  /** The owner leaves the swarm, and joins it again. The replica may start empty before the recovery. */
+  /** The owner leaves the swarm, and joins it again. A user recovers the volume meanwhile. */
   async removeOwner(random: Random): Promise<void> {
     const cluster = this.#cluster;
     await this.#prepareLoss(random);
@@ -268,6 +271,16 @@ class Moves {
     return operatorOf(this.#cluster).setAside(random, verb, owner ? [owner] : []);
   }
 
+  /** After the faults, gives up a volume whose owner was removed before it had the data in place. */
+  repair(): void {
+    const cluster = this.#cluster;
+    if (!cluster.isCalm || cluster.nowMs < this.#repairMs) return;
+    this.#repairMs = cluster.nowMs + repairPeriodMs;
+    void answerWaits(cluster, cluster.world.fork(), ledgerName, (hostname, name) =>
+      this.ledger.isStoredOn(hostname, name),
+    );
+  }
+
   unsettled(): string | undefined {
     const cluster = this.#cluster;
     const service = findService(cluster, ledgerName);
@@ -334,7 +347,10 @@ function start(cluster: SimCluster): Behaviour {
       'loss of the target of a move': every(20, (random) => moves.loseTarget(random)),
       'loss of the owner of a volume': every(20, (random) => moves.loseOwner(random)),
     },
-    check: () => ledger.check(),
+    check: () => {
+      ledger.check();
+      moves.repair();
+    },
     unsettled: () => moves.unsettled(),
     tearDown: () => {
       ledger.isGivenUp = true;

@@ -1,6 +1,7 @@
 /**
  * Volumes, and databases that keep their data in them. Users update the databases, scale them to 0
- * and back, and remove them and their volumes. Faults hit the node that has the data.
+ * and back, and remove them and their volumes. They replace the node that has the data, and faults
+ * hit it.
  */
 import type { Random } from '#lib/random';
 import {
@@ -17,8 +18,10 @@ import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
+import { answerWaits, setTier, tierConstraint } from '../support/data-waits.ts';
 import { damageFile, refuseWrites, restartDaemon } from '../support/disks.ts';
 import { mayLimitHistory } from '../support/history.ts';
+import { operatorOf } from '../support/membership/operator.ts';
 import { awayLabel, databasePrefix, ReplicaData } from '../support/replica-data.ts';
 import {
   deploy,
@@ -51,6 +54,7 @@ const databases: readonly Database[] = [
 const volumeNames = ['db-data', 'db-slot1', 'db-slot2', 'db-common', 'db-spare1', 'db-spare2'];
 const outagesMs = [1_000, 6_000, 20_000];
 const repairPeriodMs = 2_000;
+const staleLeaderMs = 3_000;
 
 function databaseOf({ container }: HostedContainer): Database | undefined {
   return databases.find(({ name }) => name === serviceNameOf(container));
@@ -146,6 +150,48 @@ class Databases {
     if (running.length > 0) await fault(pick(random, running));
   }
 
+  /** The node leaves and joins again. It loses its label, which another node still has. */
+  async replaceNode(random: Random, target: HostedContainer): Promise<void> {
+    const cluster = this.#cluster;
+    const { host } = target;
+    const service = findService(cluster, serviceNameOf(target.container));
+    if (service?.spec?.task !== undefined && random.integer(2) === 0) {
+      for (const each of cluster.hosts) await setTier(cluster, random, each.nodeId);
+      const placement = Placement.create({ constraints: [tierConstraint] });
+      const spec = { ...service.spec, task: { ...service.spec.task, placement } };
+      await deploy(cluster, random, spec, tierConstraint);
+    }
+    await operatorOf(cluster).takeOut(random, pick(random, ['leave', 'remove']), [host]);
+  }
+
+  /** Reads why replicas wait, and does what the manual says. */
+  answerWaits(random: Random): Promise<void> {
+    const isKept = (hostname: string, name: string): boolean =>
+      this.data.marks.some(({ host, volume }) => host.name === hostname && volume === name);
+    return answerWaits(this.#cluster, random, databasePrefix, isKept);
+  }
+
+  /** `volume prune --all`, which must keep the data of every service that exists. */
+  async prune(random: Random): Promise<void> {
+    const { host } = this.someVolume(random);
+    const names = this.volumes()
+      .filter((one) => one.host === host)
+      .map(({ name }) => name);
+    const settled = (): string[] => this.data.homesOn(host).filter((name) => names.includes(name));
+    const [before, sinceMs] = [settled(), this.#cluster.nowMs - staleLeaderMs];
+    const { value } = await this.#cluster.attempt(`prune on ${host.name}`, () =>
+      host.call(async (swarm) =>
+        swarm.node?.leader.neededVolumes(names, new AbortController().signal),
+      ),
+    );
+    // A leader that is cut off answers for a moment longer, from its older state.
+    if (value === undefined || this.#cluster.faultsSince(sinceMs).length > 0) return;
+    const lost = settled().find((name) => before.includes(name) && !value.includes(name));
+    if (before.length > 0) this.#cluster.count('prunes on a node with data');
+    if (lost === undefined) return;
+    this.#cluster.fail('no command deletes the only copy unasked', `${lost} on ${host.name}`);
+  }
+
   #crash({ host, container }: HostedContainer): void {
     const now = host.runtime.containerFacts.find(({ id }) => id === container.id);
     if (now?.state !== 'running' || this.#cluster.isCalm) return;
@@ -231,6 +277,7 @@ class Databases {
     if (!isCalm || nowMs < this.#repairMs) return;
     this.#repairMs = nowMs + repairPeriodMs;
     for (const volume of this.user.toRepair) void this.user.create(volume);
+    void this.answerWaits(this.#cluster.world.fork());
   }
 
   unsettled(): string | undefined {
@@ -267,7 +314,9 @@ function start(cluster: SimCluster): Behaviour {
   cluster.publish('db');
   const all = new Databases(cluster);
   const { user, data } = all;
-  const aimed = (fault: 'fillDisk' | 'maintain' | 'damageRecord' | 'hideVolume') => ({
+  const aimed = (
+    fault: 'fillDisk' | 'maintain' | 'damageRecord' | 'hideVolume' | 'replaceNode',
+  ) => ({
     everyMs: 25_000,
     run: (random: Random) => all.aim(random, (target) => all[fault](random, target)),
   });
@@ -288,6 +337,9 @@ function start(cluster: SimCluster): Behaviour {
         everyMs: 25_000,
         run: (random) => all.interrupt(random, () => removeSome(random)),
       },
+      'replace the node of a database': aimed('replaceNode'),
+      'answer a database that waits': { everyMs: 15_000, run: (random) => all.answerWaits(random) },
+      'prune volumes': { everyMs: 10_000, isAlways: true, run: (random) => all.prune(random) },
       'create volume': { everyMs: 15_000, run: (random) => createSome(random, false) },
       'remove volume': { everyMs: 15_000, run: removeSome },
     },
@@ -317,7 +369,9 @@ export const feature: Feature = {
   mustBeSeen: [
     'databases that found their data again',
     'databases without their data: label',
-    'databases without their data: node excluded',
+    'databases without their data: abandoned',
+    'databases that found their data after a join',
+    'prunes on a node with data',
     'databases without their data: volume removed',
     'fault: missing volume',
   ],

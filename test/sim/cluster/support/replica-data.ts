@@ -9,7 +9,7 @@ import type { Commit, ReadTx } from '#manager/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import type { SimCluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
-import { nameOf, runningContainers, serviceNameOf, taskIdOf } from './services.ts';
+import { findService, nameOf, runningContainers, serviceNameOf, taskIdOf } from './services.ts';
 
 export const databasePrefix = 'db';
 export const awayLabel = 'shoal.volumes.away';
@@ -29,6 +29,8 @@ export interface Mark {
 interface Copy {
   readonly mark: Mark;
   readonly nodeId: string;
+  /** The managers know that the replica has run with it. */
+  readonly isSettled?: boolean;
 }
 
 interface KnownTask {
@@ -37,8 +39,8 @@ interface KnownTask {
   task: Task;
   /** Whether the service had the label to move at some time while the task had no node. */
   mayMove: boolean;
-  /** Those under which it got its node. An update of the placement changes a task in place. */
-  constraints?: readonly string[] | undefined;
+  /** A user has run `volume abandon` while it waited. */
+  isAbandoned?: boolean;
   /** What its container found or wrote at its last start. */
   copy?: Copy | undefined;
 }
@@ -90,6 +92,17 @@ export class ReplicaData {
     return isSettled && known.copy?.mark.isGivenUp === false ? known.copy.mark : undefined;
   }
 
+  /** The volumes of the host with the only data of a replica whose service exists. */
+  homesOn(host: SimHost): string[] {
+    return [...this.#copies].flatMap(([replica, [copy, other]]) => {
+      const exists = findService(this.#cluster, replica.replace(/\.\d+$/, '')) !== undefined;
+      const isSettled = copy?.isSettled === true && other === undefined;
+      const mayHaveLeft = [...this.#attempts.get(replica)].length > 0;
+      if (!exists || !isSettled || mayHaveLeft || copy.mark.isGivenUp) return [];
+      return copy.mark.host === host ? [copy.mark.volume] : [];
+    });
+  }
+
   check(): void {
     for (const { host, volume, path, isGivenUp, isHidden } of this.#marks) {
       if (isGivenUp || isHidden || host.disk.memory.has(path)) continue;
@@ -113,14 +126,14 @@ export class ReplicaData {
     const replica = `${task.serviceAnnotations?.name}.${task.slot}`;
     const mayMove = hasMoveLabel(view.service.get(task.serviceId));
     const known: KnownTask = this.#tasks.get(task.id) ?? { replica, task, mayMove };
-    if (task.nodeId !== '') known.constraints ??= task.spec?.placement?.constraints ?? [];
+    if (task.localVolumes?.mayLeave === true) known.isAbandoned = true;
     known.task = task;
     this.#tasks.set(task.id, known);
     const state = task.status?.state;
     const hasBegun = state === TaskState.STARTING || state === TaskState.FAILED;
     if (hasBegun && known.copy === undefined) this.#attempts.add(replica, known);
     if (known.copy !== undefined && this.#isOnlyTask(task, view)) {
-      this.#copies.set(replica, [known.copy]);
+      this.#copies.set(replica, [{ ...known.copy, isSettled: true }]);
       for (const other of [...this.#attempts.get(replica)]) this.#attempts.delete(replica, other);
     }
   }
@@ -159,8 +172,10 @@ export class ReplicaData {
     const what = `${known.replica} starts on ${host.name} with ${found?.text ?? 'no data'}`;
     cluster.tell(`${what} in ${volume}`);
     if (last === undefined) return;
-    if (copies.some(({ mark }) => mark === found)) {
-      cluster.count('databases that found their data again');
+    const own = copies.findLast(({ mark }) => mark === found);
+    if (own !== undefined) {
+      const isRejoined = own.nodeId !== known.task.nodeId;
+      cluster.count(`databases that found their data ${isRejoined ? 'after a join' : 'again'}`);
       return;
     }
     // A replica stays where an earlier task has moved it, even if that container never started.
@@ -178,11 +193,10 @@ export class ReplicaData {
   }
 
   /** How a user has allowed the task to start on this host without that copy. */
-  #reasonToLeave(host: SimHost, known: KnownTask, { mark, nodeId }: Copy): string | undefined {
+  #reasonToLeave(host: SimHost, known: KnownTask, { mark }: Copy): string | undefined {
     if (mark.isGivenUp) return 'volume removed';
-    if (this.#cluster.view.node.get(nodeId) === undefined) return 'node removed';
     if (host === mark.host) return undefined;
-    if (known.constraints?.includes(`node.hostname!=${mark.host.name}`)) return 'node excluded';
+    if (known.isAbandoned === true) return 'abandoned';
     return known.mayMove ? 'label' : undefined;
   }
 

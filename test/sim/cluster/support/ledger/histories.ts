@@ -39,6 +39,8 @@ export interface Starter {
   readonly host: SimHost;
   readonly nodeId: string;
   readonly taskId: string;
+  /** A user has run `volume abandon`. */
+  readonly mayBeEmpty: boolean;
 }
 
 export function textAt({ disk }: SimHost, path: string): string {
@@ -76,6 +78,12 @@ export class Histories {
     return this.#main?.host;
   }
 
+  /** Whether the host has the rows with which the replica must go on. */
+  isStoredOn(hostname: string): boolean {
+    const main = this.#main;
+    return main?.host.name === hostname && main.rows !== '' && this.ownedBy(main.host) === main;
+  }
+
   rowsOn(host: SimHost): string {
     return textAt(host, this.#path);
   }
@@ -111,6 +119,9 @@ export class Histories {
     } else if (main !== undefined && main.rows !== '' && this.#isTied(main, taskId)) {
       const wanted = `${summaryOf(main.rows)} on ${main.host.name}`;
       cluster.fail(startRules[main.source], `${what}, instead of ${wanted}`);
+    } else if (main?.isStored === true && main.rows !== '' && own === undefined && rows === '') {
+      const facts = `${what}, but had ${summaryOf(main.rows)} on ${main.host.name}`;
+      if (!starter.mayBeEmpty) cluster.fail('no command abandons the only copy unasked', facts);
     } else if (own === undefined && rows !== '') cluster.fail(oneWriter, what);
     this.#main = own ?? this.#add(starter, rows, 'start');
     return Object.assign(this.#main, { nodeId, source: 'start' });
@@ -242,7 +253,7 @@ export class Histories {
     return host;
   }
 
-  #add(owner: Omit<Starter, 'taskId'>, rows: string, source: History['source']): History {
+  #add(owner: Pick<Starter, 'host' | 'nodeId'>, rows: string, source: History['source']): History {
     const { host, nodeId } = owner;
     const flags = { isStored: true, isOutdated: false, unaware: new Set<string>() };
     const history = { rows, host, nodeId, source, ...flags };

@@ -60,6 +60,7 @@ export class Ledger {
   /** By `OPERATION/VOLUME`. */
   readonly #beginnings = new Map<string, Beginning>();
   #rows = 0;
+  #isAbandoned = false;
   /** Users remove everything. */
   isGivenUp = false;
 
@@ -69,6 +70,7 @@ export class Ledger {
     cluster.on('commit', ({ changes }, view) => {
       for (const { table, object, previous } of changes) {
         if (table !== 'task' || object.serviceAnnotations?.name !== ledgerName) continue;
+        this.#isAbandoned ||= object.localVolumes?.mayLeave === true;
         if (object.nodeId !== '' && !this.#assigned.has(object.id)) this.#judgeHold(object, view);
         if (object.nodeId !== '') this.#assigned.set(object.id, object.nodeId);
         if (previous?.isLost === true && isWanted(object)) this.#judgeReturn(object);
@@ -90,6 +92,10 @@ export class Ledger {
   /** The host with which the replica must go on. */
   get owner(): SimHost | undefined {
     return this.#volumes[0]?.owner;
+  }
+
+  isStoredOn(hostname: string, name: string): boolean {
+    return this.#volumes.some((volume) => volume.name === name && volume.isStoredOn(hostname));
   }
 
   get hasBackup(): boolean {
@@ -123,7 +129,12 @@ export class Ledger {
   #start(host: SimHost, request: ContainerRequest): void {
     if (this.isGivenUp) return;
     const taskId = taskIdOf(request);
-    const starter = { host, taskId, nodeId: this.#assigned.get(taskId) ?? '' };
+    const starter = {
+      host,
+      taskId,
+      nodeId: this.#assigned.get(taskId) ?? '',
+      mayBeEmpty: this.#isAbandoned,
+    };
     const mounted = this.#volumes.filter(({ name }) =>
       request.mounts.some(({ volume }) => volume === name),
     );
