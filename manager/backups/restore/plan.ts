@@ -3,6 +3,7 @@ import { ShoalError } from '#lib/errors';
 import { chooseDestination } from '#manager/scheduler/volumes/destination';
 import { serviceVolumes, volumeGroup } from '#manager/scheduler/volumes/inventory';
 import type { RestoredVolume, RestoreRequest } from '#manager/volumes/begin';
+import { unusedNote } from '#manager/volumes/guard';
 import { hostnameOf, isLost, volumesText } from '#manager/volumes/nodes';
 import type { Node, RestoreBackupRequest } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
@@ -33,7 +34,9 @@ export function planRestore(listing: Listing, request: RestoreBackupRequest): Re
     const chosen = found.find(({ id, target }) => id === backup?.id && target === backup.target);
     return (chosen && cautionAbout(view, chosen)) ?? [];
   });
-  return { ...plan, notes: [...source.notes, ...cautions, ...plan.notes] };
+  const { fromNodeId, toNodeId } = plan.request;
+  const unused = unusedNote(view, request.volumeName, [fromNodeId, toNodeId]);
+  return { ...plan, notes: [...source.notes, ...cautions, ...plan.notes, ...unused] };
 }
 
 function restored(name: string, backup: Found | undefined): RestoredVolume {

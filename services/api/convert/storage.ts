@@ -141,7 +141,7 @@ function kindText({
 
 export function operationJson(status: VolumeOperationStatus) {
   const operation = must(status.operation, 'control returns the operation');
-  const warning = operation.notes.find((note) => note.startsWith(warningPrefix));
+  const notes = operation.notes.map((note) => note.replace(new RegExp(`^${warningPrefix}`), ''));
   return {
     ID: operation.id,
     Kind: kindText(operation),
@@ -162,7 +162,8 @@ export function operationJson(status: VolumeOperationStatus) {
     ...ifSet('DoneBytes', status.doneBytes),
     ...ifSet('TotalBytes', status.totalBytes),
     ...ifSet('Error', operation.error),
-    ...ifSet('Warning', warning?.slice(warningPrefix.length)),
+    // What the user should know besides the outcome, such as files that were left out.
+    ...ifSet('Notes', notes.length > 0 ? notes : undefined),
     CreatedAt: rfc3339(operation.createdAt),
     ...timeIfSet('EndedAt', operation.endedAt),
   };

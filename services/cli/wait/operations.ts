@@ -76,8 +76,12 @@ export class Follower {
   warnOfKill(replica: string, error: string): void {
     if (this.#killed.has(replica)) return;
     this.#killed.add(replica);
+    this.#warn(`task ${replica}: ${error}`);
+  }
+
+  #warn(text: string): void {
     this.display.leave();
-    this.#context.note(`warning: task ${replica}: ${error}\n`);
+    this.#context.note(`warning: ${text}\n`);
   }
 
   /** Returns the operations as they have ended, and prints each success. */
@@ -87,7 +91,7 @@ export class Follower {
     for (;;) {
       for (const operation of seen.filter(isEnded)) {
         if (operation.Phase === 'succeeded') this.print(successText(operation));
-        if (operation.Warning) this.#context.note(`WARNING: ${operation.Warning}\n`);
+        for (const note of operation.Notes ?? []) this.#warn(note);
         ended.push(operation);
       }
       const open = seen.filter((operation) => !isEnded(operation));

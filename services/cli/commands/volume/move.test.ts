@@ -36,6 +36,13 @@ test('volume move: in a pipe, with an election → a line per step, until the ta
   ]);
 });
 
+test('volume move: the operation has notes → a warning for each', async () => {
+  const body = operation({ Phase: 'succeeded', Notes: ['the files in /x stay'] });
+  const { code, err } = await move({ [progress]: { body } });
+  assert.equal(code, 0);
+  assert.match(err, /^warning: the files in \/x stay$/m);
+});
+
 test('volume move: on a terminal → one line that fits, with each amount', async () => {
   const long = { body: operation({ Message: 'x'.repeat(200) }) };
   const answers = { [progress]: [copied(1e6), copied(2e6), long, succeeded] };
