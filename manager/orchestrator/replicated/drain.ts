@@ -32,7 +32,7 @@ import { hasEnded, mustLeave, reportedAtMs } from '../task.ts';
 import { updateConfig } from '../update/config.ts';
 import { isDirty } from '../update/dirty.ts';
 import { isPaused } from '../update/status.ts';
-import { trialOf, whyUnfit } from './moves.ts';
+import { trialOf } from './moves.ts';
 
 type Wait = Pick<TaskDeparture, 'problem' | 'isStuck'>;
 
@@ -70,9 +70,12 @@ function usableSuccessor(draft: Draft, old: Task): Task | undefined {
   const successor = successorOf(slotOf(draft, old), old);
   if (successor === undefined) return undefined;
   const retryAtMs = hasEnded(successor) ? reportedAtMs(successor) + drainRetryMs : Infinity;
-  const isMisplaced = whyUnfit(draft, successor) !== undefined || isStranded(draft, successor);
-  const isOutdated = isDirty(draft, successor) || successor.stoppedFor !== '';
-  if (isMisplaced || isOutdated || retryAtMs <= draft.info.nowMs) {
+  const { service, info } = draft;
+  const isMisplaced =
+    mustLeave(successor, service, info.nodeOf) ||
+    awaitsSuccessor(successor, service, info.nodeOf(successor.nodeId)) ||
+    isStranded(draft, successor);
+  if (isMisplaced || isDirty(draft, successor) || retryAtMs <= info.nowMs) {
     draft.setDesired([successor], TaskState.REMOVE);
     return undefined;
   }

@@ -86,18 +86,12 @@ function judge(
 ): Outcome {
   const err = next.status?.err ?? '';
   const isPlaced = observedState(next) >= TaskState.ASSIGNED;
-  const unfit = whyUnfit(draft, next);
-  if (unfit !== undefined) return { failure: unfit };
+  if (mustDrain(draft.info.nodeOf(next.nodeId))) return { failure: 'the node is down or drained' };
+  if (next.eviction !== '') return { failure: `the node no longer suits: ${next.eviction}` };
   if (hasEnded(next) || (!isPlaced && err !== '')) return { failure: err || 'its new task ended' };
   if (isOldLost && isPlaced) return 'moved';
   if (isCalledOff) return 'dropped';
   return trialOf(draft, slot, next, updateConfigOf(draft.service.spec).monitorMs);
-}
-
-/** Why the new task of a move cannot stay on its node. */
-export function whyUnfit({ info }: Draft, { nodeId, eviction }: Task): string | undefined {
-  if (nodeId !== '' && mustDrain(info.nodeOf(nodeId))) return 'the node is down or drained';
-  return eviction === '' ? undefined : `the node no longer suits: ${eviction}`;
 }
 
 /** A move is done when its new task has run for `monitorMs`, and fails if that does not start. */
