@@ -158,8 +158,8 @@ export class Destinations {
     if (withOptions !== undefined) {
       return (
         `${withOptions} has driver options, so its data is not in the node's directory of volumes; ` +
-        'copy the files to the other node, or restore them there with restic, create the volume ' +
-        `with its options, and run "shoal volume use ${withOptions} --node NODE --from ${fromNodeId}"`
+        'create the volume with its options on the other node, copy the files into it, ' +
+        `and run "shoal volume use ${withOptions} --node NODE --from ${fromNodeId}"`
       );
     }
     for (const { service, record } of volumes) {
