@@ -2,7 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { InvalidArgumentError, Option } from 'commander';
 import { messageOf } from '#lib/errors';
+import { readTextFile } from '#lib/files/read-text';
 import { parseDurationMs } from '#lib/text/duration';
+import { unlockKeyIn } from '#proto/model/unlock-key';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import { path } from '../../../client.ts';
 import type { ShoalCommand } from '../../../command.ts';
@@ -69,9 +71,9 @@ async function askUnlockKey(context: Context, { unlockKeyFile }: Flags): Promise
   const key =
     unlockKeyFile === undefined
       ? await readSecret(context, 'Managers are locked after a restart. Enter unlock key: ')
-      : (await readFile(unlockKeyFile, 'utf8')).trim();
+      : unlockKeyIn(await readTextFile(unlockKeyFile));
   const { UnlockKey } = await client.get<{ UnlockKey: string }>('/swarm/unlockkey');
-  if (key === UnlockKey) return key;
+  if (key === UnlockKey) return UnlockKey;
   throw new Error('that is not the unlock key of the swarm: "shoal swarm unlock-key" shows it');
 }
 
