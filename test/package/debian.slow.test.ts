@@ -50,7 +50,10 @@ describe('Debian package', () => {
     for (const name of ['nftables', 'iproute2']) {
       assert.match(control, new RegExp(`^Depends: .*\\b${name}\\b`, 'm'));
     }
-    assert.equal(read('DEBIAN/conffiles'), '/etc/default/shoald\n');
+    assert.equal(
+      read('DEBIAN/conffiles'),
+      '/etc/default/shoald\n/etc/needrestart/conf.d/shoal.conf\n',
+    );
   });
 
   test('units: packaged → start the packaged program, and the scripts manage each of them', () => {
