@@ -273,7 +273,8 @@ async function copy(site: BackupSite, newName: string, init: Partial<RestoreBack
     isDryRun: true,
     ...init,
   });
-  const { operation } = await site.control.restoreBackupCopy(request, context);
+  const { operation, message } = await site.control.restoreBackupCopy(request, context);
+  assert.doesNotMatch(message, /volume use/);
   const { fromNodeId, toNodeId, volumes } = must(operation, 'there is a plan');
   return `${fromNodeId}>${toNodeId} ${volumes.map(({ name }) => name).join()}`;
 }

@@ -35,7 +35,7 @@ export function planRestore(listing: Listing, request: RestoreBackupRequest): Re
     return (chosen && cautionAbout(view, chosen)) ?? [];
   });
   const { fromNodeId, toNodeId } = plan.request;
-  const unused = unusedNote(view, request.volumeName, [fromNodeId, toNodeId]);
+  const unused = unusedNote(view, request.newName || request.volumeName, [fromNodeId, toNodeId]);
   return { ...plan, notes: [...source.notes, ...cautions, ...plan.notes, ...unused] };
 }
 
