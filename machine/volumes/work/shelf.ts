@@ -110,6 +110,18 @@ export class Shelf {
     });
   }
 
+  /** Gives the volume a new time of creation and no id, so that it is not taken for its original. */
+  renew(name: string): Promise<void> {
+    const { clock, records, exclusively, onChange } = this.#deps;
+    return exclusively(name, async () => {
+      const volume = await records.find(name);
+      if (volume === undefined || volume.damage !== undefined) return;
+      const createdAt = new Date(clock.now()).toISOString();
+      await records.write(name, { ...recordOf(volume), createdAt, tracking: undefined });
+      onChange();
+    });
+  }
+
   /**
    * Sets the copy aside if it has this id and at most this generation. Returns its new name, also
    * if that has happened before; empty if there is no such copy. If `requireIdle` throws, the copy

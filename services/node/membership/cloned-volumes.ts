@@ -18,24 +18,26 @@ export interface ClonedVolumesDeps {
 }
 
 /** Options and links name a place elsewhere, which a new name for the volume would not change. */
-function hasOwnData(volume: Volume): boolean {
-  const { ownerTaskId, damage, link, options } = volume;
-  const isPlain = damage === undefined && link === undefined && Object.keys(options).length === 0;
-  return isPlain && ownerTaskId === '' && asideOf(volume) === undefined;
+function hasOwnData({ damage, link, options }: Volume): boolean {
+  return damage === undefined && link === undefined && Object.keys(options).length === 0;
 }
 
-/** Call when the containers of tasks are gone. The volumes of other containers only lose their ids. */
+/** Call when the containers of tasks are gone. A volume that must keep its name loses its identity. */
 export async function setClonedVolumesAside({ log, machine }: ClonedVolumesDeps): Promise<void> {
   const { runtime, volumes } = machine;
   const containers = await runtime.containers.list();
-  for (const { name, tracking } of (await volumes.list()).filter(hasOwnData)) {
+  for (const volume of await volumes.list()) {
+    const { name, tracking, ownerTaskId } = volume;
+    if (ownerTaskId !== '' || asideOf(volume) !== undefined) continue;
     const isUsed =
       containersWith(containers, name).length > 0 || (await volumes.shelf.hasMounts(name));
-    if (isUsed && tracking === undefined) continue;
+    if (isUsed || !hasOwnData(volume)) {
+      await volumes.shelf.renew(name);
+      continue;
+    }
     // Only a volume with an id can be set aside. No manager knows this one.
     const wanted = { name, id: `${tracking?.id ?? name}-clone`, generation: 1 };
     await volumes.shelf.track(wanted, (present) => requireOwned(wanted, present, true));
-    if (isUsed) continue;
     const asideName = await volumes.shelf.setAside(wanted, 'outdated', async () => undefined);
     log.warn('a volume is a copy from another node, and was set aside', { name, asideName });
   }

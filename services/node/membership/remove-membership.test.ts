@@ -113,6 +113,17 @@ test('node: leaves → only a clone sets its volumes aside, with their data', as
   }
 });
 
+test('node: a clone leaves → a volume with options keeps its name, but not its id', async () => {
+  const { memory, machine, deps } = setUp();
+  const options = { type: 'none', o: 'bind', device: '/srv/db' };
+  const volume = await machine.volumes.create({ name: 'db', labels: {}, options, ownerTaskId: '' });
+  await machine.volumes.shelf.track({ name: 'db', id: 'v1', generation: 1 }, () => volume);
+  memory.place(paths.cloneMark, 'a clone');
+  await removeSwarm(paths, deps, false);
+  const [left] = await machine.volumes.list();
+  assert.deepEqual([left?.name, left?.options, left?.tracking], ['db', options, undefined]);
+});
+
 test('node: leaves after a takeover → remembers its Engine only while they share volumes', async () => {
   for (const state of ['shared', 'owned']) {
     const { memory, deps } = setUp();
