@@ -49,7 +49,7 @@ function AvailabilityDialog({
   const running = runningOf(cluster, cluster.tasksByNode.get(node.ID));
   const isLast = !cluster
     .list('node')
-    .some((other) => other !== node && nodeHealth(cluster, other).tone === 'good');
+    .some((other) => other !== node && other.State === 'ready' && other.Availability === 'active');
   return (
     <Confirm
       title={`${verb} ${node.Name}?`}
