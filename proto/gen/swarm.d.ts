@@ -835,6 +835,8 @@ export interface LeavingTask {
   readonly isStuck: boolean;
   /** It has been told to stop. */
   readonly isStopping: boolean;
+  /** How long that may take: its grace period, and the time for the requests of its routes. */
+  readonly stopMsMax: number;
 }
 export declare const LeavingTask: MessageType<LeavingTask>;
 export declare function createLeavingTask(init?: Partial<LeavingTask>): LeavingTask;

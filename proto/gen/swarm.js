@@ -1642,7 +1642,7 @@ export function readNodeDrain(r, end) {
 export const NodeDrain = messageType('docker.swarmkit.v1.NodeDrain', createNodeDrain, writeNodeDrain, readNodeDrain);
 
 export function createLeavingTask(init) {
-  return { serviceId: '', serviceName: '', slot: 0, problem: '', isStuck: false, isStopping: false, ...init };
+  return { serviceId: '', serviceName: '', slot: 0, problem: '', isStuck: false, isStopping: false, stopMsMax: 0, ...init };
 }
 export function writeLeavingTask(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -1651,6 +1651,7 @@ export function writeLeavingTask(m, w) {
   if (m.problem !== '') w.uint32(34).string(m.problem);
   if (m.isStuck !== false) w.uint32(40).bool(m.isStuck);
   if (m.isStopping !== false) w.uint32(48).bool(m.isStopping);
+  if (m.stopMsMax !== 0) writeUint64(w.uint32(56), m.stopMsMax);
   return w;
 }
 export function readLeavingTask(r, end) {
@@ -1680,6 +1681,10 @@ export function readLeavingTask(r, end) {
       }
       case 6: {
         m.isStopping = r.bool();
+        break;
+      }
+      case 7: {
+        m.stopMsMax = readUint64(r);
         break;
       }
       default:

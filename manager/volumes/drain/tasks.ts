@@ -1,6 +1,8 @@
 /** Sorts the tasks that a drained node still has. Pure. */
+import { drainMsOf } from '#manager/orchestrator/task';
 import type { ReadTx } from '#manager/store/types';
 import { LeavingTask, type Node, type NodeDrain } from '#proto/gen/swarm';
+import { stopGraceMs } from '#proto/model/spec-defaults';
 import { isActive } from '#proto/model/task-state';
 import {
   awaitsMove,
@@ -34,6 +36,7 @@ export function tasksInDrain(view: ReadTx, node: Node): Omit<NodeDrain, 'volumes
           problem,
           isStuck,
           isStopping: !isWanted,
+          stopMsMax: Math.ceil(drainMsOf(task, service) + stopGraceMs(task.spec)),
         }),
       );
     } else if (isWanted && volumesInDrain(node, service) === 'keep') {

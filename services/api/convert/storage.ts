@@ -170,7 +170,7 @@ export function operationJson(status: VolumeOperationStatus) {
 }
 
 function leavingJson(task: LeavingTask) {
-  const { serviceId, serviceName, slot, problem, isStuck, isStopping } = task;
+  const { serviceId, serviceName, slot, problem, isStuck, isStopping, stopMsMax } = task;
   return {
     Name: `${serviceName}.${slot}`,
     ServiceID: serviceId,
@@ -179,6 +179,7 @@ function leavingJson(task: LeavingTask) {
     ...ifSet('Problem', problem),
     ...ifSet('Stuck', isStuck),
     ...ifSet('Stopping', isStopping),
+    ...ifSet('StopMilliseconds', isStopping ? stopMsMax : 0),
   };
 }
 

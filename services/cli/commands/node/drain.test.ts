@@ -125,6 +125,13 @@ test('node drain: replacements fail → exit code 1 only if they keep failing', 
   assert.match((await drain([failing, failing], [[]])).err, /keeps running on w1: its replacement/);
 });
 
+test('node drain: a container does not stop → exit code 1 after its grace period', async () => {
+  const stopping = leaving({ Stopping: true, StopMilliseconds: 10_000 });
+  const { code, err } = await drain([stopping, stopping], [[]]);
+  assert.equal(code, 1);
+  assert.match(err, /web\.1 keeps running on w1: its container does not stop/);
+});
+
 test('node drain --keep-volumes: → does not wait for the tasks with volumes', async () => {
   const body = { ...on('w1'), NodeState: 'ready', TasksLeft: 1, TasksKept: 1, Volumes: [] };
   const answers = {

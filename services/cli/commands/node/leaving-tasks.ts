@@ -16,6 +16,7 @@ export class LeavingTasks {
   /** All that were seen on the node, by name. */
   readonly #seen = new Map<string, LeavingTaskJson>();
   readonly #problemSinceMs = new Map<string, number>();
+  readonly #stopDueMs = new Map<string, number>();
   /** The problems of those that are not waited for any longer. */
   readonly #givenUp = new Map<string, string>();
   #present: readonly LeavingTaskJson[] = [];
@@ -35,11 +36,18 @@ export class LeavingTasks {
         this.#givenUp.delete(Name);
       }
       this.#seen.set(Name, task);
+      if (Stopping) this.#followStop(task, nowMs);
       if (Problem === undefined) continue;
       const sinceMs = this.#problemSinceMs.get(Name) ?? nowMs;
       this.#problemSinceMs.set(Name, sinceMs);
       if (nowMs - sinceMs >= (Stuck ? stuckMsMin : stalledMsMax)) this.#givenUp.set(Name, Problem);
     }
+  }
+
+  #followStop({ Name, StopMilliseconds = 0 }: LeavingTaskJson, nowMs: number): void {
+    const dueMs = this.#stopDueMs.get(Name) ?? nowMs + StopMilliseconds + stalledMsMax;
+    this.#stopDueMs.set(Name, dueMs);
+    if (nowMs >= dueMs) this.#givenUp.set(Name, 'its container does not stop');
   }
 
   /** Whether a task is still on the node, and may yet leave. */
