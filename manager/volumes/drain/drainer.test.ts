@@ -78,6 +78,11 @@ test('a node that keeps its volumes moves none, and the task runs on until the p
   assert.deepEqual(runningOn(cluster), []);
 });
 
+test("a drain for a reboot stops the task, whatever its service's label says", async (t) => {
+  const cluster = await drained(t, { labels: moves }, { 'shoal.reboot': 'active:boot' });
+  assert.deepEqual([runningOn(cluster), open(cluster)], [[], []]);
+});
+
 test('a service that opts in keeps running until its volume has moved', async (t) => {
   const cluster = await drained(t, { labels: moves }, {}, ['spare']);
   assert.deepEqual(open(cluster).map(volumeNamesOf), [['db']]);

@@ -6,6 +6,7 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { isDrainedForReboot } from '../node/reboot.ts';
 import { type Labels, settings } from '../settings/table.ts';
 import { serviceModeOf } from '../spec-defaults.ts';
 import { isTerminal, observedState } from '../task-state.ts';
@@ -31,13 +32,17 @@ export function isCarefulDrain(node: Node | undefined): boolean {
   return isDrained(node) && wishOf(node?.spec?.annotations?.labels) !== undefined;
 }
 
-/** What the drain of the node does with the service's volumes. The node's label decides first. */
+/**
+ * What the drain of the node does with the service's volumes. The node's label decides first. Before
+ * a reboot it decides alone, because the tasks must stop.
+ */
 export function volumesInDrain(
   node: Node | undefined,
   { spec }: Service,
 ): 'move' | 'keep' | undefined {
   if (!isDrained(node)) return undefined;
-  return wishOf(node?.spec?.annotations?.labels) ?? wishOf(spec?.annotations?.labels);
+  const ofNode = wishOf(node?.spec?.annotations?.labels);
+  return isDrainedForReboot(node) ? ofNode : (ofNode ?? wishOf(spec?.annotations?.labels));
 }
 
 /** Whether the node is drained, and the service's volumes are to leave it with their data. */

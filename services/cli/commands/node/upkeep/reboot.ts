@@ -6,9 +6,8 @@ import { messageOf } from '#lib/errors';
 import { routeLabel } from '#proto/model/edge/route';
 import { type RebootMark, withRebootMark } from '#proto/model/node/reboot';
 import { settings } from '#proto/model/settings/table';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { Exit } from '../../../exit.ts';
-import { isJob } from '../../../output/convergence.ts';
 import {
   batchOf,
   type Counts,
@@ -33,6 +32,7 @@ import {
   survey,
   until,
 } from './steps.ts';
+import { drainedProblem, lastingLosses, runs, volumeUsers } from './tasks.ts';
 import type { Member, Plan, Upkeep } from './types.ts';
 
 export interface RebootOptions {
@@ -47,22 +47,8 @@ export interface RebootOptions {
 
 type OpenMark = Extract<RebootMark, { kind: 'open' }>;
 
-function runs({ Status }: TaskJson): boolean {
-  return Status.State === 'starting' || Status.State === 'running';
-}
-
 function hasRoute({ Spec }: ServiceJson): boolean {
   return Spec.Labels?.[routeLabel] !== undefined;
-}
-
-/** The names of the services whose running tasks have a named volume. */
-function volumeUsers(tasks: readonly TaskJson[], services: readonly ServiceJson[]): string[] {
-  const hasVolume = ({ Spec }: TaskJson): boolean =>
-    (Spec.ContainerSpec?.Mounts ?? []).some(({ Type, Source }) => Type === 'volume' && Source);
-  const ids = new Set(
-    tasks.filter((task) => runs(task) && hasVolume(task)).map((t) => t.ServiceID),
-  );
-  return services.filter((one) => ids.has(one.ID) && !isJob(one)).map(({ Spec }) => `${Spec.Name}`);
 }
 
 class Reboot {
@@ -117,6 +103,8 @@ class Reboot {
     for (const { node, facts } of turns) {
       const tasks = await this.#upkeep.swarm.tasksOn(node);
       if (isOpen(node)) for (const { ServiceID } of tasks) waiting.add(ServiceID);
+      refuse(drainedProblem(node, tasks));
+      warnings.push(...lastingLosses(node, tasks, services, movesVolumes));
       const users = volumeUsers(tasks, services).join(', ');
       const fate = movesVolumes ? 'moves with its volumes' : 'stops until the node is back';
       const parts = [

@@ -151,6 +151,13 @@ test('node reboot: a task cannot leave → the node is restored, unless tasks ma
   assert.match(model.plans[0]?.steps[3]?.text ?? '', /stops until the node is back: db-w1/);
 });
 
+test('node reboot: a drained node keeps its database → refused before the first', async () => {
+  const model = new Model([new Host('m1'), new Host('w1', 'drain')]);
+  model.host('w1').hasDatabase = true;
+  assert.match(await reboot(model), /w1 is drained, but runs tasks.*availability active w1/);
+  assert.deepEqual(model.restarted, []);
+});
+
 test('node reboot: a failure, then a day later or for other nodes → no node is skipped', async () => {
   const model = five();
   model.host('m3').hasPinnedTask = true;

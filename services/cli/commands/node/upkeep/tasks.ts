@@ -1,0 +1,57 @@
+/** Says what a reboot means for the tasks of its node. Pure. */
+import { settings } from '#proto/model/settings/table';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import { isJob } from '../../../output/convergence.ts';
+import { isOpen, nameOf } from './plan.ts';
+
+export function runs({ Status }: TaskJson): boolean {
+  return Status.State === 'starting' || Status.State === 'running';
+}
+
+function hasVolume({ Spec }: TaskJson): boolean {
+  return (Spec.ContainerSpec?.Mounts ?? []).some(({ Type, Source }) => Type === 'volume' && Source);
+}
+
+/** The services of those tasks that run, without jobs. */
+function servicesOf(tasks: readonly TaskJson[], services: readonly ServiceJson[]): ServiceJson[] {
+  const ids = new Set(tasks.filter(runs).map(({ ServiceID }) => ServiceID));
+  return services.filter((one) => ids.has(one.ID) && !isJob(one));
+}
+
+/** The names of the services whose running tasks have a named volume. */
+export function volumeUsers(
+  tasks: readonly TaskJson[],
+  services: readonly ServiceJson[],
+): string[] {
+  return servicesOf(tasks.filter(hasVolume), services).map(({ Spec }) => `${Spec.Name}`);
+}
+
+/** The node would be drained again after its reboot, so the tasks that it still runs would not return. */
+export function drainedProblem(node: NodeJson, tasks: readonly TaskJson[]): string[] {
+  if (isOpen(node) || node.Spec.Availability !== 'drain' || !tasks.some(runs)) return [];
+  const name = nameOf(node);
+  return [
+    `node ${name} is drained, but runs tasks that would not start again: wait until it is empty, ` +
+      `or run "shoal node update --availability active ${name}"`,
+  ];
+}
+
+/** Warns of what does not return with the node. */
+export function lastingLosses(
+  node: NodeJson,
+  tasks: readonly TaskJson[],
+  services: readonly ServiceJson[],
+  movesVolumes: boolean,
+): string[] {
+  const away = settings.volumesAway.name;
+  const staying = movesVolumes ? [] : volumeUsers(tasks, services);
+  return servicesOf(tasks, services).flatMap(({ Spec: { Name = '', Labels, TaskTemplate } }) => {
+    const subject = `The task of ${Name} on node ${nameOf(node)}`;
+    if (TaskTemplate?.RestartPolicy?.Condition === 'none') {
+      return `${subject} does not start again, because its restart condition is none.`;
+    }
+    const mayLeave = (TaskTemplate?.ContainerSpec?.Labels?.[away] ?? Labels?.[away]) === 'move';
+    if (!mayLeave || !staying.includes(Name)) return [];
+    return `${subject} leaves its data behind, because of ${away}=move; --move-volumes takes it along.`;
+  });
+}
