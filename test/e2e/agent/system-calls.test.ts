@@ -1,6 +1,6 @@
 /** Tries lib/linux and the kernel's notifications in namespaces of its own. Needs root. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { closeSync, existsSync, readdirSync, readlinkSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { type TestContext, test } from 'node:test';
@@ -77,7 +77,9 @@ test(
     await readProcNet('dev');
     const devices = await inNamespace(path, () => {
       const reading = readProcNet('dev');
-      const isOpen = (): boolean => run(`ls -l /proc/${process.pid}/fd`).includes('/net/dev');
+      // ls fails if another descriptor closes meanwhile.
+      const isOpen = (): boolean =>
+        spawnSync('ls', ['-l', `/proc/${process.pid}/fd`]).stdout.includes('/net/dev');
       for (let look = 0; !isOpen(); look++) assert.ok(look < 1_000, 'the file is not opened');
       return reading;
     });
