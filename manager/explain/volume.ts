@@ -68,6 +68,15 @@ function heirHints(scope: Scope, place: VolumePlace, heir: Node): Hint[] {
   return [hint('Demote its former entry', 'node', 'demote', former.id), removal];
 }
 
+/** A volume with driver options cannot be recovered in place. */
+function backupHint({ view }: Scope, { name, nodeId }: VolumePlace): Hint {
+  if (reportedVolume(view.node.get(nodeId), name)?.hasOptions !== true) {
+    return hint('Continue with its backup', 'volume', 'recover', name, '--from', nodeId);
+  }
+  const copy = ['backup', 'restore', name, '--from', nodeId, '--to', `${name}-restored`];
+  return hint('Restore its backup into a new volume, and mount that', ...copy);
+}
+
 /** For data on a node that is down or removed. */
 function lossHints(scope: Scope, place: VolumePlace): Hint[] {
   const { view } = scope;
@@ -83,9 +92,7 @@ function lossHints(scope: Scope, place: VolumePlace): Hint[] {
     .find((node) => reportedVolume(node, name) !== undefined);
   return [
     ...(view.node.get(nodeId) ? [] : [hint(`Let the machine ${hostname} join the swarm again`)]),
-    ...(hasBackup
-      ? [hint('Continue with its backup', 'volume', 'recover', name, '--from', nodeId)]
-      : []),
+    ...(hasBackup ? [backupHint(scope, place)] : []),
     ...(other
       ? [useHint(scope, `Use the other volume of that name on ${hostnameOf(other)}`, place, other)]
       : []),
