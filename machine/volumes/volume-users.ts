@@ -1,7 +1,7 @@
 /** Finds out which containers and tasks of this node use a volume. */
 import { MountType, type Task } from '#proto/gen/swarm';
 import { taskIdLabel } from '#proto/model/task-name';
-import { isTerminal, observedState } from '#proto/model/task-state';
+import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import type { ContainerInfo } from '../runtime/types.ts';
 
 export function containersWith(
@@ -25,6 +25,19 @@ export function usersOf(
     (task) => !started.has(task.id) && !isTerminal(observedState(task)) && mayMount(task, name),
   );
   return [...containersWith(containers, name), ...waiting].map(({ id }) => id);
+}
+
+/** Ids of the containers that only keep the logs and files of tasks that have ended for good. */
+export function endedTaskContainers(
+  containers: readonly ContainerInfo[],
+  tasks: readonly Task[],
+): ReadonlySet<string> {
+  const retired = tasks.filter(({ desiredState }) => !isActive(desiredState));
+  const taskIds = new Set<string | undefined>(retired.map(({ id }) => id));
+  const found = containers.filter(
+    ({ state, labels }) => state === 'exited' && taskIds.has(labels[taskIdLabel]),
+  );
+  return new Set(found.map(({ id }) => id));
 }
 
 /** A template in the name of a volume stands for any text. */

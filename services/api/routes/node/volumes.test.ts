@@ -10,7 +10,9 @@ import {
   createTask,
   createTaskSpec,
   MountType,
+  TaskState,
 } from '#proto/gen/swarm';
+import { taskIdLabel } from '#proto/model/task-name';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { fillRuntime } from '../../testing/objects.ts';
 import { filters } from '../../testing/reading.ts';
@@ -121,6 +123,28 @@ describe('volumes', () => {
     const message = `remove data: volume is in use - [${mount('data')}]`;
     const refused = await harness.call('DELETE', '/volumes/data?force=1');
     assert.deepEqual([refused.status, refused.value], [409, { message }]);
+  });
+
+  test('remove: only an ended task has it → 409 unless the leader says that no replica needs it', async (t) => {
+    await create({ Name: 'data' });
+    mount('data');
+    const { backend } = harness;
+    const id = 'ended';
+    const labels = { [taskIdLabel]: id };
+    backend.runtime.containerFacts = backend.runtime.containerFacts.map((it) => ({
+      ...it,
+      labels,
+      state: 'exited',
+    }));
+    backend.assigned = [createTask({ id, desiredState: TaskState.SHUTDOWN })];
+    for (const [answer, code] of [
+      [() => Promise.reject(new ShoalError('unavailable', 'no leader')), 409],
+      [async () => ['data'], 409],
+      [async () => [], 204],
+    ] as const) {
+      t.mock.method(backend, 'findNeededVolumes', answer, { times: 1 });
+      assert.equal((await harness.call('DELETE', '/volumes/data')).status, code);
+    }
   });
 
   test('remove: a task that has no container yet will mount it → 409', async () => {
