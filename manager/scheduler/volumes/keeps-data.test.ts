@@ -128,6 +128,20 @@ describe('a replica with data waits for its node', () => {
     },
   );
 
+  story(
+    'a task was prepared elsewhere and never started, and its node is removed → waits',
+    async (cluster) => {
+      await cluster.connect('a', false);
+      await cluster.run(2);
+      await cluster.deploy({ replicas: 0, moves: false });
+      await cluster.run();
+      await cluster.removeNode('a');
+      await cluster.deploy({ replicas: 1 });
+      assert.match(await outcome(cluster), /^- .*on node a, which was removed from the swarm\)/);
+    },
+    { moves: true },
+  );
+
   story('the volume has vanished from its disk → no task starts', async (cluster) => {
     await cluster.deploy({ replicas: 0 });
     await cluster.run();

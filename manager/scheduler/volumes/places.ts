@@ -57,12 +57,15 @@ export function mayHaveData({ state, nodeId, name }: VolumePlace, nodeOf: NodeLo
   return isBoundTo(nodeOf(nodeId), name);
 }
 
-/** The place to which the volume ties its replica, if any. Its node may have been removed. */
+/**
+ * The place to which the volume ties its replica, if any. Its node may have been removed: known data
+ * there counts more than a member on which a task may never have started.
+ */
 export function homeOf({ places }: MountedVolume, nodeOf: NodeLookup): VolumePlace | undefined {
   const all = places.filter((place) => mayHaveData(place, nodeOf));
-  const ofMembers = all.filter(({ nodeId }) => nodeOf(nodeId) !== undefined);
-  const valid = ofMembers.length > 0 ? ofMembers : all;
-  return valid.find(({ state }) => state === VolumePlaceState.USED) ?? valid[0];
+  const used = all.filter(({ state }) => state === VolumePlaceState.USED);
+  const best = used.length > 0 ? used : all;
+  return best.find(({ nodeId }) => nodeOf(nodeId) !== undefined) ?? best[0];
 }
 
 /** When the node says that the volume was created. This tells it from others of its name. */
