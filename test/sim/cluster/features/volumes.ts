@@ -264,6 +264,8 @@ class Databases {
         options,
       );
       over = hidden.then(() => {
+        // A replica that may move can have begun a new volume here. The operator keeps that one.
+        mark.isGivenUp ||= memory.has(mark.path);
         if (!mark.isGivenUp) for (const { path, content } of files) memory.place(path, content);
         mark.isHidden = false;
       });
