@@ -118,7 +118,12 @@ class Needs {
   /** Route, neighbour and tunnel entry, by which packets for `destination` get to the other host. */
   path(destination: string, other: SimHost): Need[] {
     const address = withoutPrefix(destination);
-    const isMet = (): boolean => tunnelEndOf(this.#state, address) === other.address;
+    const endsAtOther = (one: string): boolean => tunnelEndOf(this.#state, one) === other.address;
+    // All destinations on the other host share these two, so they outlast the route of this one.
+    const isMet = (): boolean =>
+      this.#state.routes.has(destination)
+        ? endsAtOther(address)
+        : [...this.#state.routes.keys()].map(withoutPrefix).some(endsAtOther);
     const removeNeighbour = (): void => {
       const { via, device } = routeTo(this.#state, address) ?? {};
       this.#model?.deleteNeighbour(`${via} dev ${device}`);
@@ -127,7 +132,7 @@ class Needs {
       const entry = [...this.#state.tunnels.values()].find((it) => it.address === other.address);
       return this.#apply(entry && { ...entry, kind: 'delete-tunnel-entry' });
     };
-    const name = `for ${destination} on ${other.name}`;
+    const name = `for ${other.name}`;
     return [
       this.route(destination),
       this.#need('neighbour', name, isMet, removeNeighbour),
