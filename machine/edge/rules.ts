@@ -64,7 +64,7 @@ function ownAnswers(): string[] {
   const tooLarge = text(431, `The headers of the request exceed ${headersKiBMax} KiB.`);
   return [
     `${tooLarge} if { req.hdrs,length gt ${headersKiBMax * 1024} }`,
-    `${text(503, 'This node is about to reboot.')} if { path ${healthPath} } ${isLeaving}`,
+    `${text(503, 'This node is going out of service.')} if { path ${healthPath} } ${isLeaving}`,
     `${text(200, 'ok')} if { path ${healthPath} }`,
     `return status 200 content-type text/plain lf-string "%[${answer}]" if ${isChallenge}`,
   ];

@@ -52,7 +52,7 @@ test('edge updates: any sequence of states → the node has each one, from small
   fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
-test('edge state: a node → leaves only while it is drained and its reboot is open', () => {
+test('edge state: a node → leaves only by its label, or while it is drained for a reboot', () => {
   const { ACTIVE, DRAIN } = NodeSpecAvailability;
   const isLeaving = (
     labels: Record<string, string>,
@@ -67,6 +67,8 @@ test('edge state: a node → leaves only while it is drained and its reboot is o
     return stateFor(node, undefined, state).settings.isLeaving;
   };
   assert.equal(isLeaving({}), false);
+  assert.equal(isLeaving({ 'shoal.edge.health': 'fail' }, ACTIVE), true);
+  assert.equal(isLeaving({ 'shoal.edge.health': 'pass', 'shoal.reboot': 'drain:1' }), true);
   assert.equal(isLeaving({ 'shoal.reboot': 'active:1' }, ACTIVE), false);
   assert.equal(isLeaving({ 'shoal.reboot': 'drain:1' }), true);
   assert.equal(isLeaving({ 'shoal.reboot': 'done:1:2026-01-01T00:00:00.000Z' }), false);

@@ -7,6 +7,8 @@ import { edgeSettingsOf, servesRoutes } from '#proto/model/edge/edge-settings';
 import { routedHosts } from '#proto/model/edge/routes';
 import { deepEqual } from '#proto/model/equal';
 import { isDrainedForReboot } from '#proto/model/node/reboot';
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
 import { updateBytesMax } from './limits.ts';
 
 export interface EdgeState {
@@ -43,7 +45,8 @@ export function servingStateOf(view: ReadTx): EdgeState {
 
 export function stateFor(node: Node, cluster: Cluster | undefined, serving: EdgeState): EdgeState {
   if (!servesRoutes(node, cluster)) return notServing;
-  if (!isDrainedForReboot(node)) return serving;
+  const health = readStored(node.spec?.annotations?.labels, settings.edgeHealth);
+  if (health === 'pass' && !isDrainedForReboot(node)) return serving;
   return { ...serving, settings: { ...serving.settings, isLeaving: true } };
 }
 

@@ -477,7 +477,7 @@ export interface EdgeSettings {
   readonly isServing: boolean;
   /** CIDR blocks whose forwarded headers are believed. */
   readonly trustedProxies: readonly string[];
-  /** The node is about to reboot: it fails the health check of balancers, and serves its routes. */
+  /** The node reboots or leaves soon: it fails the health check of balancers, and serves its routes. */
   readonly isLeaving: boolean;
 }
 export declare const EdgeSettings: MessageType<EdgeSettings>;

@@ -82,6 +82,7 @@ const edge = rowsOf('edge', 'admin', 'cluster');
 const acme = rowsOf('acme', 'admin', 'cluster');
 const images = rowsOf('images', 'admin', 'node');
 const reboots = rowsOf('reboots', 'admin', 'node');
+const balancers = rowsOf('balancers', 'admin', 'node');
 const versions = rowsOf('versions', 'shoal', 'secret', 'config');
 
 const { count, duration, list, percentage, text, word } = values;
@@ -370,6 +371,10 @@ export const settings = {
   }),
   reboot: reboots('shoal.reboot', text('AVAILABILITY:BOOT_ID or done:BATCH:TIME'), {
     help: 'How far "shoal node reboot" has come with the node. That command sets and removes it',
+  }),
+  edgeHealth: balancers('shoal.edge.health', word('pass', 'fail'), {
+    initial: 'pass',
+    help: 'Whether the node fails /.shoal/health, so that balancers take it out. Its routes keep serving',
   }),
   imageTags: images('shoal.image-tags', word('trusted', 'ignored'), {
     // A mistyped value must not trust a node that the operator wanted to ignore.
