@@ -1,6 +1,6 @@
 /**
- * The monthly chores under load: five nodes with locked managers are upgraded from the last release,
- * and rebooted. Clients come through a balancer that checks `/.shoal/health`, and repeats nothing.
+ * Upkeep under load: five nodes with locked managers are upgraded from the last release and rebooted,
+ * and the manager with the database is replaced. Clients come through a balancer.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -11,6 +11,7 @@ import { type CommandResult, mustRun, run } from '../../support/command.ts';
 import type { TaskJson } from '../../support/lab.ts';
 import { labScript } from '../../support/lab-folder.ts';
 import { waitFor } from '../../support/wait.ts';
+import { Balancer } from '../clients/balancer.ts';
 import { psql, query } from '../clients/session.ts';
 import { assertEachOnce, pooledWriter, Writers } from '../clients/writers.ts';
 import { AppsLab, deadlineMs, domain, password } from '../lab.ts';
@@ -22,7 +23,7 @@ const timeoutMs = 30 * 60_000;
 
 const lab = new AppsLab(2, 3);
 const pool = new Writers('sql');
-const gate = join(lab.directory, 'site.sock');
+const balancer = new Balancer(lab);
 const keyFile = join(lab.directory, 'unlock-key');
 /** The files of the database's image. Its client must not be a task, which a drain would move. */
 const clientRoot = join(lab.directory, 'client');
@@ -57,25 +58,6 @@ async function packageOf(name: string, build: string): Promise<string> {
   return `${folder}.deb`;
 }
 
-async function startBalancer(): Promise<void> {
-  const proxy = (name: string, socket: string, port: number, more = ''): string[] => [
-    `listen ${name}\n bind unix@${socket}\n option httpchk GET /.shoal/health`,
-    ...lab.hosts.map(
-      (host) => ` server ${host} ${lab.address(host)}:${port} check port 80 fall 2 rise 2 ${more}`,
-    ),
-  ];
-  const timeouts = ['connect 10s', 'check 10s', 'client 5m', 'server 5m'];
-  const lines = [
-    'defaults\n mode tcp\n balance roundrobin\n retries 0\n default-server inter 1s',
-    ...timeouts.map((timeout) => ` timeout ${timeout}`),
-    ...proxy('site', gate, 443),
-    ...proxy('db', `${clientRoot}/tmp/.s.PGSQL.5432`, 5432, 'on-marked-down shutdown-sessions'),
-  ];
-  const file = join(lab.directory, 'balancer.cfg');
-  writeFileSync(file, `${lines.join('\n')}\n`);
-  await lab.spawn('switch', 'balancer', 'haproxy', '-db', '-f', file);
-}
-
 async function startReleasedSwarm(): Promise<void> {
   const script = join(root, 'infra', 'commit-build.sh');
   const build = (await mustRun(script, [released.commit], { timeoutMs })).trim();
@@ -95,35 +77,77 @@ async function startReleasedSwarm(): Promise<void> {
 
 async function startApplications(): Promise<void> {
   const data = `--env POSTGRES_PASSWORD=${password} --mount src=db,dst=/var/lib/postgresql/data`;
-  const place = '--publish 5432:5432 --constraint node.role==worker';
-  await lab.cli(`service create --detach --name db ${place} ${data} postgres:17`);
+  const place = '--publish 5432:5432 --constraint node.hostname==m3';
+  // The log lies in the volume, so it has the starts of all containers.
+  const command = 'postgres -c logging_collector=on -c log_filename=all';
+  await lab.cli(`service create --detach --name db ${place} ${data} postgres:17 ${command}`);
   await lab.createApp('web', `--route ${domain}:8080 -e LISTEN_AFTER_MS=2000`);
   await lab.trustRoutes();
   const container = (await lab.mustDocker('m1', 'create', 'postgres:17')).trim();
   mkdirSync(clientRoot);
   const extract = 'docker -H "$0" export "$1" | tar --extract --directory "$2"';
   await mustRun('sh', ['-c', extract, `unix://${lab.socket('m1')}`, container, clientRoot]);
-  await startBalancer();
+  await balancer.start(`${clientRoot}/tmp/.s.PGSQL.5432`);
   await waitFor('the database', deadlineMs, () => query(database, 'select 1'));
+  await lab.cli('service update --constraint-rm node.hostname==m3 db');
   await query(database, 'create table orders (item text)');
   await pool.start(pooledWriter(database), pooledWriter(database));
 }
 
-/** Does the work while clients post to the site. No request may fail, and no row may be lost. */
-async function underLoad(work: () => Promise<unknown>): Promise<string[]> {
-  const client = { host: domain, ca: readFileSync(lab.rootFile, 'utf8'), path: '/?ms=200' };
+/** What PostgreSQL has found at each of its starts, such as "was shut down" or "was interrupted". */
+async function databaseStarts(): Promise<string[]> {
+  const log = (await query(database, `select pg_read_file('log/all')`)).join('\n');
+  return log.match(/(?<=database system )(shutdown )?was .*?(?= at |;)/g) ?? [];
+}
+
+/**
+ * Does the work while clients post to the site. No request may fail, no row may be lost, and the
+ * database must shut down cleanly, `restarts` times. Returns the errors of the database's clients.
+ */
+async function underLoad(restarts: number, work: () => Promise<unknown>): Promise<string[]> {
+  const { gate } = balancer;
+  const ca = readFileSync(lab.rootFile, 'utf8');
+  const client = { gate, host: domain, ca, path: '/?ms=200', body: 'order' };
   for (const host of lab.hosts) {
     await waitFor(`${host} serves`, deadlineMs, () =>
       echo({ ...client, gate: lab.gate(host, 443) }),
     );
+    await awaitUse(host, 0);
   }
-  await waitFor('the balancer serves', deadlineMs, () => echo({ ...client, gate }));
-  const load = new Load(lab.hosts.map(() => ({ ...client, gate, body: 'order' })));
+  const starts = (await databaseStarts()).length + restarts;
+  // Only new connections reach a node that has just passed its check.
+  const visitor = { ...client, headers: { connection: 'close' } };
+  const load = new Load([...lab.hosts.map(() => client), visitor, visitor]);
   const errors = await pool.failuresIn(work).finally(() => load.stop());
   assert.deepEqual(load.tally.failures, []);
   assert.notEqual(load.tally.requests, 0);
   assertEachOnce(pool.acknowledged(), await query(database, 'select item from orders'));
+  assert.deepEqual(await databaseStarts(), Array(starts).fill('was shut down'));
   return errors;
+}
+
+/** Waits until the host passes the balancer's check, and has got `count` more connections. */
+async function awaitUse(host: string, count: number): Promise<void> {
+  const before = await waitFor('the balancer', deadlineMs, () => balancer.backend(host));
+  await waitFor(`the balancer uses ${host}`, deadlineMs, async () => {
+    const { status, connections } = await balancer.backend(host);
+    return status === 'UP' && connections >= before.connections + count;
+  });
+}
+
+/** Runs the commands of a section of a guide. m3 is the machine that it speaks of. */
+async function follow(guide: string, heading: string, oldId: string): Promise<void> {
+  const page = readFileSync(join(root, 'docs', 'guides', guide), 'utf8');
+  const block = new RegExp(`## ${heading}\n.*?\`{3}sh\n(.*?)\`{3}`, 's').exec(page)?.[1];
+  const token = (await lab.cli('swarm join-token --quiet manager')).trim();
+  for (const step of (block ?? assert.fail(`${guide} lacks ${heading}`)).trim().split('\n')) {
+    const [, line = '', where] = /^shoal (.*?) +# on (.*)$/.exec(step) ?? assert.fail(step);
+    const words = line
+      .replace('OLD_ID', oldId)
+      .replace('TOKEN', token)
+      .replace('192.0.2.10', lab.address('m1'));
+    await (where === 'the machine' ? lab.mustShoal('m3', words) : lab.cli(words));
+  }
 }
 
 async function processes(): Promise<unknown> {
@@ -147,7 +171,7 @@ describe('the upkeep of five nodes', () => {
 
   test('a broken package, then a good one → one node stops; then all run it, with the same tasks', async () => {
     const before = await processes();
-    const errors = await underLoad(async () => {
+    const errors = await underLoad(0, async () => {
       const broken = await packageOf('broken', join(lab.directory, 'nothing'));
       const { code, stderr } = await chore(`upgrade --wait-timeout 1s --package ${broken}`);
       assert.equal(code, 1);
@@ -162,14 +186,33 @@ describe('the upkeep of five nodes', () => {
   test('all nodes reboot → the database stops cleanly, and all availabilities return', async () => {
     assert.match(await mustDo('reboot --if-required'), /No node needs a reboot/);
     for (const host of lab.hosts) await lab.mustExec(host, 'touch', '/run/reboot-required');
-    await underLoad(() => lab.planned(() => mustDo('reboot --if-required --balancer-delay 6s')));
+    await underLoad(1, async () => {
+      await lab.planned(() => mustDo('reboot --if-required --balancer-delay 6s'));
+      await awaitUse('w2', 3);
+    });
     assert.match(await mustDo('reboot --if-required'), /No node needs a reboot/);
     assert.equal(await ofNodes('Availability'), 'Pause Drain Active Active Active');
     const labels = (await lab.nodes('m1')).flatMap(({ Spec }) => Object.keys(Spec.Labels ?? {}));
     assert.deepEqual(labels, []);
-    const { host, container } = await lab.placeOf('db');
-    const { stderr: log } = await lab.docker(host, 'logs', container);
-    assert.match(log, /database system was shut down at/);
-    assert.doesNotMatch(log, /initdb|not properly shut down/);
+  });
+
+  test('the manager with both services is replaced as the manual says → they run on elsewhere', async () => {
+    await lab.cli('service update --constraint-add node.hostname==m3 web');
+    await lab.cli('service update --constraint-rm node.hostname==m3 web');
+    for (const service of ['db', 'web']) assert.equal((await lab.placeOf(service)).host, 'm3');
+    const oldId = (await lab.cli('node inspect --format {{.ID}} m3')).trim();
+    await underLoad(1, async () => {
+      await lab.planned(() => follow('maintenance.md', 'Replace a node', oldId));
+      await waitFor('the balancer has taken m3 out', deadlineMs, async () => {
+        const { status, openConnections } = await balancer.backend('m3');
+        return status === 'DOWN' && openConnections === 0;
+      });
+      await follow('managers.md', 'Joining again', oldId);
+      await awaitUse('m3', 3);
+    });
+    assert.doesNotMatch(await ofNodes('ID'), new RegExp(oldId));
+    assert.equal(await ofNodes('Status'), lab.hosts.map(() => 'Ready').join(' '));
+    const managers = (await ofNodes('ManagerStatus')).trim().split(' ');
+    assert.deepEqual(managers.sort(), ['Leader', 'Reachable', 'Reachable']);
   });
 });
