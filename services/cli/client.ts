@@ -160,7 +160,7 @@ export class Client {
 
   /** Returns the response as a stream. */
   async open(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
-    return this.#accept(await this.#send(method, path, options));
+    return this.#accept(path, await this.#send(method, path, options));
   }
 
   /** Asks the daemon to use the connection for the streams of a process. */
@@ -171,7 +171,7 @@ export class Client {
       socket = upgraded;
     });
     if (socket !== undefined) return { output: socket, input: socket };
-    return { output: await this.#accept(answer), input: undefined };
+    return { output: await this.#accept(path, answer), input: undefined };
   }
 
   /** Ends all connections. Requests that still wait fail. */
@@ -179,12 +179,12 @@ export class Client {
     this.#agent.destroy();
   }
 
-  async #accept(answer: IncomingMessage): Promise<IncomingMessage> {
+  async #accept(path: string, answer: IncomingMessage): Promise<IncomingMessage> {
     const status = answer.statusCode ?? 0;
     const note = answer.headers[staleHeader];
     if (note !== undefined) this.#onStale?.(String(note));
     if (status < 300) return answer;
-    throw apiError(status, await textOf(answer));
+    throw apiError(path, status, await textOf(answer));
   }
 
   async #json<T>(method: string, path: string, options: CallOptions): Promise<T> {
@@ -233,13 +233,17 @@ export class Client {
   }
 }
 
-function apiError(status: number, text: string): ApiError {
+function apiError(path: string, status: number, text: string): ApiError {
   let message = text;
   try {
     const json: { message?: unknown } = JSON.parse(text);
     if (typeof json.message === 'string') message = json.message;
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
+  }
+  if (status === 404 && message === 'page not found' && path.startsWith('/shoal/')) {
+    message += ': this daemon is too old for the command, or is not Shoal; ';
+    message += 'upgrade it, or choose another node with -H';
   }
   return new ApiError(status, message.trim() || `the daemon answered ${status}`);
 }
