@@ -1,5 +1,5 @@
 /** `shoal image prune` and `shoal system prune`. */
-import type { RemovedJson } from '#services/api-types/node';
+import type { InfoJson, RemovedJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { humanSize } from '../../output/human.ts';
@@ -82,8 +82,20 @@ export function pruneSystem(context: Context, flags: PruneFlags): Promise<void> 
   );
 }
 
-export function pruneVolumes(context: Context, flags: PruneFlags): Promise<void> {
-  const { all = false, filter } = flags;
+/** A daemon before 0.4.0 would also remove the volumes that stopped replicas need. */
+async function mayPruneNamed(context: Context): Promise<boolean> {
+  const { ServerVersion, Swarm } = await context.client().get<InfoJson>('/info');
+  if (!/^0\.[1-3]\./.test(ServerVersion) || Swarm.LocalNodeState === 'inactive') return true;
+  context.note(
+    `WARNING: named volumes stay, because Shoal ${ServerVersion} does not know whether a service ` +
+      'needs them (upgrade this node); "volume rm" removes them\n',
+  );
+  return false;
+}
+
+export async function pruneVolumes(context: Context, flags: PruneFlags): Promise<void> {
+  const { filter } = flags;
+  const all = flags.all === true && (await mayPruneNamed(context));
   const what = `${all ? 'local' : 'anonymous local'} volumes not used by at least one container`;
   const step = { kind: 'Volumes', path: '/volumes/prune', what } as const;
   const chosen = { ...flags, filter: all ? [...filter, 'all=true'] : filter };

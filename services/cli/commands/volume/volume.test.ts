@@ -104,13 +104,28 @@ test('volume restore: → sends standard input; prints notes and the name', asyn
   assert.deepEqual([seen[0]?.request, seen[0]?.body], [`${route}?force=1`, 'tar']);
 });
 
+function infoOf(ServerVersion: string, LocalNodeState = 'active'): { body: object } {
+  return { body: { ServerVersion, Swarm: { LocalNodeState } } };
+}
+
 test('volume prune: → asks first; --all sends the filter', async () => {
   const body = { VolumesDeleted: ['data'], SpaceReclaimed: 2000 };
-  const answers = { 'POST /volumes/prune': { body } };
+  const answers = { 'POST /volumes/prune': { body }, 'GET /info': infoOf('29.0.0+shoal-0-4-0') };
   const declined = await shoal(['volume', 'prune'], { answers, input: 'n\n' });
   assert.match(declined.err, /WARNING! This will remove anonymous local volumes not used/);
   assert.deepEqual(declined.seen, []);
   const { out, seen } = await shoal(['volume', 'prune', '--all', '--force'], { answers });
   assert.equal(out, 'Deleted Volumes:\ndata\n\nTotal reclaimed space: 2kB\n');
-  assert.match(seen[0]?.request ?? '', /filters=\{"all":(\["true"\]|\{"true":true\})\}$/);
+  assert.match(seen[1]?.request ?? '', /filters=\{"all":(\["true"\]|\{"true":true\})\}$/);
+});
+
+test('volume prune --all: a daemon of 0.3.0 → named volumes stay, unless it is in no swarm', async () => {
+  const prune = (state: string): ReturnType<typeof shoal> =>
+    shoal(['volume', 'prune', '--all', '--force'], {
+      answers: { 'POST /volumes/prune': { body: {} }, 'GET /info': infoOf('0.3.0', state) },
+    });
+  const { err, seen } = await prune('active');
+  assert.match(err, /named volumes stay.*upgrade this node/);
+  assert.equal(seen[1]?.request, 'POST /volumes/prune');
+  assert.match((await prune('inactive')).seen[1]?.request ?? '', /"all"/);
 });
