@@ -1,5 +1,12 @@
 /** Puts the homes that a move has seen into a converted state, for Shoal's scheduler. Pure. */
-import { type Service, type StoreSnapshot, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
+import {
+  ContainerStatus,
+  type Service,
+  type StoreSnapshot,
+  Task,
+  TaskState,
+  TaskStatus,
+} from '#proto/gen/swarm';
 import { placeResources, replicasOfService } from '../import/replicas.ts';
 import type { Homes } from '../record.ts';
 import type { GroupHomes } from './homes.ts';
@@ -22,7 +29,7 @@ function formerTasks({ id, spec }: Service, homes: Homes): Task[] {
       desiredState: TaskState.RUNNING,
       status: TaskStatus.create({
         state: TaskState.RUNNING,
-        container: { containerId: id, pid: 0, exitCode: 0 },
+        container: ContainerStatus.create({ containerId: id }),
       }),
     }),
   );
