@@ -1,8 +1,14 @@
 /** Ends an operation. The caller provides the transaction. */
-import type { WriteTx } from '#manager/store/types';
-import { type VolumeOperation, VolumeOperationKind, VolumeOperationPhase } from '#proto/gen/swarm';
+import type { ReadTx, WriteTx } from '#manager/store/types';
+import {
+  type TrackedVolume,
+  type VolumeOperation,
+  VolumeOperationKind,
+  VolumeOperationPhase,
+} from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { putOperation } from '#proto/model/volumes/operations';
+import { reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { failedUploadsMax } from './limits.ts';
 
@@ -24,6 +30,18 @@ export function endOperation(
     const result = backup ? { lastBackup: backup, backupError: '' } : { backupError: error };
     const failed = backup === undefined && operation.phase === UPLOADING ? [operation.id] : [];
     const failedUploadIds = [...record.failedUploadIds, ...failed].slice(-failedUploadsMax);
-    putTracked(tx, { ...record, ...result, failedUploadIds });
+    // Only a success shows that the owner is still a member: after a failure it may have joined again.
+    const twinNodeIds = error === '' ? twinsOf(tx, record) : record.twinNodeIds;
+    putTracked(tx, { ...record, ...result, failedUploadIds, twinNodeIds });
   }
+}
+
+function twinsOf(view: ReadTx, { id, name, nodeId, generation }: TrackedVolume): string[] {
+  return view.node
+    .all()
+    .filter((node) => {
+      const copy = reportedVolume(node, name);
+      return node.id !== nodeId && copy?.trackedId === id && copy.generation === generation;
+    })
+    .map((node) => node.id);
 }

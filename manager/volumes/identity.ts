@@ -7,7 +7,7 @@ import { type Node, type NodeVolume, TrackedVolume } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { isOutdated, recordOfReported, VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
-import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
+import { isTwin, putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import { hostnameOf, isReady } from './nodes.ts';
 
 /** How far a node may be ahead of a store that was restored: one for each move since. */
@@ -80,7 +80,9 @@ export function requireOwnCopy(view: ReadTx, node: Node, name: string): void {
   const reported = reportedVolume(node, name);
   const stored = reported && recordOfReported(view, reported);
   if (stored !== undefined && !mayOwn(view, stored, node, reported?.generation ?? 0)) {
-    const advice = 'if that node is gone for good, remove it with "shoal node rm"';
+    const advice = isTwin(view, node.id, stored.nodeId)
+      ? `it is older than the last backup, and "shoal volume recover ${name}" replaces a lost node`
+      : 'if that node is gone for good, remove it with "shoal node rm"';
     throw refuse(`is a copy of the one that node ${stored.hostname} owns: ${advice}`);
   }
 }
@@ -119,6 +121,7 @@ export function mayOwn(
 ): boolean {
   if (generation < record.generation || isOutdated(record, node.id, generation)) return false;
   if (!isPlausible(record, generation)) return false;
+  if (generation === record.generation && isTwin(view, node.id, record.nodeId)) return false;
   const owner = view.node.get(record.nodeId);
   if (owner === undefined || owner.id === node.id) return true;
   const { volumes = [], hasUnlistedVolumes = true } = owner.description ?? {};
@@ -138,6 +141,7 @@ export function heirOf(view: ReadTx, record: TrackedVolume | undefined): Node | 
   return view.node.all().find((node) => {
     const { trackedId, generation = 0 } = reportedVolume(node, record.name) ?? {};
     if (trackedId !== record.id || node.id === record.nodeId || !isReady(node)) return false;
+    if (generation === record.generation && isTwin(view, node.id, record.nodeId)) return false;
     return isPlausible(record, generation) && !isOutdated(record, node.id, generation);
   });
 }

@@ -22,6 +22,7 @@ import {
 } from '#proto/gen/swarm';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
+import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
 import { refuseBusy } from './begin.ts';
 import { neededOn, removalWarnings } from './guard.ts';
@@ -112,8 +113,17 @@ export function useVolume(
   const job = running.find(({ jobIteration }) => jobIteration !== undefined);
   if (job !== undefined) throw refusal(what, `job ${nameOfTask(job)} has not ended`);
   handOver(tx, { names, fromNodeId: nodeId, toNodeId: to.id });
+  acceptTwin(tx, to.id, nodeId);
   for (const task of running) tx.update('task', { ...task, stoppedFor: `use/${name}` });
   return { replicas: distinct(leaving.map(nameOfTask)), names, hostname };
+}
+
+/** The user has chosen the older copy, so its node may own it once the present owner is removed. */
+function acceptTwin(tx: WriteTx, twinId: string, ownerId: string): void {
+  for (const record of trackedVolumes.all(tx)) {
+    if (record.nodeId !== ownerId || !record.twinNodeIds.includes(twinId)) continue;
+    putTracked(tx, { ...record, twinNodeIds: record.twinNodeIds.filter((id) => id !== twinId) });
+  }
 }
 
 /**

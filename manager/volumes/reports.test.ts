@@ -1,13 +1,20 @@
 /** Operations and chores with reports of nodes that are late, surprising or forged. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
-import { Node, NodeDescription, NodeVolume, VolumeOperationPhase } from '#proto/gen/swarm';
+import {
+  type Backup,
+  Node,
+  NodeDescription,
+  NodeVolume,
+  VolumeOperationPhase,
+} from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { putTracked } from '#proto/model/volumes/tracked';
 import { unrecoveredVolumes } from './drain/unrecovered.ts';
 import * as limits from './limits.ts';
+import { leaveNode, useVolume } from './places.ts';
 import { assertWhole, backUp, failing, started } from './testing/checks.ts';
 import type { StorageCluster } from './testing/storage-cluster.ts';
 
@@ -81,6 +88,38 @@ test('report: the lost owner has joined again under a new id → no backup repla
   await cluster.run(1);
   await assert.rejects(cluster.restore(backup, recovery), /node c has the data.*shoal node rm a/);
   assert.deepEqual(unrecoveredVolumes(cluster.view, 'a'), []);
+});
+
+/** Node c has a copy of the disk of node a, which makes a newer backup and is then lost. */
+async function withClone(t: TestContext): Promise<{ cluster: StorageCluster; backup: Backup }> {
+  const cluster = await started(t);
+  await backUp(cluster);
+  plant(cluster, 'c', 'db', 1);
+  await cluster.run(1);
+  const backup = await backUp(cluster);
+  await cluster.data.connect('a', false);
+  return { cluster, backup };
+}
+
+test('report: a clone has data from before the last backup → the recovery takes the backup', async (t) => {
+  const { cluster, backup } = await withClone(t);
+  assert.deepEqual(unrecoveredVolumes(cluster.view, 'a'), ['db']);
+  assert.equal((await cluster.finish(cluster.restore(backup, recovery))).error, '');
+  assert.deepEqual(cluster.runningOn(), ['b']);
+});
+
+test('report: the original of a clone is removed → the replica waits until the user chooses the clone', async (t) => {
+  const { cluster } = await withClone(t);
+  const node = (id: string): Node => must(cluster.view.node.get(id), 'the node exists');
+  const warnings = await cluster.data.store.update((tx) => leaveNode(tx, node('a')));
+  assert.match(warnings.join(), /which waits .*"shoal volume recover db"/);
+  await cluster.data.removeNode('a');
+  await cluster.run(3);
+  assert.deepEqual([cluster.record().nodeId, cluster.runningOn()], ['a', []]);
+  const request = { name: 'db', node: 'c', fromNode: '' };
+  await cluster.data.store.update((tx) => useVolume(tx, request, node('c')));
+  await cluster.run(3);
+  assert.deepEqual([cluster.record().nodeId, cluster.runningOn()], ['c', ['c']]);
 });
 
 test('report: the new owner has lost the volume, and a backup is restored → the moved copy stays', async (t) => {

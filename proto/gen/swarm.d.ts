@@ -643,6 +643,8 @@ export interface TrackedVolume {
   readonly abandonedGeneration: number;
   /** The newest operations whose upload has failed. A snapshot that one has left may lack files. */
   readonly failedUploadIds: readonly string[];
+  /** The other nodes that reported the volume when the owner finished its last backup. They are not the owner's machine under a new id, and their data is older than that backup. */
+  readonly twinNodeIds: readonly string[];
 }
 export declare const TrackedVolume: MessageType<TrackedVolume>;
 export declare function createTrackedVolume(init?: Partial<TrackedVolume>): TrackedVolume;

@@ -1035,7 +1035,7 @@ export function readRestoreBackupRequest(r, end) {
 export const RestoreBackupRequest = messageType('docker.swarmkit.v1.RestoreBackupRequest', createRestoreBackupRequest, writeRestoreBackupRequest, readRestoreBackupRequest);
 
 export function createTrackedVolume(init) {
-  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, failedUploadIds: emptyList, ...init };
+  return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, failedUploadIds: emptyList, twinNodeIds: emptyList, ...init };
 }
 export function writeTrackedVolume(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -1053,6 +1053,7 @@ export function writeTrackedVolume(m, w) {
   if (m.isReported !== false) w.uint32(104).bool(m.isReported);
   if (m.abandonedGeneration !== 0) writeUint64(w.uint32(112), m.abandonedGeneration);
   if (m.failedUploadIds !== emptyList) for (const v of m.failedUploadIds) w.uint32(9042).string(v);
+  if (m.twinNodeIds !== emptyList) for (const v of m.twinNodeIds) w.uint32(9522).string(v);
   return w;
 }
 export function readTrackedVolume(r, end) {
@@ -1118,6 +1119,10 @@ export function readTrackedVolume(r, end) {
       }
       case 1130: {
         m.failedUploadIds = withElement(m.failedUploadIds, r.string());
+        break;
+      }
+      case 1190: {
+        m.twinNodeIds = withElement(m.twinNodeIds, r.string());
         break;
       }
       default:

@@ -9,7 +9,7 @@ import { deepEqual } from '#proto/model/equal';
 import { recordOfReported, VolumeHolds } from '#proto/model/volumes/holds';
 import { operationOn } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
-import { trackedOn } from '#proto/model/volumes/tracked';
+import { isTwin, trackedOn } from '#proto/model/volumes/tracked';
 import { handOver } from './hand-over.ts';
 import { hostnameOf } from './places.ts';
 import { allRecords } from './records.ts';
@@ -41,6 +41,7 @@ export class Heirs {
     const nodes = (this.#copies.get(place.name) ?? [])
       .filter((copy) => copy.node.id !== place.nodeId && this.#isSame(place, copy))
       .map(({ node }) => node)
+      .filter((node) => !isTwin(this.#view, node.id, place.nodeId))
       .filter((node) => !new VolumeHolds(this.#view).isOutdated(node, place.name));
     const namesakes = nodes.filter((node) => hostnameOf(node) === place.hostname);
     const [first, second] = namesakes.length > 0 ? namesakes : nodes;

@@ -21,3 +21,11 @@ export function trackedOn(
     .all(view)
     .find((one) => one.nodeId === nodeId && one.name === name && !one.isRetired);
 }
+
+/** Whether the node has only a copy of the owner's disk, as a clone does that has joined as a new node. */
+export function isTwin(view: ResourceView, nodeId: string, ownerId: string): boolean {
+  if (nodeId === ownerId) return false;
+  return trackedVolumes
+    .all(view)
+    .some((one) => one.nodeId === ownerId && !one.isRetired && one.twinNodeIds.includes(nodeId));
+}
