@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { snapshotWith } from '#lib/restic/testing/fixtures';
+import { NodeVolume } from '#proto/gen/swarm';
 import { heldMs, type KeptSeries, type Member, surplusOf } from './retention.ts';
 import { BackupSite, hourMs, minuteMs } from './testing/site.ts';
 
@@ -51,6 +52,39 @@ test('retention: any backups by hand or unfinished → no scheduled one is displ
     { numRuns: 50, seed: 1 },
   );
 });
+
+test('retention: the volume has become empty → the last backup with data stays', () => {
+  const sizes = [5, 7, 0, 0, 0];
+  const members = membersOf(sizes.map(() => [24, 'scheduled'])).map((one, at) => ({
+    ...one,
+    sizeBytes: sizes[at] ?? 0,
+  }));
+  assert.deepEqual(
+    kept(members, { daily: 2 }).map(({ sizeBytes }) => sizeBytes),
+    [7, 0, 0],
+  );
+});
+
+for (const [what, volumes] of [
+  ['has vanished from its node', []],
+  ['is damaged', [NodeVolume.create({ name: 'db', nodeBound: true, isDamaged: true })]],
+] as const) {
+  test(`retention: the volume ${what} → every backup stays until it is back`, () =>
+    BackupSite.with(async (site) => {
+      await site.addTarget();
+      await site.deploy('db', { db: { keep: 'last=1' } });
+      const before = site.store.view.node.get('w1')?.description?.volumes ?? [];
+      await site.backUp('db');
+      await site.run('db');
+      await site.describe('w1', { volumes });
+      await site.finish();
+      await site.pass(hourMs);
+      assert.equal(site.snapshots('db').length, 2);
+      await site.describe('w1', { volumes: before });
+      await site.pass(hourMs);
+      assert.equal(site.snapshots('db').length, 1);
+    }));
+}
 
 test("retention: backups by hand after the night's → that stays, and they do for a week", () =>
   BackupSite.with(async (site) => {

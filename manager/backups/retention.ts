@@ -2,7 +2,7 @@
 import type { Snapshot } from '#lib/restic/types';
 import { aheadMsMax } from '#manager/cron/decide';
 import type { ReadTx } from '#manager/store/types';
-import { isReady } from '#manager/volumes/nodes';
+import { mayBeLost } from '#manager/volumes/guard';
 import type { BackupTarget } from '#proto/gen/swarm';
 import { type Retention, type RetentionRule, retentionRules } from '#proto/model/backups/retention';
 import { statePolicyOf } from '#proto/model/backups/target-spec';
@@ -35,12 +35,12 @@ export function seriesToThin(view: ReadTx, target: BackupTarget): KeptSeries[] {
   const configured = configuredVolumes(view);
   const failed = configured.filter(({ tracked }) => tracked?.backupError);
   const ofVolumes = configured.flatMap((volume) => {
-    const { tracked, policy, rival, nodeId } = volume;
+    const { tracked, policy, rival } = volume;
     // A recovery needs the last backup that has all volumes of the task.
     if (failed.some((one) => belongTogether(one, volume))) return [];
     const newest = tracked?.lastBackup;
     if (newest?.target !== name || volume.target !== name || rival !== undefined) return [];
-    if (!isReady(view.node.get(nodeId)) || newest.volumeId !== tracked?.id) return [];
+    if (newest.volumeId !== tracked?.id || mayBeLost(view, tracked)) return [];
     return [{ volumeId: tracked.id, newestId: newest.id, keep: policy?.keep }];
   });
   const { lastStateBackup, stateError, spec } = target;
@@ -89,7 +89,8 @@ export interface Member extends Snapshot {
 /**
  * The backups of a series that go. A backup by hand never displaces a scheduled one, and an
  * unfinished one displaces none. Both are held for a time, counted from the newest backup. Those
- * that a wrong clock has dated after it stay. Undefined if the repository lacks the newest.
+ * that a wrong clock has dated after it stay. So does the last one with data, because a volume also
+ * looks empty if its disk is not mounted. Undefined if the repository lacks the newest.
  */
 export function surplusOf(
   oldestFirst: readonly Member[],
@@ -107,6 +108,7 @@ export function surplusOf(
   const kept = new Set([
     ...keptBy(keep, whole),
     ...keptBy(keep, scheduled),
+    ...whole.filter(({ sizeBytes }) => sizeBytes > 0).slice(-1),
     ...(isCount ? keptBy(keep, manual) : manual),
     ...earlier.filter((one) => one.isUnfinished && isHeld(one)),
   ]);

@@ -1,6 +1,6 @@
 /**
- * Answers what would be lost: which volumes of a node have data that replicas need. The commands that
- * take a node or its volumes away ask here. Pure.
+ * Answers what would be lost: which volumes of a node have data that replicas need, and which copies
+ * and backups may be the last ones. Whatever takes a node, a volume or a copy away asks here. Pure.
  */
 import { unmetConstraint } from '#manager/scheduler/filters/constraint';
 import { isPending } from '#manager/scheduler/mirror';
@@ -12,11 +12,13 @@ import {
 } from '#manager/scheduler/volumes/inventory';
 import { isSlot } from '#manager/scheduler/volumes/records';
 import type { ReadTx } from '#manager/store/types';
-import type { Node, VolumePlace } from '#proto/gen/swarm';
+import type { Node, TrackedVolume, VolumePlace } from '#proto/gen/swarm';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
+import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn } from '#proto/model/volumes/tracked';
 import { mountedNames } from '#proto/model/volumes/users';
-import { hostnameOf, isLost } from './nodes.ts';
+import { isReportedGone } from './identity.ts';
+import { hostnameOf, isLost, isReady } from './nodes.ts';
 
 /** A longer list would scroll the first lines away. */
 const warningsMax = 50;
@@ -50,6 +52,21 @@ export function keptFromPrune(view: ReadTx, nodeId: string, names: readonly stri
     .flatMap((task) => mountedNames(task, node));
   const kept = new Set([...ofReplicas, ...awaited]);
   return names.filter((name) => kept.has(name));
+}
+
+/** Whether backups and former copies may be all that is left: the owner is away, or lacks the volume. */
+export function mayBeLost(view: ReadTx, record: TrackedVolume): boolean {
+  const owner = view.node.get(record.nodeId);
+  if (record.isRetired || !isReady(owner) || isReportedGone(view, owner, record)) return true;
+  const reported = reportedVolume(owner, record.name);
+  // A node with very many volumes never lists some of them.
+  return reported ? reported.isDamaged : owner.description?.hasUnlistedVolumes !== true;
+}
+
+/** A moved copy is often the only other one, so the new owner must show the very data that it got. */
+export function needsMovedCopy(view: ReadTx, record: TrackedVolume): boolean {
+  const { trackedId, generation } = reportedVolume(view.node.get(record.nodeId), record.name) ?? {};
+  return mayBeLost(view, record) || trackedId !== record.id || generation !== record.generation;
 }
 
 /** Says for each volume that replicas need what becomes of them when the node is removed. */

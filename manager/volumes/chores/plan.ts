@@ -15,8 +15,8 @@ import {
   volumeNamesOf,
   volumeOperations,
 } from '#proto/model/volumes/operations';
-import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { needsMovedCopy } from '../guard.ts';
 import { isReady } from '../nodes.ts';
 
 export interface SetAside {
@@ -101,14 +101,6 @@ export function keepsCopies(view: ReadTx, operation: VolumeOperation | undefined
   return !isReady(view.node.get(operation.fromNodeId));
 }
 
-/** The moved copy is the only other one, so it stays unless the new owner shows that it has the data. */
-function isRedundant(view: ReadTx, record: TrackedVolume): boolean {
-  const owner = view.node.get(record.nodeId);
-  const reported = reportedVolume(owner, record.name);
-  const hasIt = reported?.trackedId === record.id && reported.generation === record.generation;
-  return isReady(owner) && hasIt && !record.isRetired;
-}
-
 /** The caller lets a day pass before it removes a copy. */
 export function planChores(view: ReadTx): Chore[] {
   const pending = pendingCopies(view);
@@ -133,7 +125,7 @@ export function planChores(view: ReadTx): Chore[] {
   for (const record of trackedVolumes.all(view)) {
     for (const { nodeId, generation, asideName, expiresAt } of record.formerCopies) {
       if (asideName === '' || expiresAt === undefined) continue;
-      if (!isAble(view.node.get(nodeId)) || !isRedundant(view, record)) continue;
+      if (!isAble(view.node.get(nodeId)) || needsMovedCopy(view, record)) continue;
       chores.push({ kind: 'remove-copy', nodeId, volume: refOf(record, generation), asideName });
     }
   }
