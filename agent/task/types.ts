@@ -59,6 +59,8 @@ export interface TaskExecutor {
   holdsNetwork(task: Task): boolean;
   /** The host ports that are open for the task. */
   hostPorts(task: Task): readonly PortConfig[];
+  /** Where its container has anonymous volumes. Known after an `inspect` that has found it. */
+  anonymousPaths?(task: Task): readonly string[];
   release(task: Task): Promise<void>;
   remove(task: Task): Promise<void>;
 }

@@ -308,6 +308,7 @@ export class Runner {
         );
         this.#health = this.#currentHealth();
         this.#completeRestart();
+        this.#addAnonymousPaths();
         break;
       case 'prepare':
         this.#imageNote = '';
@@ -379,6 +380,16 @@ export class Runner {
     if (state === TaskState.RUNNING) this.#report({ state, message: restartedMessage, err: '' });
   }
 
+  /** Versions before 0.4.0 did not report them, and a running task reports nothing by itself. */
+  #addAnonymousPaths(): void {
+    const { container, state } = this.#status;
+    if (state !== TaskState.RUNNING || container?.anonymousPaths.length !== 0) return;
+    const anonymousPaths = this.#deps.executor.anonymousPaths?.(this.#task) ?? [];
+    if (anonymousPaths.length === 0) return;
+    this.#status = { ...this.#status, container: { ...container, anonymousPaths } };
+    this.#deps.onStatus(this.#task.id, this.#status);
+  }
+
   #handleWatchOutcome(outcome: WatchOutcome): void {
     switch (outcome.kind) {
       case 'ended':
@@ -438,6 +449,7 @@ export class Runner {
             containerId: executor.containerId(this.#task),
             pid,
             exitCode: container.kind === 'exited' ? container.code : 0,
+            anonymousPaths: executor.anonymousPaths?.(this.#task) ?? [],
           })
         : this.#status.container,
       portStatus: ports.length > 0 ? createPortStatus({ ports }) : this.#status.portStatus,

@@ -11,6 +11,7 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { containerIdOf } from '../task/executor/container-request.ts';
+import { ContainerExecutor } from '../task/executor/executor.ts';
 import { describeAssignmentHistories } from './testing/assignment-histories.ts';
 import { image, Node, onNode, taskOf } from './testing/node.ts';
 
@@ -327,9 +328,24 @@ test('worker: the image declares a volume → an anonymous one with its content,
     assert.ok(mount?.volume !== undefined, 'a volume is mounted there');
     const read = () => node.memory.mount().read(`${mount.source}/sub/file`);
     assert.equal(String(await read()), 'of the image');
+    await node.until('reported', () => node.reports.at(-1)?.status.state === TaskState.RUNNING);
+    assert.deepEqual(node.reports.at(-1)?.status.container?.anonymousPaths, ['/var/data']);
     await node.complete([]);
     await node.until('removed', () => node.worker.tasks().length === 0);
     assert.equal(await read(), undefined);
+  }));
+
+test('worker: a version that reports no anonymous volumes has started the task → the next one does', (t) =>
+  onNode(async (node) => {
+    const older = t.mock.method(ContainerExecutor.prototype, 'anonymousPaths', () => []);
+    node.runtime.fake.addImage(image, { volumes: ['/var/data'] });
+    await node.complete([taskOf('a')]);
+    const last = () => node.reports.at(-1)?.status;
+    await node.until('reported', () => last()?.state === TaskState.RUNNING);
+    older.mock.restore();
+    await node.crash();
+    await node.complete([taskOf('a')]);
+    await node.until('added', () => last()?.container?.anonymousPaths.join() === '/var/data');
   }));
 
 describeAssignmentHistories({ seed: 1, numRuns: 8 });

@@ -322,6 +322,17 @@ function requireInside(mount: Mount, subpath: string, where: 'image' | 'volume')
   if (refusal !== undefined) throw invalid(mount, refusal);
 }
 
+/** Each status of the task has these paths, so they must stay small. */
+const anonymousPathsMax = 8;
+
+/** Where the container of a task has anonymous volumes. */
+export function anonymousPathsOf(taskId: string, mounts: readonly MountRequest[]): string[] {
+  return mounts
+    .filter(({ volume, target }) => volume && volume === anonymousVolumeName(taskId, target))
+    .slice(0, anonymousPathsMax)
+    .map(({ target }) => target);
+}
+
 /** Derived from the task, so that preparing it twice creates one volume. */
 function anonymousVolumeName(taskId: string, target: string): string {
   return createHash('sha256').update(`${taskId} ${target}`).digest('hex');

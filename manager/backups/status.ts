@@ -1,6 +1,7 @@
 /** Says from the store alone how old the backups are, and which need attention. Pure. */
 import { seededRandom } from '#lib/random';
 import type { ReadTx } from '#manager/store/types';
+import { coveredWarning } from '#manager/volumes/guard';
 import { identify } from '#manager/volumes/identity';
 import { isReady } from '#manager/volumes/nodes';
 import {
@@ -89,7 +90,11 @@ function unconfiguredStatus(view: ReadTx, volume: TrackedVolume): VolumeBackupSt
     return VolumeBackupStatus.create({ volume: { ...volume, backupError: '' } });
   }
   const isGone = volume.isRetired || view.node.get(volume.nodeId) === undefined;
-  const warning = isGone ? '' : (failureOf(volume) ?? damageOf(view, volume));
+  const warning = isGone
+    ? ''
+    : (failureOf(volume) ??
+      damageOf(view, volume) ??
+      coveredWarning(view, volume.nodeId, volume.name));
   return VolumeBackupStatus.create({ volume, warning: warning ?? '' });
 }
 
@@ -108,6 +113,7 @@ function configuredStatus(facts: Facts, volume: ConfiguredVolume): VolumeBackupS
       failureOf(tracked) ??
       damageOf(facts.view, tracked) ??
       delayOf(facts, volume) ??
+      coveredWarning(facts.view, nodeId, name) ??
       disagreementOf(volume) ??
       cautionOf(facts.attempts.get(tracked?.id ?? '')) ??
       '',

@@ -1,7 +1,10 @@
 /**
- * Answers what would be lost: which volumes of a node have data that replicas need, and which copies
- * and backups may be the last ones. Whatever takes a node, a volume or a copy away asks here. Pure.
+ * Answers what would be lost: which volumes of a node have data that replicas need, which copies and
+ * backups may be the last ones, and which files go with a task. Whatever takes these away asks here.
+ * Pure.
  */
+import { posix } from 'node:path';
+import { printable } from '#lib/text/printable';
 import { unmetConstraint } from '#manager/scheduler/filters/constraint';
 import { isPending } from '#manager/scheduler/mirror';
 import type { Heirs } from '#manager/scheduler/volumes/heirs';
@@ -12,8 +15,12 @@ import {
 } from '#manager/scheduler/volumes/inventory';
 import { isSlot } from '#manager/scheduler/volumes/records';
 import type { ReadTx } from '#manager/store/types';
-import type { Node, TrackedVolume, VolumePlace } from '#proto/gen/swarm';
+import type { Node, Task, TrackedVolume, VolumePlace } from '#proto/gen/swarm';
+import { taskName } from '#proto/model/task-name';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
+import { isOnNode } from '#proto/model/volumes/drain';
+import { namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { namesOn } from '#proto/model/volumes/names';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn } from '#proto/model/volumes/tracked';
 import { mountedNames } from '#proto/model/volumes/users';
@@ -78,9 +85,12 @@ export function removalWarnings(view: ReadTx, node: Node, heirs: Heirs): string[
       return `${subject}, ${fateOf(view, volume, heirs.of(volume.place))}`;
     }),
   );
-  const more = all.size - warningsMax;
-  const rest = more > 0 ? [`replicas need ${more} more volumes of node ${hostnameOf(node)}`] : [];
-  return [...[...all].sort().slice(0, warningsMax), ...rest];
+  return cut([...all], (more) => `replicas need ${more} more volumes of node ${hostnameOf(node)}`);
+}
+
+function cut(warnings: readonly string[], rest: (more: number) => string): string[] {
+  const more = warnings.length - warningsMax;
+  return [...warnings.toSorted().slice(0, warningsMax), ...(more > 0 ? [rest(more)] : [])];
 }
 
 function fateOf(view: ReadTx, volume: NeededVolume, heir: Node | undefined): string {
@@ -110,4 +120,44 @@ export function unusedNote(view: ReadTx, name: string, nodeIds: readonly string[
     `No task will use it: service ${first.record.serviceName} has its volume ${name} on node ` +
       `${first.hostname}. "${command}" changes that afterwards.`,
   ];
+}
+
+function anonymousPathsOf(task: Task): readonly string[] {
+  const paths = isOnNode(task) ? task.status?.container?.anonymousPaths : undefined;
+  return (paths ?? []).map((path) => printable(path, 200));
+}
+
+/** Names the anonymous volumes of the node's tasks. No replacement gets their files. */
+export function drainWarnings(view: ReadTx, node: Node): string[] {
+  const all = view.task.where('node', node.id).flatMap((task) =>
+    anonymousPathsOf(task).map((path) => {
+      const name = taskName(task);
+      return (
+        `task ${name} has an anonymous volume at ${path}. Its files do not move, and are deleted ` +
+        `when the task leaves the history of its service. Until then, "docker cp ${name}:${path} ." ` +
+        `on node ${hostnameOf(node)} saves them`
+      );
+    }),
+  );
+  return cut(all, (more) => `the tasks have ${more} more anonymous volumes`);
+}
+
+/** Says what the backups of a volume lack, because an anonymous volume covers a directory in it. */
+export function coveredWarning(view: ReadTx, nodeId: string, name: string): string | undefined {
+  const node = view.node.get(nodeId);
+  for (const task of view.task.where('node', nodeId)) {
+    const covered = anonymousPathsOf(task).find((path) =>
+      namedVolumeMounts(task.spec).some(
+        ({ source, target }) =>
+          posix.normalize(path).startsWith(posix.join(target, '/')) &&
+          namesOn(task, [source], node).includes(name),
+      ),
+    );
+    if (covered === undefined) continue;
+    return (
+      `its backups lack ${covered}, which is an anonymous volume of task ${taskName(task)}: ` +
+      'copy those files to a named volume, and mount that at their path'
+    );
+  }
+  return undefined;
 }

@@ -822,6 +822,8 @@ export interface NodeDrain {
   readonly tasksKept: number;
   /** Those of `tasks_left` that belong to replicated services and do not wait for their volumes. */
   readonly leavingTasks: readonly LeavingTask[];
+  /** Names the data that the replacements of the node's tasks do not get. */
+  readonly warnings: readonly string[];
 }
 export declare const NodeDrain: MessageType<NodeDrain>;
 export declare function createNodeDrain(init?: Partial<NodeDrain>): NodeDrain;
@@ -1819,6 +1821,8 @@ export interface ContainerStatus {
   /** Process id of the container's main process on the node; 0 if it does not run. */
   readonly pid: number;
   readonly exitCode: number;
+  /** Shoal only. Where the container has anonymous volumes, which are removed with its task. */
+  readonly anonymousPaths: readonly string[];
 }
 export declare const ContainerStatus: MessageType<ContainerStatus>;
 export declare function createContainerStatus(init?: Partial<ContainerStatus>): ContainerStatus;

@@ -1608,13 +1608,14 @@ export function readGetNodeDrainRequest(r, end) {
 export const GetNodeDrainRequest = messageType('docker.swarmkit.v1.GetNodeDrainRequest', createGetNodeDrainRequest, writeGetNodeDrainRequest, readGetNodeDrainRequest);
 
 export function createNodeDrain(init) {
-  return { tasksLeft: 0, volumes: emptyList, tasksKept: 0, leavingTasks: emptyList, ...init };
+  return { tasksLeft: 0, volumes: emptyList, tasksKept: 0, leavingTasks: emptyList, warnings: emptyList, ...init };
 }
 export function writeNodeDrain(m, w) {
   if (m.tasksLeft !== 0) w.uint32(8).uint32(m.tasksLeft);
   if (m.volumes !== emptyList) for (const v of m.volumes) writeDrainedVolume(v, w.uint32(18).fork()).ldelim();
   if (m.tasksKept !== 0) w.uint32(8880).uint32(m.tasksKept);
   if (m.leavingTasks !== emptyList) for (const v of m.leavingTasks) writeLeavingTask(v, w.uint32(8890).fork()).ldelim();
+  if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(9522).string(v);
   return w;
 }
 export function readNodeDrain(r, end) {
@@ -1636,6 +1637,10 @@ export function readNodeDrain(r, end) {
       }
       case 1111: {
         m.leavingTasks = withElement(m.leavingTasks, readLeavingTask(r, readEnd(r)));
+        break;
+      }
+      case 1190: {
+        m.warnings = withElement(m.warnings, r.string());
         break;
       }
       default:
@@ -4574,12 +4579,13 @@ export function readImage(r, end) {
 export const Image = messageType('docker.swarmkit.v1.Image', createImage, writeImage, readImage);
 
 export function createContainerStatus(init) {
-  return { containerId: '', pid: 0, exitCode: 0, ...init };
+  return { containerId: '', pid: 0, exitCode: 0, anonymousPaths: emptyList, ...init };
 }
 export function writeContainerStatus(m, w) {
   if (m.containerId !== '') w.uint32(10).string(m.containerId);
   if (m.pid !== 0) w.uint32(16).int32(m.pid);
   if (m.exitCode !== 0) w.uint32(24).int32(m.exitCode);
+  if (m.anonymousPaths !== emptyList) for (const v of m.anonymousPaths) w.uint32(9522).string(v);
   return w;
 }
 export function readContainerStatus(r, end) {
@@ -4597,6 +4603,10 @@ export function readContainerStatus(r, end) {
       }
       case 3: {
         m.exitCode = r.int32();
+        break;
+      }
+      case 1190: {
+        m.anonymousPaths = withElement(m.anonymousPaths, r.string());
         break;
       }
       default:

@@ -16,6 +16,7 @@ import {
   healthCheckOf,
   mergeHealthcheck,
 } from '#machine/containers/health';
+import { anonymousPathsOf } from '#machine/containers/mounts';
 import { type ProberDeps, probeUntilChange } from '#machine/containers/prober';
 import type { TaskFiles } from '#machine/containers/task-files';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
@@ -85,6 +86,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   readonly #probes = new Limiter(healthChecksMax);
   /** The health check of each container, by container id. Known after the first `inspect`. */
   readonly #checks = new Map<string, Healthcheck | undefined>();
+  readonly #anonymousPaths = new Map<string, readonly string[]>();
   /** The results of the health checks, by container id. */
   readonly #health = new Map<string, HealthReport>();
   /** Containers whose files this process has written for their coming start. */
@@ -112,7 +114,10 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const id = containerIdOf(task.id);
     const { containers } = this.#deps.runtime;
     const info = await containers.inspect(id);
-    if (info !== undefined) this.#checks.set(id, info.request.healthcheck);
+    if (info !== undefined) {
+      this.#checks.set(id, info.request.healthcheck);
+      this.#anonymousPaths.set(id, anonymousPathsOf(task.id, info.request.mounts));
+    }
     // The runtime records an exit a moment after it happened, or after its own start.
     const isUnrecorded = info?.state === 'exited' && info.exit === undefined;
     const view = viewOf(isUnrecorded ? { ...info, exit: await containers.wait(id, signal) } : info);
@@ -301,6 +306,10 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     return portConfigs(this.#deps.network.find(containerIdOf(id))?.ports ?? []);
   }
 
+  anonymousPaths({ id }: Task): readonly string[] {
+    return this.#anonymousPaths.get(containerIdOf(id)) ?? [];
+  }
+
   async release(task: Task): Promise<void> {
     await this.#removeSecrets(task);
     await this.#deps.network.detach(containerIdOf(task.id));
@@ -342,6 +351,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     await network.detach(containerId);
     this.#prepared.delete(containerId);
     this.#checks.delete(containerId);
+    this.#anonymousPaths.delete(containerId);
     this.#health.delete(containerId);
     await taskFiles.remove(taskId, containerId);
   }

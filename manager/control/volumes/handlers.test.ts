@@ -2,16 +2,19 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
 import type { ErrorCode } from '#lib/errors';
-import { hanging, started } from '#manager/volumes/testing/checks';
+import { backupStatus } from '#manager/backups/status';
+import { backUp, hanging, started } from '#manager/volumes/testing/checks';
 import type { StorageCluster } from '#manager/volumes/testing/storage-cluster';
 import {
   Annotations,
+  ContainerStatus,
   EngineDescription,
   MoveVolumeRequest,
   type Node,
   NodeDescription,
   NodeRole,
   NodeSpecAvailability,
+  TaskStatus,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { openOperations } from '#proto/model/volumes/operations';
@@ -104,5 +107,29 @@ test('GetNodeDrain: during a move → the task that is left, and the progress of
   assert.deepEqual(
     [tasksLeft, volumes.map(({ name, isNeeded, move }) => [name, isNeeded, move?.message])],
     [1, [['db', true, 'copying to node b']]],
+  );
+});
+
+test('anonymous volumes: → a drain names all, and the status of backups those below the volume', async (t) => {
+  const [cluster, control] = await bench(t);
+  await backUp(cluster);
+  const task = must(cluster.data.wanted()[0], 'the database runs');
+  const root = task.spec?.container?.mounts[0]?.target;
+  const warningsWith = async (path: string): Promise<string[]> => {
+    const container = ContainerStatus.create({ containerId: task.id, anonymousPaths: [path] });
+    await cluster.data.store.update((tx) => {
+      const stored = must(tx.task.get(task.id), 'the task exists');
+      tx.update('task', { ...stored, status: TaskStatus.create({ ...stored.status, container }) });
+    });
+    const { warnings } = await control.getNodeDrain({ nodeId: 'a' }, context);
+    const { volumes } = backupStatus(cluster.view, cluster.data.clock.now());
+    return [warnings.join(), volumes.map(({ warning }) => warning).join()];
+  };
+  const [drain = '', beside] = await warningsWith(`${root}-cache`);
+  assert.match(drain, /^task db\.1\.\w+ has an anonymous volume at .*-cache\. .*"docker cp db\.1/);
+  assert.equal(beside, '');
+  assert.match(
+    (await warningsWith(`${root}/pg`))[1] ?? '',
+    /^its backups lack .*\/pg, which is an/,
   );
 });

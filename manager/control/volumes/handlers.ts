@@ -5,6 +5,7 @@ import type { ReadTx } from '#manager/store/types';
 import { beginMove } from '#manager/volumes/begin';
 import { leavingVolumes } from '#manager/volumes/drain/plan';
 import { tasksInDrain } from '#manager/volumes/drain/tasks';
+import { drainWarnings } from '#manager/volumes/guard';
 import { resolveMove } from '#manager/volumes/move-request';
 import { abandonVolume, useVolume } from '#manager/volumes/places';
 import { cancelOperation } from '#manager/volumes/transitions';
@@ -65,5 +66,5 @@ function drainOf(deps: ControlDeps, nodeId: string): NodeDrain {
       move: move && statusOf(deps, move),
     }),
   );
-  return { ...tasksInDrain(view, node), volumes };
+  return { ...tasksInDrain(view, node), volumes, warnings: drainWarnings(view, node) };
 }

@@ -12,7 +12,7 @@ import {
   volumesInDrain,
 } from '#proto/model/volumes/drain';
 
-export function tasksInDrain(view: ReadTx, node: Node): Omit<NodeDrain, 'volumes'> {
+export function tasksInDrain(view: ReadTx, node: Node): Omit<NodeDrain, 'volumes' | 'warnings'> {
   // A task without a container only attaches a stand-alone container to a network.
   const left = view.task
     .where('node', node.id)

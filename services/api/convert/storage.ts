@@ -183,7 +183,8 @@ function leavingJson(task: LeavingTask) {
   };
 }
 
-export function drainJson(node: Node, { tasksLeft, tasksKept, leavingTasks, volumes }: NodeDrain) {
+export function drainJson(node: Node, drain: NodeDrain) {
+  const { tasksLeft, tasksKept, leavingTasks, volumes, warnings } = drain;
   return {
     NodeID: node.id,
     Hostname: node.description?.hostname ?? '',
@@ -193,6 +194,8 @@ export function drainJson(node: Node, { tasksLeft, tasksKept, leavingTasks, volu
     ...ifSet('TasksKept', tasksKept),
     // Those of them that leave as replicas without volumes. Absent if there are none.
     ...(leavingTasks.length > 0 && { Leaving: leavingTasks.map(leavingJson) }),
+    // Names the data that their replacements do not get.
+    ...(warnings.length > 0 && { Warnings: warnings }),
     /** The volumes that are still on the node. */
     Volumes: volumes.map(({ name, move, refusal, isNeeded }) => ({
       Name: name,

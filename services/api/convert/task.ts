@@ -35,6 +35,7 @@ function statusJson(task: Task) {
             ContainerID: container.containerId,
             PID: container.pid,
             ExitCode: container.exitCode,
+            ...listed('AnonymousVolumes', container.anonymousPaths),
           },
         }),
     PortStatus: listed('Ports', ports.map(port.encode)),

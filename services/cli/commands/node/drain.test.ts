@@ -150,3 +150,9 @@ test('node drain: a task is killed → a warning, but none for an earlier kill',
   const { code, err } = await drain([state(1), state(0)], [[]], [tasks.slice(0, 1), tasks]);
   assert.deepEqual([code, err], [0, `warning: task web.2: ${Status.Err}\n`]);
 });
+
+test('node drain: a task has an anonymous volume → the warning comes first', async () => {
+  const body = { ...on('w1'), TasksLeft: 1, Volumes: [], Warnings: ['files do not move'] };
+  const { code, err } = await drain([{ body }, state(0)], [[]]);
+  assert.deepEqual([code, err], [0, 'WARNING: files do not move\n']);
+});

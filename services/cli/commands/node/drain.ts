@@ -175,7 +175,8 @@ export async function drainNode(context: Context, name: string, flags: DrainFlag
   const begun = await client.post<DrainJson>(
     `${routeOf(name)}${flags.keepVolumes === true ? '/keep-volumes' : ''}`,
   );
-  const { NodeID, Hostname, Volumes } = begun;
+  const { NodeID, Hostname, Volumes, Warnings = [] } = begun;
+  for (const warning of Warnings) context.note(`WARNING: ${warning}\n`);
   const failedEarlier = Volumes.filter(({ Move }) => earlier.has(Move?.ID ?? ''));
   await retryMoves(context, { ...begun, Volumes: failedEarlier });
   if (flags.detach === true) return context.print(`${Hostname}\n`);
