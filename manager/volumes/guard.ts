@@ -22,8 +22,8 @@ import { isOnNode } from '#proto/model/volumes/drain';
 import { namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { namesOn } from '#proto/model/volumes/names';
 import { reportedVolume } from '#proto/model/volumes/report';
-import { trackedOn } from '#proto/model/volumes/tracked';
-import { mountedNames } from '#proto/model/volumes/users';
+import { trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
+import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
 import { isReportedGone } from './identity.ts';
 import { hostnameOf, isLost, isReady } from './nodes.ts';
 
@@ -108,6 +108,23 @@ function fateOf(view: ReadTx, volume: NeededVolume, heir: Node | undefined): str
   const recovery = hasBackup ? `"shoal volume recover ${name}" restores its backup, and ` : '';
   const remedy = `${recovery}"shoal volume abandon ${name} --from ${hostname}" starts without it`;
   return `which waits until the machine joins again; ${remedy}`;
+}
+
+/** Whether nothing uses the node's volume, while replicas have their data in another of its name. */
+export function isUnusedCopy(
+  view: ReadTx,
+  { name, nodeId }: { readonly name: string; readonly nodeId: string },
+  inventory: readonly ServiceVolume[],
+): boolean {
+  const used = inventory.filter((one) => one.name === name);
+  if (used.length === 0 || used.some((one) => one.nodeId === nodeId)) return false;
+  return volumeUsers(view, nodeId, [name]).length === 0;
+}
+
+export function unusedVolumeIds(view: ReadTx): ReadonlySet<string> {
+  const inventory = serviceVolumes(view);
+  const present = trackedVolumes.all(view).filter(({ isRetired }) => !isRetired);
+  return new Set(present.filter((one) => isUnusedCopy(view, one, inventory)).map(({ id }) => id));
 }
 
 /** Says that no task will use a volume on these nodes, because its replicas have theirs elsewhere. */

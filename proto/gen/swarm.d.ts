@@ -583,11 +583,24 @@ export interface RunBackupResponse {
   readonly stateBackups: readonly Backup[];
   /** Why further volumes of the name, or further targets, got no backup. Each is a failure. */
   readonly errors: readonly string[];
+  /** The volumes that have the name of one in `operations`, and were left out. */
+  readonly unusedVolumes: readonly UnusedVolume[];
 }
 export declare const RunBackupResponse: MessageType<RunBackupResponse>;
 export declare function createRunBackupResponse(init?: Partial<RunBackupResponse>): RunBackupResponse;
 export declare function readRunBackupResponse(reader: Reader, end: number): RunBackupResponse;
 export declare function writeRunBackupResponse(message: RunBackupResponse, writer: Writer): Writer;
+
+/** No replica uses it: those that mount its name have their data on other nodes. */
+export interface UnusedVolume {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly hostname: string;
+}
+export declare const UnusedVolume: MessageType<UnusedVolume>;
+export declare function createUnusedVolume(init?: Partial<UnusedVolume>): UnusedVolume;
+export declare function readUnusedVolume(reader: Reader, end: number): UnusedVolume;
+export declare function writeUnusedVolume(message: UnusedVolume, writer: Writer): Writer;
 
 export interface RestoreBackupRequest {
   readonly volumeName: string;
@@ -680,6 +693,8 @@ export interface Backup {
   readonly sizeBytes: number;
   /** Only in lists: why it may not restore in full. */
   readonly flaw: string;
+  /** Only in lists: it is of an `UnusedVolume`. */
+  readonly isOfUnusedVolume: boolean;
 }
 export declare const Backup: MessageType<Backup>;
 export declare function createBackup(init?: Partial<Backup>): Backup;

@@ -927,12 +927,13 @@ export function readRunBackupRequest(r, end) {
 export const RunBackupRequest = messageType('docker.swarmkit.v1.RunBackupRequest', createRunBackupRequest, writeRunBackupRequest, readRunBackupRequest);
 
 export function createRunBackupResponse(init) {
-  return { operations: emptyList, stateBackups: emptyList, errors: emptyList, ...init };
+  return { operations: emptyList, stateBackups: emptyList, errors: emptyList, unusedVolumes: emptyList, ...init };
 }
 export function writeRunBackupResponse(m, w) {
   if (m.operations !== emptyList) for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(10).fork()).ldelim();
   if (m.stateBackups !== emptyList) for (const v of m.stateBackups) writeBackup(v, w.uint32(18).fork()).ldelim();
   if (m.errors !== emptyList) for (const v of m.errors) w.uint32(26).string(v);
+  if (m.unusedVolumes !== emptyList) for (const v of m.unusedVolumes) writeUnusedVolume(v, w.uint32(9522).fork()).ldelim();
   return w;
 }
 export function readRunBackupResponse(r, end) {
@@ -952,6 +953,10 @@ export function readRunBackupResponse(r, end) {
         m.errors = withElement(m.errors, r.string());
         break;
       }
+      case 1190: {
+        m.unusedVolumes = withElement(m.unusedVolumes, readUnusedVolume(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -959,6 +964,40 @@ export function readRunBackupResponse(r, end) {
   return m;
 }
 export const RunBackupResponse = messageType('docker.swarmkit.v1.RunBackupResponse', createRunBackupResponse, writeRunBackupResponse, readRunBackupResponse);
+
+export function createUnusedVolume(init) {
+  return { name: '', nodeId: '', hostname: '', ...init };
+}
+export function writeUnusedVolume(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
+  if (m.hostname !== '') w.uint32(26).string(m.hostname);
+  return w;
+}
+export function readUnusedVolume(r, end) {
+  const m = createUnusedVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 3: {
+        m.hostname = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UnusedVolume = messageType('docker.swarmkit.v1.UnusedVolume', createUnusedVolume, writeUnusedVolume, readUnusedVolume);
 
 export function createRestoreBackupRequest(init) {
   return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, includesGroup: false, newName: '', ...init };
@@ -1173,7 +1212,7 @@ export function readFormerCopy(r, end) {
 export const FormerCopy = messageType('docker.swarmkit.v1.FormerCopy', createFormerCopy, writeFormerCopy, readFormerCopy);
 
 export function createBackup(init) {
-  return { id: '', target: '', time: undefined, volumeId: '', volumeName: '', hostname: '', operationId: '', sizeBytes: 0, flaw: '', ...init };
+  return { id: '', target: '', time: undefined, volumeId: '', volumeName: '', hostname: '', operationId: '', sizeBytes: 0, flaw: '', isOfUnusedVolume: false, ...init };
 }
 export function writeBackup(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -1185,6 +1224,7 @@ export function writeBackup(m, w) {
   if (m.operationId !== '') w.uint32(58).string(m.operationId);
   if (m.sizeBytes !== 0) writeUint64(w.uint32(64), m.sizeBytes);
   if (m.flaw !== '') w.uint32(9042).string(m.flaw);
+  if (m.isOfUnusedVolume !== false) w.uint32(9520).bool(m.isOfUnusedVolume);
   return w;
 }
 export function readBackup(r, end) {
@@ -1226,6 +1266,10 @@ export function readBackup(r, end) {
       }
       case 1130: {
         m.flaw = r.string();
+        break;
+      }
+      case 1190: {
+        m.isOfUnusedVolume = r.bool();
         break;
       }
       default:

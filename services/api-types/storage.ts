@@ -38,6 +38,8 @@ export interface BackupRunJson {
   readonly StateBackups: readonly BackupJson[];
   /** Why further volumes of the name, or further targets, got no backup. */
   readonly Errors: readonly string[];
+  /** The copies of these volumes that were left out, because no replica uses them. */
+  readonly Unused?: readonly Readonly<Record<'Name' | 'NodeID' | 'Hostname', string>>[];
 }
 
 export type OperationJson = ReturnType<typeof operationJson>;

@@ -9,6 +9,7 @@ import {
   BackupTargetSpec,
   EngineDescription,
   NodeRole,
+  NodeVolume,
   RunBackupRequest,
   UpdateServiceRequest,
   VolumeSupport,
@@ -133,6 +134,26 @@ test('backup run: one of two nodes is down → the other begins, and the error i
     );
     assert.deepEqual(errors, ['cannot back up volume db: node w1 is down']);
     await assert.rejects(site.run('db', { node: 'w3' }), /node w3 has no such volume/);
+  }));
+
+test('backup run: a copy that no replica uses → only if its node is named, and the list marks it', () =>
+  BackupSite.with(async (site) => {
+    await site.addTarget();
+    await site.deploy('db', { db: {} });
+    await site.describe('w2', { volumes: [NodeVolume.create({ name: 'db', nodeBound: true })] });
+    await site.backUp('db', { node: 'w2' });
+    await site.setState('w2', 'DOWN');
+    const request = RunBackupRequest.create({ volumeName: 'db' });
+    const { errors, unusedVolumes } = await site.control.runBackup(request, context);
+    assert.deepEqual([errors, unusedVolumes.map(({ hostname }) => hostname)], [[], ['w2']]);
+    await site.finish();
+    const { backups } = await site.control.listBackups({ target: '', volumeName: 'db' }, context);
+    assert.deepEqual(
+      backups.map(({ hostname, isOfUnusedVolume }) => `${hostname} ${isOfUnusedVolume}`),
+      ['w2 true', 'w1 false'],
+    );
+    await site.store.update((tx) => tx.remove('node', 'w1'));
+    await assert.rejects(site.run('db'), /has the data of its replicas; "--node w2"/);
   }));
 
 test('backup ls: one of two targets fails → the backups of the other, and a warning', () =>

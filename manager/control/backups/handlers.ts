@@ -8,6 +8,7 @@ import { backupOf } from '#manager/backups/snapshots';
 import { backupStatus } from '#manager/backups/status';
 import type { ReadTx } from '#manager/store/types';
 import { beginBackup, beginRestore } from '#manager/volumes/begin';
+import { unusedVolumeIds } from '#manager/volumes/guard';
 import {
   type BackupTarget,
   type ListBackupsRequest,
@@ -114,10 +115,13 @@ async function listBackups(
   const found = results.flat().filter((one) => volumeName === '' || one.volumeName === volumeName);
   const newest = found.sort((a, b) => a.timeMs - b.timeMs).slice(-listedBackupsMax);
   const cut = `only the newest ${listedBackupsMax} of ${found.length} backups are listed: name a volume or a target`;
+  const { view } = deps.store;
+  const unusedIds = unusedVolumeIds(view);
   return ListBackupsResponse.create({
     backups: newest.map((one) => ({
       ...backupOf(one, one.target),
-      flaw: flawOf(deps.store.view, one) ?? '',
+      flaw: flawOf(view, one) ?? '',
+      isOfUnusedVolume: unusedIds.has(one.volumeId),
     })),
     warnings: [...errors.map(explain), ...(newest.length < found.length ? [cut] : [])],
   });
@@ -139,8 +143,9 @@ async function backUpVolumes(
   { store, clock, random }: ControlDeps,
   wanted: RunBackupRequest,
 ): Promise<RunBackupResponse> {
+  const { requests, unused } = planRun(store.view, wanted);
   const { results, errors } = await outcomesOf(
-    planRun(store.view, wanted).map((request) =>
+    requests.map((request) =>
       store.update((tx) => {
         chooseTarget(tx, request.target, '--target');
         return beginBackup(tx, request, { nowMs: clock.now(), random });
@@ -150,6 +155,7 @@ async function backUpVolumes(
   return RunBackupResponse.create({
     operations: results.map((operation) => VolumeOperationStatus.create({ operation })),
     errors: errors.map(explain),
+    unusedVolumes: unused,
   });
 }
 

@@ -50,6 +50,8 @@ export function backupJson(backup: Backup) {
     ...ifSet('Size', backup.sizeBytes),
     // Why it may not restore in full.
     ...ifSet('Flaw', backup.flaw),
+    // The replicas that mount the volume's name have their data on other nodes.
+    ...ifSet('Unused', backup.isOfUnusedVolume),
   };
 }
 

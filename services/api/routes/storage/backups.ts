@@ -38,10 +38,16 @@ async function run({ backend }: RouteDeps, request: ApiRequest): Promise<Answer>
     target: body.text('Target'),
   });
   const response = await control.runBackup(query, repositoryCallOptions(request));
+  const unused = response.unusedVolumes.map(({ name, nodeId, hostname }) => ({
+    Name: name,
+    NodeID: nodeId,
+    Hostname: hostname,
+  }));
   return json({
     Operations: response.operations.map(operationJson),
     StateBackups: response.stateBackups.map(backupJson),
     Errors: response.errors,
+    ...(unused.length > 0 && { Unused: unused }),
   } satisfies BackupRunJson);
 }
 

@@ -55,6 +55,23 @@ test('backup run: no volume → each task once, then the state; a failure → ex
   assert.deepEqual([run.code, run.err], [1, 'Error: target nas: no answer\n']);
 });
 
+test('backup run and ls: a copy that no replica uses → left out with a note, and marked', async () => {
+  const begun = operation({ Kind: 'backup', Volumes: [...Volumes, { ID: 'v2', Name: 'logs' }] });
+  const Unused = [{ Name: 'logs', ...on('w2') }];
+  const answers = {
+    'POST /shoal/v1/backups/run': { body: { Operations: [begun], Errors: [], Unused } },
+    'GET /shoal/v1/volumes': { body: { Volumes: [{ Name: 'logs', ...on('w1') }, ...Unused] } },
+    'GET /shoal/v1/backups': { body: { Backups: [{ ...backup, Unused: true }], Warnings: [] } },
+  };
+  const run = await shoal(['backup', 'run', '-d', 'db', 'logs'], { answers });
+  assert.deepEqual([run.code, posted(run)], [0, [{ Volume: 'db' }]]);
+  assert.match(
+    run.err,
+    /^Note: no replica uses volume logs on node w2; "--node w2" backs it up\n$/,
+  );
+  assert.match((await shoal(['backup', 'ls'], { answers })).out, / w1 \(unused copy\) /);
+});
+
 const restore = operation({ Kind: 'restore', To: on('w1'), Volumes });
 const restoring = {
   'POST /shoal/v1/volumes/db/restore': { body: restore },

@@ -33,7 +33,12 @@ function backupColumns(
       cell: ({ VolumeName = '' }) => VolumeName,
       shown: ({ VolumeName = '(cluster state)' }) => VolumeName,
     },
-    { head: 'NODE', name: 'Node', cell: ({ Hostname = '' }) => Hostname },
+    {
+      head: 'NODE',
+      name: 'Node',
+      cell: ({ Hostname = '' }) => Hostname,
+      shown: ({ Hostname = '', Unused }) => (Unused ? `${Hostname} (unused copy)` : Hostname),
+    },
     { head: 'TARGET', name: 'Target', cell: ({ Target }) => Target },
     { head: 'TIME', name: 'Time', cell: backupTime },
     { head: 'AGE', name: 'Age', cell: ({ Time }) => ago(nowMs, Time) },

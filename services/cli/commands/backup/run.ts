@@ -21,6 +21,8 @@ type Place = Pick<NodeVolumeJson, 'Name' | 'NodeID' | 'Hostname'>;
 class Run {
   readonly begun: OperationJson[] = [];
   readonly failures: unknown[] = [];
+  /** The copies that the leader has left out. */
+  readonly #unused: Place[] = [];
   readonly #context: Context;
   readonly #flags: RunFlags;
 
@@ -30,10 +32,20 @@ class Run {
   }
 
   async beginNamed(name: string): Promise<void> {
-    if (!this.#hasBegun(name)) return this.#begin(name, this.#flags.node);
+    if (this.#hasBegun(name)) await this.#beginOthers(name);
+    else await this.#begin(name, this.#flags.node);
+    for (const { Hostname } of this.#unused.filter(({ Name }) => Name === name)) {
+      this.#context.note(
+        `Note: no replica uses volume ${name} on node ${Hostname}; "--node ${Hostname}" backs it up\n`,
+      );
+    }
+  }
+
+  async #beginOthers(name: string): Promise<void> {
     const client = this.#context.client();
     const { Volumes } = await client.get<{ Volumes: NodeVolumeJson[] }>('/shoal/v1/volumes');
-    await this.#beginEach(Volumes.filter(({ Name, Outdated }) => Name === name && !Outdated));
+    const others = Volumes.filter(({ Name, Outdated }) => Name === name && !Outdated);
+    await this.#beginEach(others.filter((place) => !this.#isUnused(place)));
   }
 
   async beginConfigured(): Promise<void> {
@@ -68,6 +80,10 @@ class Run {
     );
   }
 
+  #isUnused({ Name, NodeID }: Place): boolean {
+    return this.#unused.some((one) => one.Name === Name && one.NodeID === NodeID);
+  }
+
   async #beginEach(places: readonly Place[]): Promise<void> {
     const { node } = this.#flags;
     for (const { Name, NodeID, Hostname } of places) {
@@ -86,6 +102,7 @@ class Run {
   async #post(body: object): Promise<BackupRunJson> {
     const run = await this.#context.client().post<BackupRunJson>('/shoal/v1/backups/run', { body });
     this.failures.push(...run.Errors.map((message) => new Error(message)));
+    this.#unused.push(...(run.Unused ?? []).filter((place) => !this.#isUnused(place)));
     return run;
   }
 }
