@@ -83,6 +83,31 @@ test("a drain for a reboot stops the task, whatever its service's label says", a
   assert.deepEqual([runningOn(cluster), open(cluster)], [[], []]);
 });
 
+test("the node's label wait stops a task that its service's label keeps running", async (t) => {
+  const cluster = await drained(t, { labels: moves, constraints: ['node.hostname==a'] }, {});
+  assert.deepEqual(runningOn(cluster), ['a']);
+  const annotations = Annotations.create({ labels: { 'shoal.volumes.drain': 'wait' } });
+  await cluster.changeNode('a', { annotations });
+  await cluster.run();
+  assert.deepEqual(runningOn(cluster), []);
+});
+
+test('a volume with driver options is named only if a service uses it', async (t) => {
+  const cluster = await drained(t, {}, {}, ['files']);
+  cluster.host('a').report = 'late';
+  await cluster.store.update((tx) => {
+    const node = must(tx.node.get('a'), 'the node exists');
+    const volumes = node.description?.volumes.map((one) => ({ ...one, hasOptions: true })) ?? [];
+    const description = NodeDescription.create({ ...node.description, volumes });
+    tx.update('node', { ...node, description });
+  });
+  await cluster.changeNode('a', { annotations: Annotations.create({ labels: moves }) });
+  assert.deepEqual(
+    leaving(cluster).map(({ name }) => name),
+    ['db'],
+  );
+});
+
 test('a service that opts in keeps running until its volume has moved', async (t) => {
   const cluster = await drained(t, { labels: moves }, {}, ['spare']);
   assert.deepEqual(open(cluster).map(volumeNamesOf), [['db']]);

@@ -18,6 +18,7 @@ import { asksForMoves, drainMoves, isDrained } from '#proto/model/volumes/drain'
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { isOpen, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
 import { trackedOn } from '#proto/model/volumes/tracked';
+import { volumeUsers } from '#proto/model/volumes/users';
 import { type MoveRequest, requireFewVolumes } from '../begin.ts';
 import { requireOwnCopy } from '../identity.ts';
 import { requireAble, requireNewManagers } from '../nodes.ts';
@@ -74,7 +75,13 @@ function namesToMove(view: ReadTx, node: Node, inventory: readonly ServiceVolume
     ({ nodeId, service }) => nodeId === node.id && drainMoves(node, service),
   );
   const all = asksForMoves(node.spec?.annotations?.labels) ? node.description?.volumes : undefined;
-  const reported = (all ?? []).filter(({ nodeBound, setAside }) => nodeBound && setAside === '');
+  // One with driver options never moves, which matters only if a service uses it.
+  const reported = (all ?? []).filter(
+    ({ name, nodeBound, setAside, hasOptions }) =>
+      nodeBound &&
+      setAside === '' &&
+      (!hasOptions || volumeUsers(view, node.id, [name]).length > 0),
+  );
   const holds = new VolumeHolds(view);
   const names = new Set([...ofServices, ...reported].map(({ name }) => name));
   return [...names].filter((name) => !holds.isOutdated(node, name)).sort();

@@ -33,16 +33,17 @@ export function isCarefulDrain(node: Node | undefined): boolean {
 }
 
 /**
- * What the drain of the node does with the service's volumes. The node's label decides first. Before
- * a reboot it decides alone, because the tasks must stop.
+ * What the drain of the node does with the service's volumes. The node's label decides first, also
+ * if it says `wait`. Before a reboot it decides alone, because the tasks must stop.
  */
 export function volumesInDrain(
   node: Node | undefined,
   { spec }: Service,
 ): 'move' | 'keep' | undefined {
   if (!isDrained(node)) return undefined;
-  const ofNode = wishOf(node?.spec?.annotations?.labels);
-  return isDrainedForReboot(node) ? ofNode : (ofNode ?? wishOf(spec?.annotations?.labels));
+  const ofNode = node?.spec?.annotations?.labels;
+  const decides = isDrainedForReboot(node) || ofNode?.[settings.volumesDrain.name] !== undefined;
+  return wishOf(decides ? ofNode : spec?.annotations?.labels);
 }
 
 /** Whether the node is drained, and the service's volumes are to leave it with their data. */

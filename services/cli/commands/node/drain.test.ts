@@ -36,7 +36,11 @@ function drain(
 }
 
 test('node drain: → waits for the moves, the other tasks and the moved task', async () => {
-  const idle = { Name: 'tmp', Needed: false, Refusal: 'no service uses it' };
+  const idle = {
+    Name: 'tmp',
+    Needed: false,
+    Refusal: 'volume tmp cannot change the node: it is tied',
+  };
   const { code, out, err } = await drain(
     [state(2, db), state(2, db), state(0), state(1, idle), state(0, idle)],
     [[], [], [operation({ Phase: 'committed' })], [succeeded]],
@@ -48,7 +52,7 @@ test('node drain: → waits for the moves, the other tasks and the moved task', 
     '1 task left on w1',
     'task pg.1: preparing',
     'task pg.1: running',
-    'Note: volume tmp stays on node w1: no service uses it',
+    'Note: volume tmp stays on node w1: it is tied',
   ]);
 });
 
@@ -115,7 +119,7 @@ test('node drain: a task is stuck → waits for the others, then names it', asyn
   assert.equal(seen.filter(({ request }) => request.endsWith('/drain')).length, 21);
   assert.match(
     err,
-    /--label-rm shoal.volumes.drain w1".*web.1 keeps running on w1: no suitable node\n$/s,
+    /--label-add shoal.volumes.drain=wait w1".*web.1 keeps running on w1: no suitable node\n$/s,
   );
 });
 

@@ -118,7 +118,8 @@ function judgeRest(context: Context, { Volumes, Hostname, NodeState }: DrainJson
   const messages = Volumes.flatMap((volume) => {
     const { Name, Needed, Move, Refusal } = volume;
     if (Move?.Phase === 'failed') return [failureText(Move)];
-    const reason = Refusal ?? (NodeState === 'down' ? 'the node is down' : undefined);
+    const why = Refusal ?? (NodeState === 'down' ? 'the node is down' : undefined);
+    const reason = why?.replace(`volume ${Name} cannot change the node: `, '');
     if (reason === undefined) return [];
     const stays = `volume ${Name} stays on node ${Hostname}`;
     if (Needed) return [`${stays}, and a task needs it: ${reason}`];
@@ -160,7 +161,7 @@ function drainedText({ Hostname, NodeState, TasksKept = 0 }: DrainJson): string 
 
 function notEmptyText(hostname: string): string {
   const undo = `"shoal node update --availability active ${hostname}"`;
-  const force = `"shoal node update --label-rm ${settings.volumesDrain.name} ${hostname}"`;
+  const force = `"shoal node update --label-add ${settings.volumesDrain.name}=wait ${hostname}"`;
   return (
     `Node ${hostname} is not empty. It stays drained until you run ${undo}.\n` +
     `To stop its tasks anyway, run ${force}.\n`
