@@ -143,9 +143,12 @@ export function nodeHealth({ managers }: Cluster, node: NodeRow): Health {
   if (State === 'down') return { label: 'Down', tone: 'bad' };
   if (managers.Unreachable.includes(ID)) return { label: 'Unreachable', tone: 'bad' };
   if (State !== 'ready') return { label: 'Not connected', tone: 'warn' };
+  if (Availability !== 'active') {
+    const label = Availability === 'drain' ? 'Drained' : 'Paused';
+    return { label, tone: condition === undefined ? 'idle' : 'warn' };
+  }
   if (condition !== undefined) return { label: conditionLabel(condition), tone: 'warn' };
-  if (Availability === 'active') return { label: 'Ready', tone: 'good' };
-  return { label: Availability === 'drain' ? 'Drained' : 'Paused', tone: 'idle' };
+  return { label: 'Ready', tone: 'good' };
 }
 
 const worstFirst: readonly Tone[] = ['bad', 'warn', 'busy', 'good', 'idle'];

@@ -180,3 +180,8 @@ it('node: has a full disk → its badge says so, unless it is down', () => {
   assert.deepEqual(health('ready'), { label: 'Disk full', tone: 'warn' });
   assert.equal(health('down').label, 'Down');
 });
+
+it('node: is drained, and has a condition → its badge says Drained', () => {
+  const node = nodeRow('n', { Availability: 'drain', Conditions: ['reboot required'] });
+  assert.deepEqual(nodeHealth(new Cluster(), node), { label: 'Drained', tone: 'warn' });
+});

@@ -99,6 +99,7 @@ export function NodePage({ id }: { readonly id: string }): VNode {
         ))}
       </PageHead>
       <Notice tone="warn">{node.Message}</Notice>
+      <Notice tone="warn">{node.State === 'ready' ? node.Conditions?.join('; ') : ''}</Notice>
       <Facts
         of={{
           Role: roleText(cluster, node),
