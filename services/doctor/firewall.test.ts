@@ -3,10 +3,10 @@ import { describe, test } from 'node:test';
 import { parseIptables } from '#machine/network/firewall/parse-iptables';
 import { parseNftRuleset } from '#machine/network/firewall/parse-nft';
 import type { FirewallTable } from '#machine/network/firewall/verdict';
-import { checkFirewall } from './checks/firewall.ts';
+import { checkFirewall, checkRouting } from './checks/firewall.ts';
 import { healthyMachine, idleInfo } from './testing/machine.ts';
 import { firewalldRules, iptablesRules, plainRules, ufwRules } from './testing/rulesets.ts';
-import type { DaemonInfo } from './types.ts';
+import type { DaemonInfo, Machine } from './types.ts';
 
 const nft = (text: string): readonly FirewallTable[] => parseNftRuleset(text, 'up0');
 
@@ -141,4 +141,30 @@ test('firewall: members of a swarm → their own ports, and only their address f
   assert.deepEqual(ports({ ...idleInfo, Swarm: manager }), expected);
   const ipv6Only = inputChain().map((table) => ({ ...table, name: 'ip6 f' }));
   assert.deepEqual(ports({ ...idleInfo, Swarm }, ipv6Only), []);
+});
+
+test('firewall: forwarding between two networks → advice, unless a table drops such packets', () => {
+  const links = [
+    ...healthyMachine.links,
+    { name: 'wg0', mtuBytes: 1_420, addresses: ['10.8.0.1'] },
+  ];
+  const advice = (change: Partial<Machine>): string => {
+    const machine: Machine = { ...healthyMachine, forwarded: ['ip', 'ip6'], links, ...change };
+    return checkRouting({ machine })
+      .map(({ message }) => message.split(', so')[0])
+      .join();
+  };
+  const withChain = (table: string, policy: string): Partial<Machine> => ({
+    firewallTables: nft(
+      `table ${table} {\n\tchain forward {\n\t\ttype filter hook forward priority 10; policy ${policy};\n\t}\n}`,
+    ),
+  });
+  const open = 'this machine routes IPv4 packets between eth0, wg0';
+  assert.equal(advice({}), open);
+  assert.equal(advice({ forwarded: [] }), '');
+  assert.equal(advice({ links: healthyMachine.links }), '');
+  assert.equal(advice(withChain('ip shoal_forward', 'accept')), '');
+  assert.equal(advice({ firewallTables: nft('table ip shoal_forward {\n}') }), open);
+  assert.equal(advice(withChain('inet site', 'drop')), '');
+  assert.equal(advice(withChain('ip6 site', 'drop')), open);
 });

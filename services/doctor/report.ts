@@ -1,6 +1,6 @@
 /** Runs the checks and renders their findings, grouped by topic. Pure. */
 import { checkDocker, checkNames, checkPeers } from './checks/connections.ts';
-import { checkFirewall } from './checks/firewall.ts';
+import { checkFirewall, checkRouting } from './checks/firewall.ts';
 import {
   checkBuilds,
   checkDisk,
@@ -15,8 +15,8 @@ import { checkBenchmark, checkSwarm } from './checks/swarm.ts';
 import { type EntranceFacts, type Facts, type Finding, type Topic, topics } from './types.ts';
 
 const checks = [
-  ...[checkKernel, checkFirewall, checkLinks, checkPeers, checkDocker, checkDisk, checkTime],
-  ...[checkNames, checkBuilds, checkRoutes, checkStorage, checkSwarm, checkBenchmark],
+  ...[checkKernel, checkFirewall, checkRouting, checkLinks, checkPeers, checkDocker, checkDisk],
+  ...[checkTime, checkNames, checkBuilds, checkRoutes, checkStorage, checkSwarm, checkBenchmark],
 ];
 
 export function findingsOf(facts: Facts): readonly Finding[] {

@@ -1,5 +1,6 @@
 /** What `shoal doctor` reads of a machine, and what it reports. */
 import type { FirewallTable } from '#machine/network/firewall/verdict';
+import type { IpFamily } from '#machine/network/types';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { InfoJson, NodeVolumeJson } from '#services/api-types/node';
 import type { BackupStatusJson } from '#services/api-types/storage';
@@ -92,6 +93,8 @@ export interface Machine extends Entrance {
   /** Cgroup controllers that containers can use. */
   readonly controllers: ReadonlySet<string>;
   readonly hasSeccomp: boolean;
+  /** The families whose packets the kernel forwards. */
+  readonly forwarded: readonly IpFamily[];
   /** Sentences of the node's own network probe. */
   readonly networkLacks: readonly string[];
   readonly disk: Disk;

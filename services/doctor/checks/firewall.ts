@@ -1,4 +1,4 @@
-/** Checks whether the machine's firewalls let the swarm's and the containers' packets pass. Pure. */
+/** Checks whether the machine's firewalls let the swarm's packets pass, and no foreign ones. Pure. */
 import { closedPorts, type NodePort } from '#machine/network/firewall/ports';
 import {
   type Direction,
@@ -6,9 +6,10 @@ import {
   droppingChains,
   type FirewallTable,
 } from '#machine/network/firewall/verdict';
-import { hostLink } from '#machine/network/names';
+import { forwardingTable, hostLink } from '#machine/network/names';
+import type { IpFamily } from '#machine/network/types';
 import { type NeededPort, neededPorts, swarmLink } from '../ports.ts';
-import type { EntranceFacts, Finding } from '../types.ts';
+import type { EntranceFacts, Facts, Finding } from '../types.ts';
 
 const topic = 'Firewall';
 
@@ -120,4 +121,30 @@ export function checkFirewall(facts: EntranceFacts): Finding[] {
     ...checkPorts(facts, neededPorts(facts.info)),
     ...droppingChains(tables, hostLink).map(forwarding(tables)),
   ];
+}
+
+function seesFamily({ name }: FirewallTable, family: IpFamily): boolean {
+  const [own = ''] = name.split(' ');
+  return own === 'inet' || own.startsWith('ip6') === (family === 'ip6');
+}
+
+/** Shoal drops such packets only if it has turned forwarding on itself. */
+export function checkRouting({ machine }: Pick<Facts, 'machine'>): Finding[] {
+  return machine.forwarded.flatMap((family): Finding[] => {
+    const tables = machine.firewallTables.filter((table) => seesFamily(table, family));
+    const links = machine.links
+      .filter(({ addresses }) => addresses.some((one) => one.includes(':') === (family === 'ip6')))
+      .map(({ name }) => name);
+    const isGuarded = tables.some(
+      ({ name, forwarding: hooks }) => name.endsWith(` ${forwardingTable}`) && hooks.size > 0,
+    );
+    const isFiltered = links.some((link) => droppingChains(tables, link).length > 0);
+    if (links.length < 2 || isGuarded || isFiltered || machine.firewallProblems.length > 0)
+      return [];
+    const message =
+      `this machine routes ${family === 'ip' ? 'IPv4' : 'IPv6'} packets between ${links.join(', ')}, ` +
+      'so a neighbour on one of these networks reaches the others. If it is no router, drop such ' +
+      'packets in its firewall; or leave forwarding off at boot, remove ip-forward-no-drop, and reboot';
+    return [{ topic, level: 'advice', message }];
+  });
 }

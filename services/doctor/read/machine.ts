@@ -13,6 +13,7 @@ import { readFirewalls } from '#machine/network/firewall/firewall';
 import { openKernel } from '#machine/network/kernel/open';
 import { hostLink } from '#machine/network/names';
 import { describeUnanswered, probeNetwork } from '#machine/network/probe/probe';
+import type { IpFamily } from '#machine/network/types';
 import { netnsDirectory } from '#services/node/paths';
 import { takeoverFilePath } from '#services/node/takeover/settings-file';
 import { copyPrograms, type Disk, type Entrance, type Link, type Machine } from '../types.ts';
@@ -79,6 +80,13 @@ async function isDockerRunning(): Promise<boolean> {
 const textOf = async (path: string): Promise<string> =>
   (await systemDisk.read(path))?.toString() ?? '';
 
+async function readForwarded(): Promise<readonly IpFamily[]> {
+  const families: IpFamily[] = [];
+  if ((await textOf('/proc/sys/net/ipv4/ip_forward')).trim() === '1') families.push('ip');
+  if ((await textOf('/proc/sys/net/ipv6/conf/all/forwarding')).trim() === '1') families.push('ip6');
+  return families;
+}
+
 export async function readEntrance(run: RunCommand): Promise<Entrance> {
   const { tables, problems } = await readFirewalls(run, readProcNet);
   const [tcp = '', tcp6 = '', udp = '', udp6 = ''] = await Promise.all(
@@ -119,6 +127,7 @@ export async function readMachine(
     missingCopyPrograms: await missingOf(copyPrograms, run),
     controllers: node.info.controllers,
     hasSeccomp: node.info.hasSeccomp,
+    forwarded: await readForwarded(),
     networkLacks: [...network.lacks, ...describeUnanswered(network.unanswered)],
     disk: await readDisk(dataRoot),
     isTimeSynchronized: await isTimeSynchronized(run),

@@ -7,6 +7,7 @@ export const healthyMachine: Machine = {
   missingCopyPrograms: [],
   controllers: new Set(['memory', 'cpu', 'pids']),
   hasSeccomp: true,
+  forwarded: [],
   networkLacks: [],
   firewallTables: [],
   firewallProblems: [],
