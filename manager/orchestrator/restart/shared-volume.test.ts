@@ -7,6 +7,7 @@ import { TestCluster } from '../testing/test-cluster.ts';
 
 for (const [what, init, waits] of [
   ['writes to the same volume', { source: 'db' }, true],
+  ['writes to the same directory', { type: MountType.BIND, source: '/srv/db' }, true],
   ['only reads it', { source: 'db', readonly: true }, false],
   ['has a volume of its own', { source: 'db-{{.Task.ID}}' }, false],
 ] as const) {
@@ -23,7 +24,7 @@ for (const [what, init, waits] of [
     await cluster.run(2 * stopWaitMs, 5_000);
     assert.equal(cluster.running('db').length, waits ? 0 : 1);
     const err = cluster.tasks('db').find(isActive)?.status?.err ?? '';
-    assert.match(err, waits ? /has not stopped and still uses volume "db"/ : /^$/);
+    assert.match(err, waits ? /has not stopped and still uses (volume "|path "\/srv\/)db"/ : /^$/);
     await cluster.run(2 * stopWaitMs, 5_000);
     assert.equal(cluster.running('db').length, 1);
   });

@@ -1,7 +1,6 @@
-/** Keeps a held task from the volumes of a predecessor that does not stop. */
-import type { Task } from '#proto/gen/swarm';
+/** Keeps a held task from the files of a predecessor that does not stop. */
+import { MountType, type Node, type Task } from '#proto/gen/swarm';
 import { namesOn } from '#proto/model/volumes/names';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { PlanInput } from '../plan.ts';
 import type { Slot } from '../slot.ts';
 import { stopDeadlineMs, stoppingTasks } from './delay.ts';
@@ -11,23 +10,35 @@ import { stopDeadlineMs, stoppingTasks } from './delay.ts';
  * databases on the same files destroy them. The scheduler holds a task that has no node yet.
  */
 export function volumeInUse(task: Task, slot: Slot, info: PlanInput): string {
-  const sources = nodeBoundSources(task.spec);
-  if (sources.length === 0 || info.nowMs < stopDeadlineMs(task, slot, info)) return '';
   const node = info.nodeOf(task.nodeId);
-  const names = namesOn(task, sources, node);
+  const wanted = storageOf(task, node);
+  if (wanted.length === 0 || info.nowMs < stopDeadlineMs(task, slot, info)) return '';
   for (const old of stoppingTasks(slot, info.nodeOf, info.nowMs)) {
-    if (old.nodeId !== task.nodeId || (onlyReads(old) && onlyReads(task))) continue;
-    const shared = namesOn(old, nodeBoundSources(old.spec), node).find((it) => names.includes(it));
+    if (old.nodeId !== task.nodeId) continue;
+    const shared = storageOf(old, node).find((held) =>
+      wanted.some(({ text, readonly }) => text === held.text && !(readonly && held.readonly)),
+    );
     if (shared === undefined) continue;
     const host = node?.description?.hostname || task.nodeId;
     const remedy = `end its container or restart node ${host}`;
-    return `task ${old.id} has not stopped and still uses volume "${shared}": ${remedy}`;
+    return `task ${old.id} has not stopped and still uses ${shared.text}: ${remedy}`;
   }
   return '';
 }
 
-function onlyReads({ spec }: Task): boolean {
-  const sources = nodeBoundSources(spec);
-  const mounts = spec?.container?.mounts ?? [];
-  return mounts.every(({ source, readonly }) => readonly || !sources.includes(source));
+interface Storage {
+  readonly text: string;
+  readonly readonly: boolean;
+}
+
+/** The named volumes of any driver, and the paths of the node, that the task mounts. */
+function storageOf(task: Task, node: Node | undefined): Storage[] {
+  const mounts = (task.spec?.container?.mounts ?? []).filter(
+    ({ type, source }) => type === MountType.BIND || (type === MountType.VOLUME && source !== ''),
+  );
+  const sources = mounts.map(({ source }) => source);
+  return namesOn(task, sources, node).map((name, at) => ({
+    text: `${mounts[at]?.type === MountType.BIND ? 'path' : 'volume'} "${name}"`,
+    readonly: mounts[at]?.readonly === true,
+  }));
 }
