@@ -93,7 +93,7 @@ for (const lost of ['.', '_data']) {
     await rm(join(folder, lost), { recursive: true });
     const missing = {
       code: 'failed_precondition',
-      message: /had the data of this replica, but .* is missing/,
+      message: /had the data of this replica, but .* is missing: .*"shoal backup restore db"/,
     };
     await assert.rejects(volumes.provide(request('db'), expected), missing);
     await volumes.create(request('db'));

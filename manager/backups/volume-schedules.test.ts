@@ -100,6 +100,23 @@ for (const [situation, quiesce, error, minutes] of [
   });
 }
 
+withTarget('a backup by hand fails → repeated only while a scheduled one is owed', async (site) => {
+  await site.deploy('db', { db: hourly });
+  const isRepeated = async (): Promise<boolean> => {
+    await site.run('db');
+    await site.finish('no answer');
+    await site.pass(2 * minuteMs);
+    return site.open.length > 0;
+  };
+  await site.pass(hourMs);
+  await site.finish();
+  assert.equal(await isRepeated(), false);
+  await site.pass(58 * minuteMs);
+  await site.cancel();
+  await site.pass(1_000);
+  assert.equal(await isRepeated(), true);
+});
+
 withTarget('cancelled → no retry', async (site) => {
   await site.deploy('db', { db: hourly });
   await site.pass(hourMs);
