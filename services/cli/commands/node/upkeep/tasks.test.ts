@@ -23,3 +23,12 @@ test('node reboot: a task would not return, or return without its data → a war
   const TaskTemplate = { RestartPolicy: { Condition: 'none' } };
   assert.match(lossesOf({ TaskTemplate }), /does not start again/);
 });
+
+test('node reboot: a task has an anonymous volume → a warning with its path', () => {
+  const Status = { State: 'running', ContainerStatus: { AnonymousVolumes: ['/data'] } };
+  const service = { ID: 's1', Spec: { Name: 'db' } } as ServiceJson;
+  const tasks = [{ ...task, Status } as unknown as TaskJson];
+  assert.deepEqual(lastingLosses(node, tasks, [service], true), [
+    'The task of db on node w1 loses its anonymous volumes at /data.',
+  ]);
+});

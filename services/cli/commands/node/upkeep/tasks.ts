@@ -1,4 +1,5 @@
 /** Says what a reboot means for the tasks of its node. Pure. */
+import { printable } from '#lib/text/printable';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { isJob } from '../../../output/convergence.ts';
@@ -45,7 +46,16 @@ export function lastingLosses(
 ): string[] {
   const away = settings.volumesAway.name;
   const staying = movesVolumes ? [] : volumeUsers(tasks, services);
-  return servicesOf(tasks, services).flatMap(({ Spec: { Name = '', Labels, TaskTemplate } }) => {
+  const running = servicesOf(tasks, services);
+  const anonymous = running.flatMap(({ ID, Spec }) => {
+    const paths = tasks
+      .filter((task) => task.ServiceID === ID && runs(task))
+      .flatMap(({ Status }) => Status.ContainerStatus?.AnonymousVolumes ?? []);
+    if (paths.length === 0) return [];
+    const list = printable([...new Set(paths)].join(', '));
+    return `The task of ${Spec.Name} on node ${nameOf(node)} loses its anonymous volumes at ${list}.`;
+  });
+  const others = running.flatMap(({ Spec: { Name = '', Labels, TaskTemplate } }) => {
     const subject = `The task of ${Name} on node ${nameOf(node)}`;
     if (TaskTemplate?.RestartPolicy?.Condition === 'none') {
       return `${subject} does not start again, because its restart condition is none.`;
@@ -54,4 +64,5 @@ export function lastingLosses(
     if (!mayLeave || !staying.includes(Name)) return [];
     return `${subject} leaves its data behind, because of ${away}=move; --move-volumes takes it along.`;
   });
+  return [...anonymous, ...others];
 }
