@@ -1,6 +1,7 @@
 /** Runs the command of a backup with the shells of this machine. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { shellFor } from './before.ts';
 
@@ -25,4 +26,17 @@ test('before: a pipe that works → the output of sh, and no arguments', () => {
 test('before: no bash → the pipe fails, or the shell says that it cannot tell', () => {
   const { status, stderr } = run('false | true', '/nowhere');
   assert.deepEqual([status, stderr], status === 0 ? [0, 'shoal: no pipefail\n'] : [1, '']);
+});
+
+const busybox = ['/usr/bin/busybox', '/bin/busybox'].find(existsSync);
+
+test('before: sh has pipefail, as in Alpine → the pipe fails without bash', {
+  skip: !busybox,
+}, () => {
+  const args = shellFor('false | true').slice(1);
+  const inBusybox = args.map((arg) => arg.replaceAll('/bin/sh', `${busybox} sh`));
+  const { status, stderr } = spawnSync(`${busybox}`, ['sh', ...inBusybox], {
+    env: { PATH: '/nowhere' },
+  });
+  assert.deepEqual([status, String(stderr)], [1, '']);
 });
