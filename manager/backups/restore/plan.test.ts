@@ -331,3 +331,16 @@ withTarget(
     assert.match(await plan(site), /^w1>w1 db=1 The newer backup .* its upload has failed/);
   },
 );
+
+withTarget(
+  'restore: into a copy that no replica uses → says so, with the command',
+  async (site) => {
+    await site.deploy('db', { db: {} });
+    await site.describe('w2', { volumes: [NodeVolume.create({ name: 'db', nodeBound: true })] });
+    await site.backUp('db', { node: 'w2' });
+    assert.match(
+      await plan(site, { fromNode: 'w2' }),
+      /^w2>w2 db=1 No task will use it: .*"shoal volume use db --node w2 --from w1"/,
+    );
+  },
+);
