@@ -194,7 +194,8 @@ export class SwarmNode {
     if (this.#clone.problem !== undefined) return this.#clone.problem;
     if (isIncompatible === true) return reason;
     if (isRefused === true) {
-      return `the managers refuse this node (${reason}): let it leave the swarm, then join again`;
+      const advice = 'run "shoal swarm leave --force" here, then join again';
+      return `the managers refuse this node (${reason}): ${advice}`;
     }
     return this.#agent.problem ?? this.#renewer.problem ?? this.#roles.problem;
   }

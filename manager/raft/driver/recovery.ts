@@ -89,9 +89,11 @@ async function ensureIdentity(
   if (identity === undefined) {
     throw new ShoalError(
       'not_found',
-      `the Raft log in ${directory} is missing. If other managers have a majority, run "docker swarm ` +
-        'leave --force" here, demote this node on another manager, join again, and then remove its ' +
-        'former entry; its volumes stay. Otherwise restore a backup of the swarm',
+      `the Raft log in ${directory} is missing. If the other managers have a majority, run "shoal ` +
+        `swarm leave --force" here, "shoal node demote ${nodeId}" and "shoal swarm join-token ` +
+        `manager" on another manager, the printed command here, and then "shoal node rm ${nodeId}" ` +
+        'on that manager; the volumes stay. Otherwise, first run "shoal swarm init ' +
+        '--force-new-cluster" on one that has its log. If none has, leave the swarm and restore a backup',
     );
   }
   if (identity.clusterId !== clusterId || identity.nodeId !== nodeId) {

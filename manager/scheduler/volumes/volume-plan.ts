@@ -11,6 +11,7 @@ import {
   type VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
+import { removalCommand } from '#proto/model/node/rejoin';
 import { settings } from '#proto/model/settings/table';
 import { activityOf } from '#proto/model/volumes/holds';
 import { namesOn } from '#proto/model/volumes/names';
@@ -119,9 +120,8 @@ function waitForMachine(
   const unmet = unmetConstraint(task.spec?.placement?.constraints ?? [], heir);
   const renamed = hostnameOf(heir) === hostname ? '' : ` (${hostnameOf(heir)})`;
   const lack = unmet === undefined ? '' : ` but does not meet the constraint ${unmet}`;
-  const demotion = former?.role === NodeRole.MANAGER ? `shoal node demote ${nodeId}; ` : '';
   const command = former
-    ? `${demotion}shoal node rm ${nodeId}`
+    ? removalCommand(nodeId, former.role === NodeRole.MANAGER)
     : `shoal volume use ${name} --node ${heir.id} --from ${nodeId}`;
   const reason = `which has joined again as node ${heir.id}${renamed}${lack}`;
   return waiting(task, place, reason, `to continue there, run "${command}"`);

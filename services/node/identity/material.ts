@@ -11,6 +11,7 @@ import { dersOf, pemOf } from '#lib/tls/pem';
 import { chainProblem, isKeyOf, issuerOf } from '#lib/tls/verify';
 import { roleOfUnit } from '#manager/ca/node-certificate';
 import { NodeRole, NodeTLSInfo } from '#proto/gen/swarm';
+import { rejoinAdvice } from '#proto/model/node/rejoin';
 import { issuerInfo } from '#proto/model/tls-info';
 
 /** The contents of the three files. */
@@ -55,17 +56,23 @@ export function materialOf(pem: MaterialPem, where: string): Material {
   };
 }
 
-/** Why the certificate cannot be used now; undefined while it is valid. */
-export function expiryProblem(material: Material, nowMs: number): string | undefined {
-  const { nodeId, notAfterMs, role } = material;
+/** Says when the certificate expired; undefined while it is valid. */
+export function expiryText({ nodeId, notAfterMs }: Material, nowMs: number): string | undefined {
   if (nowMs <= notAfterMs) return undefined;
-  const date = new Date(notAfterMs).toISOString();
+  return `certificate of node ${nodeId} expired on ${new Date(notAfterMs).toISOString()}`;
+}
+
+/** Why the certificate cannot be used now, and what to do; undefined while it is valid. */
+export function expiryProblem(material: Material, nowMs: number): string | undefined {
+  const expiry = expiryText(material, nowMs);
+  if (expiry === undefined) return undefined;
+  const isManager = material.role === NodeRole.MANAGER;
+  const rejoin = rejoinAdvice(material.nodeId, isManager);
+  if (!isManager) return `${expiry}; if the clock is right, ${rejoin}`;
+  // Leaving erases this manager's copy of the state, which may be the only one.
   return (
-    `certificate of node ${nodeId} expired on ${date}; ` +
-    'if the clock is right, leave the swarm and join again' +
-    (role === NodeRole.MANAGER
-      ? ', or, when no manager has a valid one, run "docker swarm init --force-new-cluster"'
-      : '')
+    `${expiry}; check the clock. If another manager can list the nodes, ${rejoin}. Only if none ` +
+    'can, run "shoal swarm init --force-new-cluster" on the manager that ran last'
   );
 }
 

@@ -4,7 +4,7 @@ import { ShoalError } from '#lib/errors';
 import type { Cluster } from '#proto/gen/swarm';
 import type { TakeoverRequest } from '#services/api/backend';
 import { formatHostPort, parseHostPort } from '../address.ts';
-import { expiryProblem, type Material, materialOf } from '../identity/material.ts';
+import { expiryText, type Material, materialOf } from '../identity/material.ts';
 import type { LockSettings } from '../lock/node-lock.ts';
 import { takenOverState } from '../recovery/restored-state.ts';
 import {
@@ -65,8 +65,11 @@ export async function confirmEntry(
 async function entryOf(request: TakeoverRequest, deps: EntryDeps): Promise<Entry> {
   const engine = engineIdentity(request);
   const nowMs = deps.clock.now();
-  const expiry = expiryProblem(engine, nowMs);
-  if (expiry !== undefined) throw new ShoalError('failed_precondition', `Docker's ${expiry}`);
+  const expiry = expiryText(engine, nowMs);
+  if (expiry !== undefined) {
+    const advice = "if the clock is right, let it leave Docker's swarm and join again";
+    throw new ShoalError('failed_precondition', `Docker's ${expiry}; ${advice}`);
+  }
   const addresses = request.managers.map((text) => formatHostPort(parseHostPort(text)));
   if (request.state !== undefined) {
     const restored = takenOverState(request.state, engine, nowMs, deps.random);
