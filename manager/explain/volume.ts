@@ -1,6 +1,7 @@
 /** Explains a task that waits for its data, with the ways to the data and those without it. */
 import { readHomes } from '#manager/scheduler/volumes/homes';
 import { hostnameOf } from '#manager/scheduler/volumes/places';
+import { recoveryOf } from '#manager/scheduler/volumes/recovery';
 import type { AwaitedVolume } from '#manager/scheduler/volumes/volume-plan';
 import {
   type Node,
@@ -68,13 +69,10 @@ function heirHints(scope: Scope, place: VolumePlace, heir: Node): Hint[] {
   return [hint('Demote its former entry', 'node', 'demote', former.id), removal];
 }
 
-/** A volume with driver options cannot be recovered in place. */
 function backupHint({ view }: Scope, { name, nodeId }: VolumePlace): Hint {
-  if (reportedVolume(view.node.get(nodeId), name)?.hasOptions !== true) {
-    return hint('Continue with its backup', 'volume', 'recover', name, '--from', nodeId);
-  }
-  const copy = ['backup', 'restore', name, '--from', nodeId, '--to', `${name}-restored`];
-  return hint('Restore its backup into a new volume, and mount that', ...copy);
+  const { words, isCopy, condition } = recoveryOf(view, nodeId, [name]);
+  if (isCopy) return hint('Restore its backup into a new volume, and mount that', ...words);
+  return hint(`Continue with its backup${condition}`, ...words);
 }
 
 /** For data on a node that is down or removed. */

@@ -5,7 +5,7 @@
 import { X509Certificate } from 'node:crypto';
 import { ShoalError } from '#lib/errors';
 import type { WriteTx } from '#manager/store/types';
-import { unrecoveredVolumes } from '#manager/volumes/drain/unrecovered';
+import { recoveryAdvice } from '#manager/volumes/drain/unrecovered';
 import { leaveNode } from '#manager/volumes/places';
 import {
   BlacklistedCertificate,
@@ -68,13 +68,12 @@ function refuseUnlessRemovable(deps: ControlDeps, node: Node, force: boolean): v
 
 /** The replicas of a removed node would wait for it, although a backup has their data. */
 function refuseUnrecovered(tx: WriteTx, node: Node): void {
-  const names = unrecoveredVolumes(tx, node.id);
-  if (names.length === 0) return;
+  const advice = recoveryAdvice(tx, node.id);
+  if (advice === undefined) return;
   throw new ShoalError(
     'failed_precondition',
-    `node ${node.description?.hostname || node.id} has volumes of services that have backups: run ` +
-      `"shoal volume recover ${names.join(' ')}" first, or remove it with force to let the ` +
-      'services wait for their data',
+    `node ${node.description?.hostname || node.id} has volumes of services that have backups: ` +
+      `${advice}, or remove it with force to let the services wait for their data`,
   );
 }
 

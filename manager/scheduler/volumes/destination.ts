@@ -81,6 +81,37 @@ function wantedTasks(
   return [...new Map(wanted.map((task) => [`${task.serviceId}.${task.slot}`, task])).values()];
 }
 
+/** Why the volumes belong on their node, whatever the other nodes are like. */
+export function tieOf(
+  view: ReadTx,
+  fromNodeId: string,
+  names: readonly string[],
+  inventory: readonly ServiceVolume[],
+): string | undefined {
+  const from = view.node.get(fromNodeId);
+  const volumes = volumesAt(inventory, fromNodeId, names);
+  const withOptions =
+    names.find((name) => reportedVolume(from, name)?.hasOptions === true) ??
+    volumes.find(({ mount }) => Object.keys(driverOptionsOf(mount)).length > 0)?.name;
+  if (withOptions !== undefined) {
+    return (
+      `${withOptions} has driver options, so its data is not in the node's directory of volumes; ` +
+      'create the volume with its options on the other node, copy the files into it, ' +
+      `and run "shoal volume use ${withOptions} --node NODE --from ${fromNodeId}"`
+    );
+  }
+  for (const { service, record } of volumes) {
+    const name = service.spec?.annotations?.name;
+    if (!isSlot(record)) return `service ${name} is global, and has its own data on each node`;
+    const task = nextTaskOf(service, record);
+    const sources = lastingSources(task);
+    if (namesOn(task, sources, from ?? elsewhere).join() !== namesOn(task, sources).join()) {
+      return `service ${name} names its volumes after the node`;
+    }
+  }
+  return undefined;
+}
+
 /** Answers many requests about one state of the store. */
 export class Destinations {
   readonly #view: ReadTx;
@@ -112,7 +143,7 @@ export class Destinations {
       if (reason === undefined) return chosen;
       throw refuse(`${subject} cannot be used on node ${hostnameOf(chosen)}: ${reason}`);
     }
-    const tie = this.#tie(request);
+    const tie = tieOf(this.#view, fromNodeId, names, this.#inventory);
     if (tie !== undefined) throw refuse(`${subject} cannot change the node: ${tie}`);
     const tasks = wantedTasks(this.#view, this.#inventory, fromNodeId, names);
     const others = this.#view.node.all().filter(({ id }) => id !== fromNodeId);
@@ -148,32 +179,6 @@ export class Destinations {
     return lackOf(info, tasks);
   }
 
-  /** Why the volumes belong on their node, whatever the other nodes are like. */
-  #tie({ names, fromNodeId }: DestinationRequest): string | undefined {
-    const from = this.#view.node.get(fromNodeId);
-    const volumes = volumesAt(this.#inventory, fromNodeId, names);
-    const withOptions =
-      names.find((name) => reportedVolume(from, name)?.hasOptions === true) ??
-      volumes.find(({ mount }) => Object.keys(driverOptionsOf(mount)).length > 0)?.name;
-    if (withOptions !== undefined) {
-      return (
-        `${withOptions} has driver options, so its data is not in the node's directory of volumes; ` +
-        'create the volume with its options on the other node, copy the files into it, ' +
-        `and run "shoal volume use ${withOptions} --node NODE --from ${fromNodeId}"`
-      );
-    }
-    for (const { service, record } of volumes) {
-      const name = service.spec?.annotations?.name;
-      if (!isSlot(record)) return `service ${name} is global, and has its own data on each node`;
-      const task = nextTaskOf(service, record);
-      const sources = lastingSources(task);
-      if (namesOn(task, sources, from ?? elsewhere).join() !== namesOn(task, sources).join()) {
-        return `service ${name} names its volumes after the node`;
-      }
-    }
-    return undefined;
-  }
-
   /** The nodes with their tasks, also those that are about to arrive. The best one comes first. */
   #ranked(nodes: readonly Node[], request: DestinationRequest, tasks: readonly Task[]): NodeInfo[] {
     const view = this.#view;
@@ -190,10 +195,17 @@ export class Destinations {
       for (const task of wantedTasks(view, this.#inventory, fromNodeId, names)) place(info, task);
     }
     const siblings = (info: NodeInfo): number => info.activeOf(tasks[0]?.serviceId ?? '');
+    // A replica runs only where all its volumes are, and a user may have brought some back already.
+    const replicas = volumesAt(this.#inventory, request.fromNodeId, request.names);
+    const mates = this.#inventory
+      .filter(({ name }) => !request.names.includes(name))
+      .filter(({ taskKey }) => replicas.some((one) => one.taskKey === taskKey));
+    const distance = ({ id }: NodeInfo): number => mates.filter((one) => one.nodeId !== id).length;
     const failed = failedTargets(view, request);
     const avoidance = ({ id }: NodeInfo): number => failed.lastIndexOf(id);
     return [...infos.values()].sort(
       (a, b) =>
+        distance(a) - distance(b) ||
         avoidance(a) - avoidance(b) ||
         siblings(a) - siblings(b) ||
         a.activeCount - b.activeCount ||

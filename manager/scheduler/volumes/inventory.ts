@@ -3,6 +3,7 @@ import { groupBy } from '#lib/collections';
 import type { ReadTx } from '#manager/store/types';
 import {
   type Mount,
+  NodeStatusState,
   type ReplicaVolumes,
   type Service,
   Task,
@@ -62,6 +63,22 @@ export function serviceVolumes(view: ReadTx): ServiceVolume[] {
 }
 
 /**
+ * The volumes that the replicas of this one have only on other nodes by now. A user brings those with
+ * driver options back one by one, while the task on the lost node still seems to mount them.
+ */
+export function matesElsewhere(
+  inventory: readonly ServiceVolume[],
+  nodeId: string,
+  name: string,
+): string[] {
+  const here = inventory.filter((one) => one.nodeId === nodeId);
+  const keys = new Set(here.filter((one) => one.name === name).map(({ taskKey }) => taskKey));
+  return inventory
+    .filter((one) => keys.has(one.taskKey) && here.every((other) => other.name !== one.name))
+    .map((one) => one.name);
+}
+
+/**
  * The volumes of the node that must stay together with this one, which comes first: those that a
  * replica mounts with it, and so on. `inventory` saves work if there are many calls.
  */
@@ -77,10 +94,14 @@ export function volumeGroup(
     volumes.map((one) => one.name),
   );
   const group = new Set([name]);
+  const isDown = node?.status?.state === NodeStatusState.DOWN;
   for (const member of group) {
+    const gone = isDown ? matesElsewhere(inventory, nodeId, member) : [];
     // During an update, a task may mount other volumes than the spec of its service.
     const ofTasks = volumeUsers(view, nodeId, [member]).map((task) =>
-      namesOn(task, lastingSources(task), node).filter((other) => isBoundTo(node, other)),
+      namesOn(task, lastingSources(task), node).filter(
+        (other) => isBoundTo(node, other) && !gone.includes(other),
+      ),
     );
     for (const names of [...ofReplicas, ...ofTasks]) {
       if (names.includes(member)) for (const other of names) group.add(other);

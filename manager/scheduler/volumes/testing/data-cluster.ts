@@ -19,6 +19,7 @@ import {
   ContainerStatus,
   Mount,
   MountType,
+  MountVolumeOptions,
   Node,
   NodeDescription,
   NodeSpec,
@@ -66,6 +67,8 @@ export interface Settings {
   readonly mode: 'replicated' | 'global' | 'job';
   readonly replicas: number;
   readonly sources: readonly string[];
+  /** The sources that are bound to a directory of the node. */
+  readonly withOptions?: readonly string[];
   readonly constraints: readonly string[];
   readonly maxReplicas: number;
   readonly moves: boolean;
@@ -87,9 +90,12 @@ const volumeSupport = { rsyncVersion: '3.2.7', resticVersion: '0.14.0', operatio
 function specOf(name: string, settings: Settings): ServiceSpec {
   const { mode, replicas, sources, constraints, maxReplicas, moves, force, labels, restarts } =
     settings;
-  const mounts = sources.map((source, index) =>
-    Mount.create({ type: MountType.VOLUME, source, target: `/${index}` }),
-  );
+  const options = { type: 'none', o: 'bind', device: '/srv' };
+  const bound = MountVolumeOptions.create({ driverConfig: { name: 'local', options } });
+  const mounts = sources.map((source, index) => {
+    const volumeOptions = settings.withOptions?.includes(source) ? bound : undefined;
+    return Mount.create({ type: MountType.VOLUME, source, target: `/${index}`, volumeOptions });
+  });
   return ServiceSpec.create({
     annotations: Annotations.create({
       name,
