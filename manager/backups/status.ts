@@ -1,9 +1,11 @@
 /** Says from the store alone how old the backups are, and which need attention. Pure. */
 import { seededRandom } from '#lib/random';
+import { type ServiceVolume, serviceVolumes } from '#manager/scheduler/volumes/inventory';
+import { recoveryCommand, recoveryOf } from '#manager/scheduler/volumes/recovery';
 import type { ReadTx } from '#manager/store/types';
 import { coveredWarning } from '#manager/volumes/guard';
 import { identify } from '#manager/volumes/identity';
-import { isReady } from '#manager/volumes/nodes';
+import { isLost, isReady } from '#manager/volumes/nodes';
 import {
   BackupStatus,
   type BackupTarget,
@@ -54,10 +56,22 @@ export function backupStatus(view: ReadTx, nowMs: number): BackupStatus {
       .map((target) =>
         BackupTargetStatus.create({ target, warning: targetWarning(target, nowMs) }),
       ),
-    volumes: [
+    volumes: withRecoveries(view, [
       ...configured.map((volume) => configuredStatus(facts, volume)),
       ...others.map((volume) => unconfiguredStatus(view, volume)),
-    ],
+    ]),
+  });
+}
+
+function withRecoveries(view: ReadTx, all: readonly VolumeBackupStatus[]): VolumeBackupStatus[] {
+  let inventory: readonly ServiceVolume[] | undefined;
+  return all.map((status) => {
+    const { name = '', nodeId = '', lastBackup, isRetired } = status.volume ?? {};
+    if (lastBackup === undefined || isRetired || !isLost(view.node.get(nodeId))) return status;
+    inventory ??= serviceVolumes(view);
+    const found = recoveryOf(view, nodeId, [name], inventory);
+    const recoveryCondition = found.condition.trim();
+    return { ...status, recovery: recoveryCommand(found), recoveryCondition };
   });
 }
 

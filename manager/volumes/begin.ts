@@ -10,6 +10,7 @@ import type { ReadTx, WriteTx } from '#manager/store/types';
 import {
   type Backup,
   type Node,
+  NodeRole,
   OperationVolume,
   type TrackedVolume,
   VolumeOperation,
@@ -17,6 +18,7 @@ import {
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { removalCommand } from '#proto/model/node/rejoin';
 import { timestampOfMs } from '#proto/model/time';
 import {
   holderOf,
@@ -214,14 +216,20 @@ function highestGeneration(view: ReadTx, id: string, name: string): number {
 }
 
 /** A backup must not take the place of newer data that is still in the swarm. */
-function refuseHeir(view: ReadTx, names: readonly string[], lostId: string, what: string): void {
+export function refuseHeir(
+  view: ReadTx,
+  names: readonly string[],
+  lostId: string,
+  what: string,
+): void {
   for (const name of names) {
     const heir = heirOf(view, trackedOn(view, lostId, name));
     if (heir === undefined) continue;
+    const command = removalCommand(lostId, view.node.get(lostId)?.role === NodeRole.MANAGER);
     throw refusal(
       what,
       `node ${hostnameOf(heir)} has the data of ${name}. If that is the lost machine with a new id, ` +
-        `run "shoal node rm ${lostId}" to go on there; otherwise remove the volume from that node`,
+        `run "${command}" to go on there; otherwise remove the volume from that node`,
     );
   }
 }

@@ -14,6 +14,7 @@ import {
   serviceVolumes,
 } from '#manager/scheduler/volumes/inventory';
 import { isSlot } from '#manager/scheduler/volumes/records';
+import { recoveryOf, recoveryText } from '#manager/scheduler/volumes/recovery';
 import type { ReadTx } from '#manager/store/types';
 import type { Node, Task, TrackedVolume, VolumePlace } from '#proto/gen/swarm';
 import { taskName } from '#proto/model/task-name';
@@ -78,11 +79,12 @@ export function needsMovedCopy(view: ReadTx, record: TrackedVolume): boolean {
 
 /** Says for each volume that replicas need what becomes of them when the node is removed. */
 export function removalWarnings(view: ReadTx, node: Node, heirs: Heirs): string[] {
+  const needed = neededOn(view, node.id);
   const all = new Set(
-    neededOn(view, node.id).map((volume) => {
+    needed.map((volume) => {
       const service = volume.service.spec?.annotations?.name;
       const subject = `volume ${volume.name} on node ${hostnameOf(node)} has data of service ${service}`;
-      return `${subject}, ${fateOf(view, volume, heirs.of(volume.place))}`;
+      return `${subject}, ${fateOf(view, volume, heirs.of(volume.place), needed)}`;
     }),
   );
   return cut([...all], (more) => `replicas need ${more} more volumes of node ${hostnameOf(node)}`);
@@ -93,7 +95,12 @@ function cut(warnings: readonly string[], rest: (more: number) => string): strin
   return [...warnings.toSorted().slice(0, warningsMax), ...(more > 0 ? [rest(more)] : [])];
 }
 
-function fateOf(view: ReadTx, volume: NeededVolume, heir: Node | undefined): string {
+function fateOf(
+  view: ReadTx,
+  volume: NeededVolume,
+  heir: Node | undefined,
+  needed: readonly NeededVolume[],
+): string {
   const { name, nodeId, hostname, service, record } = volume;
   if (heir !== undefined) {
     const unmet = unmetConstraint(service.spec?.task?.placement?.constraints ?? [], heir);
@@ -105,7 +112,9 @@ function fateOf(view: ReadTx, volume: NeededVolume, heir: Node | undefined): str
     return 'which continues without it';
   }
   const hasBackup = trackedOn(view, nodeId, name)?.lastBackup !== undefined;
-  const recovery = hasBackup ? `"shoal volume recover ${name}" restores its backup, and ` : '';
+  const recovery = hasBackup
+    ? `${recoveryText(recoveryOf(view, nodeId, [name], needed))}, and `
+    : '';
   const remedy = `${recovery}"shoal volume abandon ${name} --from ${hostname}" starts without it`;
   return `which waits until the machine joins again; ${remedy}`;
 }

@@ -3,7 +3,8 @@ import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import type { ReadTx, WriteTx } from '#manager/store/types';
-import { type Node, type NodeVolume, TrackedVolume } from '#proto/gen/swarm';
+import { type Node, NodeRole, type NodeVolume, TrackedVolume } from '#proto/gen/swarm';
+import { removalCommand } from '#proto/model/node/rejoin';
 import { timestampOfMs } from '#proto/model/time';
 import { isOutdated, recordOfReported, VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
@@ -80,10 +81,12 @@ export function requireOwnCopy(view: ReadTx, node: Node, name: string): void {
   const reported = reportedVolume(node, name);
   const stored = reported && recordOfReported(view, reported);
   if (stored !== undefined && !mayOwn(view, stored, node, reported?.generation ?? 0)) {
-    const advice = isTwin(view, node.id, stored.nodeId)
+    const { hostname, nodeId } = stored;
+    const command = removalCommand(nodeId, view.node.get(nodeId)?.role === NodeRole.MANAGER);
+    const advice = isTwin(view, node.id, nodeId)
       ? `it is older than the last backup, and "shoal volume recover ${name}" replaces a lost node`
-      : 'if that node is gone for good, remove it with "shoal node rm"';
-    throw refuse(`is a copy of the one that node ${stored.hostname} owns: ${advice}`);
+      : `if that node, ${nodeId}, has joined again or is gone for good, run "${command}"`;
+    throw refuse(`is a copy of the one that node ${hostname} owns: ${advice}`);
   }
 }
 

@@ -4,10 +4,12 @@ import { nearestWord } from '#lib/text/nearest-word';
 import { printable } from '#lib/text/printable';
 import { chooseDestination } from '#manager/scheduler/volumes/destination';
 import { serviceVolumes, volumeGroup } from '#manager/scheduler/volumes/inventory';
+import { recoveryOf, recoveryText } from '#manager/scheduler/volumes/recovery';
 import type { ReadTx } from '#manager/store/types';
 import type { MoveVolumeRequest, Node } from '#proto/gen/swarm';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
+import { trackedOn } from '#proto/model/volumes/tracked';
 import { type MoveRequest, refuseBusy } from './begin.ts';
 import { hasVolume } from './identity.ts';
 import { volumeNameCharsMax } from './limits.ts';
@@ -29,7 +31,9 @@ export function resolveMove(view: ReadTx, request: MoveVolumeRequest): MoveReque
   const from = fromNode === '' ? onlyOwner(view, name) : namedOwner(view, name, fromNode);
   requireNewManagers(view, what);
   if (isLost(from)) {
-    const advice = `if it is lost, run "shoal volume recover ${name}"`;
+    const advice = trackedOn(view, from.id, name)?.lastBackup
+      ? `if it is lost, ${recoveryText(recoveryOf(view, from.id, [name]))}`
+      : 'no backup of the volume is known, so start that node';
     throw refuse(`node ${hostnameOf(from)} is down; ${advice}`);
   }
   requireAble(view, from.id, ['rsync'], what);

@@ -537,6 +537,10 @@ export interface VolumeBackupStatus {
   readonly nextAt: Timestamp | undefined;
   /** Why its backups need attention: the newest has failed or is overdue. Empty if they do not. */
   readonly warning: string;
+  /** The command that restores its backup, if its node is down or removed. */
+  readonly recovery: string;
+  /** What must be true before that command works, such as "once another node meets …". */
+  readonly recoveryCondition: string;
 }
 export declare const VolumeBackupStatus: MessageType<VolumeBackupStatus>;
 export declare function createVolumeBackupStatus(init?: Partial<VolumeBackupStatus>): VolumeBackupStatus;

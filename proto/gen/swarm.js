@@ -786,7 +786,7 @@ export function readBackupTargetStatus(r, end) {
 export const BackupTargetStatus = messageType('docker.swarmkit.v1.BackupTargetStatus', createBackupTargetStatus, writeBackupTargetStatus, readBackupTargetStatus);
 
 export function createVolumeBackupStatus(init) {
-  return { volume: undefined, serviceName: '', target: '', schedule: '', nextAt: undefined, warning: '', ...init };
+  return { volume: undefined, serviceName: '', target: '', schedule: '', nextAt: undefined, warning: '', recovery: '', recoveryCondition: '', ...init };
 }
 export function writeVolumeBackupStatus(m, w) {
   if (m.volume !== undefined) writeTrackedVolume(m.volume, w.uint32(10).fork()).ldelim();
@@ -795,6 +795,8 @@ export function writeVolumeBackupStatus(m, w) {
   if (m.schedule !== '') w.uint32(34).string(m.schedule);
   if (m.nextAt !== undefined) writeTimestamp(m.nextAt, w.uint32(42).fork()).ldelim();
   if (m.warning !== '') w.uint32(50).string(m.warning);
+  if (m.recovery !== '') w.uint32(9442).string(m.recovery);
+  if (m.recoveryCondition !== '') w.uint32(9450).string(m.recoveryCondition);
   return w;
 }
 export function readVolumeBackupStatus(r, end) {
@@ -824,6 +826,14 @@ export function readVolumeBackupStatus(r, end) {
       }
       case 6: {
         m.warning = r.string();
+        break;
+      }
+      case 1180: {
+        m.recovery = r.string();
+        break;
+      }
+      case 1181: {
+        m.recoveryCondition = r.string();
         break;
       }
       default:

@@ -49,6 +49,8 @@ test('doctor: backups → their age; a warning is a problem, and a lost node get
   );
   assert.match(failed ?? '', /^problem: volume db on w1: no space; .* is 3 hours old/);
   assert.match(lost ?? '', /^advice: .*the node is down.*shoal volume recover db --from w1/);
+  const advised = { ...db, NodeState: 'removed', Recovery: 'shoal x', RecoveryCondition: 'once y' };
+  assert.match(linesOf(factsOf({ Volumes: [advised] })).join(), /\| shoal x +# .*lost, once y$/);
   const many = Array.from({ length: 12 }, () => ({ ...db, Warning: 'no space' }));
   assert.match(linesOf(factsOf({ Volumes: many })).at(-1) ?? '', /2 more volumes/);
 });

@@ -118,12 +118,36 @@ withTarget(
     await site.run('db');
     await site.finish('no answer', 1);
     await site.setState('w1', 'DOWN');
-    await assert.rejects(plan(site), /its node w1 is down; use "shoal volume recover db"/);
+    await assert.rejects(plan(site), /is down; "shoal volume recover db --from w1 --allow-empty"/);
     await assert.rejects(plan(site, { isRecovery }), /also use volume cache.*--allow-empty/);
     assert.match(
       await plan(site, { isRecovery, allowsEmpty: true }),
       /^w1>w2 db=1 wal=1 cache=none The newer backup .* lacks volume wal/,
     );
+  },
+);
+
+withTarget('recovery: the task has a volume on another node already → goes there', async (site) => {
+  await site.deploy('db', { db: daily, files: daily });
+  await site.backUp('db');
+  await site.setState('w1', 'DOWN');
+  await site.describe('w3', { volumes: [NodeVolume.create({ name: 'files', nodeBound: true })] });
+  await site.control.useVolume({ name: 'files', node: 'w3', fromNode: 'w1' }, context);
+  await site.pass(minuteMs);
+  assert.equal(await plan(site, { isRecovery }), 'w1>w3 db=1');
+  assert.equal(site.status('db').recovery, 'shoal volume recover db --from w1');
+});
+
+withTarget(
+  'recovery: the machine has joined again → says so before any other refusal',
+  async (site) => {
+    await site.deploy('db', { db: daily });
+    await site.backUp('db');
+    await site.setState('w1', 'DOWN');
+    const { id: trackedId, generation } = must(site.status('db').volume, 'it has a record');
+    const volumes = [NodeVolume.create({ name: 'db', nodeBound: true, trackedId, generation })];
+    await site.describe('w2', { volumes });
+    await assert.rejects(plan(site, { isRecovery, toNode: 'w1' }), /run "shoal node rm w1"/);
   },
 );
 
@@ -307,7 +331,10 @@ withTarget(
     for (const state of ['READY', 'DOWN'] as const) {
       await site.setState('w1', state);
       for (const init of [{}, { isRecovery }]) {
-        await assert.rejects(plan(site, init), /run "shoal backup restore db --to db-restored"/);
+        await assert.rejects(
+          plan(site, init),
+          /run "shoal backup restore db --from w1 --to db-restored"/,
+        );
       }
       assert.match(await copy(site, 'db-restored'), / db-restored$/);
     }

@@ -1,8 +1,8 @@
 /** Turns a request for a restore or a recovery into volumes, their backups and nodes. Pure. */
 import { ShoalError } from '#lib/errors';
 import { chooseDestination } from '#manager/scheduler/volumes/destination';
-import { serviceVolumes, volumeGroup } from '#manager/scheduler/volumes/inventory';
-import type { RestoredVolume, RestoreRequest } from '#manager/volumes/begin';
+import { matesElsewhere, serviceVolumes, volumeGroup } from '#manager/scheduler/volumes/inventory';
+import { type RestoredVolume, type RestoreRequest, refuseHeir } from '#manager/volumes/begin';
 import { unusedNote } from '#manager/volumes/guard';
 import { hostnameOf, isLost, volumesText } from '#manager/volumes/nodes';
 import type { Node, RestoreBackupRequest } from '#proto/gen/swarm';
@@ -162,6 +162,8 @@ function planRecovery(facts: RestoreFacts, source: Source): RestorePlan {
   const { view, request, inventory } = facts;
   const { volumeName: name } = request;
   const fromNodeId = source.place?.nodeId ?? '';
+  // Before the choice of a node, whose refusals would hide that the data is still there.
+  refuseHeir(view, [name], fromNodeId, `cannot recover volume ${name}`);
   const successors = successorsOf(facts, source);
   const toNodeId = wantedNode(facts) ?? successors[0];
   const hosts = successors.map((id) => hostnameOf(requireNode(view, id))).join(' or ');
@@ -195,7 +197,9 @@ function recoveredVolumes(
   const { view, request, inventory } = facts;
   const { volumeName: name, allowsEmpty } = request;
   const { place, backup } = source;
+  const gone = place ? matesElsewhere(inventory, place.nodeId, name) : [];
   const isLostWithIt = (other: string): boolean => {
+    if (gone.includes(other)) return false;
     const places = placesOf(view, other, inventory);
     return place ? places.some(({ nodeId }) => nodeId === place.nodeId) : places.length === 0;
   };

@@ -2,6 +2,7 @@
 import { ShoalError } from '#lib/errors';
 import { shortId } from '#lib/restic/problems';
 import type { ServiceVolume } from '#manager/scheduler/volumes/inventory';
+import { recoveryOf, recoveryText } from '#manager/scheduler/volumes/recovery';
 import { hostnameOf, isLost } from '#manager/volumes/nodes';
 import type { RestoreBackupRequest } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
@@ -110,7 +111,7 @@ function refuseOptions(facts: RestoreFacts, { node, nodeId }: Place): void {
   throw refusal(
     facts,
     `it has driver options, which name a place on its node; run "shoal backup restore ${name} ` +
-      `--to ${name}-restored", and then mount that volume in the service or copy its files`,
+      `--from ${nodeId} --to ${name}-restored", and then mount that volume in the service or copy its files`,
   );
 }
 
@@ -130,7 +131,7 @@ function choosePlace(
       facts,
       isRecovery
         ? `its node ${other.hostname} is not down; use "shoal volume move ${name}" to move it, or "shoal backup restore ${name}" to go back to a backup`
-        : `its node ${other.hostname} ${state}; use "shoal volume recover ${name}" to restore it on another node`,
+        : `its node ${other.hostname} ${state}; ${recoveryText(recoveryOf(facts.view, other.nodeId, [name], facts.inventory))}`,
     );
   }
   const preferred = [

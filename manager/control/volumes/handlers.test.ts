@@ -89,7 +89,7 @@ test('MoveVolume: it cannot be done → an error with the reason, and nothing is
   await refuses(
     { fromNode: 'a' },
     'failed_precondition',
-    /is down; if it is lost, run "shoal volume recover db"/,
+    /is down; no backup of the volume is known/,
   );
   const engine = EngineDescription.create({ engineVersion: '0.2.0' });
   await describe(cluster, 'b', { engine }, { role: NodeRole.MANAGER });

@@ -149,6 +149,68 @@ describe('volume use', () => {
   );
 });
 
+describe('a lost node with a backup', () => {
+  const recover = 'shoal volume recover db --from a';
+  const copy = 'shoal backup restore db --from a --to db-restored';
+
+  /** The service then gives these volumes driver options. */
+  async function lose(cluster: DataCluster, ...withOptions: readonly string[]): Promise<void> {
+    await cluster.connect('a', false);
+    const lastBackup = Backup.create({ id: '2131b7ff00' });
+    const volume = TrackedVolume.create({ id: 'v', name: 'db', nodeId: 'a', hostname: 'a' });
+    await cluster.store.update((tx) => putTracked(tx, { ...volume, lastBackup }));
+    await cluster.deploy({ withOptions });
+  }
+
+  story('a plain volume → explain and node rm name its recovery', async (cluster) => {
+    await lose(cluster);
+    assert.equal((await advice(cluster))[0], recover);
+    await assert.rejects(remove(cluster, 'a'), new RegExp(`"${recover}" first`));
+  });
+
+  story('driver options → a restore into a new volume, also after node rm', async (cluster) => {
+    await lose(cluster, 'db');
+    assert.equal((await advice(cluster))[0], copy);
+    assert.match(await remove(cluster, 'a'), new RegExp(`"${copy}" restores its backup into`));
+    assert.equal((await advice(cluster))[0], copy);
+  });
+
+  story(
+    'its task is pinned, and has other volumes → the advice has the flag and the conditions',
+    async (cluster) => {
+      await lose(cluster, 'files');
+      await assert.rejects(
+        remove(cluster, 'a'),
+        /--from a --allow-empty" once volume files is in use on another node and another node meets/,
+      );
+    },
+    { sources: ['db', 'cache', 'files'], constraints: ['node.id==a'] },
+  );
+
+  story(
+    'the volume with options is in use elsewhere → the others can be recovered without it',
+    async (cluster) => {
+      await lose(cluster, 'files');
+      cluster.host('c').volumes.set('files', 99);
+      await cluster.run();
+      await controlOf(cluster).useVolume({ name: 'files', node: 'c', fromNode: 'a' }, context);
+      await assert.rejects(remove(cluster, 'a'), new RegExp(`"${recover}" first`));
+    },
+    { sources: ['db', 'files'] },
+  );
+
+  story(
+    'the volume is named after its node → node rm does not ask for a recovery',
+    async (cluster) => {
+      const lastBackup = Backup.create({ id: '2131b7ff00' });
+      const volume = TrackedVolume.create({ id: 'v', name: 'db-a', nodeId: 'a', lastBackup });
+      await cluster.store.update((tx) => putTracked(tx, volume));
+      assert.match(await remove(cluster, 'a'), /backup restore db-a --from a --to db-a-restored/);
+    },
+    { sources: ['db-{{.Node.Hostname}}'] },
+  );
+});
+
 describe('prune', () => {
   story(
     'scaled to 0, or waiting for a machine that is back → kept, until the service goes',

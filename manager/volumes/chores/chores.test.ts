@@ -80,7 +80,10 @@ test('chores: the owner has joined again under a new id → it owns the volume o
   cloneToC(cluster);
   await cluster.run(2);
   assert.deepEqual([cluster.record().nodeId, cluster.node('c').names], ['a', ['db']]);
-  await assert.rejects(cluster.backUp('c'), /is a copy of the one that node a owns/);
+  await assert.rejects(
+    cluster.backUp('c'),
+    /is a copy of the one that node a owns: .*"shoal node rm a"/,
+  );
   await cluster.data.removeNode('a');
   await cluster.run();
   assertWhole(cluster, 'c');

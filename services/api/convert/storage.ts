@@ -109,6 +109,8 @@ function volumeBackupJson(status: VolumeBackupStatus, nodes: ReadonlyMap<string,
     ...ifSet('LastBackup', volume.lastBackup && backupJson(volume.lastBackup)),
     ...ifSet('Error', volume.backupError),
     ...ifSet('Warning', status.warning),
+    ...ifSet('Recovery', status.recovery),
+    ...ifSet('RecoveryCondition', status.recoveryCondition),
   };
 }
 

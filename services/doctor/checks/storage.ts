@@ -87,7 +87,10 @@ function checkVolume(volume: VolumeBackupJson, nowMs: number): Finding[] {
   const what = `volume ${placeText(volume)}`;
   if ((NodeState === 'down' || NodeState === 'removed') && LastBackup !== undefined) {
     const message = `${what}: the node is ${NodeState}, and ${ageText(volume, nowMs)}`;
-    const fix = `shoal volume recover ${Name} --from ${Hostname}   # if the node is lost`;
+    // A leader of version 0.3.0 names no command.
+    const command = volume.Recovery ?? `shoal volume recover ${Name} --from ${Hostname}`;
+    const condition = volume.RecoveryCondition ? `, ${volume.RecoveryCondition}` : '';
+    const fix = `${command}   # if the node is lost${condition}`;
     return [{ topic, level: Warning === undefined ? 'advice' : 'problem', message, fix }];
   }
   if (Warning === undefined) return [];
