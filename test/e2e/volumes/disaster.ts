@@ -1,40 +1,25 @@
 /** The lab is removed, and the commands of docs/guides/disaster.md bring its swarm back. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { mustRun } from '../support/command.ts';
+import { mustType, scriptsOf } from '../support/manual.ts';
 import { ledger, saved, token } from './backups.ts';
 import { outside, s3Url, VolumesLab } from './lab.ts';
 import { assertHasRows, checkQuery } from './ledger.ts';
 
-const root = join(import.meta.dirname, '..', '..', '..');
-const page = readFileSync(join(root, 'docs/guides/disaster.md'), 'utf8');
-const [restore, joinToken, recover, removeNodes, plainRestic] = [
-  ...page.replaceAll('s3:https://s3.example.com/backups', s3Url).matchAll(/```sh\n([^`]*)```/g),
-].map(([, script = '']) => script);
+const [restore, joinToken, recover, removeNodes, plainRestic] = scriptsOf('disaster.md').map(
+  (script) => script.replaceAll('s3:https://s3.example.com/backups', s3Url),
+);
 
 export function disasterTests(): void {
   const lab = new VolumesLab();
-  const bin = join(lab.directory, 'bin');
   const shell = (host: string, script: string | undefined): Promise<string> => {
     assert.ok(script, 'the page has the commands');
-    return lab.mustExec(
-      host,
-      'bash',
-      '-eo',
-      'pipefail',
-      '-c',
-      `cd "$0"; PATH=$1:$PATH\n${script}`,
-      outside,
-      bin,
-    );
+    return mustType(lab, host, `cd '${outside}'\n${script}`);
   };
 
   before(async () => {
-    mkdirSync(bin);
-    const main = join(root, 'dist/services/cli/main.js');
-    writeFileSync(join(bin, 'shoal'), `#!/bin/sh\nexec node '${main}' "$@"\n`, { mode: 0o755 });
     await lab.up('--managers', '1', '--workers', '1', '--bare');
     await lab.startS3();
     await lab.loadBusybox(['m1', 'w1']);
