@@ -81,17 +81,17 @@ test('check: a takeover has started → asks each node; a blocker there gives ex
       'GET /shoal/v1/takeover': {
         body: { takeover: { value: { phase: 'moving', nodeId } }, groups: [] },
       },
-      'POST /shoal/v1/takeover/steps/inventory': [
-        { body: { result } },
-        { status: 503, body: 'it is away' },
-      ],
+      'GET /nodes': { body: nodes },
+      'POST /shoal/v1/takeover/steps/inventory': { body: { result } },
     };
     const { code, out } = await shoal(onFolder('check', dockerRoot, '--format', 'json'), {
       answers,
     });
     const { findings, notExamined } = JSON.parse(out);
-    assert.deepEqual([code, findings], [1, [{ ...finding, nodeId }]]);
-    assert.deepEqual(notExamined, [{ hostname: 'w1', reason: 'it is away' }]);
+    assert.deepEqual([code, findings[0]], [1, { ...finding, nodeId }]);
+    // Both nodes have answered as m1.
+    assert.match(JSON.stringify(notExamined), /^\[\{"hostname":"w1","reason":"its Docker[^}]*\}]$/);
+    assert.match(findings[1].problem, /^It does not answer: its Docker Engine is locked/);
   });
 });
 

@@ -7,7 +7,6 @@ import { isJob } from '#proto/model/revision/iteration';
 import type { DockerFlags, FormatFlags } from '#services/cli/commands/takeover/flags';
 import type { Context } from '#services/cli/context';
 import type { Finding } from '../finding.ts';
-import { convertState } from '../import/convert.ts';
 import { isIngress } from '../import/networks.ts';
 import {
   counted,
@@ -20,6 +19,7 @@ import {
   sections,
 } from './report-text.ts';
 import { type Survey, survey } from './survey.ts';
+import { verdictOf } from './verdict.ts';
 
 /** Volumes and containers are those of the examined nodes. */
 type Counts = Readonly<
@@ -84,11 +84,10 @@ function renderVerdict({ records, unexamined }: Survey, blockers: readonly Findi
 }
 
 export function renderCheck(found: Survey, format: FormatFlags['format']): Report {
-  const { findings } = convertState(found.docker, found.inventories);
+  const { findings, isBlocked } = verdictOf(found);
   const blockers = findings.filter(({ severity }) => severity === 'blocks');
   const differences = findings.filter(({ severity }) => severity === 'differs');
   const objects = countsOf(found);
-  const isBlocked = blockers.length > 0;
   if (format === 'json') {
     const clusterId = found.docker.clusters[0]?.id;
     const notExamined = found.unexamined;

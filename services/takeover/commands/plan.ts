@@ -4,14 +4,10 @@ import type { DockerFlags, FormatFlags } from '#services/cli/commands/takeover/f
 import type { Context } from '#services/cli/context';
 import { humanSize } from '#services/cli/output/human';
 import type { Finding } from '../finding.ts';
-import { convertState } from '../import/convert.ts';
 import { hostnameOf } from '../import/findings.ts';
 import type { PublishedPort } from '../node/steps.ts';
-import { blockersOf } from '../plan/blockers.ts';
 import { type Estimate, Estimator, type Hub, type Interruption } from '../plan/estimate.ts';
-import { groupsOf } from '../plan/groups.ts';
 import type { Group } from '../plan/types.ts';
-import type { GroupPhase } from '../record.ts';
 import {
   counted,
   listed,
@@ -24,11 +20,9 @@ import {
   sections,
 } from './report-text.ts';
 import { type Survey, survey } from './survey.ts';
+import { type JudgedGroup, verdictOf } from './verdict.ts';
 
-interface Planned extends Group, Estimate {
-  readonly phase: GroupPhase | 'docker';
-  readonly blockers: readonly Finding[];
-}
+type Planned = JudgedGroup & Estimate;
 
 /** By node id. */
 type Hostnames = ReadonlyMap<string, string>;
@@ -112,20 +106,12 @@ function renderNext({ records }: Survey, groups: readonly Planned[], isBlocked: 
 }
 
 export function renderPlan(found: Survey, format: FormatFlags['format']): Report {
-  const { docker, inventories, records = [], unexamined: notExamined } = found;
-  const { findings } = convertState(docker, inventories);
-  const blocking = findings.filter(({ severity }) => severity === 'blocks');
-  const phases = new Map(records.map(({ group, phase }) => [group.name, phase]));
+  const { docker, inventories, unexamined: notExamined } = found;
+  const { groups: judged, isBlocked } = verdictOf(found);
   const estimator = new Estimator(docker, inventories);
-  const fixed = records.map(({ group }) => group);
-  const groups = groupsOf(docker, inventories, fixed).map((group): Planned => {
-    const phase = phases.get(group.name) ?? 'docker';
-    const blockers = phase === 'shoal' ? [] : blockersOf(group, blocking);
-    return { ...group, phase, ...estimator.of(group), blockers };
-  });
+  const groups = judged.map((group): Planned => ({ ...group, ...estimator.of(group) }));
   const hostnames = new Map(docker.nodes.map((node) => [node.id, hostnameOf(node)]));
   const imageBytes = estimator.imageBytesByNode(groups);
-  const isBlocked = blocking.length > 0;
   if (format === 'json') {
     const nodes = [...hostnames].map(([id, hostname]) => ({
       id,

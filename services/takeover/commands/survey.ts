@@ -1,9 +1,9 @@
 /** Collects what `check` and `plan` report on: Docker's state, and what its nodes have. Only reads. */
 import { type Clock, systemClock } from '#lib/clock';
 import { isShoalError, messageOf } from '#lib/errors';
-import { Limiter } from '#lib/limiter';
 import { visible } from '#lib/text/visible';
-import type { Node, StoreSnapshot } from '#proto/gen/swarm';
+import type { StoreSnapshot } from '#proto/gen/swarm';
+import type { NodeJson } from '#services/api-types/cluster';
 import type { Client } from '#services/cli/client';
 import type { DockerFlags } from '#services/cli/commands/takeover/flags';
 import type { Context } from '#services/cli/context';
@@ -12,14 +12,13 @@ import { connectShoal } from '../connect-shoal.ts';
 import { hostnameOf } from '../import/findings.ts';
 import { inTime } from '../in-time.ts';
 import { readInventory } from '../node/inventory.ts';
-import { remoteSteps } from '../node/remote.ts';
 import { type Inventory, inventoryMs } from '../node/steps.ts';
 import type { GroupRecord } from '../record.ts';
 import { ShoalTakeover, type TakeoverState } from '../shoal.ts';
 import { readSource, type Source } from './source.ts';
+import { readInventories } from './systems.ts';
 
 const shoalAnswerMs = 10_000;
-const nodesAtOnceMax = 16;
 
 export interface Unexamined {
   readonly hostname: string;
@@ -32,10 +31,17 @@ export interface Survey {
   readonly unexamined: readonly Unexamined[];
   /** The groups whose move has begun. Undefined before `start`. */
   readonly records: readonly GroupRecord[] | undefined;
+  /** Absent before `start`. */
+  readonly shoal?: {
+    readonly nodes: readonly NodeJson[];
+    /** By node id: why the node has not answered. */
+    readonly silent: ReadonlyMap<string, string>;
+  };
 }
 
 interface Started extends TakeoverState {
   readonly shoal: Client;
+  readonly nodes: readonly NodeJson[];
 }
 
 /** Undefined unless this machine's shoald is a manager in a takeover that has not finished. */
@@ -50,7 +56,7 @@ async function findTakeover(context: Context, clock: Clock): Promise<Started | u
     if (!Swarm.ControlAvailable) return undefined;
     const state = await new ShoalTakeover(shoal).read();
     const isOpen = state.takeover !== undefined && state.takeover.value.phase !== 'finished';
-    return isOpen ? { ...state, shoal } : undefined;
+    return isOpen ? { ...state, shoal, nodes: await shoal.get<NodeJson[]>('/nodes') } : undefined;
   };
   return inTime('shoald', shoalAnswerMs, read(), clock).catch((error: unknown) => {
     shoal.close();
@@ -75,44 +81,57 @@ async function readDocker(
   }
 }
 
+function unexaminedOf(
+  { nodes }: StoreSnapshot,
+  examined: readonly string[],
+  reasonOf: (nodeId: string) => string,
+): Unexamined[] {
+  return nodes
+    .filter(({ id }) => !examined.includes(id))
+    .map((node) => ({ hostname: hostnameOf(node), reason: reasonOf(node.id) }))
+    .sort((a, b) => compareNatural(a.hostname, b.hostname));
+}
+
+async function surveyAlone({ state, engine }: Source, clock: Clock): Promise<Survey> {
+  const { store: docker, member } = state;
+  const examine = (local: Client): Promise<Inventory> =>
+    inTime('it', inventoryMs, readInventory(local), clock).catch((cause: unknown) => {
+      throw new Error(`cannot examine the Docker Engine: ${messageOf(cause)}`, { cause });
+    });
+  const inventories = engine === undefined ? [] : [await examine(engine)];
+  const examined = engine === undefined ? [] : [member.nodeId];
+  const unexamined = unexaminedOf(docker, examined, () => 'no takeover has started');
+  return { docker, inventories, unexamined, records: undefined };
+}
+
+/** Asks the nodes in the same way as a move. */
+async function surveyNodes(docker: StoreSnapshot, started: Started): Promise<Survey> {
+  const { inventories, silent } = await readInventories(started.shoal, docker);
+  const reasonOf = (id: string): string => silent.get(id) ?? 'it is down in Docker';
+  return {
+    docker,
+    inventories: [...inventories.values()],
+    unexamined: unexaminedOf(docker, [...inventories.keys()], reasonOf),
+    records: started.groups.map(({ value }) => value),
+    shoal: { nodes: started.nodes, silent },
+  };
+}
+
 export async function survey(
   context: Context,
   flags: DockerFlags,
   clock: Clock = systemClock,
 ): Promise<Survey> {
   const found = await findTakeover(context, clock);
-  const { state, engine } = await readDocker(context, flags, found !== undefined);
-  const { store: docker, member } = state;
+  const source = await readDocker(context, flags, found !== undefined);
+  const { store: docker } = source.state;
   // The folder may be that of another swarm.
   const isSame = docker.nodes.some(({ id }) => id === found?.takeover?.value.nodeId);
-  const started = isSame ? found : undefined;
-  const examine = async (node: Node): Promise<Inventory | Unexamined> => {
-    const hostname = hostnameOf(node);
-    if (node.id === member.nodeId && engine !== undefined) {
-      return inTime('it', inventoryMs, readInventory(engine), clock).catch((cause: unknown) => {
-        throw new Error(`cannot examine the Docker Engine: ${messageOf(cause)}`, { cause });
-      });
-    }
-    if (started === undefined) return { hostname, reason: 'no takeover has started' };
-    const inventory = remoteSteps(started.shoal, node.id).inventory();
-    return inTime('its Engine', inventoryMs, inventory, clock).catch((error: unknown) => ({
-      hostname,
-      reason: messageOf(error),
-    }));
-  };
-  const limiter = new Limiter(nodesAtOnceMax);
-  const nodes = [...docker.nodes].sort((a, b) => compareNatural(hostnameOf(a), hostnameOf(b)));
   try {
-    const results = await Promise.all(nodes.map((node) => limiter.run(() => examine(node))));
-    return {
-      docker,
-      inventories: results.filter((result) => 'nodeId' in result),
-      unexamined: results.filter((result) => 'reason' in result),
-      records: started?.groups.map(({ value }) => value),
-    };
+    return await (found && isSame ? surveyNodes(docker, found) : surveyAlone(source, clock));
   } finally {
     // A request that was given up would keep the command from ending.
-    engine?.close();
+    source.engine?.close();
     found?.shoal.close();
   }
 }

@@ -55,7 +55,7 @@ function stepsOf(shoal: Client, nodeId: string): NodeSteps {
   };
 }
 
-async function readInventories(
+export async function readInventories(
   shoal: Client,
   docker: StoreSnapshot,
 ): Promise<Pick<Survey, 'inventories' | 'silent'>> {
@@ -74,7 +74,7 @@ async function readInventories(
   return { inventories, silent };
 }
 
-function attachedNodesOf(docker: StoreSnapshot, group: Group): string[] {
+export function attachedNodesOf(docker: StoreSnapshot, group: Group): string[] {
   return docker.tasks
     .filter((task) => task.spec?.attachment !== undefined && task.desiredState <= TaskState.RUNNING)
     .filter(({ networks }) =>

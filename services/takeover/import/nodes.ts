@@ -5,7 +5,7 @@ import { gatewayPool } from '#manager/allocator/limits';
 import { type Node, NodeStatus, NodeStatusState } from '#proto/gen/swarm';
 import { validateNodeSpec } from '#proto/model/validate/node';
 import type { Finding } from '../finding.ts';
-import { blocks, type Converted, differs, hostnameOf, refusals } from './findings.ts';
+import { blocks, type Converted, hostnameOf, refusals } from './findings.ts';
 import { labelFindings } from './labels.ts';
 
 const gatewayBlock = requireIpv4Block(gatewayPool);
@@ -28,10 +28,6 @@ function* findingsOf(node: Node): Generator<Finding> {
   if (addressesOfNode(node).some((ip) => ipBlockHas(gatewayBlock, ip))) {
     const problem = `Its address is in ${gatewayPool}, which Shoal uses for containers`;
     yield blocks(subject, problem, 'Replace it with a node that has an address outside that range');
-  }
-  if (isDown(node)) {
-    const remedy = 'Start the node, or remove it with `docker node rm`';
-    yield differs(subject, 'It is down, so it cannot join Shoal or tell what it runs', remedy);
   }
   yield* refusals(subject, 'Change it with `docker node update`', [
     () => validateNodeSpec(spec, spec),

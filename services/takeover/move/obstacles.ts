@@ -1,5 +1,8 @@
-/** Decides whether a group can leave Docker now. Each obstacle is a sentence with its remedy. Pure. */
-import type { NodeJson } from '#services/api-types/cluster';
+/** Decides whether a group can leave Docker now, for `check`, `plan` and `move` alike. Pure. */
+import { unlessInvalid } from '#lib/errors';
+import type { NodeJson, TaskJson } from '#services/api-types/cluster';
+import type { Finding } from '../finding.ts';
+import { blocks } from '../import/findings.ts';
 import type { Group } from '../plan/types.ts';
 import { hasHighSlot, hasVolumePerSlot, homesOf } from './homes.ts';
 import { isMarked, replicasOf } from './parking.ts';
@@ -10,72 +13,121 @@ import { hostnameIn, isReady, type Member, type View } from './view.ts';
 
 export const joinRemedy = '"shoal takeover start" joins it, or prints the command for it';
 
-/** The nodes that have or could get containers of the group, or answer on its ports. */
-export function nodesOf(group: Group, survey: Survey, docker: View): string[] {
-  const active = docker.members.filter(
+/** The part of a survey that can be read without a takeover. */
+export type Evidence = Pick<Survey, 'inventories' | 'silent' | 'blockersOf' | 'attachedNodesOf'>;
+
+export function isDown({ Status }: NodeJson): boolean {
+  return Status.State === 'down';
+}
+
+export function downRemedy({ ID, Spec, Description }: NodeJson): string {
+  const name = Description.Hostname ?? ID;
+  const demote = Spec.Role === 'manager' ? `\`docker node demote ${name}\` and ` : '';
+  return `Start the node, or remove it with ${demote}\`docker node rm ${name}\``;
+}
+
+/** Docker orphans the tasks of a node that stays down, without having seen them end. */
+function mayHaveContainer(task: TaskJson): boolean {
+  return isLive(task) || task.Status.State === 'orphaned';
+}
+
+/** The nodes that take tasks of these services while they are up. */
+function candidatesOf({ members, nodes }: View): NodeJson[] {
+  const active = members.filter(
     (member) => !isFinished(member) && replicasOf(member.service.Spec) !== 0,
   );
+  // A constraint that Shoal cannot read has a finding of its own.
+  return nodes.filter((node) =>
+    active.some(({ service }) => unlessInvalid(() => accepts(node, service.Spec))),
+  );
+}
+
+/**
+ * The nodes that have or could get containers of the group, or answer on its ports. A node that is
+ * down gets none: Docker's services are parked by the time that it returns.
+ */
+export function nodesOf(group: Group, survey: Evidence, docker: View): string[] {
   const hasMeshPort = group.ports.some(({ mode }) => mode === 'ingress');
+  const tasks = docker.members.flatMap((member) => member.tasks.filter(mayHaveContainer));
   const used = new Set([
-    ...docker.members.flatMap(({ tasks }) => tasks.filter(isLive).map(({ NodeID }) => NodeID)),
+    ...tasks.map(({ NodeID }) => NodeID),
     ...group.containers.map(({ nodeId }) => nodeId),
     ...survey.attachedNodesOf(group),
+    ...candidatesOf(docker).flatMap((node) => (isDown(node) ? [] : node.ID)),
   ]);
   const matters = (node: NodeJson): boolean =>
-    used.has(node.ID) ||
-    (hasMeshPort && node.Status.State === 'ready') ||
-    active.some(({ service }) => accepts(node, service.Spec));
+    used.has(node.ID) || (hasMeshPort && node.Status.State === 'ready');
   return docker.nodes.filter(matters).map(({ ID }) => ID);
 }
 
-function nodeObstacle(
-  nodeId: string,
-  survey: Survey,
+function nodeObstacles(
+  group: Group,
+  survey: Evidence,
   docker: View,
-  shoalNodes: readonly NodeJson[],
-): string[] {
-  const name = hostnameIn(docker.nodes, nodeId);
-  if (!isReady(docker.nodes, nodeId)) {
-    return [`node ${name} is down in Docker: start it, or remove it with "docker node rm ${name}"`];
-  }
-  if (!isReady(shoalNodes, nodeId)) {
-    return [`node ${name} has not joined Shoal, or its shoald is down: ${joinRemedy}`];
-  }
-  if (survey.inventories.has(nodeId)) return [];
-  return [`node ${name} does not answer: ${survey.silent.get(nodeId) ?? 'try again'}`];
+  shoalNodes: readonly NodeJson[] | undefined,
+): Finding[] {
+  const needed = new Set([
+    ...nodesOf(group, survey, docker),
+    // Shoal would start tasks there, also without the images and volumes of an Engine that is down.
+    ...candidatesOf(docker).flatMap(({ ID }) => (isReady(shoalNodes ?? [], ID) ? ID : [])),
+  ]);
+  return docker.nodes.flatMap((node) => {
+    if (!needed.has(node.ID)) return [];
+    const subject = { kind: 'node', name: hostnameIn([node], node.ID) } as const;
+    if (node.Status.State !== 'ready') {
+      const problem = 'It is down in Docker, so it cannot tell what it runs';
+      return blocks(subject, problem, downRemedy(node));
+    }
+    if (shoalNodes === undefined) return [];
+    if (!isReady(shoalNodes, node.ID)) {
+      return blocks(subject, 'It has not joined Shoal, or its shoald is down', joinRemedy);
+    }
+    if (survey.inventories.has(node.ID)) return [];
+    const problem = `It does not answer: ${survey.silent.get(node.ID) ?? 'it was down just now'}`;
+    return blocks(subject, problem, 'Make sure that its Engine and its shoald run, and try again');
+  });
 }
 
-function serviceObstacles(member: Member): string[] {
+function* serviceObstacles(member: Member): Generator<Finding> {
   const { name, service } = member;
-  const found: string[] = [];
+  const subject = { kind: 'service', name } as const;
   if (isMarked(service.Spec)) {
-    const remedy = `restore it with "docker service rollback ${name}", or deploy it again`;
-    found.push(`service ${name} has a spec that another takeover left in Docker: ${remedy}`);
+    const remedy = `Restore it with \`docker service rollback ${name}\`, or deploy it again`;
+    yield blocks(subject, 'It has a spec that another takeover left in Docker', remedy);
   }
   const homes = hasVolumePerSlot(service.Spec) ? homesOf(member) : {};
   if (replicasOf(service.Spec) !== undefined && hasHighSlot(homes, service.Spec)) {
     const highest = Math.max(...Object.keys(homes).map(Number));
-    const what = `after an undo, Docker would give replica ${highest} of service ${name} another number and volume`;
-    found.push(`${what}: fill the gaps with "docker service scale ${name}=${highest}"`);
+    const problem = `After an undo, Docker would give replica ${highest} another number and volume`;
+    yield blocks(
+      subject,
+      problem,
+      `Fill the gaps with \`docker service scale ${name}=${highest}\``,
+    );
   }
-  return found;
 }
 
-export function obstaclesOf(
+/** `shoalNodes` is undefined before `start`, which lets the nodes join. */
+export function obstacleFindings(
   group: Group,
-  survey: Survey,
+  survey: Evidence,
   docker: View,
-  shoalNodes: readonly NodeJson[],
-): string[] {
-  const blockers = survey.blockersOf(group).map(({ kind, name, node, problem, remedy }) => {
-    const subject = [kind, name, node && `on ${node}`].filter(Boolean).join(' ');
-    return `${subject}: ${problem}. ${remedy}`;
-  });
+  shoalNodes: readonly NodeJson[] | undefined,
+): Finding[] {
   return [
-    ...blockers,
-    ...nodesOf(group, survey, docker).flatMap((id) => nodeObstacle(id, survey, docker, shoalNodes)),
-    ...docker.members.flatMap(serviceObstacles),
+    ...survey.blockersOf(group),
+    ...nodeObstacles(group, survey, docker, shoalNodes),
+    ...docker.members.flatMap((member) => [...serviceObstacles(member)]),
   ];
+}
+
+export function obstacleText({ kind, name, node, problem, remedy }: Finding): string {
+  const subject = [kind, name, node && `on ${node}`].filter(Boolean).join(' ');
+  return `${subject}: ${problem}. ${remedy}`;
+}
+
+export function obstaclesOf(...facts: Parameters<typeof obstacleFindings>): string[] {
+  return obstacleFindings(...facts).map(obstacleText);
 }
 
 /** Names the first job or update that a move must not interrupt. */
