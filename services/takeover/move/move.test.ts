@@ -81,7 +81,10 @@ test('move: a blocker, a node that is down, a node that has not joined → refus
   nodeOf(world, 'docker', 'w1').isUp = false;
   nodeOf(world, 'shoal', 'w2').isUp = false;
   const message = await attempt(world, move);
-  assert.match(message, /service db: No\. Fix\n.*w1 is down in Docker.*\n.*w2 has not joined/);
+  assert.match(
+    message,
+    /service db: No\. Fix\n.*w1: It is down in Docker.*\n.*w2: It has not joined/,
+  );
   assertRunsIn(world, 'docker', [db]);
 });
 
