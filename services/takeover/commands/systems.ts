@@ -5,6 +5,7 @@ import { Limiter } from '#lib/limiter';
 import { visible } from '#lib/text/visible';
 import { NodeStatusState, type StoreSnapshot, TaskState } from '#proto/gen/swarm';
 import type { Client } from '#services/cli/client';
+import { confirms } from '#services/cli/commands/confirm';
 import { type DockerFlags, defaultDockerHost } from '#services/cli/commands/takeover/flags';
 import type { MoveFlags } from '#services/cli/commands/takeover/move-flags';
 import type { Context } from '#services/cli/context';
@@ -85,7 +86,7 @@ export function attachedNodesOf(docker: StoreSnapshot, group: Group): string[] {
     .map(({ nodeId }) => nodeId);
 }
 
-type SystemsFlags = DockerFlags & Pick<MoveFlags, 'discardAnonymousVolumes'>;
+type SystemsFlags = DockerFlags & Pick<MoveFlags, 'discardAnonymousVolumes' | 'yes'>;
 
 async function readSurvey(
   context: Context,
@@ -128,6 +129,14 @@ async function connectTwin(host: string, shoal: Client): Promise<Client> {
   throw new Error(`the Docker Engine at ${host} belongs to another swarm: ${remedy}`);
 }
 
+/** A script cannot answer, so it gets the warning and goes on. */
+async function confirm(context: Context, { yes }: SystemsFlags, text: string): Promise<boolean> {
+  const warning = text.split('\n').map(visible).join('\n');
+  if (yes !== true && context.console().hasKeyboard) return confirms(context, warning);
+  context.note(`WARNING: ${warning}\n`);
+  return true;
+}
+
 /** Runs `work`. The Engine is connected at its first use, because it is gone after `finish`. */
 export async function withSystems<T>(
   context: Context,
@@ -155,6 +164,7 @@ export async function withSystems<T>(
     monotonicMs: () => systemClock.monotonic(),
     sleep: (ms) => sleep(systemClock, ms),
     say: (line) => context.note(`${visible(line)}\n`),
+    confirm: (warning) => confirm(context, flags, warning),
     withInterrupt: (task) => withInterrupt(context, task),
   };
   try {

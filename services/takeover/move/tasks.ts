@@ -1,13 +1,15 @@
 /** What the tasks of a service say about it. Pure. */
+import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '#lib/collections';
 import type { TaskJson } from '#services/api-types/cluster';
 import { hasEnded, hasFailed, isJob, slotOf } from '#services/cli/output/convergence';
 import { isParked, replicasOf } from './parking.ts';
 import type { Member } from './view.ts';
 
-/** A replica that ended this often within `flappingMs` is broken, even if it runs right now. */
-const flappingEndsMin = 2;
-const flappingMs = 5 * 60_000;
+/** A replica whose tasks have ended this often may be broken, even if one runs right now. */
+export const flappingEndsMin = 2;
+/** Both systems replace a failed task at once. This allows for the clocks of two nodes. */
+const replacementMs = 10_000;
 const unassignedStates = ['new', 'allocated', 'pending'];
 
 export function isWanted({ DesiredState }: TaskJson): boolean {
@@ -60,16 +62,14 @@ export function isFinished(member: Member): boolean {
   return mayComplete(member) && isWhole && slots.every(([last]) => last && isCompleted(last));
 }
 
-function isFlapping(slot: readonly TaskJson[], nowMs: number): boolean {
-  const ends = slot.filter((task) => hasFailed(task) || isCompleted(task));
-  const recent = ends.filter(({ Status }) => nowMs - Date.parse(Status.Timestamp) < flappingMs);
-  return recent.length >= flappingEndsMin;
+/** The tasks of a replica that have the spec of this one. Failures of other specs say nothing. */
+export function attemptsOf(task: TaskJson, slot: readonly TaskJson[]): TaskJson[] {
+  return slot.filter(({ Spec }) => isDeepStrictEqual(Spec, task.Spec));
 }
 
-/** The number of replicas that run and do not keep failing. */
-export function steadyCount(member: Member, nowMs: number): number {
-  if (isJob(member.service)) return 0;
-  return slotsOf(member).filter((slot) => slot.some(runs) && !isFlapping(slot, nowMs)).length;
+/** The number of replicas that run. */
+export function runningCount(member: Member): number {
+  return isJob(member.service) ? 0 : slotsOf(member).filter((slot) => slot.some(runs)).length;
 }
 
 /** The number of replicas that run, or have completed and are not restarted. */
@@ -79,11 +79,13 @@ export function arrivedCount(member: Member): number {
   return slotsOf(member).filter((slot) => slot.some(runs) || isDone(slot)).length;
 }
 
-/** Whether a replica that has not failed before is on its way. */
+/** Whether a replica that has not failed with its present spec is on its way. */
 export function isStarting(member: Member): boolean {
   const starts = (task: TaskJson): boolean =>
     isLive(task) && isWanted(task) && !runs(task) && !task.Status.Err;
-  return slotsOf(member).some((slot) => slot.some(starts) && !slot.some(hasFailed));
+  return slotsOf(member).some((slot) =>
+    slot.some((task) => starts(task) && !attemptsOf(task, slot).some(hasFailed)),
+  );
 }
 
 /** Whether a job is making progress. One that only fails, or fits on no node, is not. */
@@ -94,8 +96,18 @@ export function isWorking(member: Member): boolean {
   return isStarting(member) || slotsOf(member).some(works);
 }
 
-/** The newest error of a task, or an empty text. */
+function errorOf([newest, previous]: readonly TaskJson[]): string {
+  if (newest === undefined || newest.Status.State === 'starting') return '';
+  if (newest.Status.Err) return newest.Status.Err;
+  if (previous === undefined) return '';
+  const gapMs = Date.parse(newest.CreatedAt) - Date.parse(previous.Status.Timestamp);
+  return gapMs < replacementMs ? (previous.Status.Err ?? '') : '';
+}
+
+/** Why a replica does not run, by its newest task or the one that this has replaced. May be empty. */
 export function lastError(member: Member): string {
-  const errors = slotsOf(member).flatMap((slot) => (slot.some(runs) ? [] : slot));
-  return errors.find(({ Status }) => Status.Err)?.Status.Err ?? '';
+  const slots = slotsOf(member).filter((slot) => !slot.some(runs));
+  const isUnderWay = slots.some(([newest]) => newest?.Status.State === 'starting');
+  const waiting = isUnderWay ? 'a task is starting or awaits its health check' : '';
+  return slots.map(errorOf).find(Boolean) ?? waiting;
 }

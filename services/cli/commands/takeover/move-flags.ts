@@ -12,6 +12,7 @@ interface TimeoutFlags extends DockerFlags {
 }
 
 export interface MoveFlags extends TimeoutFlags {
+  readonly yes?: boolean;
   readonly all?: boolean;
   readonly discardAnonymousVolumes?: boolean;
 }

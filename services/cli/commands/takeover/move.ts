@@ -15,6 +15,7 @@ export function moveCommand(context: Context): Command {
     .option('--all', 'Move all groups, one after the other')
     .option('--discard-anonymous-volumes', 'Let Docker delete the anonymous volumes of its tasks')
     .addOption(timeoutOption('Wait this long for running jobs, and for a group to run in Shoal'))
+    .option('-y, --yes', 'Do not ask before the group stops')
     .action(async (name: string | undefined, flags: MoveFlags) =>
       (await loadTakeover()).move(context, name, flags),
     );
