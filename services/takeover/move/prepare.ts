@@ -4,13 +4,14 @@ import { Limiter } from '#lib/limiter';
 import type { UnsharedVolume } from '../node/steps.ts';
 import type { Group } from '../plan/types.ts';
 import type { GroupRecord } from '../record.ts';
+import { Calm } from './calm.ts';
 import { compareSpecs, ofGroup, problemsIn } from './compare.ts';
 import { nodesOf, obstaclesOf, workInProgress } from './obstacles.ts';
 import { brokenServices, recordOf } from './record-of.ts';
 import type { Survey, Systems } from './systems.ts';
-import { isCompleted, isFinished, isStarting } from './tasks.ts';
+import { isCompleted, isFinished } from './tasks.ts';
 import { hostnameIn, readMembers, readView, type View } from './view.ts';
-import { forEach, Halt, refusal, retried, until } from './waiting.ts';
+import { forEach, Halt, refusal, retried } from './waiting.ts';
 
 /** An older survey is repeated, because it may lack a container or a volume. */
 const surveyAgeMaxMs = 10_000;
@@ -50,18 +51,6 @@ async function prepareNodes(
   });
   const problems = found.flat();
   if (problems.length > 0) throw refusal(`group ${group.name} cannot move`, problems);
-}
-
-/** A replica that is still starting at the deadline counts as broken, and does not stop the move. */
-async function awaitCalm(systems: Systems, group: Group, limitMs: number): Promise<void> {
-  const endMs = systems.monotonicMs() + limitMs / 2;
-  await until(systems, { limitMs, subject: group.name }, async () => {
-    const members = await readMembers(systems.docker, group.services);
-    const starting = systems.monotonicMs() < endMs ? members.find(isStarting) : undefined;
-    return (
-      workInProgress(members) ?? (starting && `service ${starting.name} is starting in Docker`)
-    );
-  });
 }
 
 /** Whether the survey shows the services as they are now, with all work that they have done. */
@@ -107,6 +96,7 @@ export async function prepareMove(
   timeoutMs: number,
 ): Promise<Prepared> {
   let prepared: unknown;
+  const calm = new Calm(systems, timeoutMs);
   for (let round = 1; round <= roundsMax; round++) {
     const survey = round === 1 ? first : await surveyNow(systems);
     const surveyedMs = systems.monotonicMs();
@@ -123,9 +113,10 @@ export async function prepareMove(
     const needs = [group.images, group.volumes, [...survey.inventories.keys()]];
     if (!isDeepStrictEqual(needs, prepared)) await prepareNodes(systems, group, survey, before);
     prepared = needs;
-    await awaitCalm(systems, group, timeoutMs);
-    if (round < roundsMax && systems.monotonicMs() - surveyedMs > surveyAgeMaxMs) continue;
+    await calm.wait(group);
     const docker = await look();
+    await calm.confirm(group, docker.members);
+    if (round < roundsMax && systems.monotonicMs() - surveyedMs > surveyAgeMaxMs) continue;
     if (!isCurrent(survey, group, docker)) continue;
     const record = await retried(systems, () => recordOf(systems, group, survey, docker));
     await synchronize(systems, { record, survey });

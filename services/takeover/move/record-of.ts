@@ -10,7 +10,7 @@ import { boundSources, homesOf } from './homes.ts';
 import { nodesOf } from './obstacles.ts';
 import { replicasOf } from './parking.ts';
 import type { Survey, Systems } from './systems.ts';
-import { isFinished, steadyCount } from './tasks.ts';
+import { isFinished, runningCount } from './tasks.ts';
 import type { Member, View } from './view.ts';
 import { forEach } from './waiting.ts';
 
@@ -61,8 +61,7 @@ async function baselineOf(
   docker: View,
 ): Promise<Baseline> {
   const { members } = docker;
-  const nowMs = systems.nowMs();
-  const running = Object.fromEntries(members.map((one) => [one.id, steadyCount(one, nowMs)]));
+  const running = Object.fromEntries(members.map((one) => [one.id, runningCount(one)]));
   const nodeIds = nodesOf(group, survey, docker);
   const containerPorts = containerPortsOf(group, survey);
   const closed = await forEach(nodeIds, (nodeId) =>

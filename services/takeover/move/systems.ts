@@ -82,6 +82,8 @@ export interface Systems {
   sleep(ms: number): Promise<void>;
   /** Prints one line of progress. */
   say(line: string): void;
+  /** Shows a warning while nothing has stopped, and returns whether the operator goes on. */
+  confirm(warning: string): Promise<boolean>;
   /** Runs `work` with a signal that Ctrl-C aborts. At other times Ctrl-C ends the command. */
   withInterrupt<T>(work: (interrupted: AbortSignal) => Promise<T>): Promise<T>;
 }

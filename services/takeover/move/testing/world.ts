@@ -302,6 +302,7 @@ export class World {
       monotonicMs: () => this.clock.monotonic(),
       sleep,
       say: (line) => this.lines.push(line),
+      confirm: async (warning) => this.lines.push(warning) > 0,
       withInterrupt: (work) => {
         interruption = new AbortController();
         return work(interruption.signal).finally(() => {
