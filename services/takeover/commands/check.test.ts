@@ -2,13 +2,15 @@ import assert from 'node:assert/strict';
 import { readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Driver, type StoreSnapshot } from '#proto/gen/swarm';
+import { Driver, HealthConfig, type StoreSnapshot } from '#proto/gen/swarm';
+import { durationOfMs } from '#proto/model/time';
 import { type Answers, shoal } from '#services/cli/testing/shoal';
 import {
   container,
   inventory,
   named,
   overlay,
+  type ServiceInit,
   service,
   swarm,
   task,
@@ -140,6 +142,26 @@ test('plan: the network of a proxy links the stacks → says so, with sizes and 
   const inventories = [inventory('n1', { images })];
   const { text } = renderPlan(surveyOf(parts, { inventories }), undefined);
   assert.match(text, /The network proxy links 2 stacks/);
-  assert.match(text, /images +1 \(5MB\)\n +interruption +3 to 13 s\n/);
+  assert.match(text, /images +1 \(5MB\)\n +interruption +3 to 13 s; blog_web and 1 more may/);
   assert.match(text, /5MB on n1/);
+});
+
+test('plan: a long grace period and health checks → names the slowest, and the time of an undo', () => {
+  const checked = (test: string[], ms: number): ServiceInit['container'] => ({
+    healthcheck: HealthConfig.create({ test, interval: durationOfMs(ms) }),
+  });
+  const containers: Record<string, ServiceInit['container']> = {
+    worker: { stopGracePeriod: durationOfMs(45_000) },
+    web: checked([], 20_000),
+    db: checked(['CMD', 'true'], 5_000),
+    off: checked(['NONE'], 90_000),
+  };
+  const services = Object.entries(containers).map(([name, own]) =>
+    service(name, { networks: ['net'], container: { ...own } }),
+  );
+  const tasks = services.map((one) => task(one, 1, 'n1'));
+  const found = surveyOf({ services, tasks, networks: [overlay('net', 4097)] });
+  const { text } = renderPlan(found, undefined);
+  assert.match(text, /interruption +3 to 48 s; worker may take 45 s to stop\n/);
+  assert.match(text, /in an undo +23 to 68 s; Docker checks the health of web only after 20 s\n/);
 });

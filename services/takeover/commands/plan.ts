@@ -6,7 +6,13 @@ import { humanSize } from '#services/cli/output/human';
 import type { Finding } from '../finding.ts';
 import { hostnameOf } from '../import/findings.ts';
 import type { PublishedPort } from '../node/steps.ts';
-import { type Estimate, Estimator, type Hub, type Interruption } from '../plan/estimate.ts';
+import {
+  type Estimate,
+  Estimator,
+  type Hub,
+  type Interruption,
+  type Slowest,
+} from '../plan/estimate.ts';
 import type { Group } from '../plan/types.ts';
 import {
   counted,
@@ -31,12 +37,31 @@ function portText({ port, protocol, mode }: PublishedPort): string {
   return `${port}/${protocol}${mode === 'host' ? ' (host)' : ''}`;
 }
 
+function seconds(ms: number): number {
+  return Math.ceil(ms / 1e3);
+}
+
+function rangeText({ leastMs, mostMs }: Interruption, addedMs: number): string {
+  const [least, most] = [seconds(leastMs + addedMs), seconds(mostMs + addedMs)];
+  return least === most ? `${least} s` : `${least} to ${most} s`;
+}
+
+function slowestText({ names: [first, ...others] }: Slowest): string {
+  return others.length === 0 ? `${first}` : `${first} and ${others.length} more`;
+}
+
 function interruptionText(interruption: Interruption | undefined): string {
   if (interruption === undefined) return 'none, because nothing runs';
-  const [least, most] = [interruption.leastMs, interruption.mostMs].map((ms) =>
-    Math.ceil(ms / 1e3),
-  );
-  return least === most ? `${least} s` : `${least} to ${most} s`;
+  const { stop } = interruption;
+  const why = `; ${slowestText(stop)} may take ${seconds(stop.ms)} s to stop`;
+  return rangeText(interruption, 0) + (stop.ms === 0 ? '' : why);
+}
+
+function undoText(interruption: Interruption | undefined): string {
+  if (interruption === undefined) return '';
+  const { health } = interruption;
+  const why = `; Docker checks the health of ${slowestText(health)} only after ${seconds(health.ms)} s`;
+  return rangeText(interruption, health.ms) + (health.ms === 0 ? '' : why);
 }
 
 function volumeTexts({ volumes }: Group, hostnames: Hostnames): string[] {
@@ -50,7 +75,7 @@ function hubText({ network, services, stacks }: Hub): string {
   const what = stacks > 1 ? counted(stacks, 'stack') : 'the services';
   return (
     `The network ${network} links ${what} (${counted(services, 'service')} use it), so all stop ` +
-    'and move at once. To move them apart, first give them separate networks in Docker.'
+    'and move at once. None starts in Shoal until the slowest has stopped.'
   );
 }
 
@@ -69,6 +94,7 @@ function renderGroup(group: Planned, at: number, hostnames: Hostnames): string {
     ['volumes', listed(volumeTexts(group, hostnames))],
     ['images', imageCount === 0 ? '' : `${imageCount} (${size})`],
     ['interruption', phase === 'docker' ? interruptionText(group.interruption) : ''],
+    ['in an undo', phase === 'docker' ? undoText(group.interruption) : ''],
     ['note', hub === undefined || phase !== 'docker' ? '' : hubText(hub)],
     ['BLOCKED BY', listed([...new Set(group.blockers.map(blockerText))])],
   ];
@@ -83,8 +109,9 @@ function renderGroup(group: Planned, at: number, hostnames: Hostnames): string {
 
 const whatHappens =
   "An interruption does not include the applications' own start; its upper end applies if a " +
-  'container ignores the signal to stop. Volumes stay in place. All containers are created again, ' +
-  'so their logs and their files outside of named volumes and bind mounts do not move.';
+  'container ignores the signal to stop. An undo also waits for the health checks of images, ' +
+  'which are not counted here. Volumes stay in place. All containers are created again, so their ' +
+  'logs and their files outside of volumes and bind mounts do not move.';
 
 function renderImages(bytesByNode: ReadonlyMap<string, number>, hostnames: Hostnames): string {
   const largest = [...bytesByNode].sort((a, b) => b[1] - a[1]);

@@ -1,6 +1,7 @@
 /** What the move of each group takes: bytes of images, and time without service. Pure. */
 import { addCount, groupBy, sum } from '#lib/collections';
 import { unlessInvalid } from '#lib/errors';
+import { healthCheckOf, mergeHealthcheck } from '#machine/containers/health';
 import type { Service, StoreSnapshot, Task } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
@@ -15,12 +16,23 @@ const pauseMs = 2_000;
 /** A node's time to start one container. */
 const startMs = 100;
 
+/** The longest wait of some kind in a group. */
+export interface Slowest {
+  /** The services and containers that have it. */
+  readonly names: readonly string[];
+  readonly ms: number;
+}
+
 /** Without the time that the applications need to start. */
 export interface Interruption {
   /** If all containers stop at their signal. */
   readonly leastMs: number;
   /** If the slowest takes its whole grace period. */
   readonly mostMs: number;
+  /** The grace period. */
+  readonly stop: Slowest;
+  /** What an undo adds: Docker sends a task no traffic until its first health check has passed. */
+  readonly health: Slowest;
 }
 
 /** A network that joins several stacks, or all services, into one group. */
@@ -45,6 +57,23 @@ function keyOf(text: string): string {
   const reference = unlessInvalid(() => parseImageReference(text));
   if (reference === undefined) return text;
   return imageReferenceText(reference.digest ? { ...reference, tag: undefined } : reference);
+}
+
+/** A check that only the image defines is not known here. */
+function healthIntervalMs({ spec }: Task): number {
+  const own = mergeHealthcheck(spec?.container?.healthcheck, undefined);
+  // A spec that sets only the times of a check relies on the command of its image.
+  const check = own?.test.length === 0 ? { ...own, test: ['CMD', 'of the image'] } : own;
+  return healthCheckOf(check)?.intervalMs ?? 0;
+}
+
+function slowestOf<T extends { readonly name: string }>(
+  all: readonly T[],
+  msOf: (one: T) => number,
+): Slowest {
+  const ms = all.reduce((longest, one) => Math.max(longest, msOf(one)), 0);
+  const slowest = all.filter((one) => ms > 0 && msOf(one) === ms);
+  return { names: [...new Set(slowest.map(({ name }) => name))], ms };
 }
 
 export class Estimator {
@@ -95,20 +124,24 @@ export class Estimator {
 
   #interruptionOf({ services, containers }: Group): Interruption | undefined {
     const running = [
-      ...services
-        .flatMap(({ id }) => this.#tasks.get(id) ?? [])
-        .map(({ nodeId, spec }) => ({ nodeId, stopMs: stopGraceMs(spec) })),
-      ...containers.flatMap(({ nodeId, id }) => {
-        const container = this.#containers.get(id);
-        return container?.isRunning ? [{ nodeId, stopMs: container.stopTimeoutMs }] : [];
+      ...services.flatMap(({ id, name }) =>
+        (this.#tasks.get(id) ?? []).map((task) => {
+          const times = { stopMs: stopGraceMs(task.spec), healthMs: healthIntervalMs(task) };
+          return { name, nodeId: task.nodeId, ...times };
+        }),
+      ),
+      ...containers.flatMap(({ nodeId, id, name }) => {
+        const { isRunning = false, stopTimeoutMs: stopMs = 0 } = this.#containers.get(id) ?? {};
+        return isRunning ? [{ name, nodeId, stopMs, healthMs: 0 }] : [];
       }),
     ];
     if (running.length === 0) return undefined;
     const counts = new Map<string, number>();
     for (const { nodeId } of running) addCount(counts, nodeId, 1);
     const leastMs = pauseMs + startMs * Math.max(...counts.values());
-    const stopMs = running.reduce((longest, one) => Math.max(longest, one.stopMs), 0);
-    return { leastMs, mostMs: leastMs + stopMs };
+    const stop = slowestOf(running, ({ stopMs }) => stopMs);
+    const health = slowestOf(running, ({ healthMs }) => healthMs);
+    return { leastMs, mostMs: leastMs + stop.ms, stop, health };
   }
 
   #hubOf(group: Group): Hub | undefined {
