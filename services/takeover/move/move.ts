@@ -13,6 +13,7 @@ import { pruneWarning } from '../pruning.ts';
 import type { GroupRecord, Versioned } from '../record.ts';
 import { Claim } from './claim.ts';
 import { enterShoal } from './enter-shoal.ts';
+import { confirmExtent } from './extent.ts';
 import { checkReturn, giveBack, runsInShoal } from './give-back.ts';
 import { leaveDocker, parkAgain, type Synced, stopLimitMs } from './leave-docker.ts';
 import { groupsNamed, unknownName } from './names.ts';
@@ -180,8 +181,11 @@ export async function moveGroups(
   let survey: Survey | undefined = await surveyNow(systems);
   let { groups } = survey;
   if (name !== undefined) {
-    groups = groupsNamed(name, groups, await retried(systems, () => systems.docker.services()));
+    const services = await retried(systems, () => systems.docker.services());
+    groups = groupsNamed(name, groups, services);
     if (groups.length === 0) throw unknownName(name);
+    const inDocker = groups.filter((group) => !moved.includes(group.name));
+    if (await confirmExtent(systems, name, inDocker, survey, services)) survey = undefined;
   }
   const refusals: unknown[] = [];
   for (const group of groups) {
