@@ -1,4 +1,5 @@
 /** Connects to the shoald of this machine, where DOCKER_HOST may still name Docker's socket. */
+import { ShoalError } from '#lib/errors';
 import { Client } from '#services/cli/client';
 import { defaultHost } from '#services/cli/connection/endpoint';
 import type { Context } from '#services/cli/context';
@@ -16,5 +17,6 @@ export async function connectShoal(context: Context): Promise<Client> {
     const standard = new Client(defaultHost);
     if (await isShoal(standard)) return standard;
   }
-  throw new Error(`${chosen.host} is not a shoald: name Shoal's socket, as in -H ${defaultHost}`);
+  const remedy = `name Shoal's socket, as in -H ${defaultHost}`;
+  throw new ShoalError('not_found', `${chosen.host} is not a shoald: ${remedy}`);
 }

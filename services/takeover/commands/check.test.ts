@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { FakeClock } from '#lib/testing/fake-clock';
 import { Driver, HealthConfig, type StoreSnapshot } from '#proto/gen/swarm';
 import { durationOfMs } from '#proto/model/time';
+import type { Context } from '#services/cli/context';
 import { type Answers, shoal } from '#services/cli/testing/shoal';
 import {
   container,
@@ -18,7 +20,7 @@ import {
 import { withSample } from '../state/testing/samples.ts';
 import { renderCheck } from './check.ts';
 import { renderPlan } from './plan.ts';
-import type { Survey } from './survey.ts';
+import { type Survey, survey } from './survey.ts';
 
 function surveyOf(parts: Partial<StoreSnapshot>, more: Partial<Survey> = {}): Survey {
   return { docker: swarm(parts), inventories: [], unexamined: [], records: undefined, ...more };
@@ -47,6 +49,7 @@ test('check and plan: a locked folder, no Engine, no shoald → reports, and no 
       });
     const checked = await run('check');
     assert.equal(checked.code, 0, checked.err);
+    assert.match(checked.err, /so this report assumes none: cannot connect to /);
     assert.match(
       checked.out,
       /with autolock:\n {2}2 nodes \(2 managers\)\n {2}2 services, 1 job, /,
@@ -79,7 +82,7 @@ test('check: a takeover has started → asks each node; a blocker there gives ex
     const result = inventory(nodeId, { findings: [finding] });
     const answers: Answers = {
       'GET /version': { body: { Platform: { Name: 'Shoal' } } },
-      'GET /info': { body: { Swarm: { ControlAvailable: true } } },
+      'GET /info': { body: { Swarm: { LocalNodeState: 'active', ControlAvailable: true } } },
       'GET /shoal/v1/takeover': {
         body: { takeover: { value: { phase: 'moving', nodeId } }, groups: [] },
       },
@@ -95,6 +98,39 @@ test('check: a takeover has started → asks each node; a blocker there gives ex
     assert.match(JSON.stringify(notExamined), /^\[\{"hostname":"w1","reason":"its Docker[^}]*\}]$/);
     assert.match(findings[1].problem, /^It does not answer: its Docker Engine is locked/);
   });
+});
+
+test('check and plan: shoald is locked, fails or breaks off → an error instead of a report', async () => {
+  const version = { 'GET /version': { body: { Platform: { Name: 'Shoal' } } } };
+  const info = (LocalNodeState: string, ControlAvailable: boolean): Answers => ({
+    ...version,
+    'GET /info': { body: { Swarm: { LocalNodeState, ControlAvailable } } },
+  });
+  const cases: readonly Answers[] = [
+    { 'GET /version': { body: '{', breaksOff: true } },
+    info('locked', false),
+    info('pending', false),
+    { ...info('active', true), 'GET /shoal/v1/takeover': { status: 503, body: 'no leader' } },
+  ];
+  await withSample('plain', async ({ dockerRoot }) => {
+    for (const [at, answers] of cases.entries()) {
+      const words = onFolder(at % 2 === 0 ? 'check' : 'plan', dockerRoot);
+      const { code, out, err } = await shoal(words, { answers });
+      assert.deepEqual([code, out], [1, '']);
+      assert.match(err, /shoald cannot tell whether a takeover has started: /);
+    }
+    const fresh = await shoal(onFolder('check', dockerRoot), { answers: info('inactive', false) });
+    assert.match(fresh.out, /Next: `shoal takeover plan`/);
+    assert.doesNotMatch(fresh.err, /cannot tell/);
+  });
+});
+
+test('check: shoald accepts the connection and is silent → an error after the deadline', async () => {
+  const clock = new FakeClock();
+  const client = { get: () => new Promise(() => undefined), close: () => undefined };
+  const asked = survey({ client: () => client } as unknown as Context, {}, clock);
+  clock.advance(10_000);
+  await assert.rejects(asked, /whether a takeover has started: it did not answer within 10 s/);
 });
 
 test('check: many objects with the same problem → one entry', () => {

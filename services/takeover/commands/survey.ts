@@ -1,6 +1,6 @@
 /** Collects what `check` and `plan` report on: Docker's state, and what its nodes have. Only reads. */
 import { type Clock, systemClock } from '#lib/clock';
-import { isShoalError, messageOf } from '#lib/errors';
+import { hasCode, isShoalError, messageOf } from '#lib/errors';
 import { visible } from '#lib/text/visible';
 import type { StoreSnapshot } from '#proto/gen/swarm';
 import type { NodeJson } from '#services/api-types/cluster';
@@ -9,8 +9,9 @@ import type { DockerFlags } from '#services/cli/commands/takeover/flags';
 import type { Context } from '#services/cli/context';
 import { compareNatural } from '#services/cli/output/natural';
 import { connectShoal } from '../connect-shoal.ts';
-import { hostnameOf } from '../import/findings.ts';
+import { hostnameOf, nameOf } from '../import/findings.ts';
 import { inTime } from '../in-time.ts';
+import { parkedConstraint } from '../move/parking.ts';
 import { readInventory } from '../node/inventory.ts';
 import { type Inventory, inventoryMs } from '../node/steps.ts';
 import type { GroupRecord } from '../record.ts';
@@ -19,6 +20,7 @@ import { readSource, type Source } from './source.ts';
 import { readInventories } from './systems.ts';
 
 const shoalAnswerMs = 10_000;
+const unknownText = 'shoald cannot tell whether a takeover has started';
 
 export interface Unexamined {
   readonly hostname: string;
@@ -44,27 +46,57 @@ interface Started extends TakeoverState {
   readonly nodes: readonly NodeJson[];
 }
 
-/** Undefined unless this machine's shoald is a manager in a takeover that has not finished. */
-async function findTakeover(context: Context, clock: Clock): Promise<Started | undefined> {
-  const shoal = await inTime('shoald', shoalAnswerMs, connectShoal(context), clock).catch(() => {
-    context.client().close();
-    return undefined;
-  });
-  if (shoal === undefined) return undefined;
-  const read = async (): Promise<Started | undefined> => {
-    const { Swarm } = await shoal.get<{ Swarm: { ControlAvailable: boolean } }>('/info');
-    if (!Swarm.ControlAvailable) return undefined;
-    const state = await new ShoalTakeover(shoal).read();
-    const isOpen = state.takeover !== undefined && state.takeover.value.phase !== 'finished';
-    return isOpen ? { ...state, shoal, nodes: await shoal.get<NodeJson[]>('/nodes') } : undefined;
-  };
-  return inTime('shoald', shoalAnswerMs, read(), clock).catch((error: unknown) => {
-    shoal.close();
-    context.note(
-      `Cannot ask shoald whether a takeover has started: ${visible(messageOf(error))}\n`,
+/** What shoald says about a takeover that has not finished. */
+interface Asked {
+  readonly started?: Started;
+  /** Why no manager of Shoal could be asked, as on a machine without Shoal. */
+  readonly absence?: string;
+}
+
+interface InfoJson {
+  readonly Swarm: { readonly LocalNodeState: string; readonly ControlAvailable: boolean };
+}
+
+async function readTakeover(shoal: Client): Promise<Asked> {
+  const { LocalNodeState: state, ControlAvailable } = (await shoal.get<InfoJson>('/info')).Swarm;
+  if (state === 'inactive') return {};
+  if (state === 'locked') throw new Error('it is locked: run "shoal swarm unlock"');
+  if (!ControlAvailable) {
+    if (state === 'active') return { absence: 'this node is a worker in Shoal' };
+    throw new Error(`its swarm is in the state ${state}: see "shoal info"`);
+  }
+  const stored = await new ShoalTakeover(shoal).read();
+  if (stored.takeover === undefined || stored.takeover.value.phase === 'finished') return {};
+  return { started: { ...stored, shoal, nodes: await shoal.get<NodeJson[]>('/nodes') } };
+}
+
+/** Throws if there is a shoald that cannot tell. */
+async function findTakeover(context: Context, clock: Clock): Promise<Asked> {
+  let shoal: Client | undefined;
+  try {
+    shoal = await inTime('it', shoalAnswerMs, connectShoal(context), clock);
+    return await inTime('it', shoalAnswerMs, readTakeover(shoal), clock);
+  } catch (error) {
+    (shoal ?? context.client()).close();
+    const cause = error instanceof Error ? error.cause : undefined;
+    const isAbsent =
+      hasCode(error, 'not_found') || hasCode(cause, 'ENOENT', 'ECONNREFUSED', 'EACCES');
+    if (isAbsent && shoal === undefined) return { absence: messageOf(error) };
+    throw new Error(`${unknownText}: ${messageOf(error)}`, { cause: error });
+  }
+}
+
+/** A report would advise to restore a parked service, which may run in Shoal. */
+function noteAbsence(context: Context, absence: string, { services }: StoreSnapshot): void {
+  const parked = services.find(({ spec }) =>
+    spec?.task?.placement?.constraints.includes(parkedConstraint),
+  );
+  if (parked !== undefined) {
+    throw new Error(
+      `a takeover has moved service ${nameOf(parked)}, and only a manager of Shoal knows more: ${absence}`,
     );
-    return undefined;
-  });
+  }
+  context.note(`Note: ${unknownText}, so this report assumes none: ${visible(absence)}\n`);
 }
 
 /** Once a takeover has started, the Engine gives the unlock key and need not lead. */
@@ -122,12 +154,13 @@ export async function survey(
   flags: DockerFlags,
   clock: Clock = systemClock,
 ): Promise<Survey> {
-  const found = await findTakeover(context, clock);
+  const { started: found, absence } = await findTakeover(context, clock);
   const source = await readDocker(context, flags, found !== undefined);
   const { store: docker } = source.state;
   // The folder may be that of another swarm.
   const isSame = docker.nodes.some(({ id }) => id === found?.takeover?.value.nodeId);
   try {
+    if (absence !== undefined) noteAbsence(context, absence, docker);
     return await (found && isSame ? surveyNodes(docker, found) : surveyAlone(source, clock));
   } finally {
     // A request that was given up would keep the command from ending.
