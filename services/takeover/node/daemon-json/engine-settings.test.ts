@@ -83,8 +83,9 @@ test('Engine settings: file, flags, environment and info → one daemon.json', a
       proxies: { 'http-proxy': 'http://u:p@proxy:1' },
       ...{ dns: ['10.0.0.1', '10.0.0.2'], icc: false, init: true, mtu: 1400 },
     });
-    const listed = /"bip".*\n.*"metrics-addr".*\n.*tcp:.*\n.*"iptables".*\n.*: live-restore$/;
+    const listed = /"bip".*\n.*"metrics-addr".*\n.*tcp:.*\n.*"iptables".*$/;
     assert.match(problems(result), listed);
+    assert.doesNotMatch(problems(result), /live-restore/);
   }
 });
 

@@ -94,7 +94,8 @@ function dockerOnlyFindings({ Name, DockerRootDir }: SettingsInfo, values: Value
   if (DockerRootDir !== usualDataRoot) {
     const reason = `Shoal keeps images and new volumes in its own directory, not in ${DockerRootDir}`;
     const remedy =
-      'If that disk is too small, set "data-root" of shoald before the takeover starts.';
+      "Make sure on every node that Shoal's directory has room. If not, enlarge that disk, " +
+      `or set "data-root" in ${ownFile} if the node has not joined Shoal yet.`;
     findings.push(leftOut(Name, 'data-root', reason, remedy));
   }
   if (isSnap(DockerRootDir)) {
@@ -127,17 +128,11 @@ function openFilesFindings({ Name, ServerVersion = '' }: SettingsInfo, values: V
 
 function otherKeyFindings(node: string, settings: Fields): Finding[] {
   const { 'userns-remap': _reportedFromInfo, ...others } = settings;
-  const { problems, ignored } = configOf(others, '');
-  const common = { severity: 'differs', kind: 'node', name: node } as const;
-  const findings = problems.map((problem) => ({
-    ...common,
+  return configOf(others, '').problems.map((problem) => ({
+    ...({ severity: 'differs', kind: 'node', name: node } as const),
     problem: `a setting of Docker is not taken over, because shoald would refuse it: ${problem}`,
     remedy: "Make sure that the node can do without it. Docker's file needs no change.",
   }));
-  const keys = Object.keys(ignored).join(', ');
-  if (keys === '') return findings;
-  const problem = `these settings of Docker have no effect in Shoal: ${keys}`;
-  return [...findings, { ...common, problem, remedy: 'None is needed.' }];
 }
 
 export function translateSettings(
