@@ -22,6 +22,8 @@ const connectMsMax = 1_500;
 /** On loopback, Docker's proxy accepts each connection, and closes it if nothing listens behind. */
 const proxyMs = 300;
 const probesMax = 64;
+/** The next move shares such a volume. */
+export const unsharedText = 'Docker has it, and Shoal does not';
 
 type Api = Pick<Client, 'get' | 'find'>;
 
@@ -47,12 +49,12 @@ async function volumeProblem(name: string, deps: ExamineDeps): Promise<string> {
   const theirs = await deps.engine?.find<DockerVolume>(path`/volumes/${name}`);
   if (theirs !== undefined && theirs.Driver !== 'local') {
     const driver = (await deps.shoal.find<DockerVolume>(path`/volumes/${name}`))?.Driver;
-    if (driver === undefined) return 'Docker has it, and Shoal does not';
+    if (driver === undefined) return unsharedText;
     const isSame = driverKey(driver) === driverKey(theirs.Driver);
     return isSame ? '' : `it has the driver ${driver}, not ${theirs.Driver}`;
   }
   if (own?.damage !== undefined) return own.damage;
-  if (own === undefined) return theirs === undefined ? '' : 'Docker has it, and Shoal does not';
+  if (own === undefined) return theirs === undefined ? '' : unsharedText;
   const options = theirs?.Options ?? {};
   if (hasFileSystem(own.options) || hasFileSystem(options)) {
     const isSame = theirs === undefined || deepEqual(own.options, options);
