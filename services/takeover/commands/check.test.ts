@@ -87,6 +87,8 @@ test('check: a takeover has started → asks each node; a blocker there gives ex
         body: { takeover: { value: { phase: 'moving', nodeId } }, groups: [] },
       },
       'GET /nodes': { body: nodes },
+      'GET /services': { body: [] },
+      'POST /shoal/v1/takeover/steps/examine': { body: { result: [] } },
       'POST /shoal/v1/takeover/steps/inventory': { body: { result } },
     };
     const { code, out } = await shoal(onFolder('check', dockerRoot, '--format', 'json'), {

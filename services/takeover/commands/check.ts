@@ -4,7 +4,7 @@ import { NodeRole } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { isPredefined } from '#proto/model/network';
 import { isJob } from '#proto/model/revision/iteration';
-import type { DockerFlags, FormatFlags } from '#services/cli/commands/takeover/flags';
+import type { ReportFlags } from '#services/cli/commands/takeover/flags';
 import type { Context } from '#services/cli/context';
 import type { Finding } from '../finding.ts';
 import { isIngress } from '../import/networks.ts';
@@ -83,7 +83,7 @@ function renderVerdict({ records, unexamined }: Survey, blockers: readonly Findi
   return `${extent} blocks the takeover. Nothing was changed. Next: ${next}\n`;
 }
 
-export function renderCheck(found: Survey, format: FormatFlags['format']): Report {
+export function renderCheck(found: Survey, format: ReportFlags['format']): Report {
   const { findings, isBlocked } = verdictOf(found);
   const blockers = findings.filter(({ severity }) => severity === 'blocks');
   const differences = findings.filter(({ severity }) => severity === 'differs');
@@ -107,6 +107,6 @@ export function renderCheck(found: Survey, format: FormatFlags['format']): Repor
   return { isBlocked, text };
 }
 
-export async function check(context: Context, flags: DockerFlags & FormatFlags): Promise<void> {
+export async function check(context: Context, flags: ReportFlags): Promise<void> {
   printReport(context, renderCheck(await survey(context, flags), flags.format));
 }

@@ -1,6 +1,6 @@
 /** `shoal takeover plan`: shows the groups, their order, and what the move of each takes. */
 import { groupBy } from '#lib/collections';
-import type { DockerFlags, FormatFlags } from '#services/cli/commands/takeover/flags';
+import type { ReportFlags } from '#services/cli/commands/takeover/flags';
 import type { Context } from '#services/cli/context';
 import { humanSize } from '#services/cli/output/human';
 import type { Finding } from '../finding.ts';
@@ -132,7 +132,7 @@ function renderNext({ records }: Survey, groups: readonly Planned[], isBlocked: 
   return paragraph('Next: ', `\`shoal takeover ${command}\``);
 }
 
-export function renderPlan(found: Survey, format: FormatFlags['format']): Report {
+export function renderPlan(found: Survey, format: ReportFlags['format']): Report {
   const { docker, inventories, unexamined: notExamined } = found;
   const { groups: judged, isBlocked } = verdictOf(found);
   const estimator = new Estimator(docker, inventories);
@@ -159,6 +159,6 @@ export function renderPlan(found: Survey, format: FormatFlags['format']): Report
   return { isBlocked, text };
 }
 
-export async function plan(context: Context, flags: DockerFlags & FormatFlags): Promise<void> {
+export async function plan(context: Context, flags: ReportFlags): Promise<void> {
   printReport(context, renderPlan(await survey(context, flags), flags.format));
 }

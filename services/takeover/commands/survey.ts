@@ -3,21 +3,24 @@ import { type Clock, systemClock } from '#lib/clock';
 import { hasCode, isShoalError, messageOf } from '#lib/errors';
 import { visible } from '#lib/text/visible';
 import type { StoreSnapshot } from '#proto/gen/swarm';
-import type { NodeJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import type { Client } from '#services/cli/client';
-import type { DockerFlags } from '#services/cli/commands/takeover/flags';
+import type { DiscardFlags, DockerFlags } from '#services/cli/commands/takeover/flags';
 import type { Context } from '#services/cli/context';
 import { compareNatural } from '#services/cli/output/natural';
 import { connectShoal } from '../connect-shoal.ts';
+import type { Finding } from '../finding.ts';
 import { hostnameOf, nameOf } from '../import/findings.ts';
 import { inTime } from '../in-time.ts';
 import { parkedConstraint } from '../move/parking.ts';
 import { readInventory } from '../node/inventory.ts';
 import { type Inventory, inventoryMs } from '../node/steps.ts';
+import { groupsOf } from '../plan/groups.ts';
 import type { GroupRecord } from '../record.ts';
 import { ShoalTakeover, type TakeoverState } from '../shoal.ts';
+import { serviceClashes, volumeClashes } from './clashes.ts';
 import { readSource, type Source } from './source.ts';
-import { readInventories } from './systems.ts';
+import { readInventories, stepsOf } from './systems.ts';
 
 const shoalAnswerMs = 10_000;
 const unknownText = 'shoald cannot tell whether a takeover has started';
@@ -33,17 +36,20 @@ export interface Survey {
   readonly unexamined: readonly Unexamined[];
   /** The groups whose move has begun. Undefined before `start`. */
   readonly records: readonly GroupRecord[] | undefined;
+  readonly discardsVolumes?: boolean;
   /** Absent before `start`. */
   readonly shoal?: {
     readonly nodes: readonly NodeJson[];
     /** By node id: why the node has not answered. */
     readonly silent: ReadonlyMap<string, string>;
+    readonly clashes: readonly Finding[];
   };
 }
 
 interface Started extends TakeoverState {
   readonly shoal: Client;
   readonly nodes: readonly NodeJson[];
+  readonly services: readonly ServiceJson[];
 }
 
 /** What shoald says about a takeover that has not finished. */
@@ -67,7 +73,11 @@ async function readTakeover(shoal: Client): Promise<Asked> {
   }
   const stored = await new ShoalTakeover(shoal).read();
   if (stored.takeover === undefined || stored.takeover.value.phase === 'finished') return {};
-  return { started: { ...stored, shoal, nodes: await shoal.get<NodeJson[]>('/nodes') } };
+  const [nodes, services] = await Promise.all([
+    shoal.get<NodeJson[]>('/nodes'),
+    shoal.get<ServiceJson[]>('/services'),
+  ]);
+  return { started: { ...stored, shoal, nodes, services } };
 }
 
 /** Throws if there is a shoald that cannot tell. */
@@ -138,20 +148,24 @@ async function surveyAlone({ state, engine }: Source, clock: Clock): Promise<Sur
 
 /** Asks the nodes in the same way as a move. */
 async function surveyNodes(docker: StoreSnapshot, started: Started): Promise<Survey> {
-  const { inventories, silent } = await readInventories(started.shoal, docker);
+  const { inventories: byId, silent } = await readInventories(started.shoal, docker);
+  const inventories = [...byId.values()];
   const reasonOf = (id: string): string => silent.get(id) ?? 'it is down in Docker';
-  return {
-    docker,
-    inventories: [...inventories.values()],
-    unexamined: unexaminedOf(docker, [...inventories.keys()], reasonOf),
-    records: started.groups.map(({ value }) => value),
-    shoal: { nodes: started.nodes, silent },
-  };
+  const records = started.groups.map(({ value }) => value);
+  const fixed = records.map(({ group }) => group);
+  const waiting = groupsOf(docker, inventories, fixed).slice(fixed.length);
+  const clashes = [
+    ...serviceClashes(waiting, docker.services, started.services),
+    ...(await volumeClashes(waiting, inventories, (id) => stepsOf(started.shoal, id))),
+  ];
+  const unexamined = unexaminedOf(docker, [...byId.keys()], reasonOf);
+  const shoal = { nodes: started.nodes, silent, clashes };
+  return { docker, inventories, unexamined, records, shoal };
 }
 
 export async function survey(
   context: Context,
-  flags: DockerFlags,
+  flags: DockerFlags & DiscardFlags,
   clock: Clock = systemClock,
 ): Promise<Survey> {
   const { started: found, absence } = await findTakeover(context, clock);
@@ -161,7 +175,8 @@ export async function survey(
   const isSame = docker.nodes.some(({ id }) => id === found?.takeover?.value.nodeId);
   try {
     if (absence !== undefined) noteAbsence(context, absence, docker);
-    return await (found && isSame ? surveyNodes(docker, found) : surveyAlone(source, clock));
+    const read = found && isSame ? surveyNodes(docker, found) : surveyAlone(source, clock);
+    return { ...(await read), discardsVolumes: flags.discardAnonymousVolumes === true };
   } finally {
     // A request that was given up would keep the command from ending.
     source.engine?.close();

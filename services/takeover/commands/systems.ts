@@ -19,7 +19,7 @@ import { withHomes } from '../move/places.ts';
 import type { DockerSwarm, Survey, Systems } from '../move/systems.ts';
 import { remoteSteps } from '../node/remote.ts';
 import type { Inventory, NodeSteps } from '../node/steps.ts';
-import { blockersOf, deletionsOf } from '../plan/blockers.ts';
+import { blockersOf, withConsent } from '../plan/blockers.ts';
 import { groupsOf } from '../plan/groups.ts';
 import type { Group } from '../plan/types.ts';
 import { ShoalTakeover } from '../shoal.ts';
@@ -45,7 +45,7 @@ function swarmOf(who: string, connect: () => Promise<Client>): DockerSwarm {
 }
 
 /** The other steps take as long as images and containers need, and end if the node goes away. */
-function stepsOf(shoal: Client, nodeId: string): NodeSteps {
+export function stepsOf(shoal: Client, nodeId: string): NodeSteps {
   const steps = remoteSteps(shoal, nodeId);
   const who = `node ${nodeId}`;
   return {
@@ -100,6 +100,7 @@ async function readSurvey(
   const nodes = await readInventories(shoal, docker);
   const inventories = [...nodes.inventories.values()];
   const { store, findings } = convertState(docker, inventories);
+  const judged = withConsent(findings, flags.discardAnonymousVolumes === true);
   const takeover = new ShoalTakeover(shoal);
   const completed = docker.tasks.filter(({ status }) => status?.state === TaskState.COMPLETE);
   return {
@@ -107,10 +108,7 @@ async function readSurvey(
     groups: groupsOf(docker, inventories, fixed),
     versions: new Map(docker.services.map(({ id, meta }) => [id, meta?.version?.index ?? 0])),
     completedTaskIds: new Set(completed.map(({ id }) => id)),
-    blockersOf: (group) => [
-      ...blockersOf(group, findings),
-      ...(flags.discardAnonymousVolumes === true ? [] : deletionsOf(group, findings)),
-    ],
+    blockersOf: (group) => blockersOf(group, judged),
     attachedNodesOf: (group) => attachedNodesOf(docker, group),
     sync: (homes) => inTime('shoald', longCallMs, takeover.sync(withHomes(store, homes))),
     compare: () => inTime('shoald', longCallMs, takeover.compare(store)),

@@ -6,6 +6,7 @@ import * as gen from '#proto/gen/swarm';
 import { serviceSpec } from '#services/api/convert/spec/service-spec';
 import { runs } from '#test/support/runs';
 import { convertState } from '../import/convert.ts';
+import { differs } from '../import/findings.ts';
 import {
   container,
   inventory,
@@ -75,7 +76,7 @@ function surveyOf(world: World): Survey {
   const inventories = nodeIds
     .filter((id) => answers(world, id))
     .map((id) => inventory(id, { containers: id === 'w1' ? [tool] : [] }));
-  const shoal = { nodes: world.shoal.nodesJson(), silent: world.silent };
+  const shoal = { nodes: world.shoal.nodesJson(), silent: world.silent, clashes: [] };
   return { docker: storedState(world), inventories, unexamined: [], records: [], shoal };
 }
 
@@ -163,4 +164,12 @@ test('check: a replica with a volume of its own has a number above the count →
   const queue = service('queue', { volumes: ['queue{{.Task.Slot}}'] });
   const found = beforeStart({ services: [queue], tasks: [task(queue, 3, 'n1')] });
   assert.match(renderCheck(found, undefined).text, /Blocks:.*`docker service scale queue=3`/s);
+});
+
+test('check: a move would delete a volume → blocks, unless the flag of that move is given', () => {
+  const finding = { ...differs({ kind: 'service', name: 'db' }, 'p', 'r'), deletesData: true };
+  const inventories = [inventory('n1', { findings: [finding] })];
+  const found = { ...beforeStart({ services: [service('db')] }), inventories };
+  assert.equal(verdictOf(found).groups[0]?.blockers.length, 1);
+  assert.ok(!verdictOf({ ...found, discardsVolumes: true }).isBlocked);
 });

@@ -11,7 +11,7 @@ import { convertState } from '../import/convert.ts';
 import { differs, nameOf } from '../import/findings.ts';
 import { downRemedy, type Evidence, isDown, obstacleFindings } from '../move/obstacles.ts';
 import { hostnameIn, type Member } from '../move/view.ts';
-import { blockersOf } from '../plan/blockers.ts';
+import { blockersOf, withConsent } from '../plan/blockers.ts';
 import { groupsOf } from '../plan/groups.ts';
 import type { Group } from '../plan/types.ts';
 import type { GroupPhase } from '../record.ts';
@@ -60,8 +60,12 @@ function idleDownNodes(nodes: readonly NodeJson[], blockers: readonly Finding[])
   });
 }
 
-export function verdictOf({ docker, inventories, records = [], shoal }: Survey): Verdict {
-  const { findings: ofImport } = convertState(docker, inventories);
+export function verdictOf(survey: Survey): Verdict {
+  const { docker, inventories, records = [], shoal, discardsVolumes = false } = survey;
+  const ofImport = [
+    ...withConsent(convertState(docker, inventories).findings, discardsVolumes),
+    ...(shoal?.clashes ?? []),
+  ];
   const blocking = ofImport.filter(({ severity }) => severity === 'blocks');
   const evidence: Evidence = {
     inventories: new Map(inventories.map((inventory) => [inventory.nodeId, inventory])),

@@ -34,7 +34,9 @@ export function blockersOf(group: Group, findings: readonly Finding[]): Finding[
   return findings.filter((finding) => finding.severity === 'blocks' && concerns(group, finding));
 }
 
-/** The findings that keep a group from moving until the operator accepts that data is deleted. */
-export function deletionsOf(group: Group, findings: readonly Finding[]): Finding[] {
-  return findings.filter((finding) => finding.deletesData === true && concerns(group, finding));
+/** What deletes data blocks until the operator accepts that. */
+export function withConsent(findings: readonly Finding[], discardsVolumes: boolean): Finding[] {
+  return findings.map((finding) =>
+    finding.deletesData === true && !discardsVolumes ? { ...finding, severity: 'blocks' } : finding,
+  );
 }

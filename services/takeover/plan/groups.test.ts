@@ -17,7 +17,7 @@ import {
   task,
 } from '../import/testing/docker-swarm.ts';
 import type { Inventory } from '../node/steps.ts';
-import { blockersOf, deletionsOf } from './blockers.ts';
+import { blockersOf, withConsent } from './blockers.ts';
 import { groupsOf } from './groups.ts';
 import type { Group } from './types.ts';
 
@@ -168,5 +168,7 @@ test("blockers: findings about members, their parts, nodes and the swarm → the
     finding('service', name, { severity: 'differs', deletesData: true }),
   );
   assert.deepEqual(blockersOf(group, lossy), []);
-  assert.deepEqual(deletionsOf(group, [...others, ...own, ...lossy]), lossy.slice(0, 1));
+  assert.deepEqual(blockersOf(group, withConsent(lossy, false)), [
+    { ...lossy[0], severity: 'blocks' },
+  ]);
 });

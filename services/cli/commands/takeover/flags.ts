@@ -19,9 +19,15 @@ export interface StartFlags extends DockerFlags, SshFlags {
   readonly port?: string;
 }
 
+export interface DiscardFlags {
+  readonly discardAnonymousVolumes?: boolean;
+}
+
 export interface FormatFlags {
   readonly format?: 'json';
 }
+
+export type ReportFlags = DockerFlags & DiscardFlags & FormatFlags;
 
 /** Returns a command with `--docker-host` and `--docker-root`. */
 export function dockerCommand(name: string): ShoalCommand {

@@ -1,7 +1,7 @@
 /** The flags of `takeover move` and `takeover undo`. */
 import { InvalidArgumentError, Option } from 'commander';
 import { parseDurationMs } from '#lib/text/duration';
-import type { DockerFlags } from './flags.ts';
+import type { DiscardFlags, DockerFlags } from './flags.ts';
 
 /** Long enough for a database to recover and pass its health check. */
 const defaultTimeoutMs = 120_000;
@@ -11,10 +11,9 @@ interface TimeoutFlags extends DockerFlags {
   readonly timeout: number;
 }
 
-export interface MoveFlags extends TimeoutFlags {
+export interface MoveFlags extends TimeoutFlags, DiscardFlags {
   readonly yes?: boolean;
   readonly all?: boolean;
-  readonly discardAnonymousVolumes?: boolean;
 }
 
 export interface UndoFlags extends TimeoutFlags {

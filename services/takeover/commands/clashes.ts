@@ -1,0 +1,81 @@
+/**
+ * Finds what was made in Shoal and stands in the way of a group. A move learns this when Shoal
+ * refuses its writes, which `check` must not make.
+ */
+import { groupBy } from '#lib/collections';
+import { messageOf } from '#lib/errors';
+import { areInConflict } from '#manager/control/service/ports';
+import type { Service } from '#proto/gen/swarm';
+import { port as portCodec } from '#services/api/convert/spec/common';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { Finding } from '../finding.ts';
+import { blocks, subjectOf } from '../import/findings.ts';
+import { forEach } from '../move/waiting.ts';
+import { unsharedText } from '../node/examine.ts';
+import type { Inventory, NodeSteps } from '../node/steps.ts';
+import type { Group } from '../plan/types.ts';
+
+/** `groups` have not begun to move. Pure. */
+export function serviceClashes(
+  groups: readonly Group[],
+  docker: readonly Service[],
+  shoal: readonly ServiceJson[],
+): Finding[] {
+  const waiting = new Set(groups.flatMap(({ services }) => services.map(({ id }) => id)));
+  // The copies of Docker's services follow its changes, so they cannot clash with them.
+  const own = shoal.filter(({ ID, RunsInDocker }) => !RunsInDocker && !waiting.has(ID));
+  const names = new Set(own.map(({ Spec }) => Spec.Name.toLowerCase()));
+  const taken = own
+    .flatMap(({ Spec, Endpoint }) =>
+      (Endpoint.Ports ?? []).map((json) => ({ user: Spec.Name, port: portCodec.decode(json, '') })),
+    )
+    .filter(({ port }) => port.publishedPort !== 0);
+  return docker
+    .filter(({ id }) => waiting.has(id))
+    .flatMap((service) => {
+      const subject = subjectOf('service', service);
+      if (names.has(subject.name.toLowerCase())) {
+        return blocks(subject, 'Shoal has another service of this name', 'Remove one of the two');
+      }
+      const ports = service.spec?.endpoint?.ports ?? [];
+      return taken
+        .filter(({ port }) => ports.some((wanted) => areInConflict(wanted, port)))
+        .map(({ user, port }) => {
+          const problem = `Service ${user} publishes its port ${port.publishedPort} in Shoal`;
+          return blocks(subject, problem, 'Give one of the two another port');
+        });
+    });
+}
+
+/** The volumes of the groups that Shoal has too, with other data or settings. */
+export async function volumeClashes(
+  groups: readonly Group[],
+  inventories: readonly Inventory[],
+  stepsOf: (nodeId: string) => Pick<NodeSteps, 'examine'>,
+): Promise<Finding[]> {
+  const used = groupBy(
+    groups.flatMap(({ volumes }) => volumes),
+    ({ nodeId }) => nodeId,
+  );
+  const found = await forEach(inventories, async ({ nodeId, hostname: node }) => {
+    const volumes = (used.get(nodeId) ?? []).map(({ name }) => name);
+    if (volumes.length === 0) return [];
+    const results = await stepsOf(nodeId)
+      .examine({ containers: [], ports: [], volumes })
+      .catch((cause: unknown) => {
+        throw new Error(`cannot examine the volumes of ${node}: ${messageOf(cause)}`, { cause });
+      });
+    return volumes.flatMap((name, at) => {
+      const problem = results[at]?.problem ?? '';
+      if (problem === '' || problem === unsharedText) return [];
+      const remedy = `Save what you need, then remove one of the two on that node with \`shoal volume rm ${name}\` or \`docker volume rm ${name}\``;
+      const finding = blocks(
+        { kind: 'volume', name },
+        `It exists in Shoal too: ${problem}`,
+        remedy,
+      );
+      return { ...finding, node, nodeId };
+    });
+  });
+  return found.flat();
+}
