@@ -12,7 +12,7 @@ import { verifyGroups } from './verify.ts';
 import type { Member } from './view.ts';
 
 const flap = specOf('flap');
-const failed = { state: 'failed', desired: 'shutdown', error: 'No such image' } as const;
+const failed = { state: 'failed', desired: 'shutdown', error: 'exit code 1' } as const;
 
 /** The service has failed a few times with `former`, and has just started with its own spec. */
 function recovered(seed: number, former = flap): World {
@@ -99,8 +99,11 @@ test('a replica is on its way → the move waits for it, unless its present spec
   assert.ok(!isStarting(replaced({}, 1, 'starting')));
 });
 
-test('a waiting line: a task has failed → quoted only until its successor has a container', () => {
-  assert.equal(shortfallOf(replaced({}, 1, 'ready'), 1), '0 of 1 run (No such image)');
-  assert.equal(shortfallOf(replaced({}, 60_000, 'preparing'), 1), '0 of 1 run');
-  assert.match(shortfallOf(replaced({}, 1, 'starting'), 1), /^0 of 1 run \(a task is starting/);
+test('a waiting line: a task has failed → quoted only if that was just now, and may happen again', () => {
+  const rejected = { state: 'rejected' as FakeTask['state'], error: 'No such image' };
+  assert.equal(shortfallOf(replaced(rejected, 1, 'ready'), 1), '0 of 1 run (No such image)');
+  assert.equal(shortfallOf(replaced(rejected, 60_000, 'preparing'), 1), '0 of 1 run');
+  assert.match(shortfallOf(replaced(rejected, 1, 'starting'), 1), /\(a task is starting/);
+  assert.match(shortfallOf(replaced({}, 60_000, 'starting'), 1), /\(a task is starting/);
+  assert.equal(shortfallOf(replaced({}, 1, 'starting'), 1), '0 of 1 run (exit code 1)');
 });

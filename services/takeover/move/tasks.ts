@@ -97,9 +97,10 @@ export function isWorking(member: Member): boolean {
 }
 
 function errorOf([newest, previous]: readonly TaskJson[]): string {
-  if (newest === undefined || newest.Status.State === 'starting') return '';
-  if (newest.Status.Err) return newest.Status.Err;
-  if (previous === undefined) return '';
+  if (newest?.Status.Err) return newest.Status.Err;
+  if (newest === undefined || previous === undefined) return '';
+  // What kept a task from getting a container is over once its successor has one.
+  if (newest.Status.State === 'starting' && previous.Status.State === 'rejected') return '';
   const gapMs = Date.parse(newest.CreatedAt) - Date.parse(previous.Status.Timestamp);
   return gapMs < replacementMs ? (previous.Status.Err ?? '') : '';
 }
