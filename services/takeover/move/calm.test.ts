@@ -6,7 +6,7 @@ import { shortfallOf } from './compare.ts';
 import { moveGroups } from './move.ts';
 import { isStarting } from './tasks.ts';
 import type { FakeTask } from './testing/fake-swarm.ts';
-import { assertRunsIn, attempt, type Command, move, settled } from './testing/shop.ts';
+import { assertRunsIn, attempt, type Command, move, settled, undo } from './testing/shop.ts';
 import { specOf, World } from './testing/world.ts';
 import { verifyGroups } from './verify.ts';
 import type { Member } from './view.ts';
@@ -81,6 +81,18 @@ test('move: a replica in doubt fails again → it is broken, and does not hold u
   world.clock.schedule(2_000, () => Object.assign(task, failed, { hasProcess: false }));
   assert.equal(await attempt(world, move), '');
   assert.match(world.lines.join('\n'), /service flap runs only 0 of 1 replicas in Docker/);
+});
+
+test('undo: a replica runs only for moments in Docker → not reported as running', async () => {
+  const world = settled(1, [flap]);
+  assert.equal(await attempt(world, move), '');
+  const crash = (): void => {
+    for (const task of world.docker.running('flap'))
+      Object.assign(task, failed, { hasProcess: false });
+    world.clock.schedule(1_000, crash);
+  };
+  crash();
+  assert.match(await attempt(world, undo), /is back in Docker, but does not run/);
 });
 
 /** A replica with a failed task, and a new one `gapMs` later. */

@@ -171,12 +171,11 @@ async function awaitRunning(
 ): Promise<string | undefined> {
   const { systems, record } = claim;
   const steadiness = new Steadiness();
-  const isPinned = Object.values(record.homes).some((homes) => Object.keys(homes).length > 0);
   try {
     await claim.until(timeoutMs, async () => {
       const { docker, awaited } = await back.round(false);
       const problem = awaited ?? problemsInDocker(record, docker)[0];
-      if (problem !== undefined || !isPinned) return problem;
+      if (problem !== undefined) return problem;
       const isSteady = steadiness.isSteady(docker.members, record.baseline, systems.monotonicMs());
       return isSteady ? undefined : unsteadyText;
     });
