@@ -11,6 +11,7 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import { type Logger, nullLogger } from '#lib/log';
 import { deepEqual } from '#proto/model/equal';
 import { hasFileSystem, type VolumeOptions } from '#proto/model/validate/volume-options';
+import { anonymousLabel } from '#proto/model/volumes/report';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
 import { finishReplacements, type ReplaceablePlace, Replacement } from './archive/replacement.ts';
 import type { ContainingMount } from './file-system.ts';
@@ -19,7 +20,7 @@ import { Fillings, fillingDirectory } from './fillings.ts';
 import { type VolumeAccess, VolumeGate } from './gate.ts';
 import { VolumeLinks } from './links.ts';
 import { dockerVolumes, resolveNodePath } from './node-paths.ts';
-import { dataDirectory, namePattern, type Volume, VolumeRecords } from './records.ts';
+import { dataDirectory, namePattern, recordOf, type Volume, VolumeRecords } from './records.ts';
 import { type Removal, Removals } from './removals.ts';
 import {
   type LinkRequest,
@@ -457,6 +458,17 @@ export class LocalVolumes {
       }
     }
     return failures;
+  }
+
+  /** Keeps an anonymous volume from being removed with its task, or by a plain prune. */
+  disown(name: string): Promise<void> {
+    return this.#mutex.run(name, async () => {
+      const volume = await this.find(name);
+      if (!volume?.ownerTaskId) return;
+      const { [anonymousLabel]: _, ...labels } = volume.labels;
+      await this.#records.write(name, recordOf({ ...volume, labels, ownerTaskId: '' }));
+      this.#changed();
+    });
   }
 
   /** Removes the anonymous volumes of a task, except those that `isUsed` by other containers. */
