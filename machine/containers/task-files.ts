@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { ContainerInfo, ImageInfo, MountRequest } from '../runtime/types.ts';
 import { type EtcFilesInput, etcMounts, readNodeResolvConf, writeEtcFiles } from './etc-files.ts';
+import { Inheritances } from './inheritances.ts';
 import {
   type MountDeps,
   type MountInput,
@@ -22,6 +23,7 @@ export interface TaskFilesOptions {
 export type TaskFilesDeps = MountParts & SecretFilesDeps;
 
 export class TaskFiles {
+  readonly inheritances: Inheritances;
   readonly #directory: string;
   readonly #deps: TaskFilesDeps;
   readonly #secrets: SecretFiles;
@@ -29,6 +31,7 @@ export class TaskFiles {
   constructor(options: TaskFilesOptions, deps: TaskFilesDeps) {
     this.#directory = join(options.dataRoot, 'containers');
     this.#deps = deps;
+    this.inheritances = new Inheritances(options.dataRoot, deps);
     this.#secrets = new SecretFiles(join(options.execRoot, 'secrets'), deps);
   }
 

@@ -1,5 +1,5 @@
 /** The progress of a takeover, which Shoal's store keeps, so that every command can be repeated. */
-import type { PublishedPort, SavedContainer } from './node/steps.ts';
+import type { PublishedPort, Replica, SavedContainer } from './node/steps.ts';
 import type { Group } from './plan/types.ts';
 
 export interface TakeoverRecord {
@@ -38,10 +38,17 @@ export interface Baseline {
   readonly closedPorts: readonly string[];
 }
 
+export interface PlacedReplica extends Replica {
+  readonly nodeId: string;
+}
+
 export interface GroupRecord {
   readonly group: Group;
   readonly phase: GroupPhase;
-  /** By service id: the JSON of the spec that Docker's API showed before the move. */
+  /**
+   * By service id: the JSON of the spec that Docker's API showed before the move. In the phase
+   * entering-docker, with the images and volumes of `replicas`.
+   */
   readonly specs: Readonly<Record<string, string>>;
   /** By node id. */
   readonly containers: Readonly<Record<string, readonly SavedContainer[]>>;
@@ -55,6 +62,8 @@ export interface GroupRecord {
   /** By service id, for those of them whose replicas also prefer their nodes in an undo. */
   readonly ties: Readonly<Record<string, Tie>>;
   readonly baseline: Baseline;
+  /** Those that ran in Docker. Saved before the services stop; versions before 0.4.0 saved none. */
+  readonly replicas?: readonly PlacedReplica[];
 }
 
 export interface Versioned<Value> {

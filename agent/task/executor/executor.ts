@@ -146,9 +146,10 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const auth = parseRegistryAuth(spec.pullOptions?.registryAuth ?? '');
     const waiter = { taskId: task.id, signal, onStatus };
     const imageAndMounts = async (): Promise<[ImageInfo, MountRequest[]]> => {
-      const found = await this.#images.ensure(spec.image, auth, waiter);
+      const inherited = await taskFiles.inheritances.of(task);
+      const found = inherited.image ?? (await this.#images.ensure(spec.image, auth, waiter));
       const input = {
-        mounts: spec.mounts,
+        mounts: inherited.mounts,
         imageVolumes: found.volumes,
         taskId: task.id,
         context,

@@ -1,13 +1,13 @@
 /** `shoal takeover move` and `undo`. */
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { confirms } from '#services/cli/commands/confirm';
 import type { MoveFlags, UndoFlags } from '#services/cli/commands/takeover/move-flags';
 import type { Context } from '#services/cli/context';
 import { Exit, interruptedCode } from '#services/cli/exit';
 import { FailedMove, moveGroups } from '../move/move.ts';
-import { undoGroups } from '../move/undo.ts';
+import { type UndoOptions, undoGroups } from '../move/undo.ts';
 import { withSystems } from './systems.ts';
+import { acceptsLosses } from './undo-question.ts';
 
 /**
  * A lost ssh connection must not leave a group stopped. Progress goes to standard error only, so
@@ -56,13 +56,8 @@ export async function undo(
   flags: UndoFlags,
 ): Promise<void> {
   outliveTerminal();
-  const accepts = async (losses: readonly string[]): Promise<boolean> => {
-    const lines = losses.map((loss) => `\n  ${loss}`).join('');
-    const warning = `Docker returns to the specs that it had. These changes will be lost:${lines}`;
-    if (flags.yes !== true && context.console().hasKeyboard) return confirms(context, warning);
-    context.note(`${warning}\n`);
-    return true;
-  };
+  const accepts: UndoOptions['accepts'] = (changes, data) =>
+    acceptsLosses(context, flags.yes === true, changes, data);
   const options = { timeoutMs: flags.timeout, anywhere: flags.anywhere === true, accepts };
   const names = await withSystems(context, flags, (systems) => undoGroups(systems, name, options));
   if (names === undefined) throw new Error('the undo was cancelled');

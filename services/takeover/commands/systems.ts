@@ -52,6 +52,9 @@ export function stepsOf(shoal: Client, nodeId: string): NodeSteps {
     ...steps,
     inventory: () => inTime(who, longCallMs, steps.inventory()),
     running: (request) => inTime(who, callMs, steps.running(request)),
+    dockerTasks: () => inTime(who, callMs, steps.dockerTasks()),
+    shoalTasks: (request) => inTime(who, callMs, steps.shoalTasks(request)),
+    ownVolumes: (request) => inTime(who, callMs, steps.ownVolumes(request)),
     examine: (request) => inTime(who, callMs, steps.examine(request)),
   };
 }

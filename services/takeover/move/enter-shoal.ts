@@ -3,10 +3,12 @@ import { settleAll } from '#lib/signal';
 import { Failures } from '#services/cli/wait/failures';
 import { standingOf } from '#services/cli/wait/standing';
 import { deadEndMs } from '#services/cli/wait/watch';
+import type { Comparison } from '../node/steps.ts';
 import type { GroupRecord } from '../record.ts';
 import type { Claim } from './claim.ts';
 import { compareHomes, compareReplicas, examineNodes, problemsIn, shortfallOf } from './compare.ts';
 import { displacedReplicas } from './former-nodes.ts';
+import { compareKept } from './keep.ts';
 import { parkAgain } from './leave-docker.ts';
 import { Steadiness } from './steady.ts';
 import { readView, type View } from './view.ts';
@@ -74,7 +76,11 @@ export async function enterShoal(
         steadiness.isSteady(shoal.members, record.baseline, systems.monotonicMs()));
     // The nodes are asked at the beginning and at the end of the time for which the group must run.
     if (problem === undefined && (isSteady || !isWatching)) {
-      [problem] = problemsIn(await examineNodes(systems, record, shoal));
+      const found = await settleAll<Comparison[][]>([
+        examineNodes(systems, record, shoal),
+        compareKept(systems, record, shoal),
+      ]);
+      [problem] = problemsIn(found.flat());
     }
     if (problem !== undefined) steadiness.reset();
     return problem ?? (isSteady ? undefined : unsteadyText);

@@ -6,14 +6,16 @@ import { compareHomes, problemsIn, shortfallOf } from './compare.ts';
 import { enterShoal } from './enter-shoal.ts';
 import { withShoalNodes } from './former-nodes.ts';
 import { withRunningTasks, withShoalHomes } from './homes.ts';
+import { enginesNow, keepInShoal } from './keep.ts';
 import { stopLimitMs } from './leave-docker.ts';
 import { replicasOf, stageOf } from './parking.ts';
+import { imageLosses, returnNotes, returnSpecs } from './replicas.ts';
 import { planReturn } from './return-plan.ts';
 import { returnOrder } from './stages.ts';
 import { Steadiness } from './steady.ts';
 import type { Systems } from './systems.ts';
 import { isLive } from './tasks.ts';
-import { hostnameIn, isReady, readMembers, readView, type View } from './view.ts';
+import { hostnameIn, isReady, readView, type View } from './view.ts';
 import { forEach, Halt, isRefusal, refusal, retried, unsteadyText } from './waiting.ts';
 import {
   homesInDocker,
@@ -190,12 +192,18 @@ async function enterDocker(claim: Claim, options: ReturnOptions): Promise<string
   const { timeoutMs, anywhere } = options;
   const limitMs = stopLimitMs(claim.record, timeoutMs);
   const back = new Return(claim, anywhere);
+  let members: View['members'] = [];
   const reach = (isLastRound: boolean): Promise<void> =>
-    claim.until(limitMs, async () => (await back.round(isLastRound)).awaited);
+    claim.until(limitMs, async () => {
+      const { docker, awaited } = await back.round(isLastRound);
+      members = docker.members;
+      return awaited;
+    });
   claim.say('starting in Docker');
   await settleAll<[unknown, unknown]>([reach(false), claim.containers('resumeContainers')]);
   const problem = await awaitRunning(claim, back, timeoutMs);
   await reach(true);
+  for (const note of members.flatMap((one) => returnNotes(claim.record, one))) claim.say(note);
   await claim.remove();
   return problem;
 }
@@ -209,11 +217,12 @@ export async function giveBack(claim: Claim, options: ReturnOptions): Promise<st
   const { group } = claim.record;
   if (runsInShoal(claim.record)) {
     // The hold deletes the tasks that show where the data is.
-    const shoal = await retried(systems, () => readMembers(systems.shoal, group.services));
+    const shoal = await retried(systems, () => readView(systems.shoal, group));
+    await keepInShoal(claim, shoal);
     await claim.save({
       phase: 'leaving-shoal',
-      homes: withShoalHomes(claim.record, shoal),
-      formerNodes: withShoalNodes(claim.record, shoal),
+      homes: withShoalHomes(claim.record, shoal.members),
+      formerNodes: withShoalNodes(claim.record, shoal.members),
     });
   }
   if (claim.record.phase === 'leaving-shoal') await leaveShoal(claim, options.timeoutMs);
@@ -223,8 +232,11 @@ export async function giveBack(claim: Claim, options: ReturnOptions): Promise<st
     const isNewer = record.phase === 'leaving-docker';
     const known = isNewer ? withRunningTasks(record.homes, docker.members) : record.homes;
     const homes = homesInDocker({ ...record, homes: known }, docker, options.anywhere);
+    const engines = await enginesNow(systems, record);
+    for (const loss of imageLosses(record, docker, engines)) claim.say(loss);
     await claim.save({
       phase: 'entering-docker',
+      specs: returnSpecs(record, engines),
       homes: { ...homes, ...tiedHomes(record, docker) },
     });
   }

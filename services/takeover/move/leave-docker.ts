@@ -4,12 +4,13 @@ import { settleAll } from '#lib/signal';
 import type { GroupRecord } from '../record.ts';
 import type { Claim } from './claim.ts';
 import { savedSpec, withRunningTasks } from './homes.ts';
+import { keepInDocker } from './keep.ts';
 import { isMarked, isParked, parkedSpec } from './parking.ts';
 import { surveyNow } from './prepare.ts';
 import type { Survey, Systems } from './systems.ts';
 import { isLive } from './tasks.ts';
 import { hostnameIn, type Member, readMembers } from './view.ts';
-import { forEach, Halt, retried } from './waiting.ts';
+import { forEach, Halt, interruption, retried } from './waiting.ts';
 
 const defaultStopMs = 10_000;
 const nsPerMs = 1e6;
@@ -130,6 +131,8 @@ export async function leaveDocker(
 ): Promise<void> {
   const { systems } = claim;
   const limitMs = stopLimitMs(claim.record, timeoutMs);
+  await keepInDocker(claim);
+  if (interrupted.aborted) throw interruption();
   claim.say('stopping in Docker');
   const [seen] = await settleAll<[string[], unknown]>([
     stopServices(claim, limitMs, interrupted),

@@ -42,8 +42,12 @@ async function prepareNodes(
   const found = await forEach(nodeIds, async (nodeId) => {
     const node = hostnameIn(docker.nodes, nodeId);
     const progress = (text: string): void => systems.say(`${group.name}: ${node}: ${text}`);
+    const running = (survey.inventories.get(nodeId)?.tasks ?? [])
+      .filter(({ service }) => group.services.some(({ name }) => name === service))
+      .map(({ imageId }) => imageId);
+    const images = [...new Set([...group.images, ...running])];
     const prepare = (): Promise<readonly UnsharedVolume[]> =>
-      systems.node(nodeId).prepare({ images: group.images }, progress);
+      systems.node(nodeId).prepare({ images }, progress);
     const unshared = await limiter.run(() => retried(systems, prepare));
     return unshared
       .filter(({ name }) => group.volumes.some((one) => one.name === name && one.nodeId === nodeId))

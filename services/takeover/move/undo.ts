@@ -3,6 +3,7 @@ import { messageOf } from '#lib/errors';
 import type { GroupRecord, Versioned } from '../record.ts';
 import { Claim } from './claim.ts';
 import { checkReturn, giveBack, type ReturnOptions, runsInShoal } from './give-back.ts';
+import { dataLossesOf } from './keep.ts';
 import { groupsNamed, unknownName } from './names.ts';
 import { surveyNow } from './prepare.ts';
 import { readGroups } from './stored.ts';
@@ -11,8 +12,8 @@ import { isHalt, retried } from './waiting.ts';
 import { lossesOf } from './way-back.ts';
 
 export interface UndoOptions extends ReturnOptions {
-  /** Shows the changes that will be lost. Returns whether to go on. */
-  accepts(losses: readonly string[]): Promise<boolean>;
+  /** Shows the changes that will be lost, and the data that is at stake. Returns whether to go on. */
+  accepts(changes: readonly string[], data: readonly string[]): Promise<boolean>;
 }
 
 async function chosenGroups(
@@ -72,15 +73,19 @@ export async function undoGroups(
   for (const stored of chosen.filter((one) => !running.includes(one))) {
     await undoGroup(systems, stored, options).catch((error: unknown) => failures.push(error));
   }
-  const losses: string[] = [];
+  const changes: string[] = [];
+  const data: string[] = [];
   for (const { value } of failures.length === 0 ? running : []) {
-    await checkReturn(systems, value, returning, options.anywhere).then(
-      (views) => losses.push(...lossesOf(value, views)),
-      (error: unknown) => failures.push(error),
-    );
+    try {
+      const views = await checkReturn(systems, value, returning, options.anywhere);
+      changes.push(...lossesOf(value, views));
+      data.push(...(await dataLossesOf(systems, value, views)));
+    } catch (error) {
+      failures.push(error);
+    }
   }
   if (failures.length > 0) throw failures.length === 1 ? failures[0] : new AggregateError(failures);
-  if (losses.length > 0 && !(await options.accepts(losses))) return undefined;
+  if (changes.length + data.length > 0 && !(await options.accepts(changes, data))) return undefined;
   for (const stored of running) await undoGroup(systems, stored, options);
   return returning.map(({ group }) => group.name);
 }

@@ -9,6 +9,7 @@ import {
   compareSubnets,
   examineNodes,
 } from './compare.ts';
+import { compareKept } from './keep.ts';
 import { groupsNamed, unknownName } from './names.ts';
 import { type Intruder, intrudersOf } from './status.ts';
 import { requireStarted } from './stored.ts';
@@ -38,6 +39,7 @@ async function verifyGroup(
     ...compareSpecs(record, shoal.members),
     ...compareReplicas(record, shoal),
     ...compareHomes(record.homes, shoal),
+    ...(await compareKept(systems, record, shoal)),
     ...comparePorts(record.group, shoal.members),
     ...(await examineNodes(systems, record, shoal)),
     ...(hasDocker ? [compareDocker(await intrudersOf(systems, [record]))] : []),

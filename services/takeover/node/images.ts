@@ -58,7 +58,7 @@ async function inspect(engine: Engine, reference: string): Promise<InspectedImag
 }
 
 /** Whether the record is that of the image which has this id in the Engine. */
-function isCopyOf({ name, configDigest, targetDigest }: LocalImage, id: string): boolean {
+export function isCopyOf({ name, configDigest, targetDigest }: LocalImage, id: string): boolean {
   return configDigest === id || targetDigest === id || name.endsWith(`@${id}`);
 }
 

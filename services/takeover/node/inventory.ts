@@ -4,16 +4,14 @@ import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
 import { isNodeBound } from '#proto/model/volumes/node-bound';
 import type { Client } from '#services/cli/client';
 import type { Finding } from '../finding.ts';
-import { type ContainerSummary, isTask } from './containers/docker-json.ts';
 import { listStandalone } from './containers/list.ts';
 import { listContainers } from './containers/source.ts';
 import { settingsFindings } from './daemon-json/engine-settings.ts';
-import { type DockerVolume, isAnonymous, listVolumes } from './docker-volumes.ts';
+import { type DockerVolume, listVolumes } from './docker-volumes.ts';
 import { type ImageJson, referencesOf } from './images.ts';
 import { type DockerPlugin, isVolumePlugin, listPlugins } from './plugins.ts';
-import type { Inventory, NetworkSettings } from './steps.ts';
-
-const serviceNameLabel = 'com.docker.swarm.service.name';
+import { dockerTasksOf } from './replicas.ts';
+import type { DockerImage, DockerTask, DockerTasks, Inventory, NetworkSettings } from './steps.ts';
 
 interface InfoJson {
   readonly Name: string;
@@ -54,17 +52,25 @@ function volumeFindings({ Name: name, Driver, Options }: DockerVolume): Finding[
 }
 
 /** An image may declare volumes, which the service's spec does not show. */
-function anonymousFindings(containers: readonly ContainerSummary[]): Finding[] {
-  const tasks = containers.filter((each) => isTask(each) && each.State === 'running');
-  const services = groupBy(tasks, ({ Labels }) => Labels?.[serviceNameLabel] ?? '');
-  return [...services].flatMap(([name, own]): Finding[] => {
-    const mounts = own.flatMap(({ Mounts }) => Mounts ?? []);
-    const paths = mounts.filter(({ Name = '' }) => isAnonymous(Name)).map((m) => m.Destination);
-    if (paths.length === 0) return [];
-    const problem = `Docker deletes its anonymous volume at ${[...new Set(paths)].join(', ')} when the service moves`;
-    const remedy =
-      'Copy the data to a named volume and mount that, or move with --discard-anonymous-volumes';
-    return [{ severity: 'differs', kind: 'service', name, deletesData: true, problem, remedy }];
+function anonymousFindings(tasks: readonly DockerTask[]): Finding[] {
+  return [...groupBy(tasks, ({ service }) => service)].flatMap(([name, own]) => {
+    const about = { severity: 'differs', kind: 'service', name } as const;
+    const volumes = own.flatMap((task) => task.volumes);
+    return [...groupBy(volumes, ({ canKeep }) => canKeep)].map(([canKeep, some]): Finding => {
+      const paths = [...new Set(some.map(({ target }) => target))].join(', ');
+      if (canKeep) {
+        const problem = `Its anonymous volume at ${paths} moves under a new name, but as in Docker, an update starts with an empty one`;
+        return {
+          ...about,
+          problem,
+          remedy: 'If you need the data, mount the volume that `move` names',
+        };
+      }
+      const problem = `Its anonymous volume at ${paths} has a driver, options or a second container, so it cannot move, and Docker may delete it`;
+      const remedy =
+        'Copy the data to a named volume and mount that, or move with --discard-anonymous-volumes';
+      return { ...about, deletesData: true, problem, remedy };
+    });
   });
 }
 
@@ -99,6 +105,22 @@ function nodeFindings(
   return [...ofPlugins, ...ofWarnings];
 }
 
+async function listImages(engine: Pick<Client, 'get'>): Promise<DockerImage[]> {
+  const images = await engine.get<readonly ImageJson[]>('/images/json');
+  return images.map((image) => ({
+    id: image.Id,
+    references: referencesOf(image),
+    bytes: image.Size,
+  }));
+}
+
+export async function readDockerTasks(engine: Pick<Client, 'get'>): Promise<DockerTasks> {
+  const [containers, images] = await Promise.all([listContainers(engine), listImages(engine)]);
+  // Afterwards, so that the list has the volumes of all these containers.
+  const { volumes } = await listVolumes(engine);
+  return { tasks: dockerTasksOf(containers, volumes), images };
+}
+
 /** The inventory without stand-alone containers and settings. */
 export async function readStorage(
   engine: Pick<Client, 'get'>,
@@ -107,10 +129,11 @@ export async function readStorage(
     engine.get<InfoJson>('/info'),
     listVolumes(engine),
     listContainers(engine),
-    engine.get<readonly ImageJson[]>('/images/json'),
+    listImages(engine),
     engine.get<readonly NetworkJson[]>('/networks'),
     listPlugins(engine),
   ]);
+  const tasks = dockerTasksOf(containers, volumes);
   return {
     nodeId: info.Swarm?.NodeID ?? '',
     hostname: info.Name,
@@ -121,16 +144,13 @@ export async function readStorage(
       driver: Driver,
       isNodeBound: isNodeBound(Driver, Options ?? {}),
     })),
-    images: images.map((image) => ({
-      id: image.Id,
-      references: referencesOf(image),
-      bytes: image.Size,
-    })),
+    tasks,
+    images,
     networkSettings: networks.filter(({ ConfigOnly }) => ConfigOnly).map(settingsOf),
     findings: [
       ...nodeFindings(info.Name, plugins, warnings),
       ...volumes.flatMap(volumeFindings),
-      ...anonymousFindings(containers),
+      ...anonymousFindings(tasks),
     ],
   };
 }

@@ -9,20 +9,29 @@ import type { Swarm } from '#services/api/backend';
 import { Client } from '#services/cli/client';
 import { readTakeoverFile, type TakeoverFile } from '#services/node/takeover/settings-file';
 import { answerOf, connectEngine } from '../engine.ts';
-import { listBoth } from './containers/copies.ts';
+import { copiesOf, listBoth } from './containers/copies.ts';
 import { listContainers } from './containers/source.ts';
 import { type ContainerSteps, containerSteps } from './containers/steps.ts';
 import { examine } from './examine.ts';
 import { findEngine } from './find-engine.ts';
 import type { GuardDeps } from './guard.ts';
 import { type CopyDeps, copyImages } from './images.ts';
-import { readInventory } from './inventory.ts';
+import { readDockerTasks, readInventory } from './inventory.ts';
 import { type PluginDeps, sharePlugins } from './plugins.ts';
+import { inheritanceOf, keepVolume } from './replicas.ts';
 import { retire } from './retire/retire.ts';
 import { systemHost } from './retire/system-host.ts';
 import { requireIdleEngine, runningOf } from './running.ts';
+import { keepOwnVolumes, ownVolumes, shoalTaskOf, taskContainers } from './shoal-data.ts';
 import { StepServer } from './step-server.ts';
-import type { NodeSteps, Progress, UnsharedVolume } from './steps.ts';
+import type {
+  KeepRequest,
+  NodeSteps,
+  OwnVolume,
+  OwnVolumesRequest,
+  Progress,
+  UnsharedVolume,
+} from './steps.ts';
 import { type ShareDeps, shareVolumes } from './volumes.ts';
 
 export interface LocalDeps extends GuardDeps {
@@ -97,6 +106,42 @@ async function prepare(
   }
 }
 
+async function keepReplicas(
+  call: Call,
+  { serviceIds, replicas }: KeepRequest,
+  progress: Progress,
+): Promise<void> {
+  const { machine, signal } = call;
+  const engine = await connectEngine(call.dockerHost, call.clock);
+  try {
+    const imageIds = replicas.map(({ imageId }) => imageId);
+    await copyImages(imageIds, copyDepsOf(call, engine), progress, signal);
+    const images = await machine.runtime.imageStore.list();
+    const inheritances = replicas.map((replica) => inheritanceOf(replica, images));
+    const volumes = replicas.flatMap((replica) => replica.volumes);
+    for (const volume of volumes) await keepVolume(volume, { ...call, engine }, progress);
+    const unshared =
+      volumes.length === 0 ? [] : await shareVolumes(engine, shareDepsOf(call), progress, signal);
+    const own = unshared.find(({ name }) => volumes.some((volume) => volume.name === name));
+    if (own !== undefined) throw new ShoalError('failed_precondition', own.problem);
+    await machine.taskFiles.inheritances.replace(serviceIds, inheritances);
+  } finally {
+    engine.close();
+  }
+}
+
+async function listOwnVolumes(
+  { clock, disk, dockerHost, machine, shoal }: Call,
+  { serviceIds, containerIds, sources }: OwnVolumesRequest,
+): Promise<OwnVolume[]> {
+  const all = await machine.containers.list();
+  const engine = containerIds.length > 0 ? await connectEngine(dockerHost, clock) : undefined;
+  const copies = engine ? copiesOf(await listBoth({ engine, shoal }), containerIds) : [];
+  const standalone = all.filter(({ id }) => copies.some(({ Id }) => Id === id));
+  const containers = [...taskContainers(all, serviceIds), ...standalone];
+  return ownVolumes(containers, sources, { disk, volumes: machine.volumes });
+}
+
 /** Shares the volumes that are new since the last move, and owns all once the Engine is gone. */
 async function retireEngine(call: Call, progress: Progress): Promise<readonly string[]> {
   const { clock, machine } = call;
@@ -114,7 +159,7 @@ async function retireEngine(call: Call, progress: Progress): Promise<readonly st
 }
 
 function stepsOf(call: Call): NodeSteps {
-  const { clock, shoal, dockerHost } = call;
+  const { clock, disk, machine, shoal, dockerHost } = call;
   const connect = (): Promise<Client> => connectEngine(dockerHost, clock);
   const ofContainers = async (): Promise<ContainerSteps> =>
     containerSteps({ engine: await connect(), shoal, clock });
@@ -123,6 +168,18 @@ function stepsOf(call: Call): NodeSteps {
     prepare: ({ images }, progress) => prepare(call, images, progress),
     running: async (members) =>
       runningOf(members, await listBoth({ engine: await connect(), shoal }), clock.now()),
+    dockerTasks: async () => readDockerTasks(await connect()),
+    keepReplicas: (request, progress) => keepReplicas(call, request, progress),
+    shoalTasks: async ({ serviceIds }) => {
+      const containers = taskContainers(await machine.containers.list(), serviceIds);
+      const images = await machine.runtime.imageStore.list();
+      return containers.map((container) => shoalTaskOf(container, images));
+    },
+    ownVolumes: (request) => listOwnVolumes(call, request),
+    keepOwnVolumes: async ({ serviceIds }) => {
+      const containers = taskContainers(await machine.containers.list(), serviceIds);
+      return keepOwnVolumes(containers, { disk, volumes: machine.volumes });
+    },
     describeContainers: async (request) => (await ofContainers()).describeContainers(request),
     parkContainers: async (request) => (await ofContainers()).parkContainers(request),
     startContainers: async (request) => (await ofContainers()).startContainers(request),

@@ -26,6 +26,11 @@ test('inventory: plugins, their volumes and the anonymous volume of a task → f
     { Name: 'share', Driver: 'local', Options: nfs },
     { Name: 'odd', Driver: 'local', Options: { o: 'uid=1' } },
     { Name: 'cloud', Driver: 'rexray' },
+    ...['a', 'b', 'c'].map((letter) => ({
+      Name: letter.repeat(64),
+      Driver: 'local',
+      Options: letter === 'c' ? nfs : null,
+    })),
     { Name: 'csi', Driver: 'ebs', ClusterVolume: {} },
   ];
   const IPAM = { Config: [{ Subnet: '192.0.2.0/24' }] };
@@ -38,7 +43,13 @@ test('inventory: plugins, their volumes and the anonymous volume of a task → f
         Swarm: { NodeID: 'n1' },
       },
       '/volumes': { Volumes, Warnings: ['plugin sshfs does not answer'] },
-      '/containers/json': [taskOf('pg', mountsOf('a'.repeat(64))), taskOf('web', mountsOf('db'))],
+      '/containers/json': [
+        taskOf('pg', mountsOf('a'.repeat(64))),
+        taskOf('web', mountsOf('db')),
+        taskOf('lender', mountsOf('b'.repeat(64))),
+        containerOf('borrower', mountsOf('b'.repeat(64))),
+        taskOf('remote', mountsOf('c'.repeat(64))),
+      ],
       '/images/json': [{ Id: 'i', RepoTags: ['<none>:<none>'], RepoDigests: ['a@b'], Size: 7 }],
       '/networks': [{ Name: 'bridge' }, { Name: 'lan', ConfigOnly: true, IPAM }],
       '/plugins': [
@@ -49,15 +60,21 @@ test('inventory: plugins, their volumes and the anonymous volume of a task → f
   );
   assert.deepEqual(
     findings.map(({ severity, kind, name }) => `${severity} ${kind} ${name}`),
-    ['differs node w1', 'blocks node w1', 'blocks volume odd', 'differs service pg'],
+    [
+      'differs node w1',
+      'blocks node w1',
+      'blocks volume odd',
+      'differs service pg',
+      'differs service lender',
+    ],
   );
   assert.deepEqual(
     findings.filter((one) => one.deletesData).map(({ name }) => name),
-    ['pg'],
+    ['lender'],
   );
   assert.deepEqual(
     volumes.filter((v) => v.isNodeBound).map((v) => v.name),
-    ['db', 'odd'],
+    ['db', 'odd', 'a'.repeat(64), 'b'.repeat(64)],
   );
   assert.deepEqual(images, [{ id: 'i', references: ['a@b'], bytes: 7 }]);
   assert.equal(dataRoot, '/d');

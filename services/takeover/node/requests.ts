@@ -6,7 +6,14 @@ import { namePattern } from '#machine/volumes/records';
 import { portMax } from '#proto/model/limits';
 import { invalidJson } from '#services/api/convert/codec';
 import { type Reader, readerOf } from '#services/api/convert/reader';
-import type { Containers, NodeSteps, PublishedPort, SavedContainer } from './steps.ts';
+import type {
+  Containers,
+  Members,
+  NodeSteps,
+  PublishedPort,
+  Replica,
+  SavedContainer,
+} from './steps.ts';
 
 export type StepName = keyof NodeSteps;
 export type RequestOf<Step extends StepName> = Parameters<NodeSteps[Step]>[0];
@@ -22,6 +29,10 @@ const containerName: Form = { pattern: /^\/?\w[\w.-]*$/, what: 'the name of a co
 const volumeName: Form = { pattern: namePattern, what: 'the name of a volume' };
 /** A reference may be a template, which finds no image. */
 const image: Form = { pattern: /^.{1,1024}$/, what: 'the name or id of an image' };
+const imageId: Form = { pattern: /^sha256:[0-9a-f]{64}$/, what: 'the id of an image' };
+const anonymousName: Form = { pattern: /^[0-9a-f]{64}$/, what: 'the name of an anonymous volume' };
+const volumeSource: Form = { pattern: /^.{1,4096}$/s, what: 'the name of a volume, or a template' };
+const mountTarget: Form = { pattern: /^\/.{0,4096}$/s, what: 'an absolute path' };
 const restartPolicy: Form = {
   pattern: /^(|no|always|unless-stopped|on-failure)$/,
   what: 'a restart policy',
@@ -81,13 +92,45 @@ function containersOf(reader: Reader): Containers {
   return { containers: withList(reader, 'containers').objects('containers').map(savedContainerOf) };
 }
 
+function replicaOf(reader: Reader): Replica {
+  return {
+    serviceId: textOf(reader, 'serviceId', serviceId),
+    slot: reader.number('slot'),
+    image: textOf(reader, 'image', image),
+    imageId: textOf(reader, 'imageId', imageId),
+    volumes: withList(reader, 'volumes')
+      .objects('volumes')
+      .map((volume) => ({
+        source: textOf(volume, 'source', anonymousName),
+        name: textOf(volume, 'name', volumeName),
+        target: textOf(volume, 'target', mountTarget),
+      })),
+  };
+}
+
+function servicesOf(reader: Reader): Pick<Members, 'serviceIds'> {
+  return { serviceIds: textsOf(reader, 'serviceIds', serviceId) };
+}
+
+function membersOf(reader: Reader): Members {
+  return { ...servicesOf(reader), containerIds: textsOf(reader, 'containerIds', containerId) };
+}
+
 const readers: { readonly [Step in StepName]: (reader: Reader) => RequestOf<Step> } = {
   inventory: () => undefined,
   prepare: (reader) => ({ images: textsOf(reader, 'images', image) }),
-  running: (reader) => ({
-    serviceIds: textsOf(reader, 'serviceIds', serviceId),
-    containerIds: textsOf(reader, 'containerIds', containerId),
+  running: membersOf,
+  dockerTasks: () => undefined,
+  keepReplicas: (reader) => ({
+    ...servicesOf(reader),
+    replicas: withList(reader, 'replicas').objects('replicas').map(replicaOf),
   }),
+  shoalTasks: servicesOf,
+  ownVolumes: (reader) => ({
+    ...membersOf(reader),
+    sources: textsOf(reader, 'sources', volumeSource),
+  }),
+  keepOwnVolumes: servicesOf,
   describeContainers: (reader) => ({ containerIds: textsOf(reader, 'containerIds', containerId) }),
   parkContainers: containersOf,
   startContainers: containersOf,

@@ -4,7 +4,7 @@ import { type BothLists, copiesOf } from './containers/copies.ts';
 import { type ContainerSummary, isTask, nameOf } from './containers/docker-json.ts';
 import type { Members, Running } from './steps.ts';
 
-const serviceIdLabel = 'com.docker.swarm.service.id';
+export const serviceIdLabel = 'com.docker.swarm.service.id';
 /**
  * An agent starts a task's container right after its creation. It also keeps, for ever, those of
  * tasks that failed to start or were stopped before.

@@ -41,6 +41,58 @@ export interface DockerImage {
   readonly bytes: number;
 }
 
+/** A task whose container runs in Docker. */
+export interface DockerTask {
+  readonly id: string;
+  /** The name of its service. */
+  readonly service: string;
+  readonly imageId: string;
+  /** The anonymous ones. One with a driver, options or a second container cannot be kept. */
+  readonly volumes: readonly { name: string; target: string; canKeep: boolean }[];
+}
+
+export interface DockerTasks {
+  readonly tasks: readonly DockerTask[];
+  readonly images: readonly DockerImage[];
+}
+
+export interface KeptVolume {
+  /** The anonymous volume. */
+  readonly source: string;
+  /** The volume of Docker that gets its data. */
+  readonly name: string;
+  readonly target: string;
+}
+
+/** What a replica ran in Docker. */
+export interface Replica {
+  readonly serviceId: string;
+  /** 0 for a global service. */
+  readonly slot: number;
+  /** As the service names it. */
+  readonly image: string;
+  readonly imageId: string;
+  readonly volumes: readonly KeptVolume[];
+}
+
+/** A task whose container runs in Shoal. */
+export interface ShoalTask {
+  readonly id: string;
+  /** The id of its image in Shoal, and then the digests that may be its id in Docker. */
+  readonly imageIds: readonly string[];
+  readonly volumes: readonly string[];
+}
+
+/** A volume that was created in Shoal, so that Docker does not have its data. */
+export interface OwnVolume {
+  readonly name: string;
+  /** Such as `/data of db.1.TASK`; empty if no container runs with it. */
+  readonly user: string;
+  /** Empty for the anonymous volume of a plugin, which cannot be kept. */
+  readonly directory: string;
+  readonly hasFiles: boolean;
+}
+
 export interface InventoryVolume {
   readonly name: string;
   readonly driver: string;
@@ -66,6 +118,8 @@ export interface Inventory {
   /** The Engine's data directory. Nodes before 0.4.0 do not tell it. */
   readonly dataRoot?: string;
   readonly containers: readonly StandaloneContainer[];
+  /** Nodes before 0.4.0 do not tell them. */
+  readonly tasks?: readonly DockerTask[];
   readonly volumes: readonly InventoryVolume[];
   readonly images: readonly DockerImage[];
   readonly networkSettings: readonly NetworkSettings[];
@@ -123,12 +177,31 @@ export interface ExamineRequest extends Containers {
   readonly ports: readonly PublishedPort[];
 }
 
+type Services = Pick<Members, 'serviceIds'>;
+
+export interface KeepRequest extends Services {
+  /** All that these services have on the node. */
+  readonly replicas: readonly Replica[];
+}
+
+export interface OwnVolumesRequest extends Members {
+  /** The names of volumes in the specs, which may be templates. */
+  readonly sources: readonly string[];
+}
+
 export interface NodeSteps {
   inventory(): Promise<Inventory>;
   /** Copies these images into Shoal, and shares all volumes of the Engine in place that it can. */
   prepare(request: PrepareRequest, progress: Progress): Promise<readonly UnsharedVolume[]>;
   /** Rejects if either system cannot tell. */
   running(members: Members): Promise<Running>;
+  dockerTasks(): Promise<DockerTasks>;
+  /** Gives their anonymous volumes names, and lets their tasks in Shoal inherit these and the images. */
+  keepReplicas(request: KeepRequest, progress: Progress): Promise<void>;
+  shoalTasks(request: Services): Promise<readonly ShoalTask[]>;
+  ownVolumes(request: OwnVolumesRequest): Promise<readonly OwnVolume[]>;
+  /** Lets the anonymous volumes of the running tasks in Shoal outlast these, and returns them. */
+  keepOwnVolumes(request: Services): Promise<readonly OwnVolume[]>;
   /** Changes nothing. */
   describeContainers(request: Pick<Members, 'containerIds'>): Promise<Containers>;
   /** Stops the containers in Docker, so that they stay stopped after a reboot. */

@@ -6,10 +6,13 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import fc from 'fast-check';
 import { systemDisk } from '#lib/disk/system-disk';
 import { FakeClock } from '#lib/testing/fake-clock';
+import type { ContainerInfo } from '#machine/runtime/types';
 import { LocalVolumes } from '#machine/volumes/volumes';
 import { anonymousLabel } from '#proto/model/volumes/report';
 import type { DockerVolume } from './docker-volumes.ts';
 import { examine } from './examine.ts';
+import { keepVolume } from './replicas.ts';
+import { keepOwnVolumes, ownVolumes } from './shoal-data.ts';
 import { cannedDaemon } from './testing/canned-daemon.ts';
 import { shareVolumes } from './volumes.ts';
 
@@ -186,5 +189,65 @@ describe('volumes of Docker', () => {
     await rm(join(dataOf('db'), 'rows'));
     assert.match((await share()).join(), /is Docker's directory/);
     assert.deepEqual(await readdir(dataOf('db')), []);
+  });
+});
+
+describe('anonymous volumes of tasks', () => {
+  beforeEach(async () => {
+    root = await mkdtemp(join(tmpdir(), 'shoal-kept-'));
+    [ofDocker, users] = [[], []];
+    restart();
+  });
+  afterEach(() => rm(root, { recursive: true, force: true }));
+
+  async function keep(source: string): Promise<string[]> {
+    const lines: string[] = [];
+    const post = async <T>(_: string, { body }: { body?: unknown } = {}): Promise<T> => {
+      const { Name } = body as DockerVolume;
+      const volume = { Name, Driver: 'local', Mountpoint: dataOf(Name) };
+      await mkdir(volume.Mountpoint, { recursive: true });
+      if (!ofDocker.some((one) => one.Name === Name)) ofDocker.push(volume);
+      return volume as T;
+    };
+    const deps = { clock, disk: systemDisk, engine: { ...engine(), post } };
+    await keepVolume({ source, name: 'kept', target: '/data' }, deps, (line) => lines.push(line));
+    return lines;
+  }
+
+  test('keep: repeated → the same directory is that of a named volume, which Shoal shares', async () => {
+    await addToDocker(anonymous);
+    const { ino } = await stat(dataOf(anonymous));
+    assert.deepEqual([await keep(anonymous), await keep(anonymous), await share()], [[], [], []]);
+    assert.equal((await stat((await volumes.inspect('kept')).mountpoint)).ino, ino);
+  });
+
+  test('keep: the name has the data of an earlier move → that gets another name', async () => {
+    await addToDocker('kept');
+    await addToDocker(anonymous);
+    const [, aside = ''] = /^volume (\S+) now has/.exec((await keep(anonymous)).join()) ?? [];
+    assert.equal(await readFile(join(dataOf(aside), 'rows'), 'utf8'), 'kept');
+    assert.equal(await readFile(join(dataOf('kept'), 'rows'), 'utf8'), anonymous);
+  });
+
+  test('undo: volumes that Shoal has created → named, and the anonymous one outlasts its task', async () => {
+    await addToDocker('db-1');
+    await share();
+    for (const name of ['db-2', 'other'])
+      await seed((await volumes.create({ ...plain, name })).mountpoint);
+    await volumes.create({ ...plain, name: anonymous, ownerTaskId: 't1' });
+    const mounts = [anonymous, 'db-1'].map((volume) => ({ volume, target: '/data' }));
+    const containers = [{ name: 'db.1.t1', request: { mounts } } as unknown as ContainerInfo];
+    const deps = { disk: systemDisk, volumes };
+    const own = await ownVolumes(containers, ['db-{{.Task.Slot}}'], deps);
+    assert.deepEqual(
+      own.map(({ name, user, hasFiles }) => [name, user, hasFiles]),
+      [
+        [anonymous, '/data of db.1.t1', false],
+        ['db-2', '', true],
+      ],
+    );
+    assert.equal((await keepOwnVolumes(containers, deps)).length, 1);
+    await volumes.removeOwnedBy('t1');
+    assert.deepEqual((await volumes.inspect(anonymous)).labels, {});
   });
 });

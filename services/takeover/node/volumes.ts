@@ -48,7 +48,8 @@ async function shareVolume(volume: DockerVolume, engine: Engine, deps: ShareDeps
   // would take a volume with another time for a new one.
   const folder = await disk.stat(dirname(target));
   if (folder === undefined || (await disk.stat(target)) === undefined) {
-    if ((await engine.find(path`/volumes/${name}`)) === undefined) return;
+    // A move has given the directory of an anonymous volume to a named one.
+    if (isAnonymous(name) || (await engine.find(path`/volumes/${name}`)) === undefined) return;
     const message = `volume ${name} has no directory ${target}: put it back, or run "docker volume rm ${name}"`;
     throw new ShoalError('failed_precondition', message);
   }

@@ -186,6 +186,17 @@ async function testRareImage(): Promise<void> {
   assert.equal((await find(docker, 'vault_app')).host, lastHost);
 }
 
+async function testDiary(): Promise<void> {
+  const write = (system: System, line: string): Promise<string> =>
+    execIn(system, 'diary', `echo ${line} >>/data/diary; echo $BUILD $(cat /data/diary)`);
+  await write(docker, 'Docker');
+  await lab.mustTakeover('move', 'diary');
+  assert.equal(await write(shoal, 'Shoal'), 'first Docker Shoal\n');
+  assert.match(await lab.mustTakeover('verify', 'diary'), /image of service diary/);
+  assert.match(await lab.mustTakeover('undo', 'diary'), /pinned to the image that it ran/);
+  assert.equal(await write(docker, 'back'), 'first Docker Shoal back\n');
+}
+
 async function awaitEverything(): Promise<void> {
   await awaitDatabase(shoal, 'second', 'from Shoal\n');
   for (const host of lab.hosts) await awaitPort(host, meshPort);
@@ -205,6 +216,8 @@ async function testFinish(): Promise<void> {
   await lab.mustTakeover('verify');
   assert.deepEqual(await containersOf(docker), []);
   await find(shoal, 'once');
+  assert.equal(await execIn(shoal, 'notes', 'echo $BUILD'), 'first\n');
+  assert.equal(await execIn(shoal, 'diary', 'echo $BUILD $(wc -l </data/diary)'), 'first 3\n');
   const inShoal = await containersOf(shoal);
   await lab.mustTakeover('finish', '--yes');
   assert.deepEqual(await containersOf(shoal), inShoal);
@@ -257,6 +270,10 @@ describe(`takeover of a Docker Swarm with ${managers} of 3 hosts as managers`, (
   test('undo → Docker runs the group with the data that Shoal has written', testUndo);
   test('a move is killed and repeated → two databases never run', testKilledMove);
   test('move and undo with an image that one host has → back on that host', testRareImage);
+  test(
+    'move and undo with a rebuilt tag and an anonymous volume → the same image and data',
+    testDiary,
+  );
   test('move --all and finish → everything runs, and Shoal has the socket', testFinish);
   test('a power cycle → everything runs, and the job has not run again', testPowerCycle);
   test("a new node → joins on port 2377 with Docker's token", () => testJoin(token));

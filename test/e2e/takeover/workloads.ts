@@ -52,6 +52,15 @@ const vault = {
   configs: { settings: { file: 'settings' } },
 };
 
+/** The service and the container run the first build of this tag, which declares `/data` a volume. */
+const rebuilt = 'rebuilt:latest';
+
+async function buildImage(lab: DockerLab, host: string, build: string): Promise<void> {
+  const base = (await lab.engine(host, 'create', 'busybox', 'true')).trim();
+  await lab.engine(host, 'commit', '-c', 'VOLUME /data', '-c', `ENV BUILD=${build}`, base, rebuilt);
+  await lab.engine(host, 'rm', base);
+}
+
 /** Where each run of the job leaves a line. */
 export const jobLog = (lab: DockerLab): string => join(lab.directory, 'job.log');
 
@@ -84,10 +93,17 @@ export async function createWorkloads(lab: DockerLab, containerHost: string): Pr
   writeFileSync(jobLog(lab), '');
   await deployVault(lab, containerHost);
   await deploy(lab, 'shop', shop, 'never');
-  const create = (name: string, flags: readonly string[], script: string): Promise<string> => {
+  const create = (
+    name: string,
+    flags: readonly string[],
+    script: string,
+    image = 'busybox',
+  ): Promise<string> => {
     const command = ['service', 'create', '-d', '--no-resolve-image', '--name', name];
-    return lab.engine('m1', ...command, ...flags, 'busybox', ...shell(script));
+    return lab.engine('m1', ...command, ...flags, image, ...shell(script));
   };
+  await buildImage(lab, containerHost, 'first');
+  await create('diary', ['--constraint', `node.hostname==${containerHost}`], idle, rebuilt);
   const mount = ['--mount', `type=bind,src=${jobLog(lab)},dst=/log`];
   await create('migrate', ['--mode', 'replicated-job', ...mount], 'echo run >>/log');
   await create('once', ['--restart-condition', 'none'], idle);
@@ -101,13 +117,14 @@ export async function createWorkloads(lab: DockerLab, containerHost: string): Pr
     '--name',
     'notes',
     ...flags,
-    'busybox',
+    rebuilt,
     ...shell(server),
   );
   await waitFor('the end of the job', 60_000, async () =>
     (await lab.engine('m1', 'service', 'ps', 'migrate')).includes('Complete'),
   );
-  // The database, the web server, the vault and `once`, and a client on each host.
-  await lab.awaitEngineTasks(4 + lab.hosts.length);
+  // The database, the web server, the vault, the diary and `once`, and a client on each host.
+  await lab.awaitEngineTasks(5 + lab.hosts.length);
+  await buildImage(lab, containerHost, 'second');
   await lab.registry('down');
 }

@@ -153,7 +153,7 @@ export function swarm(parts: Partial<StoreSnapshot> = {}): StoreSnapshot {
 
 export function inventory(nodeId: string, parts: Partial<Inventory> = {}): Inventory {
   const empty = { containers: [], volumes: [], images: [], networkSettings: [], findings: [] };
-  return { nodeId, hostname: nodeId, engineVersion: '20.10.24', ...empty, ...parts };
+  return { nodeId, hostname: nodeId, engineVersion: '20.10.24', tasks: [], ...empty, ...parts };
 }
 
 /** The id is the name. */

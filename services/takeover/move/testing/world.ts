@@ -13,6 +13,7 @@ import type { Inventory, NodeSteps, UnsharedVolume } from '../../node/steps.ts';
 import type { Group } from '../../plan/types.ts';
 import type { GroupRecord, Homes, TakeoverRecord, Versioned } from '../../record.ts';
 import type { Survey, Swarm, Systems } from '../systems.ts';
+import { FakeContents } from './fake-contents.ts';
 import { type FakeService, FakeSwarm, type FakeTask } from './fake-swarm.ts';
 
 export const nodeIds = ['m1', 'w1', 'w2'];
@@ -40,6 +41,7 @@ export class World {
   readonly random: Random;
   readonly docker: FakeSwarm;
   readonly shoal: FakeSwarm;
+  readonly contents: FakeContents = new FakeContents(this);
   readonly violations: string[] = [];
   readonly lines: string[] = [];
   /** By service name: the node with the data of each replica. */
@@ -132,8 +134,10 @@ export class World {
     const { Name: name, Mode, TaskTemplate } = task.service.spec;
     if (this.failing[system].has(name)) return 'exit code 1';
     this.starts.set(name, (this.starts.get(name) ?? 0) + 1);
+    this.contents.start(system, task);
     const [mount] = TaskTemplate.ContainerSpec.Mounts ?? [];
-    if (mount?.Type !== 'volume') return undefined;
+    // `contents` follows the kept volumes.
+    if (mount?.Type !== 'volume' || mount.Source?.includes('-kept-')) return undefined;
     const homes = this.data.get(name) ?? {};
     this.data.set(name, homes);
     const what = `${name}.${task.slot} started in ${system} on ${task.nodeId}`;
@@ -162,8 +166,12 @@ export class World {
       services: services.map(({ id, spec }) => ({ id, name: spec.Name })),
       containers: [{ nodeId: 'w1', id: 'toolid', name: 'tool' }],
     };
-    const inventoryOf = (id: string): Inventory =>
-      inventory(id, { images: [{ id: '', references: this.images.get(id) ?? [], bytes: 0 }] });
+    const inventoryOf = (id: string): Inventory => {
+      const { tasks } = this.contents.dockerTasks(id);
+      const images = this.contents.images.get(id) ?? [];
+      const other = { id: '', references: this.images.get(id) ?? [], bytes: 0 };
+      return inventory(id, { tasks, images: [other, ...images] });
+    };
     const sync = (homes: GroupRecord['homes']): [] => {
       for (const { id, spec, run } of services.filter(() => this.record === undefined)) {
         const copy = Object.assign(this.shoal.deploy(spec, id), { run });
@@ -210,6 +218,7 @@ export class World {
       });
     const restartPolicy = { Name: 'always', MaximumRetryCount: 0 };
     const steps: Partial<NodeSteps> = {
+      ...this.contents.steps(nodeId, call),
       prepare: () => call('prepare', () => this.unshared.get(nodeId) ?? []),
       running: ({ serviceIds, containerIds }) =>
         call('running', () => {
@@ -313,4 +322,4 @@ export class World {
   }
 }
 
-type Call = <T>(name: string, effect: () => T) => Promise<T>;
+export type Call = <T>(name: string, effect: () => T) => Promise<T>;

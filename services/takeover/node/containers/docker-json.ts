@@ -11,6 +11,7 @@ export interface ContainerSummary {
   /** Its own name, and `/OTHER/ALIAS` for each link to it. */
   readonly Names: readonly string[];
   readonly State: string;
+  readonly ImageID?: string;
   /** Seconds since 1970. */
   readonly Created?: number;
   readonly Labels: Labels | null;
