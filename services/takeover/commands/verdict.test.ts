@@ -39,8 +39,9 @@ function storedState({ docker }: World): gen.StoreSnapshot {
   const tasks = services.flatMap((stored) =>
     docker.tasks
       .filter((one) => one.service.id === stored.id)
-      .map(({ slot, nodeId, state, desired }) => ({
+      .map(({ id, slot, nodeId, state, desired }) => ({
         ...task(stored, slot, nodeId, stateOf(state)),
+        id,
         desiredState: stateOf(desired),
       })),
   );
@@ -75,7 +76,9 @@ function surveyOf(world: World): Survey {
   const tool = container('tool', { swarmNetworks: ['net'] });
   const inventories = nodeIds
     .filter((id) => answers(world, id))
-    .map((id) => inventory(id, { containers: id === 'w1' ? [tool] : [] }));
+    .map((id) =>
+      inventory(id, { ...world.contents.dockerTasks(id), containers: id === 'w1' ? [tool] : [] }),
+    );
   const shoal = { nodes: world.shoal.nodesJson(), silent: world.silent, clashes: [] };
   return { docker: storedState(world), inventories, unexamined: [], records: [], shoal };
 }
@@ -89,6 +92,8 @@ function troubledWorld(seed: number): World {
     const TaskTemplate = { ...spec.TaskTemplate, Placement: { Constraints } };
     docker.deploy({ ...spec, TaskTemplate, Labels: oneIn(12) ? { 'moved-to-shoal': '' } : {} });
   }
+  const isRebuilt = oneIn(3);
+  if (isRebuilt) world.contents.images.set('w1', [{ id: 'old', references: ['queue'], bytes: 0 }]);
   for (let round = 0; round < 2; round++) {
     for (const one of docker.nodes) {
       if (oneIn(8)) one.isUp = false;
@@ -96,6 +101,8 @@ function troubledWorld(seed: number): World {
     }
     world.pass(6_000);
   }
+  // The tag of a service with data is built again on one node.
+  if (isRebuilt) world.contents.images.set('w1', [{ id: 'new', references: ['queue'], bytes: 0 }]);
   for (const [index, one] of shoal.nodes.entries()) {
     if (oneIn(docker.nodes[index]?.isUp ? 10 : 2)) one.isUp = false;
     if (one.id !== 'w1' && oneIn(10)) world.silent.set(one.id, 'no answer');
@@ -104,7 +111,7 @@ function troubledWorld(seed: number): World {
 }
 
 test('check: any nodes and services → reports what move refuses before it stops anything, and no more', async () => {
-  const outcomes = new Set<boolean>();
+  const seen: string[] = [];
   for (let seed = 1; seed <= runs(240); seed++) {
     const world = troubledWorld(seed);
     const found = surveyOf(world);
@@ -119,9 +126,11 @@ test('check: any nodes and services → reports what move refuses before it stop
     const reported = verdict.findings.filter(({ severity }) => severity === 'blocks');
     assert.deepEqual(new Set(reported.map(obstacleText)), new Set(refused), `seed ${seed}`);
     assert.equal(verdict.isBlocked, refused.length > 0, `seed ${seed}`);
-    outcomes.add(verdict.isBlocked);
+    seen.push(message);
   }
-  assert.equal(outcomes.size, 2);
+  for (const kind of [/^killed$/m, /is down in Docker/, /has not joined/, /different images/]) {
+    assert.match(seen.join('\n'), kind);
+  }
 });
 
 test('move: a node that is down has had no task → it blocks only while Shoal would use it', async () => {

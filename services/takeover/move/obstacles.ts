@@ -7,6 +7,7 @@ import type { Group } from '../plan/types.ts';
 import { hasHighSlot, hasVolumePerSlot, homesOf } from './homes.ts';
 import { isMarked, replicasOf } from './parking.ts';
 import { accepts } from './placement.ts';
+import { imageObstacles } from './replicas.ts';
 import type { Survey } from './systems.ts';
 import { isFinished, isLive, isWorking } from './tasks.ts';
 import { hostnameIn, isReady, type Member, type View } from './view.ts';
@@ -118,6 +119,7 @@ export function obstacleFindings(
     ...survey.blockersOf(group),
     ...nodeObstacles(group, survey, docker, shoalNodes),
     ...docker.members.flatMap((member) => [...serviceObstacles(member)]),
+    ...imageObstacles(docker, survey.inventories),
   ];
 }
 

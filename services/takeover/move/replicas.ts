@@ -7,6 +7,8 @@ import { isSameTarget } from '#machine/containers/inheritances';
 import { fullName, repositoryOf } from '#machine/images/match';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { isJob } from '#services/cli/output/convergence';
+import type { Finding } from '../finding.ts';
+import { blocks } from '../import/findings.ts';
 import { isDataPath } from '../import/mounts.ts';
 import type { Comparison, DockerTasks, Inventory, ShoalTask } from '../node/steps.ts';
 import type { GroupRecord, PlacedReplica } from '../record.ts';
@@ -106,23 +108,25 @@ function imagesText(replicas: readonly PlacedReplica[], { nodes }: View): string
   return [...new Set(each)].join(', ');
 }
 
-/** Each obstacle is a sentence with its remedy. */
-export function imageObstacles(docker: View, engines: Engines): string[] {
+/** The services whose images a move could not keep. */
+export function imageObstacles(docker: View, engines: Engines): Finding[] {
   return docker.members.flatMap((member) => {
     const { name, service, tasks } = member;
+    const subject = { kind: 'service', name } as const;
     const { Image: image = '' } = service.Spec.TaskTemplate.ContainerSpec;
     const older = tasks.filter(runs).find(({ NodeID = '' }) => {
       return engines.has(NodeID) && engines.get(NodeID)?.tasks === undefined;
     });
     if (older !== undefined && !isPinned(image) && !isJob(service)) {
       const node = hostnameIn(docker.nodes, older.NodeID ?? '');
-      return `service ${name} could start from another image than it runs, because node ${node} has an older Shoal: upgrade it`;
+      const problem = `It could start from another image than it runs, because node ${node} has an older Shoal`;
+      return blocks(subject, problem, 'Upgrade Shoal on that node');
     }
     const replicas = replicasIn(member, engines);
     if (returnImage(service.Spec, replicas, engines) !== undefined) return [];
-    const what = `service ${name} has data and runs different images (${imagesText(replicas, docker)})`;
-    const remedy = `give all replicas one with "docker service update --force --image IMAGE ${name}"`;
-    return `${what}, which an undo could not start again: ${remedy}`;
+    const problem = `It has data and runs different images (${imagesText(replicas, docker)}), which an undo could not start again`;
+    const remedy = `Give all replicas one image with \`docker service update --force --image IMAGE ${name}\``;
+    return blocks(subject, problem, remedy);
   });
 }
 
