@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { beforeEach, describe, test } from 'node:test';
+import { ShoalError } from '#lib/errors';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { LocalImage } from '#machine/images/image-store';
 import { createDescriptor } from '#proto/gen/containerd/types';
@@ -44,6 +45,7 @@ function copy(references: string[], more: Partial<CopyDeps> = {}, body?: Readabl
       archives.push(await text(archive));
       for (const name of adopted.names) put(name, adopted.id);
     },
+    pull: async () => put(alias, id),
     availableBytes: async () => 1e9,
     ...more,
   };
@@ -91,6 +93,28 @@ describe('images of Docker', () => {
     const refusal = /image app:1 cannot be copied from Docker: it needs 271MB .* has 100MB/;
     await assert.rejects(copy([pinned], { availableBytes: async () => 1e8 }), refusal);
     assert.deepEqual(archives, []);
+  });
+
+  test('images: the containerd store tells the packed size → more room is needed', async () => {
+    answers['/info'] = { DriverStatus: [['driver-type', 'io.containerd.snapshotter.v1']] };
+    await assert.rejects(copy([pinned], { availableBytes: async () => 273e6 }), /it needs 274MB/);
+  });
+
+  test('images: an incomplete archive → pulled by digest, or named with a remedy after the others', async () => {
+    answers['/images/other/json'] = { Id: otherId, RepoTags: ['other:latest'], Size: 1 };
+    const adoptImage: CopyDeps['adoptImage'] = async (_, adopted) => {
+      if (adopted.id === id) throw new ShoalError('invalid_argument', 'a blob is missing');
+      for (const name of adopted.names) put(name, adopted.id);
+    };
+    const pull = (): Promise<void> => Promise.reject(new Error('access denied'));
+    const failed = copy([pinned, 'other'], { adoptImage, pull });
+    await assert.rejects(
+      failed,
+      /a blob is missing.*access denied.*"shoal image pull app@sha256:2+"/,
+    );
+    assert.deepEqual(Object.values(idsByName()), [otherId]);
+    await copy([pinned], { adoptImage });
+    assert.equal(records.get(tag)?.configDigest, id);
   });
 
   test('images: the Engine stops sending → progress, then an error, and no image', async () => {

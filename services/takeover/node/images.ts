@@ -3,7 +3,7 @@
  * digest, to which services are pinned, so the Engine's `name@digest` references become aliases.
  */
 import type { Clock, Timer } from '#lib/clock';
-import { messageOf, ShoalError } from '#lib/errors';
+import { isShoalError, messageOf, ShoalError } from '#lib/errors';
 import { abortable, withEither } from '#lib/signal';
 import type { AdoptImage } from '#machine/images/adopt';
 import type { ImageStore, LocalImage } from '#machine/images/image-store';
@@ -18,6 +18,8 @@ export const progressPeriodMs = 2_000;
 export const stallMsMax = 1_800_000;
 /** The Engine's temporary archive, and Shoal's packed and unpacked layers. */
 const copiesOnDisk = 3;
+/** The containerd store tells the packed size. Few images unpack to more than five times that. */
+const packedCopiesOnDisk = 6;
 /** What a copy leaves to the containers that run. */
 const spareBytes = 256 * 1024 * 1024;
 
@@ -39,6 +41,7 @@ export interface CopyDeps {
   readonly engine: Engine;
   readonly store: Pick<ImageStore, 'list' | 'put'>;
   readonly adoptImage: AdoptImage;
+  pull(reference: string, signal: AbortSignal): Promise<unknown>;
   /** Of the disk with Shoal's images; infinite if it has no fixed size. */
   availableBytes(): Promise<number>;
 }
@@ -96,7 +99,10 @@ async function missingNames(
 }
 
 async function requireRoom({ Size }: ImageJson, deps: CopyDeps): Promise<void> {
-  const [needed, available] = [Size * copiesOnDisk + spareBytes, await deps.availableBytes()];
+  const info = await deps.engine.find<{ DriverStatus?: string[][] | null }>('/info');
+  const isPacked = info?.DriverStatus?.flat().includes('io.containerd.snapshotter.v1') === true;
+  const needed = Size * (isPacked ? packedCopiesOnDisk : copiesOnDisk) + spareBytes;
+  const available = await deps.availableBytes();
   if (available >= needed) return;
   const message = `it needs ${humanSize(needed)} of free disk space, and the node has ${humanSize(available)}`;
   throw new ShoalError('resource_exhausted', message);
@@ -141,7 +147,51 @@ async function transfer(
   }
 }
 
-/** Copies the images that the Engine has and Shoal lacks, and gives them the Engine's names. */
+/** The containerd store may run an image whose layers it has never downloaded, and cannot export. */
+async function pullInstead(
+  image: ImageJson,
+  cause: unknown,
+  deps: CopyDeps,
+  signal: AbortSignal,
+): Promise<LocalImage> {
+  const pinned = referencesOf(image).find((reference) => reference.includes('@'));
+  const rebuild = 'build or load it again in Docker, and update what uses it';
+  if (pinned === undefined) throw new Error(`${messageOf(cause)}: ${rebuild}`, { cause });
+  const reason = await deps.pull(pinned, signal).then(() => 'it is another image', messageOf);
+  const copy = (await deps.store.list()).find((record) => isCopyOf(record, image.Id));
+  if (copy !== undefined) return copy;
+  const remedy = `run "shoal image pull ${pinned}" on this node, after "docker login" if needed, or ${rebuild}`;
+  throw new Error(`${messageOf(cause)}; its pull has failed too (${reason}): ${remedy}`, { cause });
+}
+
+async function copyImage(
+  { image, shown, names }: { image: ImageJson; shown: string; names: readonly string[] },
+  present: LocalImage | undefined,
+  deps: CopyDeps,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<void> {
+  let copy = present;
+  if (copy === undefined) {
+    await requireRoom(image, deps);
+    progress(`copying image ${shown} (${humanSize(image.Size)})`);
+    const report = (bytes: number): void =>
+      progress(`copying image ${shown}: ${humanSize(bytes)} of about ${humanSize(image.Size)}`);
+    try {
+      return await transfer(image, names, deps, report, signal);
+    } catch (error) {
+      if (!isShoalError(error, 'invalid_argument')) throw error;
+      progress(`Docker's archive of image ${shown} is incomplete`);
+      copy = await pullInstead(image, error, deps, signal);
+    }
+  }
+  for (const name of names) await deps.store.put(name, copy.target, 'import');
+}
+
+/**
+ * Copies the images that the Engine has and Shoal lacks, and gives them the Engine's names. Throws
+ * for those that have failed, after all others.
+ */
 export async function copyImages(
   references: readonly string[],
   deps: CopyDeps,
@@ -151,6 +201,7 @@ export async function copyImages(
   const { engine, store } = deps;
   const wanted = new Set(references.map(fullName));
   const done = new Set<string>();
+  const problems: string[] = [];
   let records = await store.list();
   for (const reference of new Set(references)) {
     signal.throwIfAborted();
@@ -162,18 +213,14 @@ export async function copyImages(
     if (copy !== undefined && names.length === 0) continue;
     const named = reference === image.Id ? referencesOf(image)[0] : undefined;
     const [shown = reference] = (named ?? reference).split('@');
-    const report = (bytes: number): void =>
-      progress(`copying image ${shown}: ${humanSize(bytes)} of about ${humanSize(image.Size)}`);
     try {
-      if (copy === undefined) {
-        await requireRoom(image, deps);
-        progress(`copying image ${shown} (${humanSize(image.Size)})`);
-        await transfer(image, names, deps, report, signal);
-      } else for (const name of names) await store.put(name, copy.target, 'import');
-    } catch (cause) {
-      const message = `image ${shown} cannot be copied from Docker: ${messageOf(cause)}`;
-      throw new ShoalError('failed_precondition', message, { cause });
+      await copyImage({ image, shown, names }, copy, deps, progress, signal);
+    } catch (error) {
+      problems.push(`image ${shown} cannot be copied from Docker: ${messageOf(error)}`);
+      // An Engine that hangs would keep each further image waiting as long.
+      if (isShoalError(error, 'deadline_exceeded')) break;
     }
     records = await store.list();
   }
+  if (problems.length > 0) throw new ShoalError('failed_precondition', problems.join('; '));
 }

@@ -83,7 +83,9 @@ function copyDepsOf({ clock, disks, dataRoot, machine }: Call, engine: Client): 
     const space = await disks.space((await store.directory()) ?? dataRoot);
     return space.sizeBytes === 0 ? Number.POSITIVE_INFINITY : space.availableBytes;
   };
-  return { clock, engine, store, adoptImage, availableBytes };
+  const pull: CopyDeps['pull'] = (reference, signal) =>
+    machine.runtime.images.pull(reference, undefined, signal);
+  return { clock, engine, store, adoptImage, pull, availableBytes };
 }
 
 async function prepare(
