@@ -19,7 +19,7 @@ import {
 import type { Systems } from './systems.ts';
 import { isAssigned, isLive } from './tasks.ts';
 import { hostnameIn, isReady, readView, type View } from './view.ts';
-import { forEach, isRefusal, retried } from './waiting.ts';
+import { forEach, Halt, isRefusal, retried } from './waiting.ts';
 import type { Views } from './way-back.ts';
 
 /** Nodes before 0.4.0 lack these steps. `imageObstacles` and their findings cover what they run. */
@@ -73,15 +73,26 @@ export async function keepInDocker(claim: Claim): Promise<void> {
   if (docker.members.length === 0) return;
   await saveReplicas(claim, docker);
   const { group, baseline, replicas: all = [] } = claim.record;
-  const serviceIds = group.services.map(({ id }) => id);
+  // The tasks of a finished service stay in Docker.
+  const serviceIds = group.services
+    .map(({ id }) => id)
+    .filter((id) => !baseline.finished.includes(id));
   // A node without replicas forgets those of an earlier move.
-  const nodeIds = new Set([...baseline.nodeIds, ...all.map(({ nodeId }) => nodeId)]);
-  await forEach([...nodeIds], async (id) => {
+  const needed = new Set([...baseline.nodeIds, ...all.map(({ nodeId }) => nodeId)]);
+  const former = docker.members
+    .filter(({ id }) => serviceIds.includes(id))
+    .flatMap(({ tasks }) => tasks.flatMap(({ NodeID }) => NodeID ?? []))
+    .filter((id) => isReady(docker.nodes, id));
+  await forEach([...new Set([...needed, ...former])], async (id) => {
     const say = (text: string): void => claim.say(`${hostnameIn(docker.nodes, id)}: ${text}`);
     const request = { serviceIds, replicas: all.filter(({ nodeId }) => nodeId === id) };
-    await retried(systems, async () => {
+    const keep = async (): Promise<void> => {
       await claim.confirm();
       await unlessOlder(systems.node(id).keepReplicas(request, say));
+    };
+    await retried(systems, keep).catch((error: unknown) => {
+      if (needed.has(id) || error instanceof Halt) throw error;
+      say(`anonymous volumes of ended tasks go with these: ${messageOf(error)}`);
     });
     for (const { serviceId, volumes } of request.replicas) {
       const service = savedSpec(claim.record, serviceId).Name;

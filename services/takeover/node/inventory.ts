@@ -10,7 +10,7 @@ import { settingsFindings } from './daemon-json/engine-settings.ts';
 import { type DockerVolume, listVolumes } from './docker-volumes.ts';
 import { type ImageJson, referencesOf } from './images.ts';
 import { type DockerPlugin, isVolumePlugin, listPlugins } from './plugins.ts';
-import { dockerTasksOf } from './replicas.ts';
+import { runningTasksOf } from './replicas.ts';
 import type { DockerImage, DockerTask, DockerTasks, Inventory, NetworkSettings } from './steps.ts';
 
 interface InfoJson {
@@ -118,7 +118,7 @@ export async function readDockerTasks(engine: Pick<Client, 'get'>): Promise<Dock
   const [containers, images] = await Promise.all([listContainers(engine), listImages(engine)]);
   // Afterwards, so that the list has the volumes of all these containers.
   const { volumes } = await listVolumes(engine);
-  return { tasks: dockerTasksOf(containers, volumes), images };
+  return { tasks: runningTasksOf(containers, volumes), images };
 }
 
 /** The inventory without stand-alone containers and settings. */
@@ -133,7 +133,7 @@ export async function readStorage(
     engine.get<readonly NetworkJson[]>('/networks'),
     listPlugins(engine),
   ]);
-  const tasks = dockerTasksOf(containers, volumes);
+  const tasks = runningTasksOf(containers, volumes);
   return {
     nodeId: info.Swarm?.NodeID ?? '',
     hostname: info.Name,

@@ -18,7 +18,7 @@ import type { GuardDeps } from './guard.ts';
 import { type CopyDeps, copyImages } from './images.ts';
 import { readDockerTasks, readInventory } from './inventory.ts';
 import { type PluginDeps, sharePlugins } from './plugins.ts';
-import { inheritanceOf, keepVolume } from './replicas.ts';
+import { inheritanceOf, keepEndedVolumes, keepVolume } from './replicas.ts';
 import { retire } from './retire/retire.ts';
 import { systemHost } from './retire/system-host.ts';
 import { requireIdleEngine, runningOf } from './running.ts';
@@ -122,6 +122,7 @@ async function keepReplicas(
     const inheritances = replicas.map((replica) => inheritanceOf(replica, images));
     const volumes = replicas.flatMap((replica) => replica.volumes);
     for (const volume of volumes) await keepVolume(volume, { ...call, engine }, progress);
+    await keepEndedVolumes(serviceIds, { ...call, engine }, progress);
     const unshared =
       volumes.length === 0 ? [] : await shareVolumes(engine, shareDepsOf(call), progress, signal);
     const own = unshared.find(({ name }) => volumes.some((volume) => volume.name === name));
@@ -178,10 +179,11 @@ function stepsOf(call: Call): NodeSteps {
       return containers.map((container) => shoalTaskOf(container, images));
     },
     ownVolumes: (request) => listOwnVolumes(call, request),
-    keepOwnVolumes: async ({ serviceIds }) => {
-      const containers = taskContainers(await machine.containers.list(), serviceIds);
-      return keepOwnVolumes(containers, { disk, volumes: machine.volumes });
-    },
+    keepOwnVolumes: async ({ serviceIds }) =>
+      keepOwnVolumes(await machine.containers.list(), serviceIds, {
+        disk,
+        volumes: machine.volumes,
+      }),
     describeContainers: async (request) => (await ofContainers()).describeContainers(request),
     parkContainers: async (request) => (await ofContainers()).parkContainers(request),
     startContainers: async (request) => (await ofContainers()).startContainers(request),

@@ -8,19 +8,22 @@ import type { LocalImage } from '#machine/images/image-store';
 import { taskIdLabel } from '#proto/model/task-name';
 import { hasFileSystem } from '#proto/model/validate/volume-options';
 import { type Client, path } from '#services/cli/client';
-import { type ContainerSummary, isTask } from './containers/docker-json.ts';
-import { type DockerVolume, isAnonymous } from './docker-volumes.ts';
+import { type Container, type ContainerSummary, isTask, isUp } from './containers/docker-json.ts';
+import { listContainers } from './containers/source.ts';
+import { type DockerVolume, isAnonymous, listVolumes } from './docker-volumes.ts';
 import { isCopyOf } from './images.ts';
+import { serviceIdLabel } from './running.ts';
 import type { DockerTask, KeptVolume, Progress, Replica } from './steps.ts';
 
 export interface KeepDeps {
   readonly clock: Clock;
   readonly disk: Disk;
-  readonly engine: Pick<Client, 'find' | 'post'>;
+  readonly engine: Pick<Client, 'get' | 'find' | 'post'>;
 }
 
-/** The running tasks of an Engine. Leaves out the volumes whose data is on another file system. */
-export function dockerTasksOf(
+/** Leaves out the volumes whose data is on another file system. */
+function tasksOf(
+  wanted: (container: ContainerSummary) => boolean,
   containers: readonly ContainerSummary[],
   volumes: readonly DockerVolume[],
 ): DockerTask[] {
@@ -28,22 +31,30 @@ export function dockerTasksOf(
     volumes.filter(({ Name }) => isAnonymous(Name)).map((v) => [v.Name, v]),
   );
   const mounted = containers.flatMap(({ Mounts }) => Mounts?.map(({ Name }) => Name) ?? []);
-  const running = containers.filter(
-    (one) => isTask(one) && ['running', 'paused'].includes(one.State),
-  );
-  return running.map(({ Labels, ImageID = '', Mounts }) => ({
-    id: Labels?.[taskIdLabel] ?? '',
-    service: Labels?.['com.docker.swarm.service.name'] ?? '',
-    imageId: ImageID,
-    volumes: (Mounts ?? []).flatMap(({ Name: name = '', Destination: target }) => {
-      const volume = anonymous.get(name);
-      const options = volume?.Options ?? {};
-      if (volume === undefined || (volume.Driver === 'local' && hasFileSystem(options))) return [];
-      const isPlain = volume.Driver === 'local' && Object.keys(options).length === 0;
-      const isShared = mounted.indexOf(name) !== mounted.lastIndexOf(name);
-      return { name, target, canKeep: isPlain && !isShared };
-    }),
-  }));
+  return containers
+    .filter((one) => isTask(one) && wanted(one))
+    .map(({ Id, Labels, ImageID = '', Mounts }) => ({
+      id: Labels?.[taskIdLabel] ?? '',
+      containerId: Id,
+      service: Labels?.['com.docker.swarm.service.name'] ?? '',
+      imageId: ImageID,
+      volumes: (Mounts ?? []).flatMap(({ Name: name = '', Destination: target }) => {
+        const volume = anonymous.get(name);
+        const options = volume?.Options ?? {};
+        if (volume === undefined || (volume.Driver === 'local' && hasFileSystem(options)))
+          return [];
+        const isPlain = volume.Driver === 'local' && Object.keys(options).length === 0;
+        const isShared = mounted.indexOf(name) !== mounted.lastIndexOf(name);
+        return { name, target, canKeep: isPlain && !isShared };
+      }),
+    }));
+}
+
+export function runningTasksOf(
+  containers: readonly ContainerSummary[],
+  volumes: readonly DockerVolume[],
+): DockerTask[] {
+  return tasksOf(isUp, containers, volumes);
 }
 
 async function createVolume(Name: string, { engine }: KeepDeps): Promise<string> {
@@ -76,6 +87,31 @@ export async function keepVolume(
     progress(`volume ${aside} now has what an earlier move kept in ${name}`);
   }
   await moveDirectory(anonymous.Mountpoint, directory, deps);
+}
+
+/** An ended task may have the only copy of a replica's former data, as after a reboot. */
+export async function keepEndedVolumes(
+  serviceIds: readonly string[],
+  deps: KeepDeps,
+  progress: Progress,
+): Promise<void> {
+  const { disk, engine } = deps;
+  const containers = await listContainers(engine);
+  const { volumes } = await listVolumes(engine);
+  const hasEnded = ({ State, Labels }: ContainerSummary): boolean =>
+    State === 'exited' && serviceIds.includes(Labels?.[serviceIdLabel] ?? '');
+  for (const { containerId, service, volumes: own } of tasksOf(hasEnded, containers, volumes)) {
+    for (const { name: source, target } of own.filter(({ canKeep }) => canKeep)) {
+      const directory = volumes.find(({ Name }) => Name === source)?.Mountpoint ?? '';
+      if (!(await disk.hasEntries(directory))) continue;
+      // A spec may mount a former anonymous volume by its name.
+      const container = await engine.find<Container>(path`/containers/${containerId}/json`);
+      if (container?.HostConfig.Mounts?.some(({ Source }) => Source === source)) continue;
+      const name = `${service}-ended-${source.slice(0, 12)}`;
+      await keepVolume({ source, name, target }, deps, progress);
+      progress(`volume ${name} now has what an ended task of service ${service} had at ${target}`);
+    }
+  }
 }
 
 /** Throws unless Shoal has the image that the replica runs. */

@@ -73,13 +73,22 @@ export async function ownVolumes(
   return [...found, ...ofPlugins.map((one) => ({ ...one, hasFiles: true }))];
 }
 
-/** Keeps the anonymous volumes of the tasks from going with them, and returns those. */
+/**
+ * Keeps the anonymous volumes of the services' tasks from going with them, and returns those. A
+ * running task may write its first file when it stops.
+ */
 export async function keepOwnVolumes(
-  containers: readonly ContainerInfo[],
+  all: readonly ContainerInfo[],
+  serviceIds: readonly string[],
   deps: OwnVolumeDeps,
 ): Promise<OwnVolume[]> {
-  const all = await ownVolumes(containers, [], deps);
-  const anonymous = all.filter(({ name, directory }) => isAnonymous(name) && directory !== '');
-  for (const { name } of anonymous) await deps.volumes.disown(name);
-  return anonymous;
+  const ended = all.filter(
+    ({ labels, state }) => state === 'exited' && serviceIds.includes(labels[serviceIdLabel] ?? ''),
+  );
+  const kept = [
+    ...(await ownVolumes(taskContainers(all, serviceIds), [], deps)),
+    ...(await ownVolumes(ended, [], deps)).filter(({ hasFiles }) => hasFiles),
+  ].filter(({ name, directory }) => isAnonymous(name) && directory !== '');
+  for (const { name } of kept) await deps.volumes.disown(name);
+  return kept;
 }

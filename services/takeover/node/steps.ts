@@ -44,6 +44,7 @@ export interface DockerImage {
 /** A task whose container runs in Docker. */
 export interface DockerTask {
   readonly id: string;
+  readonly containerId: string;
   /** The name of its service. */
   readonly service: string;
   readonly imageId: string;
@@ -86,7 +87,7 @@ export interface ShoalTask {
 /** A volume that was created in Shoal, so that Docker does not have its data. */
 export interface OwnVolume {
   readonly name: string;
-  /** Such as `/data of db.1.TASK`; empty if no container runs with it. */
+  /** Such as `/data of db.1.TASK`; empty if no container has it. */
   readonly user: string;
   /** Empty for the anonymous volume of a plugin, which cannot be kept. */
   readonly directory: string;
@@ -200,7 +201,7 @@ export interface NodeSteps {
   keepReplicas(request: KeepRequest, progress: Progress): Promise<void>;
   shoalTasks(request: Services): Promise<readonly ShoalTask[]>;
   ownVolumes(request: OwnVolumesRequest): Promise<readonly OwnVolume[]>;
-  /** Lets the anonymous volumes of the running tasks in Shoal outlast these, and returns them. */
+  /** Lets the anonymous volumes of the tasks in Shoal outlast these, and returns them. */
   keepOwnVolumes(request: Services): Promise<readonly OwnVolume[]>;
   /** Changes nothing. */
   describeContainers(request: Pick<Members, 'containerIds'>): Promise<Containers>;

@@ -12,6 +12,7 @@ import { anonymousLabel } from '#proto/model/volumes/report';
 import type { DockerVolume } from './docker-volumes.ts';
 import { examine } from './examine.ts';
 import { keepVolume } from './replicas.ts';
+import { serviceIdLabel } from './running.ts';
 import { keepOwnVolumes, ownVolumes } from './shoal-data.ts';
 import { cannedDaemon } from './testing/canned-daemon.ts';
 import { shareVolumes } from './volumes.ts';
@@ -236,7 +237,14 @@ describe('anonymous volumes of tasks', () => {
       await seed((await volumes.create({ ...plain, name })).mountpoint);
     await volumes.create({ ...plain, name: anonymous, ownerTaskId: 't1' });
     const mounts = [anonymous, 'db-1'].map((volume) => ({ volume, target: '/data' }));
-    const containers = [{ name: 'db.1.t1', request: { mounts } } as unknown as ContainerInfo];
+    const containers = [
+      {
+        name: 'db.1.t1',
+        state: 'running',
+        labels: { [serviceIdLabel]: 's' },
+        request: { mounts },
+      } as unknown as ContainerInfo,
+    ];
     const deps = { disk: systemDisk, volumes };
     const own = await ownVolumes(containers, ['db-{{.Task.Slot}}'], deps);
     assert.deepEqual(
@@ -246,7 +254,7 @@ describe('anonymous volumes of tasks', () => {
         ['db-2', '', true],
       ],
     );
-    assert.equal((await keepOwnVolumes(containers, deps)).length, 1);
+    assert.equal((await keepOwnVolumes(containers, ['s'], deps)).length, 1);
     await volumes.removeOwnedBy('t1');
     assert.deepEqual((await volumes.inspect(anonymous)).labels, {});
   });

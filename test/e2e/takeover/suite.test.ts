@@ -190,7 +190,9 @@ async function testDiary(): Promise<void> {
   const write = (system: System, line: string): Promise<string> =>
     execIn(system, 'diary', `echo ${line} >>/data/diary; echo $BUILD $(cat /data/diary)`);
   await write(docker, 'Docker');
-  await lab.mustTakeover('move', 'diary');
+  const [ended = ''] = /diary-ended-\w+/.exec(await lab.mustTakeover('move', 'diary')) ?? [];
+  const file = lab.path(lastHost, 'docker', 'volumes', ended, '_data', 'diary');
+  assert.equal(readFileSync(file, 'utf8'), 'ended\n');
   assert.equal(await write(shoal, 'Shoal'), 'first Docker Shoal\n');
   assert.match(await lab.mustTakeover('verify', 'diary'), /image of service diary/);
   assert.match(await lab.mustTakeover('undo', 'diary'), /pinned to the image that it ran/);

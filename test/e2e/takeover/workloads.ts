@@ -61,6 +61,21 @@ async function buildImage(lab: DockerLab, host: string, build: string): Promise<
   await lab.engine(host, 'rm', base);
 }
 
+/** Leaves the diary an ended task with a file, and moves its tag. */
+async function ageDiary(lab: DockerLab, host: string): Promise<void> {
+  const find = async (): Promise<string> =>
+    (await lab.engine(host, 'ps', '-q', '--filter', 'name=diary')).trim();
+  const first = await find();
+  await lab.engine(host, 'exec', first, ...shell('echo ended >/data/diary'));
+  await lab.engine(host, 'kill', first);
+  await waitFor(
+    'the next task of the diary',
+    60_000,
+    async () => !['', first].includes(await find()),
+  );
+  await buildImage(lab, host, 'second');
+}
+
 /** Where each run of the job leaves a line. */
 export const jobLog = (lab: DockerLab): string => join(lab.directory, 'job.log');
 
@@ -103,7 +118,12 @@ export async function createWorkloads(lab: DockerLab, containerHost: string): Pr
     return lab.engine('m1', ...command, ...flags, image, ...shell(script));
   };
   await buildImage(lab, containerHost, 'first');
-  await create('diary', ['--constraint', `node.hostname==${containerHost}`], idle, rebuilt);
+  await create(
+    'diary',
+    ['--constraint', `node.hostname==${containerHost}`, '--restart-delay', '1ms'],
+    idle,
+    rebuilt,
+  );
   const mount = ['--mount', `type=bind,src=${jobLog(lab)},dst=/log`];
   await create('migrate', ['--mode', 'replicated-job', ...mount], 'echo run >>/log');
   await create('once', ['--restart-condition', 'none'], idle);
@@ -125,6 +145,6 @@ export async function createWorkloads(lab: DockerLab, containerHost: string): Pr
   );
   // The database, the web server, the vault, the diary and `once`, and a client on each host.
   await lab.awaitEngineTasks(5 + lab.hosts.length);
-  await buildImage(lab, containerHost, 'second');
+  await ageDiary(lab, containerHost);
   await lab.registry('down');
 }

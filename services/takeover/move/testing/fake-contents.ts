@@ -56,7 +56,7 @@ export class FakeContents {
     const tasks = this.#running('docker', nodeId).map(([{ id, service }, { imageId, volume }]) => {
       const isAnonymous = this.declaring.has(service.spec.Name ?? '') && !volume.includes('-kept-');
       const volumes = isAnonymous ? [{ name: volume, target: '/data', canKeep: true }] : [];
-      return { id, service: service.spec.Name ?? '', imageId, volumes };
+      return { id, containerId: id, service: service.spec.Name ?? '', imageId, volumes };
     });
     const listed = this.images.get(nodeId) ?? [];
     const others = this.#swarms.docker.services
