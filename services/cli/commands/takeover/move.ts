@@ -13,7 +13,7 @@ export function moveCommand(context: Context): Command {
     .examples('shoal takeover move shop', 'shoal takeover move --all --timeout 5m')
     .argument('[group]', groupText)
     .option('--all', 'Move all groups, one after the other')
-    .option('--discard-anonymous-volumes', 'Let Docker delete the anonymous volumes of its tasks')
+    .option('--discard-anonymous-volumes', 'Let Docker delete anonymous volumes that cannot move')
     .addOption(timeoutOption('Wait this long for running jobs, and for a group to run in Shoal'))
     .option('-y, --yes', 'Do not ask before the group stops')
     .action(async (name: string | undefined, flags: MoveFlags) =>
@@ -49,7 +49,7 @@ export function undoCommand(context: Context): Command {
     .argument('[group]', groupText)
     .option('--anywhere', 'Start a replica without its data if Docker cannot use the node with it')
     .addOption(timeoutOption('Wait this long for a group to run in Docker'))
-    .option('-y, --yes', 'Do not ask before changes made in Shoal are lost')
+    .option('-y, --yes', 'Do not ask before changes or data stay behind in Shoal')
     .action(async (name: string | undefined, flags: UndoFlags) =>
       (await loadTakeover()).undo(context, name, flags),
     );
