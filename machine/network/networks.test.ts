@@ -136,12 +136,12 @@ class World {
   }
 }
 
-async function inWorld(story: (world: World) => Promise<void>): Promise<void> {
+async function inWorld(story: (world: World, folder: string) => Promise<void>): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-local-'));
   const world = new World();
   await world.open(folder);
   try {
-    await story(world);
+    await story(world, folder);
   } finally {
     await world.networks.close();
     await rm(folder, { recursive: true, force: true });
@@ -157,6 +157,23 @@ describe('networks of a machine', () => {
       const attachment = await world.attach('a'.repeat(64));
       assert.match(attachment?.address.v4 ?? '', /^172\.17\./);
       assert.equal(world.networks.status('a'.repeat(64))?.kind, 'own');
+    }));
+
+  test("addresses of Docker's bridges → the node has them after a reboot, and no container does", () =>
+    inWorld(async (world, folder) => {
+      await world.networks.keptAddresses.keep(['172.17.0.2']);
+      await world.networks.keptAddresses.keep(['172.18.0.1']);
+      const rebooted = new World();
+      await rebooted.open(folder);
+      try {
+        const { addresses = [] } = (await rebooted.kernel.read(undefined)) ?? {};
+        const kept = addresses.map(({ address }) => address).filter((one) => /^172/.test(one));
+        assert.deepEqual(kept, ['172.17.0.2/32', '172.18.0.1/32']);
+        await rebooted.networks.leave();
+        assert.match((await rebooted.attach('a'.repeat(64)))?.address.v4 ?? '', /^172\.19\./);
+      } finally {
+        await rebooted.networks.close();
+      }
     }));
 
   test('an earlier run left a network → it is taken over at once', () =>

@@ -18,6 +18,7 @@ import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { builtInDefaults } from '../containers/defaults.ts';
 import type { NetworksState, NodeNetworking } from '../containers/standalone/networking.ts';
 import { loadClusterBlock, saveClusterBlock } from './addresses/cluster-block.ts';
+import { KeptAddresses } from './addresses/kept-addresses.ts';
 import {
   ensureLocalBlock,
   loadLocalBlock,
@@ -73,6 +74,7 @@ interface Running {
 }
 
 export class Networks {
+  readonly keptAddresses: KeptAddresses;
   readonly #options: NetworksOptions;
   readonly #deps: NetworksDeps & SavedBlockDeps & { readonly repairs: RepairSchedule };
   /** Serializes the starts and stops of the reconcilers. */
@@ -103,16 +105,19 @@ export class Networks {
       ...deps,
       repairs: new RepairSchedule(deps),
       bridgeSubnets: () => this.#bridges.list().flatMap(({ pools }) => pools.map((p) => p.subnet)),
+      keptAddresses: () => this.keptAddresses.all,
       onBlockConflict: (problem) => {
         if (problem !== '' && problem !== this.#blockConflict) deps.log.warn(problem);
         this.#blockConflict = problem;
       },
     };
+    this.keptAddresses = new KeptAddresses(options.dataRoot, this.#deps);
   }
 
   /** Restores the bridge networks, which need no tables. All others wait for `join` or `leave`. */
   static async open(options: NetworksOptions, deps: NetworksDeps): Promise<Networks> {
     const networks = new Networks(options, deps);
+    await networks.keptAddresses.start();
     const isUp = (id: string): boolean => deps.presence()?.isUp(id) ?? true;
     networks.#bridges = await openBridges(options, { ...networks.#deps, isUp });
     networks.#bridges.start(networks.#deps.repairs);
@@ -125,6 +130,7 @@ export class Networks {
     this.#isClosed = true;
     await this.suspend();
     await this.#bridges.stop();
+    await this.keptAddresses.stop();
   }
 
   /** Prepares `join`: finds out what the machine offers to tunnels that end at this address. */
@@ -394,7 +400,10 @@ export class Networks {
       },
       { ...deps, run: deps.runCommand },
     );
-    networks.onKernelChange(() => this.#bridges.checkSoon());
+    networks.onKernelChange(() => {
+      this.#bridges.checkSoon();
+      this.keptAddresses.checkSoon();
+    });
     try {
       await networks.start();
       await resume?.(networks);

@@ -23,6 +23,8 @@ export interface SavedBlockDeps extends DefaultsDeps {
   readResolvConf(): string;
   /** The subnets of the node's bridge networks. */
   bridgeSubnets?(): readonly string[];
+  /** Addresses of the node that have no route, and that no container may get. */
+  keptAddresses?(): readonly string[];
   /** Called with the reason why the operator's block is not used; empty if it is used. */
   onBlockConflict?(problem: string): void;
 }
@@ -45,7 +47,8 @@ export async function ensureLocalBlock(
 ): Promise<string> {
   const path = pathIn(dataRoot);
   const saved = await savedLocalBlock(dataRoot, deps.disk);
-  const needed = [...nameservers(deps), ...managers.map((address) => address.replace(/:\d+$/, ''))];
+  const hosts = managers.map((address) => address.replace(/:\d+$/, ''));
+  const needed = [...nameservers(deps), ...hosts, ...(deps.keptAddresses?.() ?? [])];
   const { addressing, dns } = deps.defaults ?? builtInDefaults;
   const { routes } = await observeNode(deps.kernel);
   const bridgeSubnets = deps.bridgeSubnets?.() ?? [];

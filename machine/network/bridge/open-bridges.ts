@@ -58,7 +58,7 @@ export async function openBridges(
       host: await observeNode(kernel),
       localBlock:
         (await savedLocalBlock(dataRoot, disk)) ?? (await ensureLocalBlock(dataRoot, deps)),
-      needed: [...nameservers(deps), ...dns.nameservers],
+      needed: [...nameservers(deps), ...dns.nameservers, ...(deps.keptAddresses?.() ?? [])],
       addressing,
     }),
   });

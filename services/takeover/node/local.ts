@@ -156,7 +156,8 @@ async function retireEngine(call: Call, progress: Progress): Promise<readonly st
     return unshared;
   };
   const unshared = engine === undefined ? [] : await handOver(engine).finally(() => engine.close());
-  const notes = await retire(call, systemHost(clock), progress);
+  const host = systemHost(clock, (addresses) => machine.networks.keptAddresses.keep(addresses));
+  const notes = await retire(call, host, progress);
   await links.takeOwnership();
   return [...notes, ...unshared.map(({ problem }) => problem)];
 }

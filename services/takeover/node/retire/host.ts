@@ -24,6 +24,8 @@ export interface Host extends IptablesDeps {
   serverAt(path: string): Promise<string | undefined>;
   /** Puts a symbolic link in the place of `path`, in one step. */
   link(target: string, path: string): Promise<void>;
+  /** Makes these addresses the node's for good. Returns them, and those of earlier calls. */
+  keepAddresses(addresses: readonly string[]): Promise<readonly string[]>;
 }
 
 /** Returns the output of a program. Throws `failed_precondition` with its complaint if it fails. */

@@ -18,6 +18,8 @@ import {
 } from './leftover-rules.ts';
 
 const namespaceDirectory = '/run/docker/netns';
+/** Containers reach the node at their addresses. Other bridges move with their networks. */
+const gatewayBridges: readonly string[] = ['docker0', 'docker_gwbridge'];
 /**
  * Each table of iptables with a chain that it has if an Engine has used it. The table mangle is
  * last, because it tells which rules of the table filter belong to encrypted networks.
@@ -30,46 +32,47 @@ interface LinkJson {
   readonly ifname: string;
   readonly master?: string;
   readonly linkinfo?: { readonly info_kind?: string };
-  readonly addr_info?: readonly { readonly family?: string; readonly local?: string }[];
+  readonly addr_info?: readonly { readonly scope?: string; readonly local?: string }[];
+}
+
+/** Keeps the addresses of the bridges that are about to go. Returns notes for the operator. */
+export async function keepBridgeAddresses(host: Host): Promise<string[]> {
+  const links = await readLinks(host);
+  const doomed = leftoverLinks(links).filter((name) => gatewayBridges.includes(name));
+  const found = links.flatMap(({ name, addresses }) => (doomed.includes(name) ? addresses : []));
+  const kept = await host.keepAddresses(found);
+  if (kept.length === 0) return [];
+  return [`The node keeps the addresses of Docker's bridges: ${kept.join(', ')}.`];
+}
+
+async function readLinks(host: Host): Promise<(HostLink & { addresses: readonly string[] })[]> {
+  const listed: LinkJson[] = JSON.parse(await mustRun(host, 'ip', '-json', '-details', 'address'));
+  return listed.map(({ ifname, master, linkinfo, addr_info = [] }) => ({
+    name: ifname,
+    kind: linkinfo?.info_kind ?? '',
+    master,
+    addresses: addr_info.flatMap(({ scope, local }) => (scope === 'global' ? (local ?? []) : [])),
+  }));
 }
 
 /** Returns notes for the operator. */
 export async function removeLeftovers(host: Host): Promise<string[]> {
   // The kernel deletes the tunnels and the containers' links with their namespaces.
   await host.deleteNamespaces(namespaceDirectory);
-  const listed: LinkJson[] = JSON.parse(await mustRun(host, 'ip', '-json', '-details', 'address'));
-  const links = listed.map(
-    ({ ifname, master, linkinfo }): HostLink => ({
-      name: ifname,
-      kind: linkinfo?.info_kind ?? '',
-      master,
-    }),
-  );
+  const links = await readLinks(host);
   const remaining = new Set(links.map(({ name }) => name));
   // Links go before rules, so that no bridge is ever without the rules that protect it.
   for (const name of leftoverLinks(links)) {
     await mustRun(host, 'ip', 'link', 'delete', name);
     remaining.delete(name);
   }
-  const notes = remaining.has('docker0') ? [] : addressNotes(listed);
+  const notes: string[] = [];
   for (const iptables of allIptables) notes.push(...(await removeRules(iptables, remaining, host)));
   const listing = await mustRun(host, 'nft', 'list', 'tables');
   for (const [, family = '', name = ''] of listing.matchAll(nftTable)) {
     await mustRun(host, 'nft', 'delete', 'table', family, name);
   }
   return [...new Set(notes)];
-}
-
-/** Many setups reach the node at the address of docker0. */
-function addressNotes(links: readonly LinkJson[]): string[] {
-  const addresses = links.find(({ ifname }) => ifname === 'docker0')?.addr_info ?? [];
-  return addresses
-    .filter(({ family }) => family === 'inet')
-    .map(
-      ({ local }) =>
-        `The address ${local} of docker0 is gone. If containers use it to reach the node, set it ` +
-        'as "bip" in /etc/shoal/daemon.json and restart shoald.',
-    );
 }
 
 async function removeRules(

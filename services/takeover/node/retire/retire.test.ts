@@ -15,6 +15,14 @@ const options = {
 const dockerd: EngineProcess = { pid: 7, paths: ['/run/docker.sock'] };
 const script = '/usr/share/docker.io/contrib/nuke-graph-directory.sh';
 
+function bridge(ifname: string, local: string): object {
+  const addresses = [
+    { local, scope: 'global' },
+    { local: 'fe80::1', scope: 'link' },
+  ];
+  return { ifname, linkinfo: { info_kind: 'bridge' }, addr_info: addresses };
+}
+
 /** A machine with an Engine. `changes` lists what was done to it. */
 function machine(paths: readonly string[], dockerRoot = options.dockerRoot) {
   const clock = new FakeClock();
@@ -25,6 +33,11 @@ function machine(paths: readonly string[], dockerRoot = options.dockerRoot) {
     unit: 'loaded',
     server: undefined as string | undefined,
     failing: '-',
+    links: [
+      { ifname: 'docker0', linkinfo: { info_kind: 'bridge' } },
+      { ifname: 'eth0' },
+    ] as object[],
+    kept: [] as readonly string[],
   };
   const host: Host = {
     clock,
@@ -38,6 +51,10 @@ function machine(paths: readonly string[], dockerRoot = options.dockerRoot) {
     deleteNamespaces: async (directory) => void changes.push(`empty ${directory}`),
     serverAt: async () => state.server,
     link: async (target, path) => void changes.push(`link ${path} to ${target}`),
+    keepAddresses: async (addresses) => {
+      state.kept = [...new Set([...state.kept, ...addresses])];
+      return state.kept;
+    },
     hasChain: async () => false,
     readProcNet: async () => undefined,
     runCommand: async (program, args) => {
@@ -45,7 +62,7 @@ function machine(paths: readonly string[], dockerRoot = options.dockerRoot) {
       const answers: Readonly<Record<string, string>> = {
         LoadState: state.unit,
         RequiredBy: 'docker.service\n\nbackup.service',
-        'ip -json': '[{"ifname":"docker0","linkinfo":{"info_kind":"bridge"}},{"ifname":"eth0"}]',
+        'ip -json': JSON.stringify(state.links),
         'nft list': 'table ip shoal\ntable ip docker-bridges',
       };
       const stdout = Object.entries(answers).find(([key]) => line.includes(key))?.[1];
@@ -91,6 +108,22 @@ describe('retire', () => {
     state.failing = 'systemctl stop';
     await assert.rejects(run(), /systemctl stop docker.socket docker.service failed: no/);
     assert.match(changes.at(-1) ?? '', /^systemctl stop/);
+  });
+
+  test('interrupted, and repeated without the bridges → their addresses are kept and named', async () => {
+    const { state, run } = machine(['/run/systemd/system']);
+    state.links = [bridge('docker0', '10.9.0.5'), bridge('docker_gwbridge', '172.18.0.1')];
+    state.failing = 'systemctl stop';
+    await assert.rejects(run());
+    Object.assign(state, { failing: '-', links: [] });
+    assert.match(await run(), /keeps the addresses of Docker's bridges: 10.9.0.5, 172.18.0.1\./);
+  });
+
+  test('a bridge with an uplink, or of another network → its address is not kept', async () => {
+    const { state, run } = machine([]);
+    const uplink = { ifname: 'eth0', master: 'docker0' };
+    state.links = [bridge('docker0', '192.0.2.7'), uplink, bridge('br-0123456789ab', '10.8.0.1')];
+    assert.doesNotMatch(await run(), /keeps the addresses/);
   });
 
   test('the purge cannot be disarmed → a warning', async () => {

@@ -2,7 +2,7 @@
 import { messageOf } from '#lib/errors';
 import type { Progress } from '../steps.ts';
 import { type Host, mustRun } from './host.ts';
-import { removeLeftovers } from './leftovers.ts';
+import { keepBridgeAddresses, removeLeftovers } from './leftovers.ts';
 import { type EnginePlaces, isSnap, stopEngine } from './stop-engine.ts';
 
 export interface RetireOptions extends EnginePlaces {
@@ -30,6 +30,8 @@ export async function retire(
   const warning = await protectVolumes(options.dockerRoot, host);
   const notes = [`DO NOT DELETE ${options.dockerRoot}: the volumes that Shoal uses are in it.`];
   if (warning !== undefined) notes.push(warning);
+  // First: if the node reboots without an Engine, nothing has these addresses any more.
+  notes.push(...(await keepBridgeAddresses(host)));
   progress('stopping the Docker Engine');
   notes.push(...(await stopEngine(options, host)));
   notes.push(...(await takeSocket(options.apiSocket, host)));

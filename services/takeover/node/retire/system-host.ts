@@ -17,9 +17,9 @@ const programDeadlineMs = 240_000;
 const pingDeadlineMs = 30_000;
 const executableBits = 0o111;
 
-export function systemHost(clock: Clock): Host {
+export function systemHost(clock: Clock, keepAddresses: Host['keepAddresses']): Host {
   return {
-    ...{ clock, readProcNet, hasChain, engines, serverAt },
+    ...{ clock, readProcNet, hasChain, engines, serverAt, keepAddresses },
     runCommand: runCommandWithin(programDeadlineMs),
     signal: (pid, signal) => {
       try {
