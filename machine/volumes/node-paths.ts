@@ -30,6 +30,11 @@ export function isSocketPath(path: string): boolean {
   return socketPaths.has(normalizePath(path));
 }
 
+/** Whether the path is the directory of the engine's socket, whose content no mapping changes. */
+export function isSocketDirectory(path: string): boolean {
+  return isSocketPath(`${path}/docker.sock`);
+}
+
 /** Whether a mount of the path is meant to show the logs or other files of an Engine's containers. */
 export function isContainerFilesPath(source: string, dataRoot = dockerRoot): boolean {
   const path = normalizePath(source);

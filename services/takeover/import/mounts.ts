@@ -1,5 +1,5 @@
 /** Finds the mounts of a service that have other contents after its move. */
-import { isContainerFilesPath, isSocketPath } from '#machine/volumes/node-paths';
+import { isContainerFilesPath, isSocketDirectory, isSocketPath } from '#machine/volumes/node-paths';
 import { type Mount, MountType, type Service, type TaskSpec } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
 import type { Finding } from '../finding.ts';
@@ -17,8 +17,9 @@ export function isDataPath(source: string): boolean {
   return !systemPath.test(source);
 }
 
+/** Whether the tasks follow what their Engine runs, so that they should move last. */
 export function watchesEngine(spec: TaskSpec | undefined): boolean {
-  return bindsOf(spec).some(({ source }) => isSocketPath(source));
+  return bindsOf(spec).some(({ source }) => isSocketPath(source) || isSocketDirectory(source));
 }
 
 /**
@@ -32,14 +33,18 @@ export function* mountFindings(
 ): Generator<Finding> {
   const subject = subjectOf('service', service);
   const task = service.spec?.task;
-  if (watchesEngine(task)) {
+  const sources = bindsOf(task).map(({ source }) => source);
+  if (sources.some(isSocketPath)) {
     const problem =
       'It mounts docker.sock, so it sees only the containers of the system it runs in';
     yield differs(subject, problem, 'Move it soon after the services that it watches');
+  } else if (sources.some(isSocketDirectory)) {
+    const problem = 'It mounts /var/run, where docker.sock leads to Docker until "finish"';
+    yield differs(subject, problem, 'If it uses the socket, move it last or mount only the socket');
   }
-  const isOfDocker = ({ source }: Mount): boolean =>
+  const isOfDocker = (source: string): boolean =>
     isContainerFilesPath(source) || dataRoots.some((root) => isContainerFilesPath(source, root));
-  if (bindsOf(task).some(isOfDocker)) {
+  if (sources.some(isOfDocker)) {
     const problem = "It reads Docker's data directory, which has no containers or logs of Shoal";
     yield differs(subject, problem, 'Collect logs through the API or with a log driver');
   }

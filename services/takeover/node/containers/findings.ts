@@ -5,7 +5,7 @@ import { refuseBridgeSettings } from '#machine/containers/standalone/on-bridges'
 import { newNetwork } from '#machine/network/bridge/new-network';
 import { nameOption } from '#machine/network/bridge/options';
 import { hostLink } from '#machine/network/names';
-import { isContainerFilesPath, isSocketPath } from '#machine/volumes/node-paths';
+import { isContainerFilesPath, isSocketDirectory, isSocketPath } from '#machine/volumes/node-paths';
 import { gatewayPool } from '#manager/allocator/limits';
 import { Reader } from '#services/api/convert/reader';
 import { createRequestOf } from '#services/api/convert/run/create';
@@ -133,6 +133,10 @@ function mountNotes({ Mounts }: Container, dockerRoot: string): Note[] {
     if (isSocketPath(Source)) {
       const problem = `it mounts ${Source}, and gets Shoal's socket: it sees only what has moved`;
       return differs(problem, 'Move it right after the containers that it serves.');
+    }
+    if (isSocketDirectory(Source)) {
+      const problem = `it mounts ${Source}, where docker.sock leads to Docker until "finish"`;
+      return differs(problem, 'If it uses the socket, move it last or mount only the socket.');
     }
     if (dockerRoot === '' || !isContainerFilesPath(Source, dockerRoot)) return [];
     const problem = `it mounts ${Source}, which has no logs or other files of Shoal's containers`;

@@ -85,7 +85,7 @@ describe('retire', () => {
       ...['disable', 'stop', 'mask'].map(
         (verb) => `systemctl ${verb} docker.socket docker.service`,
       ),
-      'link /run/docker.sock to /run/shoal/docker.sock',
+      'link /run/docker.sock to shoal/docker.sock',
       'empty /run/docker/netns',
       'ip link delete docker0',
       'nft delete table ip docker-bridges',

@@ -1,4 +1,5 @@
 /** The last step for a node: Shoal takes the place of its Docker Engine. It deletes no data. */
+import { dirname, relative } from 'node:path';
 import { messageOf } from '#lib/errors';
 import type { Progress } from '../steps.ts';
 import { type Host, mustRun } from './host.ts';
@@ -88,7 +89,9 @@ async function takeSocket(apiSocket: string, host: Host): Promise<string[]> {
   const advice = `set DOCKER_HOST=unix://${apiSocket} for Docker clients.`;
   if (server !== undefined) return [`Another program serves ${dockerSocket}: ${advice}`];
   try {
-    await host.link(apiSocket, dockerSocket);
+    // A relative link also works in a container that mounts /run at another path.
+    const inRun = relative(dirname(dockerSocket), apiSocket);
+    await host.link(inRun.startsWith('../') ? apiSocket : inRun, dockerSocket);
     return [];
   } catch (error) {
     return [`${dockerSocket} cannot be replaced (${messageOf(error)}): ${advice}`];

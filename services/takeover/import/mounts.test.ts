@@ -1,0 +1,20 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Mount, MountType } from '#proto/gen/swarm';
+import { mountFindings, watchesEngine } from './mounts.ts';
+import { service } from './testing/docker-swarm.ts';
+
+function told(source: string): { problems: string; movesLast: boolean } {
+  const mounts = [Mount.create({ type: MountType.BIND, source, target: '/mnt' })];
+  const app = service('app', { container: { mounts } });
+  const problems = [...mountFindings(app, true, ['/d'])].map(({ problem }) => problem).join();
+  return { problems, movesLast: watchesEngine(app.spec?.task) };
+}
+
+test('check: a mount of the directory of the socket → named, and the service moves last', () => {
+  for (const source of ['/var/run', '/var/run/', '/run']) {
+    assert.match(told(source).problems, /docker.sock leads to Docker until "finish"/);
+    assert.equal(told(source).movesLast, true);
+  }
+  assert.deepEqual(told('/run/app'), { problems: '', movesLast: false });
+});
