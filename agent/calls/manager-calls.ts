@@ -38,7 +38,7 @@ export function managerCalls(
   const isActive = (taskId: string): boolean =>
     deps.tasks().some(({ task, status }) => task.id === taskId && !isTerminal(status.state));
   const hasBindSource = async (path: string): Promise<boolean> =>
-    (await deps.disk.stat(await volumes.bindSource(path))) !== undefined;
+    (await deps.disk.stat((await volumes.binds.resolve(path)).source)) !== undefined;
   return {
     ...deps.daemonCalls,
     ...archiveCalls(volumeArchives),

@@ -15,6 +15,7 @@ import {
 } from '#proto/model/validate/mount';
 import { sourceKey } from '#proto/model/volumes/mounts';
 import type { ImageInfo, MountRequest, Runtime } from '../runtime/types.ts';
+import type { BindSource } from '../volumes/bind-sources.ts';
 import { containerFilesAdvice, isContainerFilesPath, isSocketPath } from '../volumes/node-paths.ts';
 import { isPluginMount } from '../volumes/plugins/container-mounts.ts';
 import type { PluginVolumes } from '../volumes/plugins/plugin-volumes.ts';
@@ -165,8 +166,9 @@ async function prepareMount(
   if (posix.normalize(target) === '/') throw invalid(mount, rootTargetRefusal);
   switch (mount.type) {
     case MountType.BIND: {
-      const source = await prepareBindSource(mount, deps);
-      return { type: 'bind', source, target, options: bindOptions(mount) };
+      const found = await prepareBindSource(mount, deps);
+      const options = found.nodeVolumes ? inwardOnly(bindOptions(mount)) : bindOptions(mount);
+      return { type: 'bind', ...found, target, options };
     }
     case MountType.TMPFS:
       return { type: 'tmpfs', source: '', target, options: tmpfsOptions(mount) };
@@ -186,14 +188,15 @@ async function prepareMount(
   }
 }
 
-async function prepareBindSource(mount: Mount, { disk, volumes }: MountDeps): Promise<string> {
+async function prepareBindSource(mount: Mount, { disk, volumes }: MountDeps): Promise<BindSource> {
   if (!isAbsolute(mount.source)) {
     throw invalid(mount, `bind source "${mount.source}" is not absolute`);
   }
-  const source = await volumes.bindSource(mount.source);
+  const found = await volumes.binds.resolve(mount.source);
+  const { source } = found;
   if ((await disk.stat(source)) !== undefined) {
     await requirePropagation(mount, source, volumes);
-    return source;
+    return found;
   }
   if (mount.bindOptions?.createmountpoint !== true || isSocketPath(mount.source)) {
     const advice = isContainerFilesPath(source) ? `: ${containerFilesAdvice}` : '';
@@ -201,7 +204,12 @@ async function prepareBindSource(mount: Mount, { disk, volumes }: MountDeps): Pr
   }
   await disk.makeDirectory(source, 0o755);
   await requirePropagation(mount, source, volumes);
-  return source;
+  return found;
+}
+
+/** The mounts of linked volumes must not reach the node, where they would hide their records. */
+function inwardOnly(options: readonly string[]): string[] {
+  return options.map((option) => option.replace(/shared$/, 'slave'));
 }
 
 /** Without a shared mount on the node, the kernel would silently propagate nothing. */

@@ -1,6 +1,6 @@
 /**
  * Completes the spec of a container with what holds for one run only: the numbers of devices, the
- * files of their drivers, and the namespaces of other containers.
+ * files of their drivers, the namespaces of other containers, and the volumes from Docker.
  */
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,6 +14,7 @@ import { applyEdits, type SpecEdits } from './edits.ts';
 import { nvidiaHookName, planGpus } from './gpus.ts';
 import type { HostCapabilities } from './host-capabilities.ts';
 import { hasIoController, renderResources } from './limits.ts';
+import { linkedVolumeMounts } from './linked-volumes.ts';
 import { shmBind } from './mounts.ts';
 import type { OciBlockIo, OciNamespace, OciResources, OciSpec, OciUser } from './oci.ts';
 import type { SharedMemory } from './shared-memory.ts';
@@ -32,6 +33,7 @@ export function needsRunSpec(request: ContainerRequest): boolean {
   const { devices, deviceRules, cdiDevices, gpus, resources, namespaces = {} } = request;
   return (
     request.isPrivileged === true ||
+    request.mounts.some(({ nodeVolumes }) => nodeVolumes !== undefined) ||
     [devices, deviceRules, cdiDevices, gpus, resources.disks].some((list) => list?.length) ||
     Object.values(namespaces).some((mode) => mode === 'shareable' || peerOf(mode) !== undefined)
   );
@@ -171,6 +173,7 @@ export async function resolveRunSpec(
     await deviceEdits(request),
     ...(await vendorEdits(request, base.process.user, deps)),
     await shmEdits(request, deps),
+    { mounts: await linkedVolumeMounts(request.mounts) },
   ];
   return edits.reduce<OciSpec>(applyEdits, { ...base, linux });
 }

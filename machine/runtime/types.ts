@@ -12,6 +12,7 @@ import type { Healthcheck, ImageConfig } from '../images/registry-client/image-c
 import type { ImageSource } from '../images/registry-client/registry.ts';
 import type { NodeAccess } from './access.ts';
 import type { LogLine, LogQuery } from './log-query.ts';
+import type { MountRequest } from './mount-request.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from './process.ts';
 
 type StoredBlob = { readonly digest: string; readonly size: number; readonly mediaType?: string };
@@ -45,23 +46,6 @@ export interface ImageInfo {
   readonly blobs?: readonly StoredBlob[];
   /** The manifest that names them. For an index, the one that this node uses. */
   readonly manifest?: StoredBlob;
-}
-
-export interface MountRequest {
-  readonly type: 'bind' | 'tmpfs' | 'image';
-  /** A path on the node, or the reference of a local image. Not used for tmpfs. */
-  readonly source: string;
-  readonly target: string;
-  /** As in mount(8): `ro`, `rprivate`, `size=65536k`, `mode=1777` … */
-  readonly options: readonly string[];
-  /** The directory of the image to mount; empty or absent for all its files. */
-  readonly subpath?: string;
-  /** The name of the volume at `source`. The runtime only stores it. */
-  readonly volume?: string;
-  /** Set for a volume of a plugin. With `takesContent`, it gets the image's files if it is empty. */
-  readonly plugin?: { readonly driver: string; readonly takesContent: boolean };
-  /** Set for mounts that the agent adds itself. */
-  readonly isInternal?: true;
 }
 
 export interface Ulimit {
@@ -202,7 +186,7 @@ export interface ExecResult {
   readonly output: string;
 }
 
-export type { LogLine, LogQuery };
+export type { LogLine, LogQuery, MountRequest };
 
 /** An image in a registry. */
 export interface RemoteImage {

@@ -39,6 +39,11 @@ export class VolumeLinks {
     this.#disk = disk;
   }
 
+  /** Whether this node has taken over the volumes of an Engine, even if there were none. */
+  async isTakenOver(): Promise<boolean> {
+    return (await this.#load()) !== 'none';
+  }
+
   /** Whether a Docker Engine may still use the data of linked volumes. */
   async areShared(): Promise<boolean> {
     return (await this.#load()) === 'shared';

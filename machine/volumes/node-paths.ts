@@ -9,16 +9,16 @@ export interface NodePaths {
   readonly apiSocket: string;
   /** The directory of local volumes. It has the same layout as Docker's. */
   readonly volumes: string;
-  /** Whether a Docker Engine is or was installed here: then its volumes are mounted as they are. */
+  /** Whether a Docker Engine is or was installed here: then its paths stay as they are. */
   readonly hasDockerVolumes: boolean;
 }
 
 const socketPaths = new Set(['/var/run/docker.sock', '/run/docker.sock']);
-const dockerRoot = '/var/lib/docker';
+export const dockerRoot = '/var/lib/docker';
 export const dockerVolumes = `${dockerRoot}/volumes`;
 
 /** Some shells on Windows only leave a path unchanged if it is written `//var/run/docker.sock`. */
-function normalizePath(path: string): string {
+export function normalizePath(path: string): string {
   return posix
     .normalize(path)
     .replace(/^\/+/, '/')
@@ -39,6 +39,11 @@ export function isSocketDirectory(path: string): boolean {
 export function isContainerFilesPath(source: string, dataRoot = dockerRoot): boolean {
   const path = normalizePath(source);
   return path === dataRoot || `${path}/`.startsWith(`${dataRoot}/containers/`);
+}
+
+/** Whether the path is the directory with all volumes of an Engine. */
+export function isVolumesPath(source: string, dataRoot = dockerRoot): boolean {
+  return normalizePath(source) === `${dataRoot}/volumes`;
 }
 
 export const containerFilesAdvice =

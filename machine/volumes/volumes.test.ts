@@ -36,7 +36,7 @@ test('bind source: the directory of volumes before the first volume → created'
   withVolume(async (_volumes, { mountpoint }) => {
     const directory = join(mountpoint, 'volumes');
     const empty = new LocalVolumes({ directory }, { clock: new FakeClock(), disk: systemDisk });
-    assert.deepEqual(await readdir(await empty.bindSource(directory)), []);
+    assert.deepEqual(await readdir((await empty.binds.resolve(directory)).source), []);
   }));
 
 test('create: many requests at once → one volume for all', () =>

@@ -14,12 +14,12 @@ import { hasFileSystem, type VolumeOptions } from '#proto/model/validate/volume-
 import { anonymousLabel } from '#proto/model/volumes/report';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
 import { finishReplacements, type ReplaceablePlace, Replacement } from './archive/replacement.ts';
+import { BindSources } from './bind-sources.ts';
 import type { ContainingMount } from './file-system.ts';
 import { FileSystems, type FileSystemsDeps } from './file-systems.ts';
 import { Fillings, fillingDirectory } from './fillings.ts';
 import { type VolumeAccess, VolumeGate } from './gate.ts';
 import { VolumeLinks } from './links.ts';
-import { dockerVolumes, resolveNodePath } from './node-paths.ts';
 import { dataDirectory, namePattern, recordOf, type Volume, VolumeRecords } from './records.ts';
 import { type Removal, Removals } from './removals.ts';
 import {
@@ -61,11 +61,11 @@ const replacementDirectory = '_restore';
 
 export class LocalVolumes {
   readonly links: VolumeLinks;
+  readonly binds: BindSources;
   readonly gate = new VolumeGate();
   /** The changes that moves, restores and backups make. */
   readonly shelf: Shelf;
   readonly #directory: string;
-  readonly #apiSocket: string;
   readonly #clock: Clock;
   readonly #disk: Disk;
   readonly #log: Logger;
@@ -81,13 +81,14 @@ export class LocalVolumes {
 
   constructor(options: LocalVolumesOptions, deps: LocalVolumesDeps) {
     this.#directory = options.directory;
-    this.#apiSocket = options.apiSocket ?? '';
     this.#clock = deps.clock;
     this.#disk = deps.disk;
     this.#fileSystems = new FileSystems(options.directory, deps);
     this.#log = deps.log ?? nullLogger;
     this.#removals = new Removals(options.directory, deps);
     this.links = new VolumeLinks(options.directory, deps.disk);
+    const own = { apiSocket: options.apiSocket ?? '', volumes: options.directory };
+    this.binds = new BindSources(own, deps.disk, this.links);
     this.#records = new VolumeRecords(options.directory, {
       disk: deps.disk,
       log: this.#log,
@@ -119,15 +120,6 @@ export class LocalVolumes {
 
   #changed(change?: Parameters<VolumeWatcher>[0]): void {
     for (const listener of this.#watchers) listener(change);
-  }
-
-  /** Where a bind mount of `source` leads; creates the directory of volumes if it is that. */
-  async bindSource(source: string): Promise<string> {
-    const own = { apiSocket: this.#apiSocket, volumes: this.#directory };
-    const hasDockerVolumes = await this.#disk.hasEntries(dockerVolumes);
-    const path = resolveNodePath(source, { ...own, hasDockerVolumes });
-    if (path === own.volumes) await this.#disk.makeDirectory(path, 0o755);
-    return path;
   }
 
   /** The mount of the node that has `path`. */

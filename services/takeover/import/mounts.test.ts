@@ -18,3 +18,11 @@ test('check: a mount of the directory of the socket → named, and the service m
   }
   assert.deepEqual(told('/run/app'), { problems: '', movesLast: false });
 });
+
+test('check: a mount of all volumes → named, also below another data-root', () => {
+  assert.equal(told('/var/lib/docker/volumes/').movesLast, true);
+  for (const source of ['/var/lib/docker/volumes/', '/d/volumes']) {
+    assert.match(told(source).problems, /mounts all volumes/);
+  }
+  assert.equal(told('/var/lib/docker/volumes/db/_data').problems, '');
+});

@@ -1,5 +1,11 @@
 /** Finds the mounts of a service that have other contents after its move. */
-import { isContainerFilesPath, isSocketDirectory, isSocketPath } from '#machine/volumes/node-paths';
+import {
+  dockerRoot,
+  isContainerFilesPath,
+  isSocketDirectory,
+  isSocketPath,
+  isVolumesPath,
+} from '#machine/volumes/node-paths';
 import { type Mount, MountType, type Service, type TaskSpec } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
 import type { Finding } from '../finding.ts';
@@ -17,9 +23,11 @@ export function isDataPath(source: string): boolean {
   return !systemPath.test(source);
 }
 
-/** Whether the tasks follow what their Engine runs, so that they should move last. */
+/** Whether the tasks follow what their Engine has, so that they should move last. */
 export function watchesEngine(spec: TaskSpec | undefined): boolean {
-  return bindsOf(spec).some(({ source }) => isSocketPath(source) || isSocketDirectory(source));
+  return bindsOf(spec).some(
+    ({ source }) => isSocketPath(source) || isSocketDirectory(source) || isVolumesPath(source),
+  );
 }
 
 /**
@@ -41,6 +49,14 @@ export function* mountFindings(
   } else if (sources.some(isSocketDirectory)) {
     const problem = 'It mounts /var/run, where docker.sock leads to Docker until "finish"';
     yield differs(subject, problem, 'If it uses the socket, move it last or mount only the socket');
+  }
+  if (
+    sources.some((source) => [dockerRoot, ...dataRoots].some((root) => isVolumesPath(source, root)))
+  ) {
+    const problem =
+      'It mounts all volumes. After its move it sees the new ones of Shoal, but those that Docker ' +
+      'creates only after a restart';
+    yield differs(subject, problem, 'Move it last; "finish" tells if it needs a restart');
   }
   const isOfDocker = (source: string): boolean =>
     isContainerFilesPath(source) || dataRoots.some((root) => isContainerFilesPath(source, root));

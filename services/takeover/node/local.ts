@@ -21,6 +21,7 @@ import { type PluginDeps, sharePlugins } from './plugins.ts';
 import { inheritanceOf, keepEndedVolumes, keepVolume } from './replicas.ts';
 import { retire } from './retire/retire.ts';
 import { systemHost } from './retire/system-host.ts';
+import { unseenVolumeNotes } from './retire/unseen-volumes.ts';
 import { requireIdleEngine, runningOf } from './running.ts';
 import { keepOwnVolumes, ownVolumes, shoalTaskOf, taskContainers } from './shoal-data.ts';
 import { StepServer } from './step-server.ts';
@@ -71,6 +72,7 @@ async function shareAll(
     pluginVolumes: machine.pluginVolumes,
     adopt: (id) => machine.plugins.adopt({ dockerRoot, id }, signal),
   };
+  await machine.volumes.binds.saveDockerRoot(dockerRoot);
   return [
     ...(await shareVolumes(engine, shareDepsOf(call), progress, signal)),
     ...(await sharePlugins(engine, deps, progress, signal)),
@@ -159,7 +161,13 @@ async function retireEngine(call: Call, progress: Progress): Promise<readonly st
   const host = systemHost(clock, (addresses) => machine.networks.keptAddresses.keep(addresses));
   const notes = await retire(call, host, progress);
   await links.takeOwnership();
-  return [...notes, ...unshared.map(({ problem }) => problem)];
+  return [
+    ...notes,
+    `New volumes are in ${join(call.dataRoot, 'volumes')}. Add that to backups that run on the ` +
+      "host; a container that mounts Docker's directory of volumes sees both.",
+    ...(await unseenVolumeNotes(await machine.containers.list())),
+    ...unshared.map(({ problem }) => problem),
+  ];
 }
 
 function stepsOf(call: Call): NodeSteps {

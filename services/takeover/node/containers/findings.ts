@@ -5,7 +5,12 @@ import { refuseBridgeSettings } from '#machine/containers/standalone/on-bridges'
 import { newNetwork } from '#machine/network/bridge/new-network';
 import { nameOption } from '#machine/network/bridge/options';
 import { hostLink } from '#machine/network/names';
-import { isContainerFilesPath, isSocketDirectory, isSocketPath } from '#machine/volumes/node-paths';
+import {
+  isContainerFilesPath,
+  isSocketDirectory,
+  isSocketPath,
+  isVolumesPath,
+} from '#machine/volumes/node-paths';
 import { gatewayPool } from '#manager/allocator/limits';
 import { Reader } from '#services/api/convert/reader';
 import { createRequestOf } from '#services/api/convert/run/create';
@@ -137,6 +142,12 @@ function mountNotes({ Mounts }: Container, dockerRoot: string): Note[] {
     if (isSocketDirectory(Source)) {
       const problem = `it mounts ${Source}, where docker.sock leads to Docker until "finish"`;
       return differs(problem, 'If it uses the socket, move it last or mount only the socket.');
+    }
+    if (isVolumesPath(Source) || isVolumesPath(Source, dockerRoot || undefined)) {
+      const problem =
+        'it mounts all volumes. After its move it sees the new ones of Shoal, but those that ' +
+        'Docker creates only after a restart';
+      return differs(problem, 'Move it last; "finish" tells if it needs a restart.');
     }
     if (dockerRoot === '' || !isContainerFilesPath(Source, dockerRoot)) return [];
     const problem = `it mounts ${Source}, which has no logs or other files of Shoal's containers`;
