@@ -41,6 +41,7 @@ async function findImage(
     os: image.platform.os,
     architecture: image.platform.architecture,
     isImported: image.isImported,
+    isTakenOver: image.isTakenOver === true,
     ageMs: Math.max(0, Math.round(clock.now() - image.namedAtMs)),
   };
 }

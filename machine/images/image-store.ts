@@ -42,6 +42,8 @@ export interface ImageDetails {
 const importedLabel = 'shoal/imported';
 /** Marks images that this node has pulled from a registry itself. Version 0.2.0 did not set it. */
 const pulledLabel = 'shoal/pulled';
+/** Marks the imported images whose names a takeover has copied from a Docker Engine. */
+const takenOverLabel = 'shoal/taken-over';
 
 /** Adds the digest of the record's target, which is also set when `digest` is empty. */
 export interface LocalImage extends ImageInfo {
@@ -52,14 +54,16 @@ export interface LocalImage extends ImageInfo {
 
 /**
  * `pull`: this node has pulled the image under this name. `registry`: a registry had its digest, as
- * for a copy from another node. `import`: no registry is known to have it.
+ * for a copy from another node. `import`: no registry is known to have it. `takeover`: an import
+ * that had this name in the node's Docker Engine.
  */
-export type ImageOrigin = 'pull' | 'registry' | 'import';
+export type ImageOrigin = 'pull' | 'registry' | 'import' | 'takeover';
 
 const originLabels: Readonly<Record<ImageOrigin, Readonly<Record<string, string>>>> = {
   pull: { [pulledLabel]: 'true' },
   registry: {},
   import: { [importedLabel]: 'true' },
+  takeover: { [importedLabel]: 'true', [takenOverLabel]: 'true' },
 };
 
 /** These errors are about the connection to containerd and say nothing about an image. */
@@ -281,7 +285,7 @@ export class ImageStore {
       const origin = originOf(image);
       return {
         name: image.name,
-        digest: origin === 'import' ? '' : digest,
+        digest: origin === 'import' || origin === 'takeover' ? '' : digest,
         targetDigest: digest,
         target,
         origin,
@@ -360,6 +364,7 @@ export class ImageStore {
 }
 
 function originOf({ labels }: Image): ImageOrigin {
+  if (labels[takenOverLabel] !== undefined) return 'takeover';
   if (labels[importedLabel] !== undefined) return 'import';
   return labels[pulledLabel] === undefined ? 'registry' : 'pull';
 }

@@ -190,7 +190,7 @@ export class ContainerdImages implements Images {
     if (local === undefined) return undefined;
     const digest = await repository.digestOf(reference.tag, signal);
     if (local.targetDigest === digest) return local;
-    if (digest === undefined || local.origin !== 'import') return undefined;
+    if (digest === undefined || local.digest !== '') return undefined;
     // An image of a Docker Engine has lost its manifest, and has the registry's digest as an alias.
     const alias = await this.store.find(referenceName({ ...reference, digest }));
     return alias?.configDigest === local.configDigest ? local : undefined;

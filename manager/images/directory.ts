@@ -22,6 +22,7 @@ import {
   parseImageReference,
 } from '#proto/model/image-reference';
 import { tagTrustOf } from '#proto/model/images/tag-trust';
+import { normalImageName } from '#proto/model/revision/lists';
 import { authorizeImage } from './access.ts';
 import {
   chooseTag,
@@ -80,8 +81,17 @@ export class ImageDirectory {
     const { holders, silent } = await this.#surveyTag(query);
     const chosen = chooseTag(holders);
     if (chosen === undefined || differByPlatform(chosen, holders)) return ImageLocation.create();
+    // Docker left this tag to each node. A digest could replace tasks with an older build.
+    if (chosen.image.isTakenOver && this.#isUsedUnpinned(text)) return ImageLocation.create();
     const warnings = tagWarnings(familiarImageText(reference), chosen, holders, silent);
     return { ...this.#locationOf(chosen), warnings };
+  }
+
+  #isUsedUnpinned(tag: string): boolean {
+    const name = normalImageName(tag);
+    return this.#deps.store.view.service
+      .all()
+      .some(({ spec }) => normalImageName(spec?.task?.container?.image ?? '') === name);
   }
 
   #locate(request: LocateImageRequest, callerId: string): Promise<ImageLocation> {

@@ -624,6 +624,8 @@ export interface NodeImage {
   readonly isImported: boolean;
   /** How long ago the image got its name. Unlike times, ages compare across clocks that differ. */
   readonly ageMs: number;
+  /** A takeover has copied the name from the node's Docker Engine, and nothing has set it since. */
+  readonly isTakenOver: boolean;
 }
 export declare const NodeImage: MessageType<NodeImage>;
 export declare function createNodeImage(init?: Partial<NodeImage>): NodeImage;

@@ -1832,7 +1832,7 @@ export function readImageLocation(r, end) {
 export const ImageLocation = messageType('shoal.v1.ImageLocation', createImageLocation, writeImageLocation, readImageLocation);
 
 export function createNodeImage(init) {
-  return { digest: '', mediaType: '', size: 0, os: '', architecture: '', isImported: false, ageMs: 0, ...init };
+  return { digest: '', mediaType: '', size: 0, os: '', architecture: '', isImported: false, ageMs: 0, isTakenOver: false, ...init };
 }
 export function writeNodeImage(m, w) {
   if (m.digest !== '') w.uint32(10).string(m.digest);
@@ -1842,6 +1842,7 @@ export function writeNodeImage(m, w) {
   if (m.architecture !== '') w.uint32(42).string(m.architecture);
   if (m.isImported !== false) w.uint32(48).bool(m.isImported);
   if (m.ageMs !== 0) writeInt64(w.uint32(56), m.ageMs);
+  if (m.isTakenOver !== false) w.uint32(9360).bool(m.isTakenOver);
   return w;
 }
 export function readNodeImage(r, end) {
@@ -1875,6 +1876,10 @@ export function readNodeImage(r, end) {
       }
       case 7: {
         m.ageMs = readInt64(r);
+        break;
+      }
+      case 1170: {
+        m.isTakenOver = r.bool();
         break;
       }
       default:

@@ -56,3 +56,20 @@ test('tag: a build for each platform → no digest, and a node copies the one th
   await world.fetch('app:1');
   assert.equal(world.layer, 'amd');
 });
+
+test('tag: from Docker, and a service runs it unpinned → no digest until a manager sets it again', async () => {
+  const world = new ImageWorld();
+  const resolve = async () => (await world.resolve('docker.io/library/app:latest')).image?.digest;
+  const manager = await world.addNode('m1');
+  const worker = await world.addNode('w1');
+  const old = manager.seed('app', 'old', { isTakenOver: true });
+  worker.seed('app', 'current', { isTakenOver: true });
+  await world.addService(`app:latest@${old}`);
+  assert.equal(await resolve(), old, 'a pinned service stays pinned');
+  await world.addService('app');
+  assert.equal(await resolve(), undefined);
+  worker.seed('app', 'built on the worker');
+  assert.equal(await resolve(), undefined, "the manager's old build still replaces nothing");
+  const built = manager.seed('app', 'built on the manager');
+  assert.equal(await resolve(), built);
+});

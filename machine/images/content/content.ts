@@ -33,6 +33,7 @@ export class ContainerdContent implements ImageContent {
       digest: found.targetDigest,
       platform: found.config.platform,
       isImported: found.digest === '',
+      isTakenOver: found.origin === 'takeover',
       namedAtMs: store.namingTimes.of(found.name, msOfTimestamp(image?.updatedAt)),
     };
   }

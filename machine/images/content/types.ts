@@ -7,6 +7,8 @@ export interface StoredImage {
   readonly platform: Platform;
   /** Whether the image was built, loaded or committed, so that no registry is known to have it. */
   readonly isImported: boolean;
+  /** Whether a takeover has copied the name from Docker, and nothing has set it since. */
+  readonly isTakenOver?: boolean;
   /** When the image got this name on this node, in milliseconds since 1970. */
   readonly namedAtMs: number;
 }

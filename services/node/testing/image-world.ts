@@ -24,6 +24,8 @@ import {
   NodeDescription,
   NodeRole,
   NodeSpec,
+  Service,
+  ServiceSpec,
   Task,
   TaskSpec,
   TaskState,
@@ -64,6 +66,13 @@ export class ImageWorld {
     const content = new MemoryContent();
     this.#contents.set(id, content);
     return content;
+  }
+
+  async addService(image: string): Promise<void> {
+    const id = `s${this.#deps.store.view.service.size}`;
+    const task = TaskSpec.create({ container: ContainerSpec.create({ image }) });
+    const spec = ServiceSpec.create({ annotations: Annotations.create({ name: id }), task });
+    await this.#deps.store.update((tx) => tx.create('service', Service.create({ id, spec })));
   }
 
   /** Returns the id of a new task of the target. */
