@@ -75,7 +75,7 @@ export function adoptImage(
     }
     const nameless = image.config.digest === id ? id : namelessRecord(id);
     for (const name of names.length > 0 ? names : [nameless]) {
-      await deps.store.put(name, target, 'import');
+      await deps.store.put(name, target, 'takeover');
     }
   });
 }

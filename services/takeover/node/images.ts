@@ -185,7 +185,7 @@ async function copyImage(
       copy = await pullInstead(image, error, deps, signal);
     }
   }
-  for (const name of names) await deps.store.put(name, copy.target, 'import');
+  for (const name of names) await deps.store.put(name, copy.target, 'takeover');
 }
 
 /**
