@@ -12,7 +12,7 @@ export type ContainerView =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'absent' }
   /** Created and never started. */
-  | { readonly kind: 'created' }
+  | { readonly kind: 'created'; readonly imageDigest?: string }
   | { readonly kind: 'running'; readonly pid: number }
   | ExitedView
   /** Was started, and its end was missed, for example because the machine restarted. */

@@ -437,6 +437,7 @@ export class Runner {
     const { executor, clock } = this.#deps;
     const container = this.#container;
     const pid = container.kind === 'running' ? container.pid : 0;
+    const created = container.kind === 'created' ? container : undefined;
     const isContainerKnown = container.kind !== 'unknown' && container.kind !== 'absent';
     const ports = executor.hostPorts(this.#task);
     this.#status = {
@@ -450,6 +451,7 @@ export class Runner {
             pid,
             exitCode: container.kind === 'exited' ? container.code : 0,
             anonymousPaths: executor.anonymousPaths?.(this.#task) ?? [],
+            imageDigest: created?.imageDigest ?? this.#status.container?.imageDigest ?? '',
           })
         : this.#status.container,
       portStatus: ports.length > 0 ? createPortStatus({ ports }) : this.#status.portStatus,

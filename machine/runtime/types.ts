@@ -132,6 +132,8 @@ export interface ContainerRequest extends ContainerSettings, NodeAccess {
   readonly name: string;
   /** The image name that the user gave. Only for display. */
   readonly imageText?: string;
+  /** Only stored: the digest that `image` had, for a task whose spec names none. */
+  readonly imageDigest?: string;
   /** Only stored: the caller runs the health checks, through `exec`. */
   readonly healthcheck?: Healthcheck;
   readonly hostname: string;

@@ -1840,6 +1840,8 @@ export interface ContainerStatus {
   /** Process id of the container's main process on the node; 0 if it does not run. */
   readonly pid: number;
   readonly exitCode: number;
+  /** Shoal only. If the task was created without a digest: that of its container's image. */
+  readonly imageDigest: string;
   /** Shoal only. Where the container has anonymous volumes, which are removed with its task. */
   readonly anonymousPaths: readonly string[];
 }

@@ -4633,12 +4633,13 @@ export function readImage(r, end) {
 export const Image = messageType('docker.swarmkit.v1.Image', createImage, writeImage, readImage);
 
 export function createContainerStatus(init) {
-  return { containerId: '', pid: 0, exitCode: 0, anonymousPaths: emptyList, ...init };
+  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, ...init };
 }
 export function writeContainerStatus(m, w) {
   if (m.containerId !== '') w.uint32(10).string(m.containerId);
   if (m.pid !== 0) w.uint32(16).int32(m.pid);
   if (m.exitCode !== 0) w.uint32(24).int32(m.exitCode);
+  if (m.imageDigest !== '') w.uint32(9362).string(m.imageDigest);
   if (m.anonymousPaths !== emptyList) for (const v of m.anonymousPaths) w.uint32(9522).string(v);
   return w;
 }
@@ -4657,6 +4658,10 @@ export function readContainerStatus(r, end) {
       }
       case 3: {
         m.exitCode = r.int32();
+        break;
+      }
+      case 1170: {
+        m.imageDigest = r.string();
         break;
       }
       case 1190: {

@@ -37,6 +37,7 @@ import { networkingOf } from './task-networking.ts';
 export interface RequestInput {
   /** The name under which the image is present. */
   readonly image: string;
+  readonly imageDigest?: string | undefined;
   readonly imageLabels?: Readonly<Record<string, string>>;
   /** Merged from spec and image. */
   readonly healthcheck: Healthcheck | undefined;
@@ -82,6 +83,7 @@ export function containerRequest(
     labels: { ...inheritedLabels(info.imageLabels), ...spec.labels, ...swarmLabels(task) },
     image: info.image,
     imageText: spec.image,
+    ...(info.imageDigest && !spec.image.includes('@') ? { imageDigest: info.imageDigest } : {}),
     ...(info.healthcheck === undefined ? {} : { healthcheck: info.healthcheck }),
     command: spec.command,
     args: spec.args,

@@ -171,6 +171,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const files = await this.#writeFiles(task, spec, attachment);
     const request = containerRequest(task, spec, {
       image: image.name,
+      imageDigest: image.targetDigest,
       imageLabels: image.labels,
       healthcheck: mergeHealthcheck(spec.healthcheck, image.healthcheck),
       context,
@@ -429,8 +430,11 @@ function viewOf(info: ContainerInfo | undefined): ContainerView {
       return info.exit === undefined || info.exit.isUnknown === true
         ? { kind: 'lost' }
         : { ...info.exit, kind: 'exited', exitedAtMs: Date.parse(info.exit.exitedAt) };
-    case 'created':
-      return { kind: info.startedAt === undefined ? 'created' : 'lost' };
+    case 'created': {
+      if (info.startedAt !== undefined) return { kind: 'lost' };
+      const { imageDigest } = info.request;
+      return { kind: 'created', ...(imageDigest ? { imageDigest } : {}) };
+    }
   }
 }
 

@@ -8,6 +8,7 @@ import {
   ClusterSpec,
   ContainerSpec,
   ContainerSpecPullOptions,
+  ContainerStatus,
   Driver,
   Endpoint,
   EndpointSpec,
@@ -106,7 +107,46 @@ async function withCluster(
   }
 }
 
+/** Runs `web:1` without a digest. Only the first task, whose id it returns, runs that of `base`. */
+async function runUnpinned(cluster: TestCluster): Promise<string> {
+  await cluster.updateService('web', container({ image: 'web:1' }));
+  await cluster.run(60_000);
+  const tasks = cluster.running('web');
+  await cluster.store.update((tx) => {
+    for (const [index, task] of tasks.entries()) {
+      const imageDigest = index === 0 ? digest : `sha256:${'b'.repeat(64)}`;
+      const status = {
+        ...must(task.status, 'it runs'),
+        container: ContainerStatus.create({ imageDigest }),
+      };
+      tx.update('task', { ...task, status });
+    }
+  });
+  return must(tasks[0], 'it runs').id;
+}
+
 describe('adoption of a new spec', () => {
+  for (const [title, change, keeps] of [
+    ['the tag is pinned → only the task with another image is replaced', {}, true],
+    ['the tag is pinned, with another change → all tasks are replaced', { env: ['A=2'] }, false],
+  ] as const) {
+    it(title, () =>
+      withCluster(2, async (cluster, ids) => {
+        const id = await runUnpinned(cluster);
+        const before = ids();
+        await cluster.updateService('web', container(change));
+        await cluster.run(60_000);
+        const running = cluster.running('web');
+        const kept = running.map((task) => task.id).filter((each) => before.includes(each));
+        assert.deepEqual(kept, keeps ? [id] : []);
+        assert.deepEqual(
+          running.map(({ spec }) => spec?.container?.image),
+          [base.image, base.image],
+        );
+      }),
+    );
+  }
+
   const names = Object.keys(harmless);
   it('any changes that keep the containers → no task is replaced', async () => {
     const histories = fc.array(fc.constantFrom(...names), { minLength: 1, maxLength: 6 });

@@ -53,11 +53,22 @@ function overtakenTasks(draft: Draft): ReadonlySet<string> {
 }
 
 function mayKeep(draft: Draft, fit: NodeFit, task: Task, difference: SpecDifference): boolean {
-  if (difference.container || !fitsEndpoint(draft, task)) return false;
+  if (difference.container && !onlyPinsImage(draft, task)) return false;
+  if (!fitsEndpoint(draft, task)) return false;
   if (!difference.placement && !difference.reservations) return true;
   // The scheduler may be placing this task by its old spec, and there is no container to keep.
   if (observedState(task) < TaskState.ASSIGNED) return false;
   return fit.admit(task, difference);
+}
+
+/** Whether the new spec differs only by naming the digest of the image that the task runs. */
+function onlyPinsImage(draft: Draft, task: Task): boolean {
+  const { spec, status } = task;
+  const digest = status?.container?.imageDigest;
+  const image = draft.service.spec?.task?.container?.image ?? '';
+  if (!digest || !image.endsWith(`@${digest}`) || spec?.container === undefined) return false;
+  const pinned = { ...spec, container: { ...spec.container, image } };
+  return !draft.differenceOf({ ...task, spec: pinned }).container;
 }
 
 /**
