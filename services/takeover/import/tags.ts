@@ -1,0 +1,33 @@
+/** Finds the services whose tag means other images on different nodes. */
+import { groupBy } from '#lib/collections';
+import type { Service } from '#proto/gen/swarm';
+import { normalImageName } from '#proto/model/revision/lists';
+import type { Finding } from '../finding.ts';
+import type { Inventory } from '../node/steps.ts';
+import { differs, subjectOf } from './findings.ts';
+
+const shortId = (id: string): string => id.replace('sha256:', '').slice(0, 12);
+
+export function tagFindings(
+  services: readonly Service[],
+  inventories: readonly Inventory[],
+): Finding[] {
+  const all = inventories.flatMap(({ hostname, images }) =>
+    images.flatMap(({ id, references }) => references.map((name) => ({ name, id, hostname }))),
+  );
+  const byName = groupBy(all, ({ name }) => normalImageName(name));
+  return services.flatMap((service) => {
+    const image = service.spec?.task?.container?.image ?? '';
+    if (image.includes('@')) return [];
+    const byId = groupBy(byName.get(normalImageName(image)) ?? [], ({ id }) => id);
+    if (byId.size < 2) return [];
+    const places = [...byId].map(
+      ([id, holders]) => `${shortId(id)} on ${holders.map(({ hostname }) => hostname).join(', ')}`,
+    );
+    return differs(
+      subjectOf('service', service),
+      `Its tag ${image} is not the same image on all nodes: ${places.join('; ')}`,
+      'Load the right image on each node, or remove the others: a new task may get any of them',
+    );
+  });
+}
