@@ -18,6 +18,7 @@ import { convertNode } from './nodes.ts';
 import { type JoinedNodes, joinedNodes, placementFindings, pluginFindings } from './placement.ts';
 import { nodesWithShares, placeResources, replicasOfService, slotNumbers } from './replicas.ts';
 import { convertService, progressFindings, pruneFindings, specFindings } from './services.ts';
+import { tagFindings } from './tags.ts';
 import { viewOf } from './view.ts';
 
 export interface Conversion {
@@ -151,6 +152,7 @@ export function convertState(docker: StoreSnapshot, inventories: readonly Invent
   const findings = distinct([
     ...shared,
     ...services.flatMap((service) => service.findings),
+    ...tagFindings(objectsOf(services), inventories),
     ...inventories.flatMap(({ nodeId, findings }) => findings.map((one) => ({ ...one, nodeId }))),
   ]);
   return { store, findings };
