@@ -204,6 +204,10 @@ async function awaitEverything(): Promise<void> {
   for (const host of lab.hosts) await awaitPort(host, meshPort);
   await awaitPort(databaseHost, hostPort);
   await awaitPort(lastHost, containerPort);
+  for (const address of ['172.17.0.1', '172.18.0.1']) {
+    const script = `timeout 5 wget -qO- ${address}:${containerPort}/log`;
+    assert.match(await execIn(shoal, 'vault_app', script), /^start/, address);
+  }
   const secret = await execIn(shoal, 'vault_app', 'base64 /run/secrets/key');
   assert.deepEqual(Buffer.from(secret, 'base64'), binarySecret);
   assert.equal(await execIn(shoal, 'vault_app', 'cat /settings'), configText);
@@ -229,6 +233,22 @@ async function testFinish(): Promise<void> {
     assert.doesNotMatch((await lab.exec(host, 'ip', 'link')).stdout, /docker/);
   }
   await awaitEverything();
+}
+
+async function testDockerPaths(): Promise<void> {
+  const run = (mount: string, ...command: readonly string[]): Promise<string> =>
+    shoal(lastHost, 'run', '--rm', '-v', mount, 'busybox', ...command);
+  await run('fresh:/d', 'touch', '/d/new');
+  await run('/var/lib/docker/volumes:/v:ro', 'ls', '/v/fresh/_data/new', '/v/notes/_data/log');
+  await run('/var/run:/r', 'test', '-S', '/r/docker.sock');
+}
+
+async function testRedeploy(): Promise<void> {
+  const before = await containersOf(shoal);
+  await shoal('m1', 'stack', 'deploy', '-d', '-c', join(lab.directory, 'shop.yml'), 'shop');
+  const format = '{{.Spec.TaskTemplate.ContainerSpec.Image}}';
+  assert.doesNotMatch(await shoal('m1', 'service', 'inspect', '-f', format, 'shop_db'), /@/);
+  assert.deepEqual(await containersOf(shoal), before);
 }
 
 async function testPowerCycle(): Promise<void> {
@@ -277,6 +297,8 @@ describe(`takeover of a Docker Swarm with ${managers} of 3 hosts as managers`, (
     testDiary,
   );
   test('move --all and finish → everything runs, and Shoal has the socket', testFinish);
+  test("mounts of Docker's paths → old and new volumes, and Shoal's socket", testDockerPaths);
+  test('an unchanged stack file → its tag stays unpinned, and nothing restarts', testRedeploy);
   test('a power cycle → everything runs, and the job has not run again', testPowerCycle);
   test("a new node → joins on port 2377 with Docker's token", () => testJoin(token));
 });
