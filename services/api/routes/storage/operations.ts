@@ -79,7 +79,7 @@ async function drainAnswer(control: Control, request: ApiRequest, node: Node): P
 async function showDrain({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const node = await resolveNode(control, request, request.param('id'));
-  if (node.spec?.availability !== NodeSpecAvailability.DRAIN) {
+  if (node.spec?.availability !== NodeSpecAvailability.DRAIN && !request.flag('preview')) {
     const message = `node ${node.description?.hostname} is not being drained: its availability is not "drain"`;
     throw new ShoalError('failed_precondition', message);
   }
@@ -164,6 +164,7 @@ export const operationRoutes: Routes = [
   }),
   route('GET', '/shoal/v1/nodes/{id}/drain', showDrain, {
     role: 'admin',
-    description: 'Returns the tasks and volumes that a drained node still has.',
+    description:
+      'Returns the tasks and volumes that a drained node still has; with `preview`, of any node.',
   }),
 ];

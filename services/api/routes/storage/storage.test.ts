@@ -153,6 +153,12 @@ describe('backups and moves in the API', () => {
     assert.equal((await site.api.get(`/nodes/${workerId}`)).Spec.Availability, 'active');
   });
 
+  test('drain: a node that is not drained → only a preview answers', async () => {
+    const route = `/shoal/v1/nodes/${workerId}/drain`;
+    assert.match((await site.api.call('GET', route)).text, /is not being drained/);
+    assert.equal((await site.api.get(`${route}?preview=1`)).TasksLeft, 2);
+  });
+
   test('drain: the node changes meanwhile → availability and label in one update', async () => {
     const { updateNode } = site.api.backend.control;
     let calls = 0;

@@ -160,3 +160,25 @@ test('node drain: a task has an anonymous volume → the warning comes first', a
   const { code, err } = await drain([{ body }, state(0)], [[]]);
   assert.deepEqual([code, err], [0, 'WARNING: files do not move\n']);
 });
+
+test('node drain: an anonymous volume, at a terminal → drains only after a yes', async () => {
+  const body = { ...on('w1'), TasksLeft: 1, Volumes: [], Warnings: ['files do not move'] };
+  const answers = {
+    'GET /shoal/v1/nodes/w1/drain': { body },
+    'POST /shoal/v1/nodes/w1/drain': { body },
+    'GET /shoal/v1/volume-operations': { body: [] },
+  };
+  for (const [input, drains] of [
+    ['n\n', false],
+    ['y\n', true],
+  ] as const) {
+    const options = { answers, input, isTerminal: true };
+    const { code, err, seen } = await shoal(['node', 'drain', '--detach', 'w1'], options);
+    assert.equal(err.split('files do not move').length, 2);
+    assert.equal(code, drains ? 0 : 1);
+    assert.equal(
+      seen.some(({ request }) => request.startsWith('POST')),
+      drains,
+    );
+  }
+});

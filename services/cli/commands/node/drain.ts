@@ -15,12 +15,14 @@ import {
   operationsPath,
   throwAll,
 } from '../../wait/operations.ts';
+import { confirms } from '../confirm.ts';
 import { beginMove } from '../volume/move.ts';
 import { LeavingTasks } from './leaving-tasks.ts';
 
 export interface DrainFlags extends FollowFlags {
   /** No volume moves, and the tasks that use one keep running on the node. */
   readonly keepVolumes?: boolean;
+  readonly yes?: boolean;
 }
 
 function routeOf(node: string): string {
@@ -168,16 +170,34 @@ function notEmptyText(hostname: string): string {
   );
 }
 
+/** Asks before a drain that leaves files behind, and returns the warnings. Throws at a no. */
+async function confirmLosses(context: Context, name: string): Promise<readonly string[]> {
+  const preview = context
+    .client()
+    .get<Pick<DrainJson, 'Warnings'>>(routeOf(name), { preview: '1' });
+  // Version 0.3.0 has no preview. Any other error returns with the drain.
+  const { Warnings = [] } = await preview.catch((error: unknown) => {
+    if (error instanceof ApiError) return { Warnings: [] };
+    throw error;
+  });
+  if (Warnings.length === 0 || (await confirms(context, Warnings.join('\n')))) return Warnings;
+  throw new Error('the drain was cancelled');
+}
+
 /** Throws if a task or a needed volume cannot leave. The node then stays drained. */
 export async function drainNode(context: Context, name: string, flags: DrainFlags): Promise<void> {
   const client = context.client();
+  const asks = flags.yes !== true && context.console().hasKeyboard;
+  const confirmed = asks ? await confirmLosses(context, name) : [];
   const before = await client.get<OperationJson[]>(operationsPath);
   const earlier = new Set(before.filter(isEnded).map(({ ID }) => ID));
   const begun = await client.post<DrainJson>(
     `${routeOf(name)}${flags.keepVolumes === true ? '/keep-volumes' : ''}`,
   );
   const { NodeID, Hostname, Volumes, Warnings = [] } = begun;
-  for (const warning of Warnings) context.note(`WARNING: ${warning}\n`);
+  for (const warning of Warnings.filter((one) => !confirmed.includes(one))) {
+    context.note(`WARNING: ${warning}\n`);
+  }
   const failedEarlier = Volumes.filter(({ Move }) => earlier.has(Move?.ID ?? ''));
   await retryMoves(context, { ...begun, Volumes: failedEarlier });
   if (flags.detach === true) return context.print(`${Hostname}\n`);
@@ -217,6 +237,7 @@ export function addDrain(
     .option('-d, --detach', 'Do not wait for the node to become empty')
     .option('--keep-volumes', 'Move no volumes, and let the tasks that use them run on')
     .option('-q, --quiet', 'Suppress progress output')
+    .option('-y, --yes', 'Do not ask at a terminal if tasks have anonymous volumes')
     .examples('shoal node drain worker1')
     .action(async (name: string, flags: DrainFlags) =>
       drainNode(context, await resolve(name), flags),

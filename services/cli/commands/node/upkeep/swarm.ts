@@ -53,6 +53,6 @@ export function swarmThroughApi(context: Context): Swarm {
         const query = { version: String(Version.Index) };
         await client.post(path`/nodes/${ID}/update`, { query, body: change(Spec) });
       }),
-    drain: ({ ID }, keepVolumes) => drainNode(context, ID, { keepVolumes }),
+    drain: ({ ID }, keepVolumes) => drainNode(context, ID, { keepVolumes, yes: true }),
   };
 }
