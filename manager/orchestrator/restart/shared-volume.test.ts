@@ -8,6 +8,7 @@ import { TestCluster } from '../testing/test-cluster.ts';
 for (const [what, init, waits] of [
   ['writes to the same volume', { source: 'db' }, true],
   ['writes to the same directory', { type: MountType.BIND, source: '/srv/db' }, true],
+  ['mounts the socket', { type: MountType.BIND, source: '/var/run/docker.sock' }, false],
   ['only reads it', { source: 'db', readonly: true }, false],
   ['has a volume of its own', { source: 'db-{{.Task.ID}}' }, false],
 ] as const) {

@@ -1,5 +1,6 @@
 /** Keeps a held task from the files of a predecessor that does not stop. */
 import { MountType, type Node, type Task } from '#proto/gen/swarm';
+import { isDataPath } from '#proto/model/volumes/data-path';
 import { namesOn } from '#proto/model/volumes/names';
 import type { PlanInput } from '../plan.ts';
 import type { Slot } from '../slot.ts';
@@ -33,8 +34,8 @@ interface Storage {
 
 /** The named volumes of any driver, and the paths of the node, that the task mounts. */
 function storageOf(task: Task, node: Node | undefined): Storage[] {
-  const mounts = (task.spec?.container?.mounts ?? []).filter(
-    ({ type, source }) => type === MountType.BIND || (type === MountType.VOLUME && source !== ''),
+  const mounts = (task.spec?.container?.mounts ?? []).filter(({ type, source }) =>
+    type === MountType.BIND ? isDataPath(source) : type === MountType.VOLUME && source !== '',
   );
   const sources = mounts.map(({ source }) => source);
   return namesOn(task, sources, node).map((name, at) => ({

@@ -11,16 +11,8 @@ import { isJob } from '#proto/model/revision/iteration';
 import type { Finding } from '../finding.ts';
 import { differs, subjectOf } from './findings.ts';
 
-/** Directories that every node has, and in which applications keep no data. */
-const systemPath = /^\/(dev|proc|sys|run|tmp|var\/run|etc\/(localtime|timezone))(\/|$)|^\/$/;
-
 function bindsOf(spec: TaskSpec | undefined): Mount[] {
   return (spec?.container?.mounts ?? []).filter(({ type }) => type === MountType.BIND);
-}
-
-/** Whether tasks may keep data in a bind mount of this path. */
-export function isDataPath(source: string): boolean {
-  return !systemPath.test(source);
 }
 
 /** Whether the tasks follow what their Engine has, so that they should move last. */

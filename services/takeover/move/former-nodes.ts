@@ -3,8 +3,8 @@
  * node, and starts on another if that one cannot take it. Pure.
  */
 import { fullName } from '#machine/images/match';
+import { isDataPath } from '#proto/model/volumes/data-path';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { isDataPath } from '../import/mounts.ts';
 import type { Inventory } from '../node/steps.ts';
 import type { GroupRecord, Tie } from '../record.ts';
 import { type GroupHomes, misplacedTasks, withShoalHomes } from './homes.ts';

@@ -5,11 +5,11 @@
 import { sha256Hex } from '#lib/sha256';
 import { isSameTarget } from '#machine/containers/inheritances';
 import { fullName, repositoryOf } from '#machine/images/match';
+import { isDataPath } from '#proto/model/volumes/data-path';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { isJob } from '#services/cli/output/convergence';
 import type { Finding } from '../finding.ts';
 import { blocks } from '../import/findings.ts';
-import { isDataPath } from '../import/mounts.ts';
 import type { Comparison, DockerTasks, Inventory, ShoalTask } from '../node/steps.ts';
 import type { GroupRecord, PlacedReplica } from '../record.ts';
 import { parseExact, stringifyExact } from './exact-json.ts';
