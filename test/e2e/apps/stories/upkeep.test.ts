@@ -10,6 +10,7 @@ import { echo, Load } from '../../edge/client.ts';
 import { type CommandResult, mustRun, run } from '../../support/command.ts';
 import type { TaskJson } from '../../support/lab.ts';
 import { labScript } from '../../support/lab-folder.ts';
+import { scriptsOf } from '../../support/manual.ts';
 import { waitFor } from '../../support/wait.ts';
 import { Balancer } from '../clients/balancer.ts';
 import { psql, query } from '../clients/session.ts';
@@ -137,8 +138,7 @@ async function awaitUse(host: string, count: number): Promise<void> {
 
 /** Runs the commands of a section of a guide. m3 is the machine that it speaks of. */
 async function follow(guide: string, heading: string, oldId: string): Promise<void> {
-  const page = readFileSync(join(root, 'docs', 'guides', guide), 'utf8');
-  const block = new RegExp(`## ${heading}\n.*?\`{3}sh\n(.*?)\`{3}`, 's').exec(page)?.[1];
+  const [block] = scriptsOf(guide, heading);
   const token = (await lab.cli('swarm join-token --quiet manager')).trim();
   for (const step of (block ?? assert.fail(`${guide} lacks ${heading}`)).trim().split('\n')) {
     const [, line = '', where] = /^shoal (.*?) +# on (.*)$/.exec(step) ?? assert.fail(step);
