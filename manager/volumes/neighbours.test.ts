@@ -7,6 +7,7 @@ import {
   Mount,
   MountBindOptions,
   MountType,
+  NodeCondition,
   NodeDescription,
   NodeSpecAvailability,
   NodeVolume,
@@ -138,4 +139,20 @@ test('stop: the running task could not be started again → it is not stopped', 
     assert.match((await cluster.finish(cluster.backUp('a', 'stop'))).error, expected);
     assert.equal(cluster.view.task.get(id)?.stoppedFor, '');
   }
+});
+
+test('move: the disk of the source fills → it fails before the task stops', async (t) => {
+  const cluster = await started(t);
+  const task = must(cluster.data.wanted()[0], 'the task runs');
+  const begun = await cluster.move('b');
+  await cluster.data.store.update((tx) => {
+    const node = must(tx.node.get('a'), 'the source exists');
+    const conditions = [NodeCondition.create({ summary: 'disk full: /data', refusesTasks: true })];
+    const description = NodeDescription.create({ ...node.description, conditions });
+    tx.update('node', { ...node, description });
+  });
+  const expected = /node a could not start its task again .*disk full: \/data.*free some space/;
+  assert.match((await cluster.finish(begun)).error, expected);
+  await assert.rejects(cluster.move('b'), expected);
+  assert.equal(cluster.view.task.get(task.id)?.stoppedFor, '');
 });

@@ -145,6 +145,9 @@ export class Destinations {
     }
     const tie = tieOf(this.#view, fromNodeId, names, this.#inventory);
     if (tie !== undefined) throw refuse(`${subject} cannot change the node: ${tie}`);
+    const noWayBack = objectionToLeaving(this.#view.node.get(fromNodeId), running);
+    if (noWayBack !== undefined)
+      throw refuse(`${subject} cannot change the node now: ${noWayBack}`);
     const tasks = wantedTasks(this.#view, this.#inventory, fromNodeId, names);
     const others = this.#view.node.all().filter(({ id }) => id !== fromNodeId);
     const reasons: string[] = [];
@@ -280,6 +283,17 @@ function missingShare(task: Task, from: Node | undefined, to: Node): string | un
 const elsewhere = { id: 'removed', description: undefined };
 
 /** A task that is stopped on such a node could not start again. */
+/** The source must write its fence, and start the tasks again if the operation fails. */
+function objectionToLeaving(from: Node | undefined, tasks: readonly Task[]): string | undefined {
+  const refusal = from?.status?.state === NodeStatusState.READY ? refusalOf(from) : undefined;
+  const runs = tasks.some((task) => observedState(task) === TaskState.RUNNING);
+  if (from === undefined || refusal === undefined || !runs) return undefined;
+  return (
+    `node ${hostnameOf(from)} could not start its task again after a failure (${refusal.summary}); ` +
+    'free some space there first, or repair the disk'
+  );
+}
+
 function objectionInPlace(node: Node): string | undefined {
   if (node.status?.state === NodeStatusState.DOWN) return 'it is down';
   const refusal = refusalOf(node);
