@@ -83,8 +83,8 @@ export function requireOwnCopy(view: ReadTx, node: Node, name: string): void {
   if (stored !== undefined && !mayOwn(view, stored, node, reported?.generation ?? 0)) {
     const { hostname, nodeId } = stored;
     const command = removalCommand(nodeId, view.node.get(nodeId)?.role === NodeRole.MANAGER);
-    const advice = isTwin(view, node.id, nodeId)
-      ? `it is older than the last backup, and "shoal volume recover ${name}" replaces a lost node`
+    const advice = isTwin(view, node.id, stored)
+      ? `it is older than the last backup, and "shoal volume use ${name} --node ${node.id} --from ${nodeId}" chooses it all the same`
       : `if that node, ${nodeId}, has joined again or is gone for good, run "${command}"`;
     throw refuse(`is a copy of the one that node ${hostname} owns: ${advice}`);
   }
@@ -124,7 +124,7 @@ export function mayOwn(
 ): boolean {
   if (generation < record.generation || isOutdated(record, node.id, generation)) return false;
   if (!isPlausible(record, generation)) return false;
-  if (generation === record.generation && isTwin(view, node.id, record.nodeId)) return false;
+  if (generation === record.generation && isTwin(view, node.id, record)) return false;
   const owner = view.node.get(record.nodeId);
   if (owner === undefined || owner.id === node.id) return true;
   const { volumes = [], hasUnlistedVolumes = true } = owner.description ?? {};
@@ -144,7 +144,7 @@ export function heirOf(view: ReadTx, record: TrackedVolume | undefined): Node | 
   return view.node.all().find((node) => {
     const { trackedId, generation = 0 } = reportedVolume(node, record.name) ?? {};
     if (trackedId !== record.id || node.id === record.nodeId || !isReady(node)) return false;
-    if (generation === record.generation && isTwin(view, node.id, record.nodeId)) return false;
+    if (generation === record.generation && isTwin(view, node.id, record)) return false;
     return isPlausible(record, generation) && !isOutdated(record, node.id, generation);
   });
 }

@@ -113,14 +113,14 @@ export function useVolume(
   const job = running.find(({ jobIteration }) => jobIteration !== undefined);
   if (job !== undefined) throw refusal(what, `job ${nameOfTask(job)} has not ended`);
   handOver(tx, { names, fromNodeId: nodeId, toNodeId: to.id });
-  acceptTwin(tx, to.id, nodeId);
+  acceptTwin(tx, to.id, nodeId, names);
   for (const task of running) tx.update('task', { ...task, stoppedFor: `use/${name}` });
   return { replicas: distinct(leaving.map(nameOfTask)), names, hostname };
 }
 
 /** The user has chosen the older copy, so its node may own it once the present owner is removed. */
-function acceptTwin(tx: WriteTx, twinId: string, ownerId: string): void {
-  for (const record of trackedVolumes.all(tx)) {
+function acceptTwin(tx: WriteTx, twinId: string, ownerId: string, names: readonly string[]): void {
+  for (const record of trackedVolumes.all(tx).filter(({ name }) => names.includes(name))) {
     if (record.nodeId !== ownerId || !record.twinNodeIds.includes(twinId)) continue;
     putTracked(tx, { ...record, twinNodeIds: record.twinNodeIds.filter((id) => id !== twinId) });
   }

@@ -112,7 +112,7 @@ test('report: the original of a clone is removed → the replica waits until the
   const { cluster } = await withClone(t);
   const node = (id: string): Node => must(cluster.view.node.get(id), 'the node exists');
   const warnings = await cluster.data.store.update((tx) => leaveNode(tx, node('a')));
-  assert.match(warnings.join(), /which waits .*"shoal volume recover db"/);
+  assert.match(warnings.join(), /which waits .*"shoal volume recover db --from a"/);
   await cluster.data.removeNode('a');
   await cluster.run(3);
   assert.deepEqual([cluster.record().nodeId, cluster.runningOn()], ['a', []]);
@@ -120,6 +120,21 @@ test('report: the original of a clone is removed → the replica waits until the
   await cluster.data.store.update((tx) => useVolume(tx, request, node('c')));
   await cluster.run(3);
   assert.deepEqual([cluster.record().nodeId, cluster.runningOn()], ['c', ['c']]);
+});
+
+test('report: the user chooses the clone for another volume → the recovery still takes the backup', async (t) => {
+  const { cluster } = await withClone(t);
+  await cluster.data.connect('a', true);
+  await cluster.data.deploy({ sources: ['cache'], constraints: ['node.id==a'] }, 'cache');
+  await cluster.run(3);
+  await cluster.data.connect('a', false);
+  await cluster.data.deploy({ constraints: [] }, 'cache');
+  cluster.data.host('c').volumes.set('cache', 99);
+  await cluster.run(3);
+  const clone = must(cluster.view.node.get('c'), 'the node exists');
+  const request = { name: 'cache', node: 'c', fromNode: 'a' };
+  await cluster.data.store.update((tx) => useVolume(tx, request, clone));
+  assert.deepEqual(unrecoveredVolumes(cluster.view, 'a'), ['db']);
 });
 
 test('report: the new owner has lost the volume, and a backup is restored → the moved copy stays', async (t) => {

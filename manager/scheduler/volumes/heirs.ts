@@ -41,7 +41,7 @@ export class Heirs {
     const nodes = (this.#copies.get(place.name) ?? [])
       .filter((copy) => copy.node.id !== place.nodeId && this.#isSame(place, copy))
       .map(({ node }) => node)
-      .filter((node) => !isTwin(this.#view, node.id, place.nodeId))
+      .filter((node) => !isTwin(this.#view, node.id, place))
       .filter((node) => !new VolumeHolds(this.#view).isOutdated(node, place.name));
     const namesakes = nodes.filter((node) => hostnameOf(node) === place.hostname);
     const [first, second] = namesakes.length > 0 ? namesakes : nodes;

@@ -22,10 +22,17 @@ export function trackedOn(
     .find((one) => one.nodeId === nodeId && one.name === name && !one.isRetired);
 }
 
-/** Whether the node has only a copy of the owner's disk, as a clone does that has joined as a new node. */
-export function isTwin(view: ResourceView, nodeId: string, ownerId: string): boolean {
+/**
+ * Whether the node has only a copy of the owner's volume, as a clone does that has joined as a new
+ * node. For a volume without a backup, the owner's other volumes tell.
+ */
+export function isTwin(
+  view: ResourceView,
+  nodeId: string,
+  { nodeId: ownerId, name }: Pick<TrackedVolume, 'nodeId' | 'name'>,
+): boolean {
   if (nodeId === ownerId) return false;
-  return trackedVolumes
-    .all(view)
-    .some((one) => one.nodeId === ownerId && !one.isRetired && one.twinNodeIds.includes(nodeId));
+  const all = trackedVolumes.all(view).filter((one) => one.nodeId === ownerId && !one.isRetired);
+  const own = all.filter((one) => one.name === name && one.lastBackup !== undefined);
+  return (own.length > 0 ? own : all).some((one) => one.twinNodeIds.includes(nodeId));
 }
