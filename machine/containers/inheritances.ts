@@ -2,7 +2,7 @@
  * What the replicas that ran on this node in Docker had there: an image, whose tag may have moved
  * since, and anonymous volumes. Their tasks get both until the service changes or the takeover ends.
  */
-import { join, posix } from 'node:path';
+import { join } from 'node:path';
 import { writeDurable } from '#lib/disk/durable';
 import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
@@ -10,7 +10,7 @@ import { createMount, type Mount, MountType, type Task } from '#proto/gen/swarm'
 import { taskIdLabel } from '#proto/model/task-name';
 import type { ImageInfo } from '../runtime/types.ts';
 import { containersWith } from '../volumes/volume-users.ts';
-import type { MountParts } from './mounts.ts';
+import { isSameTarget, type MountParts } from './mounts.ts';
 
 export interface Inheritance {
   readonly serviceId: string;
@@ -31,10 +31,6 @@ export interface Inherited {
   readonly image: ImageInfo | undefined;
   /** All mounts of the task. */
   readonly mounts: readonly Mount[];
-}
-
-export function isSameTarget(a: string, b: string): boolean {
-  return posix.join('/', a, '/') === posix.join('/', b, '/');
 }
 
 function withVolume(mounts: readonly Mount[], source: string, target: string): readonly Mount[] {

@@ -4,7 +4,7 @@ import { isAbsolute, posix } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import { abortable, settleAll } from '#lib/signal';
-import type { Mount, TaskVolumes } from '#proto/gen/swarm';
+import type { Mount, Task, TaskVolumes } from '#proto/gen/swarm';
 import { createDriver, createMount, createMountVolumeOptions, MountType } from '#proto/gen/swarm';
 import type { TemplateContext } from '#proto/model/template';
 import { expandTemplate } from '#proto/model/template';
@@ -13,7 +13,7 @@ import {
   rootTargetRefusal,
   subpathRefusal,
 } from '#proto/model/validate/mount';
-import { sourceKey } from '#proto/model/volumes/mounts';
+import { namedVolumeMounts, sourceKey } from '#proto/model/volumes/mounts';
 import type { ImageInfo, MountRequest, Runtime } from '../runtime/types.ts';
 import type { BindSource } from '../volumes/bind-sources.ts';
 import { containerFilesAdvice, isContainerFilesPath, isSocketPath } from '../volumes/node-paths.ts';
@@ -333,12 +333,22 @@ function requireInside(mount: Mount, subpath: string, where: 'image' | 'volume')
 /** Each status of the task has these paths, so they must stay small. */
 const anonymousPathsMax = 8;
 
-/** Where the container of a task has anonymous volumes. */
-export function anonymousPathsOf(taskId: string, mounts: readonly MountRequest[]): string[] {
+/** Where the container of a task has volumes that its spec does not name, also those of a takeover. */
+export function anonymousPathsOf({ id, spec }: Task, mounts: readonly MountRequest[]): string[] {
+  const mayBeNamed = (path: string): boolean =>
+    namedVolumeMounts(spec).some(
+      ({ target }) => target.includes('{{') || isSameTarget(target, path),
+    );
+  const isAnonymous = ({ volume, target }: MountRequest): boolean =>
+    volume === anonymousVolumeName(id, target) || (Boolean(volume) && !mayBeNamed(target));
   return mounts
-    .filter(({ volume, target }) => volume && volume === anonymousVolumeName(taskId, target))
+    .filter(isAnonymous)
     .slice(0, anonymousPathsMax)
     .map(({ target }) => target);
+}
+
+export function isSameTarget(a: string, b: string): boolean {
+  return posix.join('/', a, '/') === posix.join('/', b, '/');
 }
 
 /** Derived from the task, so that preparing it twice creates one volume. */

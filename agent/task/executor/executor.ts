@@ -116,7 +116,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const info = await containers.inspect(id);
     if (info !== undefined) {
       this.#checks.set(id, info.request.healthcheck);
-      this.#anonymousPaths.set(id, anonymousPathsOf(task.id, info.request.mounts));
+      this.#anonymousPaths.set(id, anonymousPathsOf(task, info.request.mounts));
     }
     // The runtime records an exit a moment after it happened, or after its own start.
     const isUnrecorded = info?.state === 'exited' && info.exit === undefined;

@@ -1,10 +1,14 @@
 /** `shoal takeover finish`: connects the procedure with the operator, shoald and the Engine. */
+import { visible } from '#lib/text/visible';
 import { confirms } from '#services/cli/commands/confirm';
 import type { DockerFlags } from '#services/cli/commands/takeover/flags';
 import type { Context } from '#services/cli/context';
 import { connectShoal } from '../connect-shoal.ts';
 import { type FinishNode, finishTakeover, requireNothing } from '../finish.ts';
+import { keptAdvice } from '../move/replicas.ts';
+import { readGroups } from '../move/stored.ts';
 import type { Systems } from '../move/systems.ts';
+import { readMembers } from '../move/view.ts';
 import { remoteSteps } from '../node/remote.ts';
 import { ShoalTakeover } from '../shoal.ts';
 import { whatIsLeft } from './status.ts';
@@ -26,7 +30,11 @@ export async function finish(
     stepsOf: (nodeId) => remoteSteps(client, nodeId),
     whatIsLeft: () => whatIsLeft(context, flags),
     sync: () => withSystems(context, flags, sync),
-    confirm: async (warning) => flags.yes === true || confirms(context, warning),
+    confirm: async (warning) => {
+      for (const text of await withSystems(context, flags, keptWarnings))
+        context.note(`WARNING: ${visible(text)}\n`);
+      return flags.yes === true || confirms(context, warning);
+    },
     progress: (text) => context.note(`${text}\n`),
     note: (hostname, text) => notes.set(text, [...(notes.get(text) ?? []), hostname]),
   }).finally(() => {
@@ -38,6 +46,16 @@ export async function finish(
       ? '\nThe takeover is finished. Shoal runs the swarm, and the docker command talks to Shoal.\n'
       : "The takeover was finished before. Do not delete Docker's directory: the volumes are in it.\n",
   );
+}
+
+/** After the takeover, a new task no longer gets the anonymous volumes that it had in Docker. */
+async function keptWarnings(systems: Systems): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const { value: record } of await readGroups(systems)) {
+    const members = await readMembers(systems.shoal, record.group.services);
+    warnings.push(...members.flatMap((member) => keptAdvice(record, member)));
+  }
+  return warnings;
 }
 
 async function nodesOf({ shoal }: Systems): Promise<FinishNode[]> {

@@ -47,7 +47,7 @@ export function* mountFindings(
   ) {
     const problem =
       'It mounts all volumes. After its move it sees the new ones of Shoal, but those that Docker ' +
-      'creates only after a restart';
+      'creates only after the next move and a restart';
     yield differs(subject, problem, 'Move it last; "finish" tells if it needs a restart');
   }
   const isOfDocker = (source: string): boolean =>

@@ -2,11 +2,10 @@
 import { groupBy } from '#lib/collections';
 import type { Service } from '#proto/gen/swarm';
 import { normalImageName } from '#proto/model/revision/lists';
+import { shortId } from '#services/cli/output/human';
 import type { Finding } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
 import { differs, subjectOf } from './findings.ts';
-
-const shortId = (id: string): string => id.replace('sha256:', '').slice(0, 12);
 
 export function tagFindings(
   services: readonly Service[],

@@ -10,6 +10,7 @@ import { compareHomes, compareReplicas, examineNodes, problemsIn, shortfallOf } 
 import { displacedReplicas } from './former-nodes.ts';
 import { compareKept } from './keep.ts';
 import { parkAgain } from './leave-docker.ts';
+import { keptAdvice } from './replicas.ts';
 import { Steadiness } from './steady.ts';
 import { readView, type View } from './view.ts';
 import { Halt, unsteadyText } from './waiting.ts';
@@ -57,14 +58,17 @@ export async function enterShoal(
   const { systems } = claim;
   const lost = new LostCauses();
   const steadiness = new Steadiness();
-  let displaced: readonly string[] = [];
+  let notes: readonly string[] = [];
   const look = async (): Promise<string | undefined> => {
     const [shoal, inDocker] = await settleAll<[View, string | undefined]>([
       readView(systems.shoal, claim.record.group),
       parkAgain(claim),
     ]);
     const { record } = claim;
-    displaced = displacedReplicas(record, shoal);
+    notes = [
+      ...displacedReplicas(record, shoal),
+      ...shoal.members.flatMap((one) => keptAdvice(record, one)),
+    ];
     const [misplaced] = problemsIn(compareHomes(record.homes, shoal));
     const certain = misplaced ?? lost.find(record, shoal, systems.monotonicMs());
     if (certain !== undefined) throw new Halt('failed', certain);
@@ -88,6 +92,6 @@ export async function enterShoal(
   await claim.containers('startContainers');
   await claim.until(timeoutMs, look, interrupted);
   await claim.save({ phase: 'shoal' });
-  for (const note of displaced) claim.say(note);
+  for (const note of notes) claim.say(note);
   return steadiness.sinceMs ?? systems.monotonicMs();
 }

@@ -6,7 +6,7 @@ import { compareHomes, problemsIn, shortfallOf } from './compare.ts';
 import { enterShoal } from './enter-shoal.ts';
 import { withShoalNodes } from './former-nodes.ts';
 import { withRunningTasks, withShoalHomes } from './homes.ts';
-import { enginesNow, keepInShoal } from './keep.ts';
+import { enginesNow, keepInShoal, unkeepInDocker } from './keep.ts';
 import { stopLimitMs } from './leave-docker.ts';
 import { replicasOf, stageOf } from './parking.ts';
 import { imageLosses, returnNotes, returnSpecs } from './replicas.ts';
@@ -203,6 +203,7 @@ async function enterDocker(claim: Claim, options: ReturnOptions): Promise<string
   await settleAll<[unknown, unknown]>([reach(false), claim.containers('resumeContainers')]);
   const problem = await awaitRunning(claim, back, timeoutMs);
   await reach(true);
+  await unkeepInDocker(claim, members);
   for (const note of members.flatMap((one) => returnNotes(claim.record, one))) claim.say(note);
   await claim.remove();
   return problem;

@@ -73,6 +73,11 @@ export function withShoalHomes(record: GroupRecord, shoal: readonly Member[]): G
     const replicas = replicasOf(savedSpec(record, member.id)) ?? 0;
     for (const [slot, nodeId] of Object.entries(homesOf(member))) {
       const isKnown = slot in homes;
+      // Docker mounts a kept volume again, and that has not left its node.
+      const kept = record.replicas?.find(
+        (one) => one.serviceId === member.id && `${one.slot}` === slot,
+      );
+      if (isKnown && kept?.volumes.length) continue;
       // A replica that started elsewhere during a failed move has not taken its data along.
       if (isKnown ? record.phase === 'shoal' : Object.keys(homes).length < replicas) {
         homes[slot] = nodeId;

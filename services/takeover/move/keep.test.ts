@@ -62,6 +62,7 @@ test('move and undo: killed, interrupted or failing, with a rebuilt tag → the 
     assert.equal(await attempt(world, system === 'shoal' ? move : undo), '');
     world.pass(1_000);
     assert.deepEqual(contents.of(system, 'db'), before, `seed ${seed}\n${world.lines.join('\n')}`);
+    assert.deepEqual(contents.prunable(), [], `seed ${seed}`);
   }
 });
 
@@ -158,4 +159,40 @@ test('verify and undo: a later task in Shoal has another image and volume → bo
   assert.equal(world.shoal.running('db').length, 1);
   assert.equal(await attempt(world, undo), '');
   assert.match(world.lines.join('\n'), /volume abc on .* stays in/);
+});
+
+test('move: interrupted before the group stops → the tasks have their volumes back', async () => {
+  const world = running();
+  const problem = await attempt(world, move, (call, isAfter) =>
+    call === 'keepReplicas' && isAfter ? 'is interrupted' : 'passes',
+  );
+  assert.match(problem, /It runs in Docker again/);
+  assert.deepEqual(world.contents.prunable(), []);
+});
+
+test('move: → names the command that keeps the image and the data', async () => {
+  const world = running();
+  await attempt(world, move);
+  assert.match(
+    world.lines.join('\n'),
+    /update --image sha256:old --mount-add 'source=db-kept-\w{8}-\{\{\.Task\.Slot\}\},target=\/data' db/,
+  );
+});
+
+test('undo: Docker has pruned the image that ran → asks first', async () => {
+  const world = running();
+  await attempt(world, move);
+  setImages(world, () => [image('new', 'db')]);
+  assert.match(await dataLosses(world), /no longer lists its image \(old on /);
+});
+
+test('undo: the replica has gone on elsewhere, without its kept volume → it returns to that', async () => {
+  const world = running();
+  const before = world.contents.of('docker', 'db');
+  await attempt(world, move);
+  const task = must(world.shoal.running('db')[0], 'db runs');
+  Object.assign(task, { nodeId: nodeIds.find((id) => id !== task.nodeId) });
+  assert.equal(await attempt(world, undo), '');
+  world.pass(1_000);
+  assert.deepEqual(world.contents.of('docker', 'db'), before);
 });

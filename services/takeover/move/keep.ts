@@ -1,5 +1,6 @@
 /** Asks the nodes to keep the images and the data of a group's replicas, before the group stops. */
 import { isDeepStrictEqual } from 'node:util';
+import { groupBy } from '#lib/collections';
 import { messageOf } from '#lib/errors';
 import { hasStatus } from '#services/cli/client';
 import type { Comparison, OwnVolume, ShoalTask } from '../node/steps.ts';
@@ -15,6 +16,7 @@ import {
   imageLosses,
   replicasIn,
   replicasOfRecord,
+  unmountedReplicas,
 } from './replicas.ts';
 import type { Systems } from './systems.ts';
 import { isAssigned, isLive } from './tasks.ts';
@@ -30,9 +32,9 @@ function unlessOlder<T>(call: Promise<T>): Promise<T | undefined> {
   });
 }
 
-/** The nodes that are up and have tasks of the group. */
-function hostsIn({ members, nodes }: View): string[] {
-  const tasks = members.flatMap((member) => member.tasks.filter(isLive).filter(isAssigned));
+/** The nodes that are up and have tasks of the group that count. */
+function hostsIn({ members, nodes }: View, counts: typeof isLive = isLive): string[] {
+  const tasks = members.flatMap((member) => member.tasks.filter(counts).filter(isAssigned));
   return [...new Set(tasks.map(({ NodeID = '' }) => NodeID))].filter((id) => isReady(nodes, id));
 }
 
@@ -103,6 +105,26 @@ export async function keepInDocker(claim: Claim): Promise<void> {
   });
 }
 
+/** Gives the volumes back to the tasks that a move has never stopped: Docker would prune them. */
+export async function unkeepInDocker(claim: Claim, members: View['members']): Promise<void> {
+  const { systems, record } = claim;
+  const replicas = members.flatMap((member) => unmountedReplicas(record, member));
+  await forEach([...groupBy(replicas, ({ nodeId }) => nodeId)], async ([id, own]) => {
+    const volumes = own.flatMap((replica) => replica.volumes);
+    const unkeep = async (): Promise<void> => {
+      await claim.confirm();
+      await systems.node(id).unkeepVolumes({ volumes });
+    };
+    await retried(systems, unkeep).catch((error: unknown) => {
+      if (error instanceof Halt) throw error;
+      const names = volumes.map(({ name }) => name).join(', ');
+      claim.say(
+        `DO NOT REMOVE ${names}, where running tasks may have their files: ${messageOf(error)}`,
+      );
+    });
+  });
+}
+
 /** Compares the images and kept volumes of the running tasks. Rejects if a node cannot tell. */
 async function inheritedIn(
   systems: Systems,
@@ -137,13 +159,10 @@ export async function enginesNow(systems: Systems, record: GroupRecord): Promise
   });
   const nodeIds = new Set(atRisk.map(({ nodeId }) => nodeId));
   const answers = await forEach([...nodeIds], (id) =>
-    systems
-      .node(id)
-      .dockerTasks()
-      .then(
-        (found) => [[id, found] as const],
-        () => [],
-      ),
+    retried(systems, () => systems.node(id).dockerTasks()).then(
+      (found) => [[id, found] as const],
+      () => [],
+    ),
   );
   return new Map(answers.flat());
 }
@@ -166,7 +185,7 @@ export async function dataLossesOf(
     ...shoal.members.map(({ service }) => service.Spec),
   ];
   const sources = [...new Set(specs.flatMap(boundSources))];
-  const hosts = hostsIn(shoal);
+  const hosts = hostsIn(shoal, () => true);
   const nodeIds = shoal.nodes.map(({ ID }) => ID).filter((id) => isReady(shoal.nodes, id));
   const ofVolumes = await forEach(nodeIds, async (id): Promise<string[]> => {
     const containerIds = (record.containers[id] ?? []).map((one) => one.id);
@@ -193,14 +212,17 @@ export async function dataLossesOf(
 export async function keepInShoal(claim: Claim, shoal: View): Promise<void> {
   const { systems } = claim;
   const serviceIds = claim.record.group.services.map(({ id }) => id);
-  await forEach(hostsIn(shoal), async (id) => {
-    const keep = (): Promise<readonly OwnVolume[]> =>
-      systems.node(id).keepOwnVolumes({ serviceIds });
-    const kept = await retried(systems, keep).catch((error: unknown) => {
-      // Such a node is older or has no Engine, and `dataLossesOf` has named it.
-      if (isRefusal(error)) return [];
-      throw error;
-    });
-    for (const volume of kept) claim.say(volumeText(volume, hostnameIn(shoal.nodes, id)));
-  });
+  await forEach(
+    hostsIn(shoal, () => true),
+    async (id) => {
+      const keep = (): Promise<readonly OwnVolume[]> =>
+        systems.node(id).keepOwnVolumes({ serviceIds });
+      const kept = await retried(systems, keep).catch((error: unknown) => {
+        // Such a node is older or has no Engine, and `dataLossesOf` has named it.
+        if (isRefusal(error)) return [];
+        throw error;
+      });
+      for (const volume of kept) claim.say(volumeText(volume, hostnameIn(shoal.nodes, id)));
+    },
+  );
 }

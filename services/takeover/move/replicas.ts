@@ -3,11 +3,12 @@
  * Shoal, and when it returns. Pure.
  */
 import { sha256Hex } from '#lib/sha256';
-import { isSameTarget } from '#machine/containers/inheritances';
+import { isSameTarget } from '#machine/containers/mounts';
 import { fullName, repositoryOf } from '#machine/images/match';
 import { isDataPath } from '#proto/model/volumes/data-path';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { isJob } from '#services/cli/output/convergence';
+import { shortId } from '#services/cli/output/human';
 import type { Finding } from '../finding.ts';
 import { blocks } from '../import/findings.ts';
 import type { Comparison, DockerTasks, Inventory, ShoalTask } from '../node/steps.ts';
@@ -22,10 +23,6 @@ import { hostnameIn, type Member, type View } from './view.ts';
 export type Engines = ReadonlyMap<string, Pick<Inventory, keyof DockerTasks>>;
 
 const anySlot = '{{.Task.Slot}}';
-
-function shortId(imageId: string): string {
-  return imageId.replace('sha256:', '').slice(0, 12);
-}
 
 function isPinned(image: string): boolean {
   return image.includes('@') || image.startsWith('sha256:');
@@ -174,11 +171,54 @@ export function returnNotes(record: GroupRecord, { id, name, service }: Member):
   return [...(isKept && image !== former ? [pinned] : []), ...ofVolumes];
 }
 
+/** The replicas with their kept volumes that the service's spec does not mount. */
+export function unmountedReplicas(record: GroupRecord, { id, service }: Member): PlacedReplica[] {
+  return replicasOfRecord(record, id).flatMap((replica) => {
+    const volumes = replica.volumes.filter(({ target }) => isAnonymousAt(service.Spec, target));
+    return volumes.length === 0 ? [] : { ...replica, volumes };
+  });
+}
+
+/** Says how a service in Shoal keeps its kept volumes for good, unless its spec mounts them. */
+export function keptAdvice(record: GroupRecord, member: Member): string[] {
+  const {
+    name,
+    service: { Spec: spec },
+  } = member;
+  const replicas = unmountedReplicas(record, member);
+  const kept = replicas.flatMap(({ slot, volumes }) => volumes.map((one) => ({ slot, ...one })));
+  if (kept.length === 0) return [];
+  const targets = [...new Set(kept.map(({ target }) => target))];
+  const risk = `a later task of service ${name} may start without its data at ${targets.join(', ')}`;
+  // After a scale-down, the volumes have the numbers that Docker gives in an undo.
+  if (kept.some((one) => one.name !== keptName(spec, one.target, `${one.slot}`))) {
+    return [`${risk}: it is in ${kept.map((one) => one.name).join(', ')}, which you must mount`];
+  }
+  // The tag may mean a newer image, which must not open the old files.
+  const [imageId, other] = new Set(replicas.map((one) => one.imageId));
+  const needsImage = !isPinned(spec.TaskTemplate.ContainerSpec.Image ?? '') && other === undefined;
+  const flags = targets.map((target) => {
+    const mount = `source=${keptName(spec, target, anySlot)},target=${target}`;
+    return `--mount-add '${mount.replaceAll("'", `'\\''`)}'`;
+  });
+  const words = [...(needsImage ? [`--image ${imageId}`] : []), ...flags, name];
+  return [`${risk}. To keep it, run: shoal service update ${words.join(' ')}`];
+}
+
 /** Names the services with data that Docker may start from other images than they ran. */
 export function imageLosses(record: GroupRecord, docker: View, engines: Engines): string[] {
   return docker.members.flatMap(({ id, name }) => {
     const replicas = replicasOfRecord(record, id);
-    if (returnImage(savedSpec(record, id), replicas, engines) !== undefined) return [];
+    const image = returnImage(savedSpec(record, id), replicas, engines);
+    const lacking = replicas.filter(
+      ({ nodeId, imageId }) =>
+        imageId === image && engines.get(nodeId)?.images.every((one) => one.id !== imageId),
+    );
+    if (lacking.length > 0) {
+      const what = `service ${name} may not start, because Docker no longer lists its image`;
+      return `${what} (${imagesText(lacking, docker)}): load it with "shoal image save ${image} | docker load"`;
+    }
+    if (image !== undefined) return [];
     const ran = imagesText(replicas, docker);
     return `service ${name}: Docker may start another image on its data than it ran (${ran})`;
   });

@@ -18,11 +18,11 @@ import type { GuardDeps } from './guard.ts';
 import { type CopyDeps, copyImages } from './images.ts';
 import { readDockerTasks, readInventory } from './inventory.ts';
 import { type PluginDeps, sharePlugins } from './plugins.ts';
-import { inheritanceOf, keepEndedVolumes, keepVolume } from './replicas.ts';
+import { inheritanceOf, keepEndedVolumes, keepVolume, unkeepVolume } from './replicas.ts';
 import { retire } from './retire/retire.ts';
 import { systemHost } from './retire/system-host.ts';
 import { unseenVolumeNotes } from './retire/unseen-volumes.ts';
-import { requireIdleEngine, runningOf } from './running.ts';
+import { requireIdleEngine, runningOf, serviceIdLabel } from './running.ts';
 import { keepOwnVolumes, ownVolumes, shoalTaskOf, taskContainers } from './shoal-data.ts';
 import { StepServer } from './step-server.ts';
 import type {
@@ -143,7 +143,8 @@ async function listOwnVolumes(
   const engine = containerIds.length > 0 ? await connectEngine(dockerHost, clock) : undefined;
   const copies = engine ? copiesOf(await listBoth({ engine, shoal }), containerIds) : [];
   const standalone = all.filter(({ id }) => copies.some(({ Id }) => Id === id));
-  const containers = [...taskContainers(all, serviceIds), ...standalone];
+  const ofTasks = all.filter(({ labels }) => serviceIds.includes(labels[serviceIdLabel] ?? ''));
+  const containers = [...ofTasks, ...standalone];
   return ownVolumes(containers, sources, { disk, volumes: machine.volumes });
 }
 
@@ -182,6 +183,10 @@ function stepsOf(call: Call): NodeSteps {
       runningOf(members, await listBoth({ engine: await connect(), shoal }), clock.now()),
     dockerTasks: async () => readDockerTasks(await connect()),
     keepReplicas: (request, progress) => keepReplicas(call, request, progress),
+    unkeepVolumes: async ({ volumes }) => {
+      const engine = await connect();
+      for (const volume of volumes) await unkeepVolume(volume, { clock, disk, engine });
+    },
     shoalTasks: async ({ serviceIds }) => {
       const containers = taskContainers(await machine.containers.list(), serviceIds);
       const images = await machine.runtime.imageStore.list();

@@ -44,6 +44,7 @@ export function remoteSteps(client: Client, nodeId: string): NodeSteps {
     running: (request) => run('running', request),
     dockerTasks: () => run('dockerTasks', {}),
     keepReplicas: (request, progress) => run('keepReplicas', request, progress),
+    unkeepVolumes: (request) => run('unkeepVolumes', request),
     shoalTasks: (request) => run('shoalTasks', request),
     ownVolumes: (request) => run('ownVolumes', request),
     keepOwnVolumes: (request) => run('keepOwnVolumes', request),

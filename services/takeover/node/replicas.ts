@@ -89,6 +89,18 @@ export async function keepVolume(
   await moveDirectory(anonymous.Mountpoint, directory, deps);
 }
 
+/** Gives the directory back, and leaves the named volume empty. It stays if the other has gone. */
+export async function unkeepVolume({ source, name }: KeptVolume, deps: KeepDeps): Promise<void> {
+  const { disk, engine } = deps;
+  const anonymous = await engine.find<DockerVolume>(path`/volumes/${source}`);
+  const named = await engine.find<DockerVolume>(path`/volumes/${name}`);
+  if (anonymous === undefined || named === undefined) return;
+  if ((await disk.stat(anonymous.Mountpoint)) === undefined) {
+    await moveDirectory(named.Mountpoint, anonymous.Mountpoint, deps);
+  }
+  await disk.makeDurableDirectory(named.Mountpoint, 0o755);
+}
+
 /** An ended task may have the only copy of a replica's former data, as after a reboot. */
 export async function keepEndedVolumes(
   serviceIds: readonly string[],

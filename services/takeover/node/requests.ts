@@ -98,14 +98,19 @@ function replicaOf(reader: Reader): Replica {
     slot: reader.number('slot'),
     image: textOf(reader, 'image', image),
     imageId: textOf(reader, 'imageId', imageId),
-    volumes: withList(reader, 'volumes')
-      .objects('volumes')
-      .map((volume) => ({
-        source: textOf(volume, 'source', anonymousName),
-        name: textOf(volume, 'name', volumeName),
-        target: textOf(volume, 'target', mountTarget),
-      })),
+    ...keptVolumesOf(reader),
   };
+}
+
+function keptVolumesOf(reader: Reader): Pick<Replica, 'volumes'> {
+  const volumes = withList(reader, 'volumes')
+    .objects('volumes')
+    .map((volume) => ({
+      source: textOf(volume, 'source', anonymousName),
+      name: textOf(volume, 'name', volumeName),
+      target: textOf(volume, 'target', mountTarget),
+    }));
+  return { volumes };
 }
 
 function servicesOf(reader: Reader): Pick<Members, 'serviceIds'> {
@@ -125,6 +130,7 @@ const readers: { readonly [Step in StepName]: (reader: Reader) => RequestOf<Step
     ...servicesOf(reader),
     replicas: withList(reader, 'replicas').objects('replicas').map(replicaOf),
   }),
+  unkeepVolumes: keptVolumesOf,
   shoalTasks: servicesOf,
   ownVolumes: (reader) => ({
     ...membersOf(reader),

@@ -46,6 +46,7 @@ const rules: Readonly<Record<StepName, Rule>> = {
   shoalTasks: { queues: [], onlyReads: true },
   ownVolumes: { queues: [], onlyReads: true },
   keepReplicas: { queues: ['files', 'containers'] },
+  unkeepVolumes: changesContainers,
   keepOwnVolumes: changesContainers,
   running: readsContainers,
   describeContainers: readsContainers,

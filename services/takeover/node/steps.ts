@@ -199,6 +199,8 @@ export interface NodeSteps {
   dockerTasks(): Promise<DockerTasks>;
   /** Gives their anonymous volumes names, and lets their tasks in Shoal inherit these and the images. */
   keepReplicas(request: KeepRequest, progress: Progress): Promise<void>;
+  /** Reverses that for the volumes whose tasks are still there. */
+  unkeepVolumes(request: Pick<Replica, 'volumes'>): Promise<void>;
   shoalTasks(request: Services): Promise<readonly ShoalTask[]>;
   ownVolumes(request: OwnVolumesRequest): Promise<readonly OwnVolume[]>;
   /** Lets the anonymous volumes of the tasks in Shoal outlast these, and returns them. */

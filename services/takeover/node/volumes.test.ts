@@ -11,7 +11,7 @@ import { LocalVolumes } from '#machine/volumes/volumes';
 import { anonymousLabel } from '#proto/model/volumes/report';
 import type { DockerVolume } from './docker-volumes.ts';
 import { examine } from './examine.ts';
-import { keepVolume } from './replicas.ts';
+import { keepVolume, unkeepVolume } from './replicas.ts';
 import { serviceIdLabel } from './running.ts';
 import { keepOwnVolumes, ownVolumes } from './shoal-data.ts';
 import { cannedDaemon } from './testing/canned-daemon.ts';
@@ -220,6 +220,16 @@ describe('anonymous volumes of tasks', () => {
     const { ino } = await stat(dataOf(anonymous));
     assert.deepEqual([await keep(anonymous), await keep(anonymous), await share()], [[], [], []]);
     assert.equal((await stat((await volumes.inspect('kept')).mountpoint)).ino, ino);
+  });
+
+  test('unkeep: repeated → the anonymous volume has its directory again', async () => {
+    await addToDocker(anonymous);
+    await keep(anonymous);
+    const deps = { clock, disk: systemDisk, engine: { ...engine(), post: assert.fail } };
+    const volume = { source: anonymous, name: 'kept', target: '/data' };
+    for (let round = 0; round < 2; round++) await unkeepVolume(volume, deps);
+    assert.equal(await readFile(join(dataOf(anonymous), 'rows'), 'utf8'), anonymous);
+    assert.deepEqual(await readdir(dataOf('kept')), []);
   });
 
   test('keep: the name has the data of an earlier move → that gets another name', async () => {

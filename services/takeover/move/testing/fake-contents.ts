@@ -41,6 +41,13 @@ export class FakeContents {
     return lines.sort();
   }
 
+  /** The data of running tasks that lies in a named volume which Docker takes for unused. */
+  prunable(): string[] {
+    const tasks = [...this.#contents].filter(([{ hasProcess }]) => hasProcess);
+    const kept = [...this.#kept.values()];
+    return tasks.map(([, { volume }]) => volume).filter((volume) => kept.includes(volume));
+  }
+
   start(system: System, task: FakeTask): void {
     const { id, nodeId, slot, service, template } = task;
     const { Image = '', Mounts = [] } = template.ContainerSpec;
@@ -70,6 +77,13 @@ export class FakeContents {
     return {
       dockerTasks: () => call('dockerTasks', () => this.dockerTasks(nodeId)),
       keepReplicas: ({ replicas }) => call('keepReplicas', () => this.#keep(nodeId, replicas)),
+      unkeepVolumes: ({ volumes }) =>
+        call('unkeepVolumes', () => {
+          const present = this.#running('docker', nodeId).map(([, { volume }]) => volume);
+          for (const { source, name } of volumes) {
+            if (present.includes(source)) this.#kept.delete(`${nodeId} ${name}`);
+          }
+        }),
       shoalTasks: () =>
         call('shoalTasks', () =>
           this.#running('shoal', nodeId).map(([{ id }, { imageId, volume }]) => {

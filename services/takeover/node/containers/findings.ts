@@ -146,7 +146,7 @@ function mountNotes({ Mounts }: Container, dockerRoot: string): Note[] {
     if (isVolumesPath(Source) || isVolumesPath(Source, dockerRoot || undefined)) {
       const problem =
         'it mounts all volumes. After its move it sees the new ones of Shoal, but those that ' +
-        'Docker creates only after a restart';
+        'Docker creates only after the next move and a restart';
       return differs(problem, 'Move it last; "finish" tells if it needs a restart.');
     }
     if (dockerRoot === '' || !isContainerFilesPath(Source, dockerRoot)) return [];
