@@ -20,6 +20,7 @@ import type { Node, Task, TrackedVolume, VolumePlace } from '#proto/gen/swarm';
 import { taskName } from '#proto/model/task-name';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
 import { isOnNode } from '#proto/model/volumes/drain';
+import { keeperOf } from '#proto/model/volumes/kept';
 import { namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { namesOn } from '#proto/model/volumes/names';
 import { reportedVolume } from '#proto/model/volumes/report';
@@ -47,7 +48,8 @@ export function neededOn(view: ReadTx, nodeId: string): NeededVolume[] {
 
 /**
  * Those of the node's volumes that a prune must keep. Besides the data of replicas, these are all
- * that a replica may be waiting for, such as the volumes of a machine that has joined again.
+ * that a replica may be waiting for, such as the volumes of a machine that has joined again, and
+ * those that a takeover has kept for a service.
  */
 export function keptFromPrune(view: ReadTx, nodeId: string, names: readonly string[]): string[] {
   const node = view.node.get(nodeId);
@@ -59,7 +61,9 @@ export function keptFromPrune(view: ReadTx, nodeId: string, names: readonly stri
     .filter(isPending)
     .flatMap((task) => mountedNames(task, node));
   const kept = new Set([...ofReplicas, ...awaited]);
-  return names.filter((name) => kept.has(name));
+  const hasKeeper = (name: string): boolean =>
+    view.service.where('name', keeperOf(name)?.toLowerCase() ?? '').length > 0;
+  return names.filter((name) => kept.has(name) || hasKeeper(name));
 }
 
 /** Whether backups and former copies may be all that is left: the owner is away, or lacks the volume. */

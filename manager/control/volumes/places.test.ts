@@ -213,6 +213,14 @@ describe('a lost node with a backup', () => {
 
 describe('prune', () => {
   story(
+    'a takeover has kept a volume for a service → kept, although no spec names it',
+    async (cluster) => {
+      const names = ['db-kept-dc8f97c3-1', 'gone-kept-dc8f97c3-1'];
+      assert.deepEqual(keptFromPrune(cluster.store.view, 'b', names), names.slice(0, 1));
+    },
+  );
+
+  story(
     'scaled to 0, or waiting for a machine that is back → kept, until the service goes',
     async (cluster) => {
       const kept = (id: string): string[] => keptFromPrune(cluster.store.view, id, ['db', 'other']);

@@ -18,6 +18,7 @@ import { hasRole } from '#proto/model/access/roles';
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
+import { droppedKeptWarnings } from '#proto/model/volumes/kept';
 import { followWarnings } from '../../convert/follow.ts';
 import { ifSet } from '../../convert/meta.ts';
 import { releaseWithTokenJson } from '../../convert/release.ts';
@@ -127,6 +128,7 @@ async function warningsOf(
 ): Promise<readonly string[]> {
   return [
     ...serviceWarnings(spec),
+    ...droppedKeptWarnings(spec, before?.spec),
     ...(await pluginWarnings(spec, () => listNodes(backend.swarm.control(), request))),
     ...swapWarnings(spec, backend),
     ...pinWarnings.warningsOf(spec),
