@@ -2,10 +2,11 @@
  * Decides how each replica keeps the image and the anonymous volumes that it had in Docker: in
  * Shoal, and when it returns. Pure.
  */
-import { sha256Hex } from '#lib/sha256';
+
 import { isSameTarget } from '#machine/containers/mounts';
 import { fullName, repositoryOf } from '#machine/images/match';
 import { isDataPath } from '#proto/model/volumes/data-path';
+import { keeperOf, keptVolumeName } from '#proto/model/volumes/kept';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { isJob } from '#services/cli/output/convergence';
 import { shortId } from '#services/cli/output/human';
@@ -39,8 +40,7 @@ function isAnonymousAt(spec: ServiceSpecJson, target: string): boolean {
 
 /** The name of the volume that takes the place of an anonymous one. `slot` may be a template. */
 function keptName(spec: ServiceSpecJson, target: string, slot: string): string {
-  const name = `${spec.Name}-kept-${sha256Hex(target).slice(0, 8)}`;
-  return replicasOf(spec) === undefined ? name : `${name}-${slot}`;
+  return keptVolumeName(spec.Name, target, replicasOf(spec) === undefined ? undefined : slot);
 }
 
 /** The replicas of a service whose containers run in Docker. */
@@ -179,7 +179,7 @@ export function unmountedReplicas(record: GroupRecord, { id, service }: Member):
   });
 }
 
-/** Says how a service in Shoal keeps its kept volumes for good, unless its spec mounts them. */
+/** Says what a service in Shoal needs to keep its kept volumes for good. */
 export function keptAdvice(record: GroupRecord, member: Member): string[] {
   const {
     name,
@@ -187,7 +187,14 @@ export function keptAdvice(record: GroupRecord, member: Member): string[] {
   } = member;
   const replicas = unmountedReplicas(record, member);
   const kept = replicas.flatMap(({ slot, volumes }) => volumes.map((one) => ({ slot, ...one })));
-  if (kept.length === 0) return [];
+  if (kept.length === 0) {
+    return mountsOf(spec)
+      .filter(({ Source = '' }) => keeperOf(Source) === name)
+      .map(
+        ({ Source, Target }) =>
+          `service ${name} has its data at ${Target} in volume ${Source}: a stack file must mount that`,
+      );
+  }
   const targets = [...new Set(kept.map(({ target }) => target))];
   const risk = `a later task of service ${name} may start without its data at ${targets.join(', ')}`;
   // After a scale-down, the volumes have the numbers that Docker gives in an undo.

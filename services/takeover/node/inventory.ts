@@ -59,11 +59,11 @@ function anonymousFindings(tasks: readonly DockerTask[]): Finding[] {
     return [...groupBy(volumes, ({ canKeep }) => canKeep)].map(([canKeep, some]): Finding => {
       const paths = [...new Set(some.map(({ target }) => target))].join(', ');
       if (canKeep) {
-        const problem = `Its anonymous volume at ${paths} moves under a new name, but as in Docker, an update starts with an empty one`;
+        const problem = `Its anonymous volume at ${paths} moves under a new name, but as in Docker, a later task may start with an empty one`;
         return {
           ...about,
           problem,
-          remedy: 'If you need the data, mount the volume that `move` names',
+          remedy: 'If you need the data, run the command that `move` prints',
         };
       }
       const problem = `Its anonymous volume at ${paths} has a driver, options or a second container, so it cannot move, and Docker may delete it`;

@@ -8,6 +8,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { DockerLab, shoalCommand } from '../support/docker-lab.ts';
+import { commandIn, mustType } from '../support/manual.ts';
 import { waitFor } from '../support/wait.ts';
 import { compareInside } from './inside.ts';
 import {
@@ -190,13 +191,16 @@ async function testDiary(): Promise<void> {
   const write = (system: System, line: string): Promise<string> =>
     execIn(system, 'diary', `echo ${line} >>/data/diary; echo $BUILD $(cat /data/diary)`);
   await write(docker, 'Docker');
-  const [ended = ''] = /diary-ended-\w+/.exec(await lab.mustTakeover('move', 'diary')) ?? [];
+  const said = await lab.mustTakeover('move', 'diary');
+  const [ended = ''] = /diary-ended-\w+/.exec(said) ?? [];
   const file = lab.path(lastHost, 'docker', 'volumes', ended, '_data', 'diary');
   assert.equal(readFileSync(file, 'utf8'), 'ended\n');
   assert.equal(await write(shoal, 'Shoal'), 'first Docker Shoal\n');
   assert.match(await lab.mustTakeover('verify', 'diary'), /image of service diary/);
+  await mustType(lab, 'm1', commandIn(said, '--mount-add'));
+  assert.equal(await write(shoal, 'mounted'), 'first Docker Shoal mounted\n');
   assert.match(await lab.mustTakeover('undo', 'diary'), /pinned to the image that it ran/);
-  assert.equal(await write(docker, 'back'), 'first Docker Shoal back\n');
+  assert.equal(await write(docker, 'back'), 'first Docker Shoal mounted back\n');
 }
 
 async function awaitEverything(): Promise<void> {
@@ -211,6 +215,7 @@ async function awaitEverything(): Promise<void> {
   const secret = await execIn(shoal, 'vault_app', 'base64 /run/secrets/key');
   assert.deepEqual(Buffer.from(secret, 'base64'), binarySecret);
   assert.equal(await execIn(shoal, 'vault_app', 'cat /settings'), configText);
+  assert.equal(await execIn(shoal, 'diary', 'echo $BUILD $(wc -l </data/diary)'), 'first 4\n');
   assert.equal(readFileSync(jobLog(lab), 'utf8'), 'run\n');
 }
 
@@ -223,7 +228,6 @@ async function testFinish(): Promise<void> {
   assert.deepEqual(await containersOf(docker), []);
   await find(shoal, 'once');
   assert.equal(await execIn(shoal, 'notes', 'echo $BUILD'), 'first\n');
-  assert.equal(await execIn(shoal, 'diary', 'echo $BUILD $(wc -l </data/diary)'), 'first 3\n');
   const inShoal = await containersOf(shoal);
   await lab.mustTakeover('finish', '--yes');
   assert.deepEqual(await containersOf(shoal), inShoal);
@@ -244,11 +248,12 @@ async function testDockerPaths(): Promise<void> {
 }
 
 async function testRedeploy(): Promise<void> {
-  const before = await containersOf(shoal);
+  const tasks = (): Promise<string> => shoal('m1', 'stack', 'ps', '-q', 'shop');
+  const [before, known] = [await containersOf(shoal), linesOf(await tasks())];
   await shoal('m1', 'stack', 'deploy', '-d', '-c', join(lab.directory, 'shop.yml'), 'shop');
   const format = '{{.Spec.TaskTemplate.ContainerSpec.Image}}';
   assert.doesNotMatch(await shoal('m1', 'service', 'inspect', '-f', format, 'shop_db'), /@/);
-  assert.deepEqual(await containersOf(shoal), before);
+  assert.deepEqual([await containersOf(shoal), linesOf(await tasks())], [before, known]);
 }
 
 async function testPowerCycle(): Promise<void> {
