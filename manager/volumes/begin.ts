@@ -106,6 +106,7 @@ export function beginMove(tx: WriteTx, request: MoveRequest, moment: Moment): Vo
 export function beginBackup(tx: WriteTx, request: BackupRequest, moment: Moment): VolumeOperation {
   const { names, nodeId, target, quiesce, before, beforeService = '', isManual = false } = request;
   const what = `cannot back up ${volumesText(names)}`;
+  if (isLost(tx.node.get(nodeId))) refuseHeir(tx, names, nodeId, what);
   const node = requireAble(tx, nodeId, quiesce === 'none' ? ['restic'] : ['restic', 'rsync'], what);
   refuseBusy(tx, names, [nodeId], what);
   const volumes = names.map((name) => presentVolume(identify(tx, node, name, moment)));

@@ -87,6 +87,7 @@ test('report: the lost owner has joined again under a new id → no backup repla
   plant(cluster, 'c', 'db', 1);
   await cluster.run(1);
   await assert.rejects(cluster.restore(backup, recovery), /node c has the data.*shoal node rm a/);
+  await assert.rejects(cluster.backUp('a'), /node c has the data.*shoal node rm a/);
   assert.deepEqual(unrecoveredVolumes(cluster.view, 'a'), []);
 });
 
