@@ -67,8 +67,10 @@ export function progressOf(draft: Draft, slot: Slot, config: EffectiveUpdateConf
   const stopFirst = config.order === UpdateConfigUpdateOrder.STOP_FIRST;
   if (runs || stopFirst) extra.push(...dirty);
   if (extra.length > 0) return { kind: 'finish', extra };
+  // The delay counts from the first end, or a task that keeps crashing would hold up the update.
+  if (attempts.some(hasEnded)) return afterEnd(draft, attempts, config);
   if (runs) return afterStart(draft, best, config);
-  return whileStarting(draft, best, slot, { attempts, replaces: dirty.length > 0 }, config);
+  return whileStarting(draft, best, slot, dirty.length > 0);
 }
 
 /** Selects the task to keep: a running one, else one that may run, else the newest. */
@@ -95,14 +97,7 @@ export function progressDeadlineMs({ info, service }: Draft, task: Task, slot: S
   return Math.max(sinceMs + waitMs, info.leadsSinceMs + reportWaitMs);
 }
 
-function whileStarting(
-  draft: Draft,
-  task: Task,
-  slot: Slot,
-  { attempts, replaces }: { readonly attempts: readonly Task[]; readonly replaces: boolean },
-  config: EffectiveUpdateConfig,
-): Progress {
-  if (attempts.some(hasEnded)) return afterEnd(draft, attempts, config);
+function whileStarting(draft: Draft, task: Task, slot: Slot, replaces: boolean): Progress {
   const deadlineMs = progressDeadlineMs(draft, task, slot);
   if (deadlineMs <= draft.info.nowMs) return { kind: 'done' };
   return { kind: 'starting', task, replaces, deadlineMs };
