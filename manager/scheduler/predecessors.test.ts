@@ -75,3 +75,8 @@ test('predecessor: has stopped → its successor gets its resources before a tas
   const decisions = planSchedule(pending, makeSet([n1]), 0);
   assert.equal(decisions.find(({ kind }) => kind === 'assign')?.task.id, 'new1');
 });
+
+test('predecessor: the daemon of a node with room restarts → not named', () => {
+  const restarting = makeNode('n2', { state: NodeStatusState.DISCONNECTED });
+  assert.deepEqual(blocked([n1, restarting], [old(1, 'n1')], next(1)), []);
+});

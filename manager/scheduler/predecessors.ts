@@ -23,11 +23,12 @@ function slotOf({ serviceId, slot, nodeId }: Task): string {
   return `${serviceId}/${slot || nodeId}`;
 }
 
-/** The node without some of its tasks. It is ready if it has only not met a new leader yet. */
+/** The node without some of its tasks. Unless it is down, it counts as ready: it will be soon. */
 function without(info: NodeInfo, leaves: (task: Task) => boolean): NodeInfo {
   const { node } = info;
-  const { UNKNOWN, READY } = NodeStatusState;
-  const status = node.status?.state === UNKNOWN ? { ...node.status, state: READY } : node.status;
+  const { DOWN, READY } = NodeStatusState;
+  const status =
+    node.status && node.status.state !== DOWN ? { ...node.status, state: READY } : node.status;
   const copy = new NodeInfo({ ...node, status });
   for (const task of info.tasks()) if (!leaves(task)) copy.set(task);
   return copy;
