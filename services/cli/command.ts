@@ -26,7 +26,7 @@ export class ShoalCommand extends Command {
 
   constructor(name?: string) {
     super(name);
-    this.helpOption('-h, --help', 'Print usage');
+    this.helpOption('-h, --help', 'Show this help');
   }
 
   override createCommand(name?: string): ShoalCommand {

@@ -38,12 +38,12 @@ describe('help', () => {
   test('options: with a value, choices and a default → docker’s layout', () => {
     const text = helpAt(find('create', 'service'), 120);
     assert.match(text, /^Usage: shoal service create \[OPTIONS\] IMAGE \[ARG\.\.\.\]\n/);
-    assert.match(text, /\n {2}-e, --env list +Set environment variables\n/);
-    assert.match(text, /\n {6}--replicas uint +Number of tasks \(default 1\)\n/);
-    assert.match(text, /Endpoint mode \("vip", "dnsrr"\) \(default "vip"\)\n/);
+    assert.match(text, /\n {2}-e, --env list +Set a variable in the environment \(NAME=VALUE\)\n/);
+    assert.match(text, /\n {6}--replicas uint +How many tasks to run \(default 1\)\n/);
+    assert.match(text, / its tasks\s+\("vip", "dnsrr"\)\s+\(default "vip"\)\n/);
   });
   test('a command with subcommands → points to their help', () => {
     const text = helpAt(find('swarm', 'shoal'), 80);
-    assert.match(text, /\nRun 'shoal swarm COMMAND --help' for more information on a command\.\n$/);
+    assert.match(text, /\nEach command has its own help: shoal swarm COMMAND --help\n$/);
   });
 });

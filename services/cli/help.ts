@@ -84,7 +84,7 @@ export class ShoalHelp extends Help {
       parts.push(`Examples:\n${this.#examples.map((line) => `  ${line}\n`).join('')}`);
     }
     if (command.commands.length > 0) {
-      parts.push(`Run '${pathOf(command)} COMMAND --help' for more information on a command.\n`);
+      parts.push(`Each command has its own help: ${pathOf(command)} COMMAND --help\n`);
     }
     return parts.join('\n');
   }

@@ -42,7 +42,7 @@ export async function makeProgram(options: ProgramOptions): Promise<Program> {
     .option('--tlscert <file>', 'Client certificate ($DOCKER_CERT_PATH/cert.pem)')
     .option('--tlskey <file>', 'Key of the client certificate ($DOCKER_CERT_PATH/key.pem)')
     .option('--stale', "Without a leader, answer from this node's copy of the state")
-    .version(`shoal version ${version}`, '-v, --version', 'Print version information and quit')
+    .version(`shoal version ${version}`, '-v, --version', 'Show the version')
     .enablePositionalOptions()
     .examples('shoal init', 'shoal service create --name web --replicas 3 -p 8080:80 nginx');
   const shared = context ?? makeContext(program, env);

@@ -99,13 +99,13 @@ async function ca(context: Context, flags: CaFlags): Promise<void> {
 
 export function caCommand(context: Context): Command {
   return new ShoalCommand('ca')
-    .description('Display and rotate the root CA')
+    .description("Show the swarm's root certificate, or replace it")
     .option('--rotate', 'Rotate the root CA: nodes get new certificates, join tokens change')
     .option('--ca-cert <pem-file>', 'Path to your own root CA certificate')
     .option('--ca-key <pem-file>', 'Path to the key of your own root CA')
-    .option('--cert-expiry <duration>', 'Validity period for node certificates')
-    .option('-d, --detach', 'Do not wait for the root rotation to converge')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('--cert-expiry <duration>', 'How long the certificate of a node is valid')
+    .option('-d, --detach', 'Do not wait until all nodes have new certificates')
+    .option('-q, --quiet', 'Do not show progress')
     .examples('shoal swarm ca > ca.pem', 'shoal swarm ca --rotate')
     .action((flags: CaFlags) => ca(context, flags));
 }

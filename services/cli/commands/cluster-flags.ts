@@ -26,7 +26,7 @@ type Section = Exclude<keyof ClusterSpecJson, 'Name' | 'Labels'>;
 export function addClusterFlags(command: Command): void {
   command
     .option(settings.allow.flag, settings.allow.help, collect)
-    .option('--autolock', 'Require an unlock key to start a stopped manager');
+    .option('--autolock', 'Keep managers locked after a restart until they get the unlock key');
   for (const { flag, help, type } of settingsOn('cluster')) {
     if (flag === undefined || flag === settings.allow.flag) continue;
     if (type.separator === undefined) command.option(flag, help);
@@ -34,10 +34,10 @@ export function addClusterFlags(command: Command): void {
   }
   command
     .option('--task-history-limit <int>', 'Number of ended tasks to retain per slot')
-    .option('--cert-expiry <duration>', 'Validity period for node certificates')
+    .option('--cert-expiry <duration>', 'How long the certificate of a node is valid')
     .option('--dispatcher-heartbeat <duration>', 'Heartbeat period; a node is down after three')
-    .option('--max-snapshots <uint>', 'Additional Raft snapshots to retain (no effect)')
-    .option('--snapshot-interval <uint>', 'Log entries between Raft snapshots (no effect)');
+    .option('--max-snapshots <uint>', "No effect: only stored in the swarm's settings")
+    .option('--snapshot-interval <uint>', "No effect: only stored in the swarm's settings");
 }
 
 /** A negative number means no limit, as for docker. */

@@ -179,8 +179,14 @@ export function clusterCommand(context: Context): Command {
     )
     .addOption(unlockKeyOption())
     .option('--force', 'With --from-docker: restore even if some objects do not work in Shoal')
-    .option('--advertise-addr <string>', 'Advertised address (<ip|interface>[:port])')
-    .option('--listen-addr <string>', 'Listen address (<ip|interface>[:port])')
+    .option(
+      '--advertise-addr <string>',
+      'Where other nodes reach this one (IP or interface, optional :PORT)',
+    )
+    .option(
+      '--listen-addr <string>',
+      'Where a manager accepts other nodes (IP or interface, optional :PORT)',
+    )
     .examples(
       'shoal cluster restore --passphrase-file secret.txt swarm.backup',
       'shoal cluster restore --from-target /mnt/backups --password-file password.txt',

@@ -16,12 +16,12 @@ export interface LogFlags {
 
 export function addLogFlags(command: Command): void {
   command
-    .option('-f, --follow', 'Follow log output')
-    .option('-n, --tail <string>', 'Number of lines to show from the end of the logs', 'all')
+    .option('-f, --follow', 'Keep printing new lines as they arrive')
+    .option('-n, --tail <string>', 'Start with this many of the latest lines', 'all')
     .option('--since <string>', 'Show logs since a timestamp or relative time (10m)')
     .option('--until <string>', 'Show logs before a timestamp or relative time (10m)')
     .option('-t, --timestamps', 'Show timestamps')
-    .option('--details', 'Show extra details provided to logs');
+    .option('--details', 'Also print the labels and variables that the log options select');
 }
 
 export function logQuery(flags: LogFlags, nowMs: number): NonNullable<CallOptions['query']> {

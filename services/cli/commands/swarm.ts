@@ -20,12 +20,15 @@ import { noteWithdrawn, requirePolicy } from './service/policy.ts';
 import { addUnlockCommands, printUnlockHelp } from './unlock.ts';
 
 const listenDefault = '0.0.0.0:2377';
-const advertiseText = 'Advertised address (<ip|interface>[:port])';
-const listenText = 'Listen address (<ip|interface>[:port])';
-const dataPathText = 'Address or interface for container traffic';
+const advertiseText = 'Where other nodes reach this one (IP or interface, optional :PORT)';
+const listenText = 'Where a manager accepts other nodes (IP or interface, optional :PORT)';
+const dataPathText = 'IP or interface that carries the traffic of overlay networks';
 
 export function availabilityOption(): Option {
-  return new Option('--availability <string>', 'Availability of the node')
+  return new Option(
+    '--availability <string>',
+    'Whether the node takes new tasks, only keeps its tasks, or gives them up',
+  )
     .choices(['active', 'pause', 'drain'])
     .default('active');
 }
@@ -144,7 +147,7 @@ async function update(context: Context, flags: ClusterFlags): Promise<void> {
 }
 
 function updateCommand(context: Context): Command {
-  const command = new ShoalCommand('update').description('Update the swarm');
+  const command = new ShoalCommand('update').description('Change the settings of the swarm');
   addClusterFlags(command);
   command.examples(
     'shoal swarm update --autolock',
@@ -162,7 +165,10 @@ export function initCommand(context: Context): Command {
   const command = new ShoalCommand('init')
     .description('Initialize a swarm with this node as its first manager')
     .addOption(availabilityOption())
-    .option('--force-new-cluster', 'Force create a new cluster from current state')
+    .option(
+      '--force-new-cluster',
+      "Make this manager the only one and keep the swarm's state, as after a lost quorum",
+    )
     .optionsGroup('Network options:')
     .option('--advertise-addr <string>', advertiseText)
     .option('--listen-addr <node-addr>', listenText, listenDefault)
@@ -173,7 +179,10 @@ export function initCommand(context: Context): Command {
         '4789',
       ),
     )
-    .listOption('--default-addr-pool <list>', 'Address pool for networks, in CIDR format')
+    .listOption(
+      '--default-addr-pool <list>',
+      'Range that overlay networks take their subnets from (10.20.0.0/16)',
+    )
     .option('--default-addr-pool-mask-length <uint32>', 'Prefix length of each subnet', '24')
     .optionsGroup('Swarm settings:')
     .examples('shoal swarm init', 'shoal swarm init --advertise-addr eth1 --autolock')
@@ -186,7 +195,10 @@ export function joinCommandOf(context: Context): Command {
   return new ShoalCommand('join')
     .description('Join a swarm as the worker or manager that the token is for')
     .argument('<host:port...>', 'Address of a manager')
-    .requiredOption('--token <string>', 'Token for entry into the swarm (see "swarm join-token")')
+    .requiredOption(
+      '--token <string>',
+      'Secret that admits this node; "swarm join-token" prints it',
+    )
     .addOption(availabilityOption())
     .option('--advertise-addr <string>', advertiseText)
     .option('--listen-addr <node-addr>', listenText, listenDefault)
@@ -204,10 +216,10 @@ export function swarmCommand(context: Context): Command {
   swarm.addCommand(caCommand(context));
   swarm
     .command('join-token')
-    .description('Manage join tokens')
+    .description('Show the command that joins a node, or replace its token')
     .argument('<role>', '"worker" or "manager"')
-    .option('--rotate', 'Rotate join token: the old one becomes invalid')
-    .option('-q, --quiet', 'Only display token')
+    .option('--rotate', 'Replace the token; the old one stops working')
+    .option('-q, --quiet', 'Print only the token')
     .examples('shoal swarm join-token worker', 'shoal swarm join-token --rotate manager')
     .action((role: string, flags) => joinToken(context, role, flags));
   swarm

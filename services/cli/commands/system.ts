@@ -79,7 +79,7 @@ async function version(context: Context, own: string, format: string | undefined
 function registryCommand(context: Context): Command {
   return new ShoalCommand('registry')
     .description("Show address and login of the registry that serves this node's images")
-    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
     .examples("shoal registry --format '{{.Username}}:{{.Password}}'")
     .action(async (flags: { format?: string }) => {
       const login = await context.client().post<Record<string, string>>('/shoal/v1/registry');
@@ -90,8 +90,8 @@ function registryCommand(context: Context): Command {
 
 export function systemCommands(context: Context, own: string): Command[] {
   const info = new ShoalCommand('info')
-    .description('Display information about this node')
-    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .description('Show the settings and state of this node')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
     .examples("shoal info --format '{{.Swarm.LocalNodeState}}'")
     .action(async (flags: { format?: string }) => {
       const answer = await context.client().get<InfoJson>('/info');
@@ -101,7 +101,7 @@ export function systemCommands(context: Context, own: string): Command[] {
     });
   const versions = new ShoalCommand('version')
     .description('Show the versions of the client, the daemon, its parts and all nodes')
-    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
     .examples("shoal version --format '{{.Server.Version}}'")
     .action((flags: { format?: string }) => version(context, own, flags.format));
   return [info, versions, eventsCommand(context), registryCommand(context)];

@@ -94,9 +94,9 @@ async function unlock(context: Context): Promise<void> {
 export function addUnlockCommands(swarm: ShoalCommand, context: Context): void {
   swarm
     .command('unlock-key')
-    .description('Manage the unlock key')
-    .option('--rotate', 'Rotate unlock key')
-    .option('-q, --quiet', 'Only display the key')
+    .description('Show or replace the key that unlocks managers')
+    .option('--rotate', 'Replace the key with a new one')
+    .option('-q, --quiet', 'Print only the key')
     .examples('shoal swarm unlock-key --rotate')
     .action((flags: { rotate?: boolean; quiet?: boolean }) => showKey(context, flags));
   swarm

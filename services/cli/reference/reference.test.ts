@@ -81,7 +81,7 @@ describe('man pages', () => {
     assert.equal(pages.length, allEntries(program).length);
     const page = pages.find(({ file }) => file === 'shoal-service-create.1');
     assert.match(page?.text ?? '', /^\.TH "SHOAL\\-SERVICE\\-CREATE" 1 "" "Shoal 1\.2\.3"/);
-    assert.match(page?.text ?? '', /\\fB\\-\\-replicas\\fR \\fIuint\\fR\nNumber of tasks/);
+    assert.match(page?.text ?? '', /\\fB\\-\\-replicas\\fR \\fIuint\\fR\nHow many tasks to run/);
   });
   test('text: a line that begins with a dot or quote → no command for roff', () => {
     const commands = /^\.(TH|SH|TP|BR|nf|fi|I)\b/;

@@ -13,8 +13,9 @@ Options:
       --containerd string                    Socket of a containerd to use
                                              (default: start one)
   -D, --debug                                Same as --log-level debug
-  -l, --log-level string                     Logging level (debug, info, warn,
-                                             error) (default "info")
+  -l, --log-level string                     Least severe messages to log:
+                                             debug, info, warn or error
+                                             (default "info")
       --label list                           key=value labels of this engine
       --node-generic-resource list           Resources that tasks can reserve:
                                              kind=count or kind=name
@@ -22,8 +23,8 @@ Options:
                                              metrics on
       --swarm-default-advertise-addr string  Default address or interface to
                                              advertise in a swarm
-  -h, --help                                 Print usage
-  -v, --version                              Print version information and quit
+  -h, --help                                 Show this help
+  -v, --version                              Show the version
 
 API sockets:
   -H, --host list                            Sockets to listen on: unix:///path,
@@ -33,7 +34,7 @@ API sockets:
                                              "unix:///run/shoal/docker.sock",
                                              and unix:///run/docker.sock if no
                                              other engine uses it)
-  -G, --group string                         Group for the unix sockets
+  -G, --group string                         Group that may use the unix sockets
                                              (default "docker")
 
 TLS for tcp://:
@@ -47,7 +48,8 @@ TLS for tcp://:
       --tlsverify                            Verify clients (always on)
 
 Files and cgroups:
-      --data-root string                     Directory of persistent state
+      --data-root string                     Where images, volumes and the
+                                             swarm's state are kept
                                              (default "/var/lib/shoal")
       --exec-root string                     Directory of runtime files
                                              (default "/run/shoal")
@@ -56,14 +58,15 @@ Files and cgroups:
       --prune-threshold percent              Remove build cache and unused
                                              images when the disk is fuller;
                                              0 never does (default 85)
-      --cgroup-parent string                 Parent cgroup of all containers
+      --cgroup-parent string                 Cgroup that holds the containers
                                              (default "/shoal")
 
 Defaults of containers:
       --log-driver string                    Log driver (default "json-file")
       --log-opt list                         Its options: key=value
       --default-ulimit list                  Limits: name=soft[:hard]
-      --default-shm-size bytes               Size of /dev/shm (default 64MiB)
+      --default-shm-size bytes               Shared memory in /dev/shm
+                                             (default 64MiB)
       --default-ipc-mode string              private or shareable
       --default-cgroupns-mode string         private or host
       --default-stop-timeout seconds         Time for a standalone container to

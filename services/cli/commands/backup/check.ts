@@ -103,7 +103,7 @@ export function addChecks(backup: ShoalCommand, context: Context): void {
     )
     .argument('[target...]')
     .option('--read-data', 'Also download all data, and check its content')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-q, --quiet', 'Do not show progress')
     .examples('shoal backup check', 'shoal backup check offsite --read-data')
     .action((names: string[], flags: CheckFlags) => check(context, names, flags));
   backup
@@ -115,8 +115,8 @@ export function addChecks(backup: ShoalCommand, context: Context): void {
     )
     .argument('<target>')
     .option('--remove', 'List the backups that still lack data, and remove them')
-    .option('-y, --yes', 'Do not prompt for confirmation')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-y, --yes', 'Go ahead without asking')
+    .option('-q, --quiet', 'Do not show progress')
     .examples('shoal backup repair offsite', 'shoal backup repair offsite --remove')
     .action((name: string, flags: CheckFlags) => repair(context, name, flags));
 }

@@ -122,9 +122,9 @@ export function addLists(backup: ShoalCommand, context: Context): void {
     .argument('[volume]')
     .option('--target <string>', 'Only list this backup target', notEmpty)
     .option('--node <hostname>', 'Only list backups that were made on this node', notEmpty)
-    .option('--no-trunc', 'Do not truncate IDs')
-    .option('-q, --quiet', 'Only display IDs')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('--no-trunc', 'Show IDs in full')
+    .option('-q, --quiet', 'Print only IDs')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal backup ls', 'shoal backup ls db')
     .action((volume: string | undefined, flags: ListFlags) => list(context, volume, flags));
   backup
@@ -134,8 +134,8 @@ export function addLists(backup: ShoalCommand, context: Context): void {
       'Show the last and next backup of each volume, and what has failed. Without --quiet and ' +
         '--format, the exit code is 1 if there is a warning.',
     )
-    .option('-q, --quiet', 'Only display volume names')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('-q, --quiet', 'Print only the names of the volumes')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal backup status')
     .action((flags: ListOptions) => status(context, flags));
 }

@@ -155,9 +155,9 @@ export function addRestoreOptions(command: ShoalCommand): ShoalCommand {
     .option('--from <node>', 'Node that has or had the volume, if several did', notEmpty)
     .option('--target <string>', 'Only look in this backup target', notEmpty)
     .option('--dry-run', 'Only show which backups would be used')
-    .option('-y, --yes', 'Do not prompt for confirmation')
+    .option('-y, --yes', 'Go ahead without asking')
     .option('-d, --detach', 'Do not wait; print the ID of the operation')
-    .option('-q, --quiet', 'Suppress progress output');
+    .option('-q, --quiet', 'Do not show progress');
 }
 
 export function addRestore(backup: ShoalCommand, context: Context): void {

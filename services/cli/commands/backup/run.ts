@@ -137,7 +137,7 @@ export function addRun(backup: ShoalCommand, context: Context): void {
     .option('--target <string>', "Backup target (default: the volume's, or the only one)", notEmpty)
     .addOption(new Option('--state', "Only back up the cluster's state").conflicts('node'))
     .option('-d, --detach', 'Do not wait for volumes; print the IDs of the operations')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-q, --quiet', 'Do not show progress')
     .examples('shoal backup run', 'shoal backup run db --node worker1')
     .action((names: string[], flags: RunFlags) => runBackups(context, names, flags));
 }

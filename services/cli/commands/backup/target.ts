@@ -119,15 +119,15 @@ export function targetCommand(context: Context): Command {
     .command('ls')
     .alias('list')
     .description('List backup targets')
-    .option('-q, --quiet', 'Only display names')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('-q, --quiet', 'Print only names')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal backup target ls')
     .action((flags: ListOptions) => list(context, flags));
   target
     .command('inspect')
-    .description('Display detailed information on one or more backup targets')
+    .description('Show the details of backup targets')
     .argument('<target...>')
-    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
     .examples("shoal backup target inspect --format '{{.URL}}' offsite")
     .action((names: string[], flags: InspectFlags) =>
       inspectNames(context, names, flags, (name) => context.client().get(routeOf(name))),
@@ -143,7 +143,7 @@ export function targetCommand(context: Context): Command {
   target
     .command('rm')
     .alias('remove')
-    .description('Remove one or more backup targets; their repositories stay')
+    .description('Remove backup targets; their repositories stay')
     .argument('<target...>')
     .examples('shoal backup target rm offsite')
     .action((names: string[]) =>

@@ -92,7 +92,7 @@ async function prune(context: Context, flags: PruneFlags): Promise<void> {
 
 export function buildCommand(context: Context): Command {
   return new ShoalCommand('build')
-    .description('Build an image from a Dockerfile')
+    .description('Run the steps of a Dockerfile and keep the result as an image')
     .argument('<context>', 'A directory, a URL, or - for STDIN')
     .listOption('--add-host <host:ip>', 'Add a line to /etc/hosts of RUN steps')
     .listOption('--build-arg <name=value>', 'Set a build argument')
@@ -101,7 +101,7 @@ export function buildCommand(context: Context): Command {
       'Add a directory, URL or docker-image://IMAGE for FROM and --from',
     )
     .option('-f, --file <path>', 'The Dockerfile, or - for STDIN (default: CONTEXT/Dockerfile)')
-    .option('--iidfile <path>', 'Write the image ID to the file')
+    .option('--iidfile <path>', 'File that receives the ID of the new image')
     .listOption('--label <key=value>', 'Set a label on the image')
     .option('-m, --memory <bytes>', 'Memory limit of RUN steps')
     .option('--network <network>', 'Network of RUN steps: a name, "host" or "none"')
@@ -109,9 +109,9 @@ export function buildCommand(context: Context): Command {
     .listOption('--no-cache-filter <stage>', 'Run the steps of this stage again')
     .option('--platform <os/arch>', 'Build for this platform')
     .option('--pull', 'Pull base images even if the node has them')
-    .option('-q, --quiet', 'Only print the image ID')
+    .option('-q, --quiet', 'Print only the image ID')
     .listOption('--secret <secret>', 'Secret for RUN steps: id=NAME,src=FILE or ,env=VAR')
-    .option('--shm-size <bytes>', 'Size of /dev/shm in RUN steps')
+    .option('--shm-size <bytes>', 'Shared memory in /dev/shm for RUN steps')
     .listOption('--ssh <id[=socket]>', 'Give RUN steps an ssh agent, usually "default"')
     .listOption('-t, --tag <name[:tag]>', 'Name the image')
     .option('--target <stage>', 'Build this stage instead of the last one')
@@ -123,10 +123,10 @@ export function builderCommand(context: Context): Command {
   const builder = new ShoalCommand('builder').description('Manage the build cache of this node');
   builder
     .command('prune')
-    .description('Remove the build cache')
+    .description('Free the disk space of cached build steps')
     .option('-a, --all', 'No effect: images do not depend on the cache')
     .listOption('--filter <filter>', 'Only remove older results (until=24h)')
-    .option('-f, --force', 'Do not prompt for confirmation')
+    .option('-f, --force', 'Go ahead without asking')
     .option('--keep-storage <bytes>', 'Stop when the cache is this small')
     .examples('shoal builder prune --filter until=168h')
     .action((flags: PruneFlags) => prune(context, flags));

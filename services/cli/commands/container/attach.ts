@@ -102,10 +102,10 @@ async function attach(context: Context, name: string, flags: AttachFlags): Promi
 
 export function attachCommands(context: Context): Command[] {
   const attaching = new ShoalCommand('attach')
-    .description('Attach local standard input, output, and error streams to a running container')
+    .description("Connect this terminal to a container's main process")
     .argument('<container>')
-    .option('--detach-keys <string>', 'Override the key sequence for detaching (ctrl-p,ctrl-q)')
-    .option('--no-stdin', 'Do not attach STDIN')
+    .option('--detach-keys <string>', 'Keys that detach the terminal, in place of ctrl-p,ctrl-q')
+    .option('--no-stdin', 'Only show output, and send no input')
     .option('--sig-proxy', 'Send Ctrl-C to the process', true)
     .examples('shoal attach shell')
     .action((name: string, flags: AttachFlags) => attach(context, name, flags));

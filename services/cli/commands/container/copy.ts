@@ -172,9 +172,7 @@ export function addCopyFlags(command: ShoalCommand): ShoalCommand {
 }
 
 export function copyCommands(context: Context): ShoalCommand[] {
-  const copying = new ShoalCommand('cp').description(
-    'Copy files between a container and the local filesystem',
-  );
+  const copying = new ShoalCommand('cp').description('Copy files into or out of a container');
   addCopyFlags(copying)
     .examples('shoal cp web:/etc/nginx/nginx.conf .', 'shoal cp site/. web:/srv')
     .action((source: string, target: string, flags: CopyFlags) =>

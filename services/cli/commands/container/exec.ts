@@ -92,20 +92,20 @@ export function addExecFlags(command: ShoalCommand): ShoalCommand {
   return command
     .argument('<command...>')
     .passThroughOptions()
-    .option('-d, --detach', 'Run command in the background')
-    .option('--detach-keys <string>', 'Override the key sequence for detaching (ctrl-p,ctrl-q)')
-    .listOption('-e, --env <list>', 'Set environment variables')
-    .listOption('--env-file <list>', 'Read in a file of environment variables')
-    .option('-i, --interactive', 'Keep STDIN open even if not attached')
-    .option('--privileged', 'Give extended privileges to the command')
-    .option('-t, --tty', 'Allocate a pseudo-TTY')
-    .option('-u, --user <string>', 'Username or UID (<name|uid>[:<group|gid>])')
-    .option('-w, --workdir <string>', 'Working directory inside the container');
+    .option('-d, --detach', 'Start the command and do not wait for it')
+    .option('--detach-keys <string>', 'Keys that detach the terminal, in place of ctrl-p,ctrl-q')
+    .listOption('-e, --env <list>', 'Set a variable in the environment (NAME=VALUE)')
+    .listOption('--env-file <list>', 'Set the variables in this file, one NAME=VALUE on each line')
+    .option('-i, --interactive', 'Let the command read from STDIN')
+    .option('--privileged', 'Run the command with all capabilities')
+    .option('-t, --tty', 'Give the command a terminal')
+    .option('-u, --user <string>', 'Run as this user (USER[:GROUP], names or numbers)')
+    .option('-w, --workdir <string>', 'Directory in which the command starts');
 }
 
 export function execCommands(context: Context): Command[] {
   const executing = new ShoalCommand('exec')
-    .description('Execute a command in a running container')
+    .description('Run a command inside a container')
     .argument('<container>');
   addExecFlags(executing)
     .examples('shoal exec -it web sh', 'tar c . | shoal exec -i web tar x -C /srv')
@@ -113,7 +113,7 @@ export function execCommands(context: Context): Command[] {
       runCommand(context, path`/containers/${container}/exec`, command, flags),
     );
   const listing = new ShoalCommand('top')
-    .description('Display the running processes of a container')
+    .description('List the processes in a container')
     .argument('<container>')
     .argument('[ps options...]')
     .passThroughOptions()

@@ -42,18 +42,38 @@ const gpus: Parse = (text) => {
 /** The limits that `update` can change. */
 export const changeableFlags: readonly HostFlag[] = [
   ['--blkio-weight <int>', 'BlkioWeight', 'Block I/O weight (10 to 1000)', parseInteger],
-  ['--cpu-period <int>', 'CpuPeriod', 'CPU period in microseconds', parseInteger],
+  ['--cpu-period <int>', 'CpuPeriod', 'Period of --cpu-quota (microseconds)', parseInteger],
   ['--cpu-quota <int>', 'CpuQuota', 'CPU time in each period', integerOrUnlimited],
-  ['--cpu-rt-period <int>', 'CpuRealtimePeriod', 'Real-time period in microseconds', parseInteger],
+  [
+    '--cpu-rt-period <int>',
+    'CpuRealtimePeriod',
+    'Period of --cpu-rt-runtime (microseconds)',
+    parseInteger,
+  ],
   ['--cpu-rt-runtime <int>', 'CpuRealtimeRuntime', 'Real-time budget per period', parseInteger],
-  ['-c, --cpu-shares <int>', 'CpuShares', 'CPU shares (relative weight)', parseInteger],
-  ['--cpus <decimal>', 'NanoCpus', 'Number of CPUs', parseCpus],
-  ['--cpuset-cpus <string>', 'CpusetCpus', 'CPUs in which to allow execution (0-3, 0,1)'],
+  ['-c, --cpu-shares <int>', 'CpuShares', 'Weight when containers compete for CPU', parseInteger],
+  ['--cpus <decimal>', 'NanoCpus', 'Most CPUs that the container may use (0.5)', parseCpus],
+  ['--cpuset-cpus <string>', 'CpusetCpus', 'Run only on these CPUs (0-3, 0,1)'],
   ['--cpuset-mems <string>', 'CpusetMems', 'NUMA nodes to take memory from (0-3, 0,1)'],
-  ['-m, --memory <bytes>', 'Memory', 'Memory limit', parseBytes],
-  ['--memory-reservation <bytes>', 'MemoryReservation', 'Memory soft limit', parseBytes],
-  ['--memory-swap <bytes>', 'MemorySwap', 'Memory plus swap (-1 for unlimited)', bytesOrUnlimited],
-  ['--pids-limit <int>', 'PidsLimit', 'Limit of processes (-1 for unlimited)', integerOrUnlimited],
+  ['-m, --memory <bytes>', 'Memory', 'Most memory that the container may use (512m)', parseBytes],
+  [
+    '--memory-reservation <bytes>',
+    'MemoryReservation',
+    'Memory to keep when the node runs short',
+    parseBytes,
+  ],
+  [
+    '--memory-swap <bytes>',
+    'MemorySwap',
+    'Most memory and swap together (-1 = no limit)',
+    bytesOrUnlimited,
+  ],
+  [
+    '--pids-limit <int>',
+    'PidsLimit',
+    'Most processes that the container may have (-1 = no limit)',
+    integerOrUnlimited,
+  ],
 ];
 
 export const limitFlags: readonly HostFlag[] = [
@@ -64,17 +84,22 @@ export const limitFlags: readonly HostFlag[] = [
   ['--device-read-iops <list>', 'BlkioDeviceReadIOps', 'Reads per second (PATH:COUNT)', ioRate],
   ['--device-write-iops <list>', 'BlkioDeviceWriteIOps', 'Writes per second (PATH:COUNT)', ioRate],
   ['--cgroup-parent <string>', 'CgroupParent', 'Parent cgroup: a path or a slice'],
-  ['--memory-swappiness <int>', 'MemorySwappiness', 'Swappiness (0 to 100)', integerOrUnlimited],
+  [
+    '--memory-swappiness <int>',
+    'MemorySwappiness',
+    'How readily memory is swapped out, from 0 to 100',
+    integerOrUnlimited,
+  ],
   ['--oom-kill-disable', 'OomKillDisable', 'Let processes wait at the memory limit'],
-  ['--shm-size <bytes>', 'ShmSize', 'Size of /dev/shm', parseBytes],
+  ['--shm-size <bytes>', 'ShmSize', 'Shared memory in /dev/shm', parseBytes],
   ['--ulimit <list>', 'Ulimits', 'Set a ulimit (nofile=1024:2048)', parseUlimit],
 ];
 
 export const accessFlags: readonly HostFlag[] = [
   ['--privileged', 'Privileged', 'Give all capabilities and devices of the node'],
-  ['--cap-add <list>', 'CapAdd', 'Add a Linux capability'],
-  ['--cap-drop <list>', 'CapDrop', 'Drop a Linux capability'],
-  ['--group-add <list>', 'GroupAdd', 'Add a supplementary group'],
+  ['--cap-add <list>', 'CapAdd', 'Grant a capability (NET_ADMIN)'],
+  ['--cap-drop <list>', 'CapDrop', 'Withhold a capability, or ALL'],
+  ['--group-add <list>', 'GroupAdd', 'Make the user a member of this group too'],
   ['--security-opt <list>', 'SecurityOpt', 'Set a security option (seccomp=FILE, …)'],
   ['--sysctl <list>', 'Sysctls', 'Set a kernel parameter (NAME=VALUE)'],
   ['--device <list>', 'Devices', 'Add a device (PATH[:PATH][:rwm] or a CDI name)', device],

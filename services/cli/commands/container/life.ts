@@ -88,32 +88,32 @@ function renameCommand(context: Context): Command {
 
 export function lifeCommands(context: Context): Command[] {
   const starting = new ShoalCommand('start')
-    .description('Start one or more stopped containers')
+    .description('Start containers that are new or have stopped')
     .argument('<container...>')
-    .option('-a, --attach', 'Attach STDOUT/STDERR and forward signals')
-    .option('--detach-keys <string>', 'Override the key sequence for detaching (ctrl-p,ctrl-q)')
-    .option('-i, --interactive', "Attach container's STDIN")
+    .option('-a, --attach', "Show the container's output, and pass signals on to it")
+    .option('--detach-keys <string>', 'Keys that detach the terminal, in place of ctrl-p,ctrl-q')
+    .option('-i, --interactive', 'Like --attach, and also send it STDIN')
     .examples('shoal start web', 'shoal start -ai shell')
     .action((names: string[], flags: StartFlags) => start(context, names, flags));
   const stopping = new ShoalCommand('stop')
-    .description('Stop one or more running containers')
+    .description('Ask containers to stop, and kill those that take too long')
     .argument('<container...>')
-    .option('-t, --time <int>', 'Seconds to wait before killing the container')
+    .option('-t, --time <int>', 'How many seconds a container may take to stop')
     .examples('shoal stop --time 30 web')
     .action((names: string[], flags: { time?: string }) => stop(context, names, flags));
   const removing = new ShoalCommand('rm')
-    .description('Remove one or more containers')
+    .description('Remove containers')
     .argument('<container...>')
-    .option('-f, --force', 'Force the removal of a running container')
-    .option('-v, --volumes', 'Remove anonymous volumes associated with the container')
+    .option('-f, --force', 'Kill a container first if it runs')
+    .option('-v, --volumes', 'Also remove its anonymous volumes')
     .examples('shoal rm --force web')
     .action((names: string[], flags: RemoveFlags) => remove(context, names, flags));
   return [
     starting,
     stopping,
     removing,
-    simpleCommand(context, 'pause', 'Pause all processes within one or more containers'),
-    simpleCommand(context, 'unpause', 'Unpause all processes within one or more containers'),
+    simpleCommand(context, 'pause', 'Freeze the processes of containers'),
+    simpleCommand(context, 'unpause', 'Let paused containers continue'),
     renameCommand(context),
   ];
 }

@@ -106,17 +106,17 @@ async function update(
 
 export function resourceCommands(context: Context): Command[] {
   const watching = new ShoalCommand('stats')
-    .description('Display a live stream of container(s) resource usage statistics')
+    .description('Watch the CPU, memory, network and disk use of containers')
     .argument('[container...]')
-    .option('-a, --all', 'Show all containers (default shows just running)')
-    .option('--no-stream', 'Disable streaming stats and only pull the first result')
-    .option('--no-trunc', 'Do not truncate output')
+    .option('-a, --all', 'Include containers that do not run')
+    .option('--no-stream', 'Print one sample and exit')
+    .option('--no-trunc', 'Show long values in full')
     .examples('shoal stats --no-stream')
     .action((names: string[], flags: StatsFlags) => stats(context, names, flags));
   const updating = new ShoalCommand('update')
-    .description('Update configuration of one or more containers')
+    .description('Change the limits or the restart policy of containers')
     .argument('<container...>')
-    .option('--restart <string>', 'Restart policy to apply when a container exits')
+    .option('--restart <string>', 'Restart policy: no, always, unless-stopped, on-failure[:n]')
     .examples('shoal update --memory 1g --restart unless-stopped db')
     .action((names: string[], flags: UpdateFlags) => update(context, names, flags));
   addHostFlags(updating, changeableFlags);

@@ -101,37 +101,40 @@ function addFlags(command: ShoalCommand): ShoalCommand {
     .argument('<image>')
     .argument('[command...]')
     .passThroughOptions()
-    .helpOption('--help', 'Print usage')
-    .option('--name <string>', 'Assign a name to the container')
+    .helpOption('--help', 'Show this help')
+    .option('--name <string>', 'Name of the container')
     .option(
       '--restart <string>',
       'Restart policy: no, always, unless-stopped, on-failure[:n]',
       'no',
     )
-    .option('--rm', 'Automatically remove the container when it exits')
-    .option('-i, --interactive', 'Keep STDIN open even if not attached')
-    .option('-t, --tty', 'Allocate a pseudo-TTY')
+    .option('--rm', 'Remove the container once it has ended')
+    .option('-i, --interactive', 'Let the command read from STDIN')
+    .option('-t, --tty', 'Give the command a terminal')
     .optionsGroup('Container options:')
-    .option('--entrypoint <string>', 'Overwrite the default entrypoint of the image')
-    .listOption('-e, --env <list>', 'Set environment variables')
-    .option('-h, --hostname <string>', 'Container host name')
-    .listOption('-l, --label <list>', 'Set metadata on a container')
-    .option('-u, --user <string>', 'Username or UID (<name|uid>[:<group|gid>])')
-    .option('-w, --workdir <string>', 'Working directory inside the container')
+    .option('--entrypoint <string>', "Program to run in place of the image's ENTRYPOINT")
+    .listOption('-e, --env <list>', 'Set a variable in the environment (NAME=VALUE)')
+    .option('-h, --hostname <string>', 'Hostname that the container sees')
+    .listOption('-l, --label <list>', 'Set a label on the container (KEY=VALUE)')
+    .option('-u, --user <string>', 'Run as this user (USER[:GROUP], names or numbers)')
+    .option('-w, --workdir <string>', 'Directory in which the command starts')
     .optionsGroup('Storage options:')
-    .listOption('--mount <mount>', 'Attach a filesystem mount to the container')
-    .listOption('-v, --volume <list>', 'Bind mount a volume')
-    .option('--read-only', "Mount the container's root filesystem as read only")
+    .listOption(
+      '--mount <mount>',
+      'Mount a volume, a path of the node or a tmpfs (type=volume,src=data,dst=/data)',
+    )
+    .listOption('-v, --volume <list>', 'Mount a volume or a path of the node (SOURCE:TARGET[:ro])')
+    .option('--read-only', "Forbid writes to the container's own files; mounts are not affected")
     .optionsGroup('Network options:')
-    .listOption('--network <network>', 'Connect a container to a network')
-    .listOption('--network-alias <list>', 'Add network-scoped alias for the container')
+    .listOption('--network <network>', 'Give the container an address on a network')
+    .listOption('--network-alias <list>', "Another name for the container in the network's DNS")
     .option('--ip <string>', 'IPv4 address on the first network')
     .option('--ip6 <string>', 'IPv6 address on the first network')
     .option('--mac-address <string>', 'MAC address on the first network')
     .listOption('--link <list>', 'Add a name for another container (name:alias)')
-    .listOption('--add-host <list>', 'Add a line to /etc/hosts (host:ip)')
-    .option('-P, --publish-all', 'Publish all exposed ports to random ports')
-    .listOption('-p, --publish <list>', "Publish a container's port(s) to the host");
+    .listOption('--add-host <list>', 'Add a line to /etc/hosts (NAME:IP)')
+    .option('-P, --publish-all', 'Give each port that the image exposes a free port of the node')
+    .listOption('-p, --publish <list>', 'Publish a port on this node (8080:80)');
   addHostFlags(command.optionsGroup('Limits:'), limitFlags);
   addHostFlags(command.optionsGroup('Access to the node and to other containers:'), accessFlags);
   return command;
@@ -139,9 +142,9 @@ function addFlags(command: ShoalCommand): ShoalCommand {
 
 export function runCommands(context: Context): Command[] {
   const running = new ShoalCommand('run')
-    .description('Create and run a new container from an image')
-    .option('-d, --detach', 'Run container in background and print container ID')
-    .option('--detach-keys <string>', 'Override the key sequence for detaching (ctrl-p,ctrl-q)')
+    .description('Start an image as a standalone container on this node')
+    .option('-d, --detach', "Print the container's ID and do not wait for it")
+    .option('--detach-keys <string>', 'Keys that detach the terminal, in place of ctrl-p,ctrl-q')
     .examples(
       'shoal run -it --rm --network backend alpine sh',
       'shoal run -d --name web -p 8080:80 -v site:/usr/share/nginx/html nginx',
@@ -150,7 +153,7 @@ export function runCommands(context: Context): Command[] {
     run(context, image, command, flags),
   );
   const creating = new ShoalCommand('create')
-    .description('Create a new container')
+    .description('Prepare a standalone container without starting it')
     .examples('shoal create --name web -p 8080:80 nginx');
   addFlags(creating).action((image: string, command: string[], flags: ContainerFlags) =>
     createOnly(context, image, command, flags),

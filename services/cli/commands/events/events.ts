@@ -113,16 +113,16 @@ async function events(context: Context, flags: EventFlags): Promise<void> {
 
 export function eventsCommand(context: Context): Command {
   return new ShoalCommand('events')
-    .description('Get real time events from the swarm and this node')
-    .listOption('-f, --filter <filter>', 'Filter output (type, service, stack, by, ...)')
+    .description('Show what happens in the swarm and on this node, as it happens')
+    .listOption('-f, --filter <filter>', 'Show only matches (type, service, stack, by, ...)')
     .option('--since <string>', 'Show events since a timestamp or relative time (10m)')
-    .option('--until <string>', 'Stream events until this timestamp')
+    .option('--until <string>', 'Stop at a timestamp or relative time (10m)')
     .option('-a, --all', 'Also show task and cluster events, and who caused each event')
     .option('--after <cursor>', 'Continue after the event with this cursor, or after "oldest"')
     .option('--archive', 'Show past events of the swarm and all nodes from NATS, and end')
     .option('--audit', 'Show who did what, from the oldest kept record')
     .listOption('--node <node>', 'Show container and image events of a node, or of "all"')
-    .option('--format <string>', 'Format output: "json" or a template')
+    .option('--format <string>', 'Print as "json" or through a template')
     .examples(
       'shoal events --since 10m --filter type=service',
       'shoal events --audit --until 0s',

@@ -52,16 +52,16 @@ async function importFiles(
 export function addArchiveCommands(image: ShoalCommand, context: Context): void {
   image
     .command('save')
-    .description('Save images to a tar archive or STDOUT')
+    .description('Write images as a tar archive, for "image load"')
     .argument('<image...>')
-    .option('-o, --output <string>', 'Write to a file, instead of STDOUT')
+    .option('-o, --output <string>', 'File for the archive (default: STDOUT)')
     .examples('shoal image save -o images.tar app:1 nginx')
     .action((names: string[], flags: { output?: string }) => save(context, names, flags.output));
   image
     .command('load')
-    .description('Load images from a tar archive or STDIN')
-    .option('-i, --input <string>', 'Read from tar archive file, instead of STDIN')
-    .option('-q, --quiet', 'Suppress the load output')
+    .description('Add the images of a tar archive to this node')
+    .option('-i, --input <string>', 'File with the archive (default: STDIN)')
+    .option('-q, --quiet', 'Do not show progress')
     .examples('shoal image load -i images.tar', 'docker save app:1 | shoal image load')
     .action((flags) => load(context, flags));
   image
@@ -69,7 +69,7 @@ export function addArchiveCommands(image: ShoalCommand, context: Context): void 
     .description('Make an image of the files in a tar archive')
     .argument('<file|URL|->')
     .argument('[repository[:tag]]')
-    .listOption('-c, --change <list>', 'Apply a Dockerfile instruction to the image')
+    .listOption('-c, --change <list>', 'Give the image a setting, written as in a Dockerfile')
     .option('-m, --message <string>', 'Set the comment of the image')
     .option('--platform <string>', 'Set the platform of the image')
     .examples("shoal image import -c 'CMD /app' files.tar.gz app:1")

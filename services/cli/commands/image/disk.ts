@@ -99,7 +99,7 @@ export function diskCommand(context: Context): Command {
     .command('df')
     .description('Show disk usage')
     .option('-v, --verbose', 'Show each image, container and volume')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal system df -v')
     .action((flags) => showUsage(context, flags));
   system
@@ -107,7 +107,7 @@ export function diskCommand(context: Context): Command {
     .description('Remove stopped containers and unused data')
     .option('-a, --all', 'Also remove unused images that have a tag')
     .listOption('--filter <filter>', 'Only remove matching objects (label, until)')
-    .option('-f, --force', 'Do not prompt for confirmation')
+    .option('-f, --force', 'Go ahead without asking')
     .option('--volumes', 'Also remove unused anonymous volumes')
     .examples('shoal system prune --all --filter until=168h')
     .action((flags: PruneFlags) => pruneSystem(context, flags));

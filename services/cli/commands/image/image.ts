@@ -97,17 +97,17 @@ function addListing(image: ShoalCommand, context: Context): void {
     .description('List images')
     .argument('[repository[:tag]]')
     .option('-a, --all', 'No effect: there are no hidden images')
-    .option('-q, --quiet', 'Only show image IDs')
-    .listOption('-f, --filter <filter>', 'Filter output (dangling, label, reference)')
-    .option('--no-trunc', 'Do not truncate output')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('-q, --quiet', 'Print only IDs')
+    .listOption('-f, --filter <filter>', 'Show only matches (dangling, label, reference)')
+    .option('--no-trunc', 'Show long values in full')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal image ls --filter dangling=true')
     .action((name: string | undefined, flags: ListFlags) => list(context, name, flags));
   image
     .command('inspect')
-    .description('Display detailed information on one or more images')
+    .description('Show the settings and layers of images')
     .argument('<image...>')
-    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
     .examples("shoal image inspect --format '{{.Id}}' nginx")
     .action((names: string[], flags: InspectFlags) =>
       inspectNames(context, names, flags, (name) =>
@@ -118,9 +118,9 @@ function addListing(image: ShoalCommand, context: Context): void {
     .command('history')
     .description('Show the steps that built an image')
     .argument('<image>')
-    .option('-q, --quiet', 'Only show image IDs')
-    .option('--no-trunc', 'Do not truncate output')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('-q, --quiet', 'Print only IDs')
+    .option('--no-trunc', 'Show long values in full')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal image history nginx')
     .action((name: string, flags) => history(context, name, flags));
 }
@@ -141,7 +141,7 @@ export function imageCommand(context: Context): Command {
     });
   image
     .command('rm')
-    .description('Remove one or more images')
+    .description('Remove images from this node')
     .argument('<image...>')
     .option('-f, --force', 'Remove an image even if a stopped container uses it')
     .examples('shoal image rm nginx:1.27')
@@ -151,7 +151,7 @@ export function imageCommand(context: Context): Command {
     .description('Remove unused images')
     .option('-a, --all', 'Also remove unused images that have a tag')
     .listOption('--filter <filter>', 'Only remove matching images (label, until)')
-    .option('-f, --force', 'Do not prompt for confirmation')
+    .option('-f, --force', 'Go ahead without asking')
     .examples('shoal image prune --all --filter until=168h')
     .action((flags: PruneFlags) => pruneImages(context, flags));
   return image;

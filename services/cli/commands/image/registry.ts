@@ -78,29 +78,29 @@ export function addRegistryCommands(image: ShoalCommand, context: Context): void
   };
   image
     .command('pull')
-    .description('Download an image from a registry')
+    .description('Copy an image from its registry to this node')
     .argument('<name>')
-    .option('-a, --all-tags', 'Download all tags of the repository')
-    .option('--platform <string>', 'Download the image for this platform')
-    .option('-q, --quiet', 'Suppress verbose output')
+    .option('-a, --all-tags', 'Pull every tag that the repository has')
+    .option('--platform <string>', 'Pull the image for this platform')
+    .option('-q, --quiet', 'Do not show progress')
     .examples('shoal image pull nginx:1.27')
     .action(action(pull));
   image
     .command('push')
-    .description('Upload an image to a registry')
+    .description('Copy an image from this node to its registry')
     .argument('<name>')
-    .option('-a, --all-tags', 'Upload all tags of the repository')
-    .option('-q, --quiet', 'Suppress verbose output')
+    .option('-a, --all-tags', 'Push every tag that this node has of the repository')
+    .option('-q, --quiet', 'Do not show progress')
     .examples('shoal image push registry.example.com/app:1')
     .action(action(push));
   image
     .command('search')
     .description('Search a registry for images')
     .argument('<term>')
-    .listOption('-f, --filter <filter>', 'Filter output (is-official, stars)')
+    .listOption('-f, --filter <filter>', 'Show only matches (is-official, stars)')
     .option('--limit <int>', 'Maximum number of results')
-    .option('--no-trunc', 'Do not truncate output')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('--no-trunc', 'Show long values in full')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal image search --filter stars=100 nginx')
     .action((term: string, flags: SearchFlags) => search(context, term, flags));
 }

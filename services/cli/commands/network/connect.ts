@@ -35,10 +35,10 @@ async function disconnect(
 export function addConnectCommands(network: ShoalCommand, context: Context): void {
   network
     .command('connect')
-    .description('Connect a container to a network')
+    .description('Give the container an address on a network')
     .argument('<network>')
     .argument('<container>')
-    .listOption('--alias <list>', 'Add network-scoped alias for the container')
+    .listOption('--alias <list>', "Another name for the container in the network's DNS")
     .option('--ip <string>', 'IPv4 address of the container')
     .option('--ip6 <string>', 'IPv6 address of the container')
     .examples('shoal network connect --alias db backend postgres')
@@ -47,7 +47,7 @@ export function addConnectCommands(network: ShoalCommand, context: Context): voi
     );
   network
     .command('disconnect')
-    .description('Disconnect a container from a network')
+    .description('Take a container off a network')
     .argument('<network>')
     .argument('<container>')
     .option('-f, --force', 'No effect: disconnecting never asks')

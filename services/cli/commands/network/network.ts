@@ -99,19 +99,23 @@ function createCommand(context: Context): Command {
     .argument('<name>')
     .option('-d, --driver <string>', 'Network driver (overlay, macvlan, bridge)', 'overlay')
     .listOption('-o, --opt <map>', 'Driver options (overlay: encrypted; macvlan: parent=)')
-    .listOption('--label <list>', 'Set metadata on a network')
-    .option('--attachable', 'Enable manual container attachment')
-    .option('--internal', 'Restrict external access to the network')
-    .option('--ingress', 'Create swarm routing-mesh network')
+    .listOption('--label <list>', 'Set a label on the network (KEY=VALUE)')
+    .option('--attachable', 'Let standalone containers connect too')
+    .option('--internal', 'Give the network no way out')
+    .option('--ingress', 'Make this the network that carries published ports')
     .addOption(new Option('--scope <string>', 'Scope of the network').choices(['local', 'swarm']))
     .optionsGroup('Address options:')
-    .listOption('--subnet <list>', 'Subnet in CIDR format')
+    .listOption('--subnet <list>', 'Addresses of the network (10.1.0.0/24)')
     .listOption('--gateway <list>', 'Gateway of a subnet')
-    .listOption('--ip-range <list>', 'Allocate container IPs from a sub-range')
+    .listOption('--ip-range <list>', 'Part of a subnet that containers get their addresses from')
     .listOption('--aux-address <map>', 'Addresses not to allocate (name=ip)')
     .option('--ipv6', 'Enable IPv6 networking')
-    .option('--ipam-driver <string>', 'IP address management driver', 'default')
-    .listOption('--ipam-opt <map>', 'Set IPAM driver specific options')
+    .option(
+      '--ipam-driver <string>',
+      'What assigns the addresses; only "default" exists',
+      'default',
+    )
+    .listOption('--ipam-opt <map>', 'No effect: only stored with the network')
     .examples(
       'shoal network create --attachable --opt encrypted backend',
       'shoal network create --subnet 10.20.0.0/16 --gateway 10.20.0.1 backend',
@@ -126,17 +130,17 @@ export function networkCommand(context: Context): Command {
     .command('ls')
     .alias('list')
     .description('List networks')
-    .option('-q, --quiet', 'Only display network IDs')
-    .option('--no-trunc', 'Do not truncate the output')
-    .listOption('-f, --filter <filter>', 'Filter output (driver, id, label, name, scope, type)')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('-q, --quiet', 'Print only IDs')
+    .option('--no-trunc', 'Show long values in full')
+    .listOption('-f, --filter <filter>', 'Show only matches (driver, id, label, name, scope, type)')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal network ls --filter driver=overlay')
     .action((flags: ListFlags) => list(context, flags));
   network
     .command('inspect')
-    .description('Display detailed information on one or more networks')
+    .description('Show the settings and state of networks')
     .argument('<network...>')
-    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
     .option('-v, --verbose', 'Include services, tasks and nodes')
     .examples('shoal network inspect --verbose backend')
     .action((names: string[], flags: InspectFlags & { verbose?: boolean }) => {
@@ -148,15 +152,15 @@ export function networkCommand(context: Context): Command {
   network
     .command('rm')
     .alias('remove')
-    .description('Remove one or more networks')
+    .description('Remove networks')
     .argument('<network...>')
-    .option('-f, --force', 'Do not error if the network does not exist')
+    .option('-f, --force', 'Ignore networks that are not found')
     .examples('shoal network rm backend')
     .action((names: string[], flags: { force?: boolean }) => remove(context, names, flags));
   network
     .command('prune')
-    .description('Remove all unused networks')
-    .option('-f, --force', 'Do not prompt for confirmation')
+    .description('Remove the networks that nothing uses')
+    .option('-f, --force', 'Go ahead without asking')
     .listOption('--filter <filter>', 'Select networks (label, label!, until)')
     .examples('shoal network prune --filter until=24h')
     .action((flags: PruneFlags) => prune(context, flags));
@@ -169,7 +173,7 @@ export function networkCommand(context: Context): Command {
         'MTU between the nodes. Exits with code 1 if a problem remains.',
     )
     .argument('[network]')
-    .option('--format <string>', 'Format output: "json"')
+    .option('--format <string>', 'Print as "json"')
     .examples('shoal network verify backend')
     .action((name: string | undefined, flags: { format?: string }) => verify(context, name, flags));
   return network;

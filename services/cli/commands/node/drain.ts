@@ -236,7 +236,7 @@ export function addDrain(
     .argument('<node>', 'ID or hostname, or "self" for this node')
     .option('-d, --detach', 'Do not wait for the node to become empty')
     .option('--keep-volumes', 'Move no volumes, and let the tasks that use them run on')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-q, --quiet', 'Do not show progress')
     .option('-y, --yes', 'Do not ask at a terminal if tasks have anonymous volumes')
     .examples('shoal node drain worker1')
     .action(async (name: string, flags: DrainFlags) =>

@@ -158,32 +158,32 @@ export function nodeCommand(context: Context): Command {
 function addLooking(node: ShoalCommand, context: Context): void {
   node
     .command('ls')
-    .description('List nodes in the swarm')
-    .option('-q, --quiet', 'Only display IDs')
+    .description('List nodes with their status and availability')
+    .option('-q, --quiet', 'Print only IDs')
     .listOption(
       '-f, --filter <filter>',
-      'Filter output (id, label, node.label, membership, name, role)',
+      'Show only matches (id, label, node.label, membership, name, role)',
     )
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal node ls --filter role=manager')
     .action((flags) => list(context, flags));
   node
     .command('ps')
-    .description('List tasks running on one or more nodes, defaults to current node')
+    .description('Show which tasks are on the given nodes, or on this one')
     .argument('[node...]')
-    .option('--no-trunc', 'Do not truncate output')
-    .option('--no-resolve', 'Do not map IDs to names')
-    .option('-q, --quiet', 'Only display task IDs')
-    .listOption('-f, --filter <filter>', 'Filter output (desired-state, id, name)')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('--no-trunc', 'Show long values in full')
+    .option('--no-resolve', 'Show IDs in place of names')
+    .option('-q, --quiet', 'Print only IDs')
+    .listOption('-f, --filter <filter>', 'Show only matches (desired-state, id, name)')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal node ps', 'shoal node ps --filter desired-state=running worker1')
     .action((names: string[], flags: TaskFlags) => ps(context, names, flags));
   node
     .command('inspect')
-    .description('Display detailed information on one or more nodes')
+    .description('Show the settings and state of nodes')
     .argument('<node...>', 'ID or hostname, or "self" for this node')
-    .option('-f, --format <string>', 'Format output: "json" or a template')
-    .option('--pretty', 'Print the information in a human friendly format')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
+    .option('--pretty', 'Print a summary as text instead of JSON')
     .examples('shoal node inspect --pretty self')
     .action((names: string[], flags: InspectFlags) =>
       inspectNames(context, names, flags, (name) => findNode(context, name), renderNode),
@@ -193,18 +193,17 @@ function addLooking(node: ShoalCommand, context: Context): void {
 function addChanging(node: ShoalCommand, context: Context): void {
   node
     .command('update')
-    .description('Update a node')
+    .description('Change the availability, role or labels of a node')
     .argument('<node>')
-    .addOption(new Option('--role <string>', 'Role of the node').choices(['worker', 'manager']))
+    .addOption(new Option('--role <string>', 'New role').choices(['worker', 'manager']))
     .addOption(
-      new Option('--availability <string>', 'Availability of the node').choices([
-        'active',
-        'pause',
-        'drain',
-      ]),
+      new Option(
+        '--availability <string>',
+        'Whether the node takes new tasks, only keeps its tasks, or gives them up',
+      ).choices(['active', 'pause', 'drain']),
     )
-    .listOption('--label-add <list>', 'Add or update a node label (key=value)')
-    .listOption('--label-rm <list>', 'Remove a node label')
+    .listOption('--label-add <list>', 'Set a label on the node (KEY=VALUE)')
+    .listOption('--label-rm <list>', 'Remove the label with this key')
     .examples(
       'shoal node update --availability drain worker1',
       'shoal node update --label-add zone=a worker1',
@@ -212,19 +211,19 @@ function addChanging(node: ShoalCommand, context: Context): void {
     .action((name: string, flags: UpdateFlags) => update(context, name, flags));
   node
     .command('promote')
-    .description('Promote one or more nodes to manager in the swarm')
+    .description('Turn workers into managers')
     .argument('<node...>')
     .examples('shoal node promote worker1 worker2')
     .action((names: string[]) => setRole(context, names, 'manager'));
   node
     .command('demote')
-    .description('Demote one or more nodes from manager in the swarm')
+    .description('Turn managers into workers')
     .argument('<node...>')
     .examples('shoal node demote manager3')
     .action((names: string[]) => setRole(context, names, 'worker'));
   node
     .command('rm')
-    .description('Remove one or more nodes from the swarm')
+    .description('Remove nodes that have left or are down')
     .argument('<node...>')
     .option('-f, --force', 'Remove a node even if it is not down')
     .examples('shoal node rm worker3')

@@ -59,8 +59,8 @@ function addTransfers(plugin: ShoalCommand, context: Context): void {
     .description('Install a plugin from a registry, and enable it')
     .argument('<plugin>')
     .argument('[key=value...]')
-    .option('--alias <string>', 'Local name of the plugin')
-    .option('--disable', 'Do not enable the plugin')
+    .option('--alias <string>', 'Install it under this name')
+    .option('--disable', 'Leave it disabled for now')
     .option('--grant-all-permissions', grantHelp)
     .examples('shoal plugin install --alias rclone rclone/docker-volume-rclone:amd64 args=-v')
     .action((name: string, settings: string[], flags: InstallFlags) =>
@@ -79,14 +79,14 @@ function addTransfers(plugin: ShoalCommand, context: Context): void {
     );
   plugin
     .command('create')
-    .description('Create a plugin from a directory with config.json and rootfs/')
+    .description('Make a plugin of a directory that holds config.json and rootfs/')
     .argument('<plugin>')
     .argument('<directory>')
     .examples('shoal plugin create registry.example.com/driver:1 ./plugin')
     .action((name: string, folder: string) => create(context, name, folder));
   plugin
     .command('push')
-    .description('Upload a plugin to a registry')
+    .description('Copy a plugin from this node to its registry')
     .argument('<plugin>')
     .examples('shoal plugin push registry.example.com/driver:1')
     .action((name: string) => push(context, name));
@@ -127,7 +127,7 @@ function addChanges(plugin: ShoalCommand, context: Context): void {
   plugin
     .command('rm')
     .alias('remove')
-    .description('Remove one or more plugins')
+    .description('Remove plugins from this node')
     .argument('<plugin...>')
     .option('-f, --force', 'Remove it even if it is enabled or has volumes')
     .examples('shoal plugin rm rclone')
@@ -144,17 +144,17 @@ export function pluginCommand(context: Context): Command {
     .command('ls')
     .alias('list')
     .description('List plugins')
-    .listOption('-f, --filter <filter>', 'Filter output (capability, enabled)')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
-    .option('--no-trunc', 'Do not truncate output')
-    .option('-q, --quiet', 'Only display plugin IDs')
+    .listOption('-f, --filter <filter>', 'Show only matches (capability, enabled)')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
+    .option('--no-trunc', 'Show long values in full')
+    .option('-q, --quiet', 'Print only IDs')
     .examples('shoal plugin ls --filter enabled=true')
     .action((flags: ListFlags) => list(context, flags));
   plugin
     .command('inspect')
-    .description('Display detailed information on one or more plugins')
+    .description('Show the settings and state of plugins')
     .argument('<plugin...>')
-    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
     .examples("shoal plugin inspect --format '{{.Settings.Env}}' rclone")
     .action((names: string[], flags: InspectFlags) =>
       inspectNames(context, names, flags, (name) =>
@@ -165,8 +165,8 @@ export function pluginCommand(context: Context): Command {
     .command('logs')
     .description('Show the output of a plugin')
     .argument('<plugin>')
-    .option('-f, --follow', 'Follow the output until the plugin exits')
-    .option('-n, --tail <string>', 'Number of lines to show from the end', 'all')
+    .option('-f, --follow', 'Keep printing new lines until the plugin exits')
+    .option('-n, --tail <string>', 'Start with this many of the latest lines', 'all')
     .option('-t, --timestamps', 'Show timestamps')
     .examples('shoal plugin logs --tail 20 rclone')
     .action((name: string, flags: LogFlags) => logs(context, name, flags));

@@ -121,10 +121,10 @@ export function routeCommand(context: Context): Command {
   route
     .command('ls')
     .description('List routes with their backends, certificates and errors')
-    .option('-q, --quiet', 'Only display hosts and paths')
-    .listOption('-f, --filter <filter>', 'Filter output (error, host, issuer, service, stack)')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
-    .option('--no-trunc', 'Do not truncate output')
+    .option('-q, --quiet', 'Print only hosts and paths')
+    .listOption('-f, --filter <filter>', 'Show only matches (error, host, issuer, service, stack)')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
+    .option('--no-trunc', 'Show long values in full')
     .examples('shoal route ls', 'shoal route ls --filter error=true --no-trunc')
     .action((flags: ListFlags) => list(context, flags));
   route

@@ -95,12 +95,13 @@ function renderObject({ ID, CreatedAt, UpdatedAt, Spec }: DataJson): string | Ui
 function createCommand(context: Context, kind: ReferenceKind): Command {
   const isSecret = kind === 'secret';
   const command = new ShoalCommand('create')
-    .description(`Create a ${kind} from a file or STDIN`)
+    .description(`Store the content of a file, or of STDIN, as a ${kind}`)
     .argument(`<${kind}>`)
     .argument(isSecret ? '[file|-]' : '<file|->')
-    .listOption('-l, --label <list>', `${isSecret ? 'Secret' : 'Config'} labels`)
-    .option('--template-driver <string>', 'Template driver');
-  if (isSecret) command.option('-d, --driver <string>', 'Secret driver');
+    .listOption('-l, --label <list>', `Set a label on the ${kind} (KEY=VALUE)`)
+    .option('--template-driver <string>', '"golang" expands the data as a template for each task');
+  if (isSecret)
+    command.option('-d, --driver <string>', 'Not supported: the swarm stores all secrets itself');
   return command
     .examples(
       isSecret
@@ -120,17 +121,17 @@ export function dataCommand(context: Context, kind: ReferenceKind): Command {
     .command('ls')
     .alias('list')
     .description(`List ${kind}s`)
-    .option('-q, --quiet', 'Only display IDs')
-    .listOption('-f, --filter <filter>', 'Filter output (id, label, name)')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('-q, --quiet', 'Print only IDs')
+    .listOption('-f, --filter <filter>', 'Show only matches (id, label, name)')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples(`shoal ${kind} ls --filter label=tier=back`)
     .action((flags) => list(context, kind, flags));
   group
     .command('inspect')
-    .description(`Display detailed information on one or more ${kind}s`)
+    .description(`Show the details of ${kind}s`)
     .argument(`<${kind}...>`)
-    .option('-f, --format <string>', 'Format output: "json" or a template')
-    .option('--pretty', 'Print the information in a human friendly format')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
+    .option('--pretty', 'Print a summary as text instead of JSON')
     .examples(`shoal ${kind} inspect --pretty ${kind}1`)
     .action((names: string[], flags: InspectFlags) => {
       const find = (name: string) => context.client().get<DataJson>(path`/${`${kind}s`}/${name}`);
@@ -146,7 +147,7 @@ export function dataCommand(context: Context, kind: ReferenceKind): Command {
     .argument(`<${kind}>`)
     .argument('<file|->')
     .option('-d, --detach', 'Do not wait for the services to converge')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-q, --quiet', 'Do not show progress')
     .addOption(waitTimeoutOption())
     .examples(`shoal ${kind} update ${kind}1 new.txt`)
     .action((name: string, file: string, flags: WaitFlags) =>
@@ -155,7 +156,7 @@ export function dataCommand(context: Context, kind: ReferenceKind): Command {
   group
     .command('rm')
     .alias('remove')
-    .description(`Remove one or more ${kind}s`)
+    .description(`Remove ${kind}s that no service uses`)
     .argument(`<${kind}...>`)
     .examples(`shoal ${kind} rm ${kind}1`)
     .action((names: string[]) =>

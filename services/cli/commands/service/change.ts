@@ -224,7 +224,7 @@ async function scale(context: Context, texts: readonly string[], flags: WaitFlag
 
 function createCommand(context: Context): Command {
   const command = new ShoalCommand('create')
-    .description('Create a new service')
+    .description('Create a service and start its tasks')
     .argument('<image>')
     .argument('[arg...]')
     .examples(
@@ -246,7 +246,7 @@ function createCommand(context: Context): Command {
 
 function updateCommand(context: Context): Command {
   const command = new ShoalCommand('update')
-    .description('Update a service')
+    .description('Change a service, and replace its tasks if the change needs it')
     .argument('<service>')
     .examples(
       'shoal service update --image nginx:1.27 --update-parallelism 2 web',
@@ -265,7 +265,7 @@ export function addChangeCommands(service: ShoalCommand, context: Context): void
   service.addCommand(updateCommand(context));
   service
     .command('scale')
-    .description('Scale one or multiple replicated services')
+    .description('Set how many replicas services have')
     .argument('<service=replicas...>')
     .option('-d, --detach', 'Do not wait for the services to converge')
     .addOption(waitTimeoutOption())
@@ -276,13 +276,13 @@ export function addChangeCommands(service: ShoalCommand, context: Context): void
     .description('Run a job now, whatever its schedule')
     .argument('<service>')
     .option('-d, --detach', 'Do not wait for the job to complete')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-q, --quiet', 'Do not show progress')
     .addOption(waitTimeoutOption())
     .examples('shoal service run-now backup')
     .action((name: string, flags: WaitFlags) => runNow(context, name, flags));
   service
     .command('rm')
-    .description('Remove one or more services')
+    .description('Remove services and stop their tasks')
     .argument('<service...>')
     .examples('shoal service rm web')
     .action((names: string[]) =>

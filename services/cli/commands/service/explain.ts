@@ -65,7 +65,7 @@ export function addExplainCommand(service: ShoalCommand, context: Context): void
     .description('Show why tasks are not running, and what would help')
     .argument('<service...>')
     .option('--no-trunc', 'Name up to 20 tasks and nodes for each reason')
-    .option('--format <string>', 'Format output: "json" or a template')
+    .option('--format <string>', 'Print as "json" or through a template')
     .examples('shoal service explain web')
     .action((names: string[], flags: ExplainFlags) => explain(context, names, flags));
 }

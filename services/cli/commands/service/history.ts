@@ -110,10 +110,10 @@ export function addHistoryCommand(service: ShoalCommand, context: Context): void
     .command('history')
     .description('Show who changed what in a service')
     .argument('<service>')
-    .option('--revision <number>', 'Display one revision with its whole spec')
-    .option('--no-trunc', 'Do not truncate output')
-    .option('-q, --quiet', 'Only display revision numbers')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('--revision <number>', 'Show one revision with its whole spec')
+    .option('--no-trunc', 'Show long values in full')
+    .option('-q, --quiet', 'Print only revision numbers')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal service history web', 'shoal service history --revision 3 web')
     .action((name: string, flags: HistoryFlags) => history(context, name, flags));
 }

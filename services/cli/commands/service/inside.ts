@@ -86,7 +86,7 @@ export function addInsideCommands(service: ShoalCommand, context: Context): void
   addExecFlags(
     service
       .command('exec')
-      .description('Execute a command in a running task, on any node')
+      .description('Run a command inside a task, on any node')
       .argument('<service|task>', taskHelp),
   )
     .examples('shoal service exec -it web sh', 'shoal service exec web.2 -- cat /etc/hosts')
@@ -95,9 +95,7 @@ export function addInsideCommands(service: ShoalCommand, context: Context): void
       return exec(context, name, command, flags);
     });
   addCopyFlags(
-    service
-      .command('cp')
-      .description('Copy files between a running task on any node and the local filesystem'),
+    service.command('cp').description('Copy files into or out of a running task, on any node'),
   )
     .examples('shoal service cp web.2:/var/log/app.log .', 'shoal service cp page.html web:/srv')
     .action((source: string, target: string, flags: CopyFlags) =>
@@ -105,7 +103,7 @@ export function addInsideCommands(service: ShoalCommand, context: Context): void
     );
   service
     .command('top')
-    .description('Display the running processes of all tasks')
+    .description("List the processes in a service's tasks")
     .argument('<service|task>', taskHelp)
     .argument('[ps options...]')
     .passThroughOptions()
@@ -113,9 +111,9 @@ export function addInsideCommands(service: ShoalCommand, context: Context): void
     .action((name: string, options: string[]) => top(context, name, options));
   service
     .command('stats')
-    .description('Display a live stream of the resource usage of all tasks')
+    .description('Watch the CPU, memory, network and disk use of tasks')
     .argument('<service|task>', taskHelp)
-    .option('--no-stream', 'Disable streaming stats and only pull the first result')
+    .option('--no-stream', 'Print one sample and exit')
     .option('--since <string>', 'Show samples from NATS since a timestamp or relative time (10m)')
     .option('--until <string>', 'Show samples from NATS before a timestamp or relative time')
     .examples('shoal service stats --no-stream web', 'shoal service stats --since 1h web.2')

@@ -115,13 +115,13 @@ async function print(
 export function addLogsCommand(service: ShoalCommand, context: Context): void {
   const command = service
     .command('logs')
-    .description('Fetch the logs of a service or task')
+    .description("Show what a service's tasks, or one task, have logged")
     .argument('<service|task>')
     .option('-a, --all', 'Also show all earlier tasks that NATS has')
-    .option('--raw', 'Do not neatly format logs')
-    .option('--no-resolve', 'Do not map IDs to names')
-    .option('--no-task-ids', 'Do not include task IDs in output')
-    .option('--no-trunc', 'Do not truncate output')
+    .option('--raw', 'Print the lines without the names of task and node')
+    .option('--no-resolve', 'Show IDs in place of names')
+    .option('--no-task-ids', "Leave the task's ID out of each line")
+    .option('--no-trunc', 'Show long values in full')
     .examples('shoal service logs --follow --tail 20 web')
     .action((name: string, flags: ServiceLogFlags) => logs(context, name, flags));
   addLogFlags(command);

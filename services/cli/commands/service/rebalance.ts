@@ -128,7 +128,7 @@ export function addRebalanceCommand(service: ShoalCommand, context: Context): vo
     .option('--dry-run', 'Only show which tasks would move')
     .addOption(new Option('--cancel', 'Stop moving tasks').conflicts(['dryRun', 'parallelism']))
     .option('-d, --detach', 'Do not wait for the tasks to move')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-q, --quiet', 'Do not show progress')
     .examples('shoal service rebalance --dry-run web', 'shoal service rebalance web worker')
     .action((names: string[], flags: RebalanceFlags) => {
       if (flags.cancel === true) {

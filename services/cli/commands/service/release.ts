@@ -35,7 +35,7 @@ export function addReleaseCommands(service: ShoalCommand, context: Context): voi
       .argument('<service>')
       .option('--revision <number>', 'Fail unless the release is that of this revision')
       .option('-d, --detach', `Do not wait for ${waitsFor}`)
-      .option('-q, --quiet', 'Suppress progress output')
+      .option('-q, --quiet', 'Do not show progress')
       .addOption(waitTimeoutOption())
       .examples(`shoal service ${verb} web`, `shoal service ${verb} --revision 4 web`)
       .action((name: string, flags: ReleaseFlags) => change(context, verb, name, flags));

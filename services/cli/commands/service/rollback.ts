@@ -49,14 +49,14 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
 export function addRollbackCommand(service: ShoalCommand, context: Context): void {
   service
     .command('rollback')
-    .description("Revert changes to a service's configuration")
+    .description('Return a service to its previous spec, or to an earlier revision')
     .argument('<service>')
     .option('--to <revision>', 'Restore this revision of "service history"')
     .option('--dry-run', 'With --to: only show what would change')
     .option('--keep-replicas', 'With --to: keep the current number of replicas')
     .option('--replace-missing', 'With --to: find removed secrets, configs and networks by name')
     .option('-d, --detach', 'Do not wait for the service to converge')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-q, --quiet', 'Do not show progress')
     .addOption(waitTimeoutOption())
     .examples('shoal service rollback web', 'shoal service rollback --to 3 --keep-replicas web')
     .action((name: string, flags: RollbackFlags) => run(context, name, flags));

@@ -115,28 +115,28 @@ export function addShowCommands(service: ShoalCommand, context: Context): void {
   service
     .command('ls')
     .description('List services')
-    .option('-q, --quiet', 'Only display IDs')
-    .listOption('-f, --filter <filter>', 'Filter output (id, label, mode, name)')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('-q, --quiet', 'Print only IDs')
+    .listOption('-f, --filter <filter>', 'Show only matches (id, label, mode, name)')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal service ls --filter mode=global')
     .action((flags) => list(context, flags));
   service
     .command('ps')
-    .description('List the tasks of one or more services')
+    .description('Show where the tasks of services run, and their state')
     .argument('<service...>')
-    .option('--no-trunc', 'Do not truncate output')
-    .option('--no-resolve', 'Do not map IDs to names')
-    .option('-q, --quiet', 'Only display task IDs')
-    .listOption('-f, --filter <filter>', 'Filter output (desired-state, id, name, node)')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('--no-trunc', 'Show long values in full')
+    .option('--no-resolve', 'Show IDs in place of names')
+    .option('-q, --quiet', 'Print only IDs')
+    .listOption('-f, --filter <filter>', 'Show only matches (desired-state, id, name, node)')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal service ps --no-trunc --filter desired-state=running web')
     .action((names: string[], flags: TaskFlags) => ps(context, names, flags));
   service
     .command('inspect')
-    .description('Display detailed information on one or more services')
+    .description('Show the settings and state of services')
     .argument('<service...>')
-    .option('-f, --format <string>', 'Format output: "json" or a template')
-    .option('--pretty', 'Print the information in a human friendly format')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
+    .option('--pretty', 'Print a summary as text instead of JSON')
     .examples(
       'shoal service inspect --pretty web',
       "shoal service inspect --format '{{.Endpoint.Ports}}' web",

@@ -50,7 +50,7 @@ async function services(context: Context, stack: string, flags: ListFlags): Prom
 }
 
 function addListCommands(stack: ShoalCommand, context: Context): void {
-  const format = 'Format output: "table", "json" or a template';
+  const format = 'Print as "table", as "json" or through a template';
   stack
     .command('ls')
     .alias('list')
@@ -60,21 +60,21 @@ function addListCommands(stack: ShoalCommand, context: Context): void {
     .action((flags: ListOptions) => list(context, flags));
   stack
     .command('ps')
-    .description('List the tasks in the stack')
+    .description('Show where the tasks of a stack run, and their state')
     .argument('<stack>')
-    .option('--no-trunc', 'Do not truncate output')
-    .option('--no-resolve', 'Do not map IDs to names')
-    .option('-q, --quiet', 'Only display task IDs')
-    .listOption('-f, --filter <filter>', 'Filter output (desired-state, id, name, node)')
+    .option('--no-trunc', 'Show long values in full')
+    .option('--no-resolve', 'Show IDs in place of names')
+    .option('-q, --quiet', 'Print only IDs')
+    .listOption('-f, --filter <filter>', 'Show only matches (desired-state, id, name, node)')
     .option('--format <string>', format)
     .examples('shoal stack ps --filter desired-state=running shop')
     .action((name: string, flags: TaskFlags) => ps(context, name, flags));
   stack
     .command('services')
-    .description('List the services in the stack')
+    .description('Show the services that belong to a stack')
     .argument('<stack>')
-    .option('-q, --quiet', 'Only display IDs')
-    .listOption('-f, --filter <filter>', 'Filter output (id, label, mode, name)')
+    .option('-q, --quiet', 'Print only IDs')
+    .listOption('-f, --filter <filter>', 'Show only matches (id, label, mode, name)')
     .option('--format <string>', format)
     .examples('shoal stack services shop')
     .action((name: string, flags: ListFlags) => services(context, name, flags));
@@ -86,7 +86,7 @@ function addComposeCommand(stack: ShoalCommand, name: string): ShoalCommand {
     .command(name)
     .listOption(
       '-c, --compose-file <path>',
-      'Path to a Compose file, or "-" for STDIN; later files change earlier ones',
+      'Compose file to read ("-" is STDIN); later files change earlier ones',
     )
     .listOption('--env-file <path>', 'Read variables for the Compose files from a file')
     .listOption('--profile <name>', 'Include the services of a profile, or "*" for all');
@@ -95,13 +95,13 @@ function addComposeCommand(stack: ShoalCommand, name: string): ShoalCommand {
 function addComposeCommands(stack: ShoalCommand, context: Context): void {
   addComposeCommand(stack, 'deploy')
     .alias('up')
-    .description('Deploy a new stack or update an existing stack')
+    .description('Create or update the services that Compose files describe')
     .argument('<stack>')
     .option('--build', 'Build the images of services with "build" first')
     .option('-d, --detach', 'Do not wait for the services to converge')
     .option('--dry-run', 'Only check the files with the daemon, and print what would change')
     .option('--prune', 'Remove services and other objects that the files no longer contain')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-q, --quiet', 'Do not show progress')
     .option(
       '--resolve-image <string>',
       'Ask the registry for the digests of images: "always", "changed" or "never"',
@@ -130,7 +130,7 @@ export function stackCommand(context: Context): Command {
   stack
     .command('rm')
     .aliases(['remove', 'down'])
-    .description('Remove one or more stacks')
+    .description('Remove stacks with their services, networks, secrets and configs')
     .argument('<stack...>')
     .option('-d, --detach', 'Do not wait until the tasks have ended', true)
     .examples('shoal stack rm shop', 'shoal stack rm --detach=false shop')

@@ -7,7 +7,7 @@ import { loadTakeover } from './load.ts';
 export function finishCommand(context: Context): Command {
   return dockerCommand('finish')
     .description('Disable the Docker Engines, and take their port and socket; deletes no data')
-    .option('-y, --yes', 'Do not prompt for confirmation')
+    .option('-y, --yes', 'Go ahead without asking')
     .examples('shoal takeover finish')
     .action(async (flags: DockerFlags & { readonly yes?: boolean }) =>
       (await loadTakeover()).finish(context, flags),

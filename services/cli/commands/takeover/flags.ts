@@ -46,5 +46,5 @@ export function unlockKeyOption(): Option {
 }
 
 export function formatOption(): Option {
-  return new Option('--format <string>', 'Format output').choices(['json']);
+  return new Option('--format <string>', 'Print in this format').choices(['json']);
 }

@@ -30,7 +30,7 @@ interface UpdateFlags {
 }
 
 const roleHelp = 'Role (viewer, operator, admin)';
-const formatHelp = 'Format output: "json" or a template';
+const formatHelp = 'Print as "json" or through a template';
 const userPath = (name: string): string => path`/shoal/v1/users/${name}`;
 
 /** The libraries for certificates would slow the start of every other command. */
@@ -133,7 +133,7 @@ function addCertificateCommands(user: ShoalCommand, context: Context): void {
   user
     .command('rotate-ca')
     .description("Replace the users' authority and revoke all certificates")
-    .option('-f, --force', 'Do not prompt for confirmation')
+    .option('-f, --force', 'Go ahead without asking')
     .examples('shoal user rotate-ca')
     .action(({ force }) => rotate(context, force));
 }
@@ -145,13 +145,13 @@ export function userCommand(context: Context): Command {
     .command('ls')
     .alias('list')
     .description('List users')
-    .option('-q, --quiet', 'Only display names')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('-q, --quiet', 'Print only names')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal user ls')
     .action((flags: ListOptions) => list(context, flags));
   user
     .command('inspect')
-    .description('Display detailed information on one or more users')
+    .description('Show the details of users')
     .argument('<name...>')
     .option('-f, --format <string>', formatHelp)
     .examples('shoal user inspect ci')
@@ -173,7 +173,7 @@ export function userCommand(context: Context): Command {
   user
     .command('rm')
     .alias('remove')
-    .description('Remove one or more users and end their connections')
+    .description('Remove users and end their connections')
     .argument('<name...>')
     .examples('shoal user rm ci')
     .action((names: List) =>

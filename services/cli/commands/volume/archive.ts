@@ -59,7 +59,7 @@ export function addArchives(volume: ShoalCommand, context: Context): void {
     .command('backup')
     .description('Write the files of a volume as a tar archive to STDOUT or to a file')
     .argument('<volume>')
-    .option('-o, --output <file>', 'Write to a file, instead of STDOUT')
+    .option('-o, --output <file>', 'File for the archive (default: STDOUT)')
     .option('--node <node>', 'Node that has the volume (default this node)')
     .examples('shoal volume backup --node w1 data > data.tar')
     .action((name: string, flags: BackupFlags) => backup(context, name, flags));
@@ -67,7 +67,7 @@ export function addArchives(volume: ShoalCommand, context: Context): void {
     .command('restore')
     .description('Fill a volume from a tar archive, plain or compressed with gzip')
     .argument('<volume>')
-    .option('-i, --input <file>', 'Read from a file, instead of STDIN')
+    .option('-i, --input <file>', 'File with the archive (default: STDIN)')
     .option('--node <node>', 'Node that has or gets the volume (default this node)')
     .option('-f, --force', 'Replace the content of a volume that is in use or not empty')
     .examples('shoal volume restore --node w1 data < data.tar')

@@ -118,15 +118,15 @@ export function addMoves(volume: ShoalCommand, context: Context): void {
     .option('--to <node>', 'Node to move to (default: the scheduler chooses)', notEmpty)
     .option('--from <node>', 'Node to move from, if several have the volume', notEmpty)
     .option('-d, --detach', 'Do not wait; print the ID of the operation')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-q, --quiet', 'Do not show progress')
     .examples('shoal volume move db --to worker2')
     .action((name: string, flags: MoveFlags) => move(context, name, flags));
   volume
     .command('operations')
     .description('List the moves, backups and restores that are under way')
     .option('-a, --all', 'Also list those that have ended recently')
-    .option('-q, --quiet', 'Only display IDs')
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('-q, --quiet', 'Print only IDs')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal volume operations --all')
     .action((flags) => list(context, flags));
   volume
@@ -134,7 +134,7 @@ export function addMoves(volume: ShoalCommand, context: Context): void {
     .description('Cancel the move, backup or restore of volumes')
     .argument('<volume...>', 'Name of a volume, or ID of an operation')
     .option('-d, --detach', 'Do not wait until the operation has ended')
-    .option('-q, --quiet', 'Suppress progress output')
+    .option('-q, --quiet', 'Do not show progress')
     .examples('shoal volume cancel db')
     .action((names: string[], flags: FollowFlags) => cancel(context, names, flags));
 }

@@ -44,7 +44,7 @@ export function volumeCommand(context: Context): Command {
     .argument('[name]')
     .option('-d, --driver <string>', 'Volume driver (local)', 'local')
     .listOption('-o, --opt <map>', 'Driver options (type, device, o)')
-    .listOption('--label <list>', 'Set metadata on a volume')
+    .listOption('--label <list>', 'Set a label on the volume (KEY=VALUE)')
     .examples('shoal volume create --label team=web data')
     .action((name: string | undefined, flags: CreateFlags) => create(context, name, flags));
   volume
@@ -52,19 +52,19 @@ export function volumeCommand(context: Context): Command {
     .alias('list')
     .description('List volumes: on a manager the named ones of all nodes, else those of this node')
     .option('--local', 'Only list the volumes of this node')
-    .option('-q, --quiet', 'Only display volume names')
+    .option('-q, --quiet', 'Print only the names of the volumes')
     .listOption(
       '-f, --filter <filter>',
-      'Filter output (driver, name; all nodes: node; this node: dangling, label)',
+      'Show only matches (driver, name; all nodes: node; this node: dangling, label)',
     )
-    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .option('--format <string>', 'Print as "table", as "json" or through a template')
     .examples('shoal volume ls --filter node=w1', 'shoal volume ls --local --filter dangling=true')
     .action((flags: ListFlags) => listVolumes(context, flags));
   volume
     .command('inspect')
-    .description('Display detailed information on one or more volumes')
+    .description('Show the settings and state of volumes')
     .argument('<volume...>')
-    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .option('-f, --format <string>', 'Print as "json" or through a template')
     .examples("shoal volume inspect --format '{{.Mountpoint}}' data")
     .action((names: string[], flags: InspectFlags) =>
       inspectNames(context, names, flags, (name) => context.client().get(path`/volumes/${name}`)),
@@ -72,9 +72,9 @@ export function volumeCommand(context: Context): Command {
   volume
     .command('rm')
     .alias('remove')
-    .description('Remove one or more volumes')
+    .description('Remove volumes and their data')
     .argument('<volume...>')
-    .option('-f, --force', 'Do not error if the volume does not exist')
+    .option('-f, --force', 'Ignore volumes that are not found')
     .examples('shoal volume rm data')
     .action((names: string[], { force }: { force?: boolean }) =>
       changeEach(context, names, (name) =>
@@ -84,8 +84,8 @@ export function volumeCommand(context: Context): Command {
   volume
     .command('prune')
     .description('Remove unused volumes')
-    .option('-a, --all', 'Remove all unused volumes, not just anonymous ones')
-    .option('-f, --force', 'Do not prompt for confirmation')
+    .option('-a, --all', 'Also remove unused volumes that have a name')
+    .option('-f, --force', 'Go ahead without asking')
     .listOption('--filter <filter>', 'Select volumes (label, label!)')
     .examples('shoal volume prune --all')
     .action((flags: PruneFlags) => pruneVolumes(context, flags));

@@ -132,7 +132,7 @@ function withSharedOptions(command: ShoalCommand, timeout: string): ShoalCommand
     .argument('[node...]', 'ID or hostname, or "self" for this node')
     .option('--all', 'All nodes of the swarm')
     .option('--dry-run', 'Only check the machines and print the plan')
-    .option('-y, --yes', 'Do not prompt for confirmation')
+    .option('-y, --yes', 'Go ahead without asking')
     .option('--ssh-user <user>', 'Log in as this user: root, or one with sudo and no password')
     .option('--ssh-by-name', 'Log in at the hostnames of the nodes instead of their addresses')
     .listOption('--ssh-option <list>', 'Option for ssh, as in its configuration file')
