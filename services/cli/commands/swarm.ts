@@ -33,14 +33,15 @@ export function availabilityOption(): Option {
     .default('active');
 }
 
-/** The command with which another machine joins. */
-async function joinCommand(context: Context, role: 'worker' | 'manager'): Promise<string> {
+/** Prints the command with which another machine joins. Scripts take it from its line. */
+async function printJoinCommand(context: Context, role: 'worker' | 'manager'): Promise<void> {
   const client = context.client();
   const swarm = await client.get<SwarmJson>('/swarm');
   const info = await client.get<InfoJson>('/info');
   const node = await client.get<NodeJson>(path`/nodes/${info.Swarm.NodeID}`);
   const token = role === 'worker' ? swarm.JoinTokens.Worker : swarm.JoinTokens.Manager;
-  return `    shoal swarm join --token ${token} ${node.ManagerStatus?.Addr ?? ''}\n`;
+  context.print(`Another machine joins as a ${role} with this command:\n\n`);
+  context.print(`    shoal swarm join --token ${token} ${node.ManagerStatus?.Addr ?? ''}\n\n`);
 }
 
 interface InitFlags extends ClusterFlags {
@@ -71,11 +72,8 @@ async function init(context: Context, flags: InitFlags): Promise<void> {
     },
   });
   context.print(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`);
-  context.print('To add a worker to this swarm, run the following command:\n\n');
-  context.print(`${await joinCommand(context, 'worker')}\n`);
-  context.print(
-    "To add a manager to this swarm, run 'shoal swarm join-token manager' and follow the instructions.\n\n",
-  );
+  await printJoinCommand(context, 'worker');
+  context.print('"shoal swarm join-token manager" prints the command for a manager.\n\n');
   if (flags.autolock === true) await printUnlockHelp(context);
 }
 
@@ -127,8 +125,7 @@ async function joinToken(
     context.print(`${role === 'worker' ? JoinTokens.Worker : JoinTokens.Manager}\n`);
     return;
   }
-  context.print(`To add a ${role} to this swarm, run the following command:\n\n`);
-  context.print(`${await joinCommand(context, role)}\n`);
+  await printJoinCommand(context, role);
 }
 
 async function update(context: Context, flags: ClusterFlags): Promise<void> {

@@ -7,7 +7,7 @@ test('swarm unlock: all that unlock-key prints, also in UTF-16 → sends the key
     'GET /info': { body: { Swarm: { LocalNodeState: 'locked' } } },
     'POST /swarm/unlock': {},
   };
-  const printed = '\uFEFFthe following key:\r\n\r\n    SWMKEY-1-a\r\n\r\nRemember';
+  const printed = '\uFEFFand enter this key:\r\n\r\n    SWMKEY-1-a\r\n\r\nKeep a copy';
   for (const input of ['SWMKEY-1-a', printed, Buffer.from(printed, 'utf16le')]) {
     const run = await shoal(['swarm', 'unlock'], { answers, input });
     assert.deepEqual(run.seen[1]?.body, { UnlockKey: 'SWMKEY-1-a' });

@@ -22,10 +22,10 @@ async function unlockKey(context: Context): Promise<string> {
 export async function printUnlockHelp(context: Context): Promise<void> {
   const key = await unlockKey(context);
   context.print(
-    'To unlock a swarm manager after it restarts, run the `shoal swarm unlock`\n' +
-      `command and provide the following key:\n\n    ${key}\n\n` +
-      'Remember to store this key in a password manager, since without it you\n' +
-      'will not be able to restart the manager.\n',
+    'A manager that restarts stays locked until you run "shoal swarm unlock" on it\n' +
+      `and enter this key:\n\n    ${key}\n\n` +
+      'Keep a copy outside the swarm. Only an unlocked manager can print the key, so\n' +
+      'without your copy the swarm stays locked if all managers restart.\n',
   );
 }
 

@@ -96,7 +96,7 @@ async function mayPruneNamed(context: Context): Promise<boolean> {
 export async function pruneVolumes(context: Context, flags: PruneFlags): Promise<void> {
   const { filter } = flags;
   const all = flags.all === true && (await mayPruneNamed(context));
-  const what = `${all ? 'local' : 'anonymous local'} volumes not used by at least one container`;
+  const what = `${all ? 'local' : 'anonymous local'} volumes that no container uses`;
   const step = { kind: 'Volumes', path: '/volumes/prune', what } as const;
   const chosen = { ...flags, filter: all ? [...filter, 'all=true'] : filter };
   return prune(context, [step], chosen, `This will remove ${what}.`);

@@ -35,8 +35,8 @@ export async function pinImage(
     if (!(error instanceof ApiError)) throw error;
     context.note(
       `image ${image} could not be accessed on a registry to record its digest ` +
-        `(${error.message}). Each node will access ${image} independently, possibly leading to ` +
-        'different nodes running different versions of the image.\n',
+        `(${error.message}). The service keeps the tag, so its nodes may run different images ` +
+        'under that name.\n',
     );
     return spec;
   }

@@ -32,7 +32,7 @@ export async function requireExternals(context: Context, specs: StackSpecs): Pro
   const networks = await findNetworks(context);
   const isMissing = (name: string): boolean => !nodeNetworks.includes(name) && !networks.has(name);
   const missing = specs.externalNetworks.filter(isMissing).map((name) => {
-    const advice = 'You need to create a swarm-scoped network before the stack is deployed';
+    const advice = `Create it with "shoal network create ${name}"`;
     return new Error(
       `network "${name}" is declared as external, but could not be found. ${advice}`,
     );

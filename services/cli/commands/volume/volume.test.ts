@@ -112,7 +112,10 @@ test('volume prune: → asks first; --all sends the filter', async () => {
   const body = { VolumesDeleted: ['data'], SpaceReclaimed: 2000 };
   const answers = { 'POST /volumes/prune': { body }, 'GET /info': infoOf('29.0.0+shoal-0-4-0') };
   const declined = await shoal(['volume', 'prune'], { answers, input: 'n\n' });
-  assert.match(declined.err, /WARNING! This will remove anonymous local volumes not used/);
+  assert.match(
+    declined.err,
+    /WARNING! This will remove anonymous local volumes that no container uses/,
+  );
   assert.deepEqual(declined.seen, []);
   const { out, seen } = await shoal(['volume', 'prune', '--all', '--force'], { answers });
   assert.equal(out, 'Deleted Volumes:\ndata\n\nTotal reclaimed space: 2kB\n');
