@@ -90,7 +90,7 @@ export function parseNodeState(text: string, path: string): NodeState {
   };
 }
 
-/** Undefined if this node is not part of a swarm. */
+/** Undefined outside a swarm. */
 export async function readNodeState(disk: Disk, path: string): Promise<NodeState | undefined> {
   const content = await disk.read(path);
   return content === undefined ? undefined : parseNodeState(content.toString(), path);

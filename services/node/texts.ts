@@ -1,4 +1,4 @@
-/** Messages of Docker's engine that clients and scripts match; they must stay as they are. */
+/** Refusals that Docker's clients and scripts match. Docker's sentences must stay as they are. */
 
 export const notInSwarm =
   'This node is not a swarm manager. Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again.';
@@ -19,22 +19,24 @@ export const lockedSwarm =
   'Swarm is encrypted and needs to be unlocked before it can be used. Please use "docker swarm unlock" to unlock it.';
 
 export const leaveLockedNeedsForce =
-  'Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.';
+  'Swarm is encrypted and locked. "docker swarm unlock" unlocks this manager. Use `--force` to leave without the key.';
 
 const leaving =
   'You are attempting to leave the swarm on a node that is participating as a manager. ';
 
+const useForce = 'Use `--force` to leave anyway.';
+
 /** Explains what the swarm loses when this manager leaves. */
 export function leaveNeedsForce(managers: number, reachable: number): string {
   if (managers <= 1) {
-    return `${leaving}Removing the last manager erases all current state of the swarm. Use \`--force\` to ignore this message.`;
+    return `${leaving}No other manager exists, so the swarm's services, secrets and settings would be lost. ${useForce}`;
   }
   const quorum = Math.floor((managers - 1) / 2) + 1;
-  const losing =
+  const advice =
     reachable - 1 < quorum
-      ? `Removing this node leaves ${reachable - 1} managers reachable of ${managers - 1}, and ${quorum} are needed. Without a Raft quorum your swarm will be inaccessible. `
-      : '';
-  return `${leaving}${losing}The only way to restore a swarm that has lost consensus is to reinitialize it with \`--force-new-cluster\`. Use \`--force\` to suppress this message.`;
+      ? `Only ${reachable - 1} of the other ${managers - 1} managers can be reached, and ${quorum} are needed: the swarm would accept no changes until more return or one runs "docker swarm init --force-new-cluster". `
+      : 'The safe way is to make it a worker first, with "docker node demote". ';
+  return `${leaving}${advice}${useForce}`;
 }
 
-export const leaveStoppedNeedsForce = `${leaving}It takes no part at the moment, and "docker info" says why. Leaving erases its copy of the swarm's state, which may be the only one. Use \`--force\` to ignore this message.`;
+export const leaveStoppedNeedsForce = `${leaving}It takes no part at the moment, and "docker info" says why. Leaving erases its copy of the swarm's state, which may be the only one. ${useForce}`;
