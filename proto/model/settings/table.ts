@@ -177,7 +177,7 @@ export const settings = {
   }),
   route: routes(routeLabel, list(route), {
     initial: '',
-    listFlag: { name: 'route', add: 'Add or update a route', remove: 'Remove a route' },
+    listFlag: { name: 'route', add: 'Add a route, or replace it', remove: 'Remove a route' },
     help: `Serve the service by HTTPS under a name (${routeSyntax})`,
   }),
   routeProtocol: routes('shoal.route.protocol', word('http', 'h2c'), {
@@ -289,7 +289,7 @@ export const settings = {
     permission: 'devices',
     listFlag: {
       name: 'device',
-      add: 'Add or update a device',
+      add: 'Add a device, or replace the one with the same path in the container',
       remove: 'Remove a device by its path in the container',
     },
     compose: ['devices'],
