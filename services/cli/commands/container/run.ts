@@ -126,7 +126,7 @@ function addFlags(command: ShoalCommand): ShoalCommand {
     .listOption('-v, --volume <list>', 'Mount a volume or a path of the node (SOURCE:TARGET[:ro])')
     .option('--read-only', "Forbid writes to the container's own files; mounts are not affected")
     .optionsGroup('Network options:')
-    .listOption('--network <network>', 'Give the container an address on a network')
+    .listOption('--network <network>', 'Put the container on this network')
     .listOption('--network-alias <list>', "Another name for the container in the network's DNS")
     .option('--ip <string>', 'IPv4 address on the first network')
     .option('--ip6 <string>', 'IPv6 address on the first network')

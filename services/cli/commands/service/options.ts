@@ -216,8 +216,8 @@ const networking: Group = {
       name: 'publish',
       short: '-p',
       value: 'port',
-      create: 'Publish a port on every node',
-      add: 'Publish a port (8080:80)',
+      create: 'Publish a port on every node (8080:80)',
+      add: 'Publish a port on every node (8080:80)',
       remove: 'Stop publishing a port of the container (80, or 8080:80)',
     },
     {

@@ -72,7 +72,7 @@ export function volumeCommand(context: Context): Command {
   volume
     .command('rm')
     .alias('remove')
-    .description('Remove volumes and their data')
+    .description('Remove volumes that no container uses')
     .argument('<volume...>')
     .option('-f, --force', 'Ignore volumes that are not found')
     .examples('shoal volume rm data')
