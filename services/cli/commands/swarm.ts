@@ -33,14 +33,14 @@ export function availabilityOption(): Option {
     .default('active');
 }
 
-/** Prints the command with which another machine joins. Scripts take it from its line. */
+/** Prints the command with which another machine joins. Scripts find it by the first words. */
 async function printJoinCommand(context: Context, role: 'worker' | 'manager'): Promise<void> {
   const client = context.client();
   const swarm = await client.get<SwarmJson>('/swarm');
   const info = await client.get<InfoJson>('/info');
   const node = await client.get<NodeJson>(path`/nodes/${info.Swarm.NodeID}`);
   const token = role === 'worker' ? swarm.JoinTokens.Worker : swarm.JoinTokens.Manager;
-  context.print(`Another machine joins as a ${role} with this command:\n\n`);
+  context.print(`To add a ${role} to this swarm, enter this on its machine:\n\n`);
   context.print(`    shoal swarm join --token ${token} ${node.ManagerStatus?.Addr ?? ''}\n\n`);
 }
 
