@@ -136,6 +136,33 @@ describe('raft histories', () => {
     await cluster.stopAll();
   });
 
+  for (const areOff of [false, true]) {
+    const former = areOff ? 'are switched off' : 'refuse connections';
+    it(`seed store 523805438: down while all others were replaced by new nodes, and ${former} → returns and votes`, async () => {
+      const cluster = new TestCluster({ latencyMs: () => 1 });
+      await cluster.form(3);
+      const away = followerOf(cluster);
+      await cluster.propose('old');
+      await cluster.converge();
+      await cluster.stop(away.name);
+      for (const name of ['n4', 'n5']) {
+        await cluster.join(name);
+        await cluster.until(() => !isLearner(cluster, cluster.get(name)), `${name} votes`);
+      }
+      for (const name of ['n1', 'n2', 'n3'].filter((each) => each !== away.name)) {
+        await removeFrom(cluster, name);
+        if (areOff) cluster.isolate(name);
+      }
+      await cluster.propose('news');
+      await cluster.restart(away.name);
+      assert.deepEqual(await cluster.converge(10_000), ['old', 'news']);
+      await cluster.stop('n4');
+      await cluster.propose('with its vote');
+      assert.deepEqual(await cluster.converge(), ['old', 'news', 'with its vote']);
+      await cluster.stopAll();
+    });
+  }
+
   it('seed raft 50129: power cut between a received snapshot and its mark → the log continues after it', async () => {
     const options = { snapshotEntries: 20, keepEntries: 5 };
     const cluster = new TestCluster({ latencyMs: () => 1, options });

@@ -165,6 +165,10 @@ export class Driver {
       onSnapshotUnreadable: (error) => this.#snapshotUnreadable(error),
       onRemoved: this.#owner.onRemoved,
       trustsUnknownPeers: () => this.core.raft.log.committed === 0,
+      isLeaderless: () => {
+        const { log, leader } = this.core.raft;
+        return log.applied === log.committed && !this.transport.isReachable(leader);
+      },
       beginSnapshot: (meta) => snapshots.begin(meta),
     });
   }

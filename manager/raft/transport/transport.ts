@@ -9,7 +9,6 @@ import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { CallContext, Client, Handlers } from '#lib/rpc/types';
-import { withEither } from '#lib/signal';
 import {
   createMemberRecord,
   type InstallSnapshotResponse,
@@ -56,6 +55,11 @@ export interface TransportOwner {
    * nothing to protect, and the members that it was told about may be gone.
    */
   readonly trustsUnknownPeers: () => boolean;
+  /**
+   * True if this member has applied what it knows to be committed and reaches no leader, so that
+   * only an unknown caller can tell it more.
+   */
+  readonly isLeaderless: () => boolean;
   readonly beginSnapshot: (meta: SnapshotMeta) => Promise<SnapshotWriter>;
 }
 
@@ -82,7 +86,7 @@ export class Transport {
     this.#deps = deps;
     this.#owner = owner;
     this.#membership = membership;
-    this.#verifier = new PeerVerifier(self, deps);
+    this.#verifier = new PeerVerifier(self, deps, this.#abort.signal);
     this.#receiver = new SnapshotReceiver({
       begin: owner.beginSnapshot,
       onSnapshot: owner.onSnapshot,
@@ -208,19 +212,24 @@ export class Transport {
     const verdict = checkClaim(claim, context.peer, this.#self, this.#membership);
     if (verdict.kind === 'refused') throw verdict.error;
     if (verdict.kind === 'member') return;
-    await withEither([context.signal, this.#abort.signal], (signal) =>
-      this.#admitUnknown(claim, context.peer.nodeId, signal),
-    );
+    await this.#admitUnknown(claim, context.peer.nodeId);
+    // The log may have removed the caller meanwhile.
+    this.#verifier.prune(this.#membership);
     this.#syncLinks();
   }
 
-  async #admitUnknown(claim: Claim, nodeId: string, signal: AbortSignal): Promise<void> {
+  async #admitUnknown(claim: Claim, nodeId: string): Promise<void> {
     const { from, address = '' } = claim;
+    const caller = createMemberRecord({ raftId: from, nodeId, address });
     const known = this.#membership;
-    if (await this.#verifier.verify(from, nodeId, known, signal)) return;
+    const finding = await this.#verifier.askKnown(caller, known);
+    if (finding === 'confirmed') return;
     if (this.#owner.trustsUnknownPeers() && memberByNode(known, nodeId) === undefined) {
-      this.#verifier.trust(createMemberRecord({ raftId: from, nodeId, address }));
+      this.#verifier.trust(caller);
       return;
+    }
+    if (finding === 'unknown' && address !== '' && this.#owner.isLeaderless()) {
+      if (await this.#verifier.askStrangers(caller, this.#membership)) return;
     }
     throw new ShoalError(
       'permission_denied',

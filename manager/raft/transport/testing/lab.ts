@@ -27,6 +27,7 @@ export interface Side {
   readonly store: SnapshotStore;
   readonly disk: MemoryDisk;
   removed: number;
+  isLeaderless: boolean;
 }
 
 export class Lab {
@@ -49,6 +50,7 @@ export class Lab {
       store,
       disk,
       removed: 0,
+      isLeaderless: false,
     };
     const transport = new Transport(
       { clusterId, raftId, address },
@@ -65,6 +67,7 @@ export class Lab {
           side.removed++;
         },
         trustsUnknownPeers: () => false,
+        isLeaderless: () => side.isLeaderless,
         beginSnapshot: (meta) => store.begin(meta),
       },
     );
