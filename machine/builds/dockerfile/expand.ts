@@ -16,128 +16,128 @@ export interface Scope {
 const referenceSteps = 4;
 /** Quotes and escapes are much cheaper than that. */
 const specialsPerStep = 8;
-/** Of `${…}` in `${…}`. The parser is recursive. */
+/** Of `${…}` in `${…}`. */
 const depthMax = 32;
 
-const variableName = /\d+|[@*#?$!-]|[\p{L}\p{Nd}_]*/uy;
-const modifier = /\}|:?[-+?]|[#%]|\/\/?/y;
-const ordinary = /[^$'"\\`}/]+/y;
+const name = String.raw`(\d+|[@*#?$!\-]|[\p{L}\p{Nd}_]*)`;
+const references = String.raw`\$\{${name}(\}|:?[\-+?]|[#%]|//?)?|\$${name}`;
+const never = '(?!)';
 
-class Expansion {
-  readonly #text: string;
-  readonly #scope: Scope;
-  readonly #readsQuotes: boolean;
-  #at = 0;
-  #depth = 0;
-  #specials = 0;
+/**
+ * Matches plain text (1) and what follows it: an escape (2), a quote (3), `${` with name and
+ * operator (4, 5), `$` with a name (6), or another mark (7), which is empty at the end of the text.
+ * Named groups would be much slower.
+ */
+function tokens(escaped: string, quote: string): RegExp {
+  return new RegExp(`([^$'"\\\\\`}/]*)(?:(${escaped})|(${quote})|${references}|(.?))`, 'suy');
+}
 
-  constructor(text: string, scope: Scope, readsQuotes: boolean) {
-    scope.budget.chargeBytes(text.length);
-    this.#text = text;
-    this.#scope = scope;
-    this.#readsQuotes = readsQuotes;
+type Token = readonly (string | undefined)[];
+type Syntax = readonly [outside: RegExp, inDoubleQuotes?: RegExp];
+
+const wordSyntax = (escaper: string): Syntax => [
+  tokens(`${escaper}.?`, `'[^']*'|['"]`),
+  tokens(`${escaper}["$${escaper}]`, never),
+];
+const withBackslash = wordSyntax('\\\\');
+const withBacktick = wordSyntax('`');
+const documentSyntax: Syntax = [tokens('\\\\.?', never)];
+
+/** The whole text, or a `"…"` or `${…}` in it that is still open. */
+interface Group {
+  text: string;
+  /** The character that closes it; empty for the whole text. */
+  readonly closer: string;
+  /** Patterns have escapes of their own, so they get them as written. */
+  readonly isPattern: boolean;
+  readonly depth: number;
+  /** Takes the complete text of the group, and returns the group in which reading goes on. */
+  readonly close: (text: string) => Group;
+}
+
+/** The group in which reading goes on after a token, or what is wrong with the token. */
+type Next = Group | string;
+
+function appended(group: Group, text: string): Group {
+  group.text += text;
+  return group;
+}
+
+/** The value of `${V…word}` with any operator but `/`. */
+function operate(variable: string, operator: string, word: string, scope: Scope): string {
+  const stored = scope.variables.get(variable);
+  // After a colon, an empty variable counts as unset.
+  const value = operator.startsWith(':') ? stored || undefined : stored;
+  if (operator.endsWith('-')) return value ?? word;
+  if (operator.endsWith('+')) return value === undefined ? '' : word;
+  if (operator.endsWith('?')) {
+    if (value !== undefined) return value;
+    throw refusal(`${variable}: ${word || 'it needs a value: set it with ARG or --build-arg'}`);
   }
+  const how = { atEnd: operator === '%', isLongest: word.startsWith(operator) };
+  return trimMatch(value ?? '', how.isLongest ? word.slice(1) : word, how, scope.budget);
+}
 
-  /** Reads up to and including `end`, which is empty for the end of the text. */
-  until(end: string, keepsEscapes: boolean): string {
-    let result = '';
-    for (;;) {
-      result += this.#take(ordinary);
-      const char = this.#next();
-      if (char === end) return result;
-      if (char === '') throw this.#problem(`${end} is missing`);
-      if (char === '$') result += this.#variable();
-      else if (char === this.#scope.escaper) result += (keepsEscapes ? char : '') + this.#next();
-      else if (char === "'" && this.#readsQuotes) result += this.#singleQuoted();
-      else if (char === '"' && this.#readsQuotes) result += this.#doubleQuoted(keepsEscapes);
-      else result += char;
+function afterDollar(group: Group, token: Token, scope: Scope): Next {
+  const { 4: braced, 5: operator, 6: bare } = token;
+  const variable = bare ?? braced ?? '';
+  const value = scope.variables.get(variable) ?? '';
+  scope.budget.chargeSteps(referenceSteps);
+  scope.budget.chargeBytes(value.length);
+  if (bare !== undefined) return appended(group, bare === '' ? '$' : value);
+  if (variable === '') return 'want the name of a variable after ${';
+  if (group.depth === depthMax) return `more than ${depthMax} levels of braces`;
+  if (operator === undefined) return `want }, :-, :+, :?, #, % or / after \${${variable}`;
+  if (operator === '}') return appended(group, value);
+  const inner = { text: '', isPattern: /[#%/]/.test(operator), depth: group.depth + 1 };
+  const last = (result: (word: string) => string): Group => {
+    return { ...inner, closer: '}', close: (word) => appended(group, result(word)) };
+  };
+  if (!operator.startsWith('/')) return last((word) => operate(variable, operator, word, scope));
+  const close = (pattern: string): Group =>
+    last((word) => replaceMatches(value, pattern, word, operator === '//', scope.budget));
+  return { ...inner, closer: '/', close };
+}
+
+function after(group: Group, token: Token, scope: Scope): Next {
+  const { 2: escaped, 3: quote, 7: mark } = token;
+  if (mark === group.closer) return group.close(group.text);
+  if (mark === '') return `${group.closer.replace('"', 'a closing "')} is missing`;
+  if (mark !== undefined) return appended(group, mark);
+  if (escaped !== undefined) return appended(group, group.isPattern ? escaped : escaped.slice(1));
+  if (quote === undefined) return afterDollar(group, token, scope);
+  if (quote === "'") return "a closing ' is missing";
+  if (quote !== '"') return appended(group, quote.slice(1, -1));
+  return { ...group, text: '', closer: '"', close: (text) => appended(group, text) };
+}
+
+function expandIn([outside, quoted = outside]: Syntax, text: string, scope: Scope): string {
+  scope.budget.chargeBytes(text.length);
+  const whole: Group = { text: '', closer: '', isPattern: false, depth: 0, close: () => whole };
+  for (let group = whole, at = 0, specials = 0; ; specials %= specialsPerStep) {
+    const pattern = group.closer === '"' ? quoted : outside;
+    pattern.lastIndex = at;
+    const token: Token = pattern.exec(text) ?? [];
+    const { 1: plain = '', 2: escaped, 7: mark } = token;
+    at = pattern.lastIndex;
+    specials += escaped === undefined ? 1 : 2;
+    if (specials >= specialsPerStep) scope.budget.chargeSteps(1);
+    const next = after(appended(group, plain), token, scope);
+    if (typeof next === 'string') {
+      const shown = text.length > 200 ? `${text.slice(0, 200)}…` : text;
+      throw refusal(`cannot expand ${shown}: ${next}`);
     }
-  }
-
-  #next(): string {
-    if (++this.#specials % specialsPerStep === 0) this.#scope.budget.chargeSteps(1);
-    return this.#text.charAt(this.#at++);
-  }
-
-  #take(pattern: RegExp): string {
-    pattern.lastIndex = this.#at;
-    const found = pattern.exec(this.#text)?.[0] ?? '';
-    this.#at += found.length;
-    return found;
-  }
-
-  #problem(problem: string): Error {
-    const shown = this.#text.length > 200 ? `${this.#text.slice(0, 200)}…` : this.#text;
-    return refusal(`cannot expand ${shown}: ${problem}`);
-  }
-
-  #singleQuoted(): string {
-    const start = this.#at;
-    this.#at = this.#text.indexOf("'", start) + 1;
-    if (this.#at === 0) throw this.#problem("a closing ' is missing");
-    return this.#text.slice(start, this.#at - 1);
-  }
-
-  #doubleQuoted(keepsEscapes: boolean): string {
-    const { escaper } = this.#scope;
-    let result = '';
-    for (;;) {
-      result += this.#take(ordinary);
-      const char = this.#next();
-      if (char === '"') return result;
-      if (char === '') throw this.#problem('a closing " is missing');
-      const escapes = char === escaper && ['"', '$', escaper].includes(this.#text.charAt(this.#at));
-      if (escapes) result += (keepsEscapes ? char : '') + this.#next();
-      else result += char === '$' ? this.#variable() : char;
-    }
-  }
-
-  /** Reads what follows a `$`. */
-  #variable(): string {
-    const { variables, budget } = this.#scope;
-    budget.chargeSteps(referenceSteps);
-    const isBraced = this.#take(/\{/y) !== '';
-    const name = this.#take(variableName);
-    const value = variables.get(name);
-    budget.chargeBytes(value?.length ?? 0);
-    if (!isBraced) return name === '' ? '$' : (value ?? '');
-    if (name === '') throw this.#problem('want the name of a variable after ${');
-    if (++this.#depth > depthMax) throw this.#problem(`more than ${depthMax} levels of braces`);
-    const result = this.#modified(name, value, this.#take(modifier));
-    this.#depth--;
-    return result;
-  }
-
-  #modified(name: string, value: string | undefined, operator: string): string {
-    const { budget } = this.#scope;
-    if (operator === '}') return value ?? '';
-    if (operator === '') throw this.#problem(`want }, :-, :+, :?, #, % or / after \${${name}`);
-    if (operator.startsWith('/')) {
-      const pattern = this.until('/', true);
-      const replacement = this.until('}', true);
-      return replaceMatches(value ?? '', pattern, replacement, operator === '//', budget);
-    }
-    if (operator === '#' || operator === '%') {
-      const word = this.until('}', true);
-      const isLongest = word.startsWith(operator);
-      const how = { atEnd: operator === '%', isLongest };
-      return trimMatch(value ?? '', isLongest ? word.slice(1) : word, how, budget);
-    }
-    const word = this.until('}', false);
-    const isSet = value !== undefined && (value !== '' || !operator.startsWith(':'));
-    if (operator.endsWith('+')) return isSet ? word : '';
-    if (isSet) return value;
-    if (operator.endsWith('-')) return word;
-    throw refusal(`${name}: ${word || 'it needs a value: set it with ARG or --build-arg'}`);
+    if (mark === '') return whole.text;
+    group = next;
   }
 }
 
 /** Errors: invalid_argument. */
 export function expand(word: string, scope: Scope): string {
-  return new Expansion(word, scope, true).until('', false);
+  return expandIn(scope.escaper === '`' ? withBacktick : withBackslash, word, scope);
 }
 
 /** In a here-document quotes are plain text, and a backslash escapes whatever the directive says. */
 export function expandDocument(text: string, scope: Scope): string {
-  return new Expansion(text, { ...scope, escaper: '\\' }, false).until('', false);
+  return expandIn(documentSyntax, text, scope);
 }
