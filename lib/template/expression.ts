@@ -19,11 +19,13 @@ export const depthMax = 100;
 
 interface Token {
   readonly text: string;
-  readonly afterSpace: boolean;
+  /** The fields that directly follow a variable or a closing parenthesis, such as `.A.B`. */
+  readonly path: string;
 }
 
-const tokenPattern =
-  /(\s*)("(?:\\.|[^"\\])*"|`[^`]*`|\$\w*|(?:\.\w+)+|\.|-?\d+(?:\.\d+)?|[A-Za-z_]\w*|[()|])/y;
+const withPath = /(\$\w*|\))((?:\.\w+)*)/;
+const alone = /("(?:\\.|[^"\\])*"|`[^`]*`|(?:\.\w+)+|\.|-?\d+(?:\.\d+)?|[A-Za-z_]\w*|[(|])/;
+const tokenPattern = new RegExp(`\\s*(?:${withPath.source}|${alone.source})`, 'y');
 const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r' };
 
 /**
@@ -49,7 +51,7 @@ function tokenize(text: string): Token[] {
         source.slice(position),
       );
     }
-    tokens.push({ text: match[2] ?? '', afterSpace: match[1] !== '' });
+    tokens.push({ text: match[1] ?? match[3] ?? '', path: match[2] ?? '' });
     position = tokenPattern.lastIndex;
   }
   return tokens;
@@ -66,93 +68,67 @@ function unquote(text: string): string {
     });
 }
 
-class Parser {
-  readonly #tokens: readonly Token[];
-  readonly #functions: Functions;
-  #position = 0;
-  #depth = 0;
+function fieldOf(base: Expression | undefined, path: string): Expression {
+  return { kind: 'field', base, names: path.split('.').filter((name) => name !== '') };
+}
 
-  constructor(text: string, functions: Functions) {
-    this.#tokens = tokenize(text);
-    this.#functions = functions;
-  }
+function wordOf(text: string, functions: Functions): Expression {
+  if (text.startsWith('"')) return { kind: 'literal', value: unquote(text) };
+  if (text.startsWith('`')) return { kind: 'literal', value: text.slice(1, -1) };
+  if (/^-?\d/.test(text)) return { kind: 'literal', value: Number(text) };
+  if (text.startsWith('$')) return { kind: 'variable', name: text };
+  if (text.startsWith('.')) return fieldOf(undefined, text);
+  if (text === 'true' || text === 'false') return { kind: 'literal', value: text === 'true' };
+  if (text === 'nil') return { kind: 'literal', value: undefined };
+  if (Object.hasOwn(functions, text)) return { kind: 'call', name: text, args: [] };
+  if (goNames.has(text)) throw new TemplateError(`function "${text}" not defined`);
+  throw new TemplateError('unknown function', `function "${text}" not defined`);
+}
 
-  whole(): Expression {
-    const result = this.#pipe();
-    const left = this.#next;
-    if (left !== undefined) throw new TemplateError('unexpected text after a value', left.text);
-    return result;
-  }
+/** What has been read of the whole text, or since a parenthesis that is still open. */
+interface Level {
+  readonly stages: Expression[];
+  /** The values after the last `|`. */
+  readonly values: Expression[];
+}
 
-  get #next(): Token | undefined {
-    return this.#tokens[this.#position];
-  }
+/** Takes the values out of the level, as one stage. */
+function takeStage({ values }: Level): Expression {
+  const [head, ...args] = values.splice(0);
+  if (head === undefined) throw new TemplateError('missing value');
+  if (args.length === 0) return head;
+  if (head.kind !== 'call') throw new TemplateError('only functions take values');
+  return { ...head, args };
+}
 
-  #pipe(): Expression {
-    const stages = [this.#command()];
-    while (this.#next?.text === '|') {
-      this.#position++;
-      stages.push(this.#command());
-    }
-    const [first] = stages;
-    return stages.length === 1 && first !== undefined ? first : { kind: 'pipe', stages };
-  }
-
-  #command(): Expression {
-    const head = this.#operand();
-    const args: Expression[] = [];
-    while (this.#next !== undefined && !['|', ')'].includes(this.#next.text)) {
-      args.push(this.#operand());
-    }
-    if (args.length === 0) return head;
-    if (head.kind !== 'call') throw new TemplateError('only functions take values');
-    return { ...head, args };
-  }
-
-  #operand(): Expression {
-    const token = this.#next;
-    if (token === undefined) throw new TemplateError('missing value');
-    this.#position++;
-    const base = token.text === '(' ? this.#parenthesis() : this.#simple(token.text);
-    const field = this.#next;
-    const mayHaveFields = base.kind === 'variable' || token.text === '(';
-    if (!mayHaveFields || field === undefined || field.afterSpace || !/^\.\w/.test(field.text)) {
-      return base;
-    }
-    this.#position++;
-    return { kind: 'field', base, names: field.text.split('.').slice(1) };
-  }
-
-  #parenthesis(): Expression {
-    this.#depth++;
-    if (this.#depth > depthMax) {
-      throw new TemplateError(`more than ${depthMax} nested parentheses`);
-    }
-    const inner = this.#pipe();
-    if (this.#next?.text !== ')') throw new TemplateError('a parenthesis is not closed');
-    this.#position++;
-    this.#depth--;
-    return inner;
-  }
-
-  #simple(text: string): Expression {
-    if (text.startsWith('"')) return { kind: 'literal', value: unquote(text) };
-    if (text.startsWith('`')) return { kind: 'literal', value: text.slice(1, -1) };
-    if (/^-?\d/.test(text)) return { kind: 'literal', value: Number(text) };
-    if (text.startsWith('$')) return { kind: 'variable', name: text };
-    if (text.startsWith('.')) {
-      const names = text.split('.').filter((name) => name !== '');
-      return { kind: 'field', base: undefined, names };
-    }
-    if (text === 'true' || text === 'false') return { kind: 'literal', value: text === 'true' };
-    if (text === 'nil') return { kind: 'literal', value: undefined };
-    if (Object.hasOwn(this.#functions, text)) return { kind: 'call', name: text, args: [] };
-    if (goNames.has(text)) throw new TemplateError(`function "${text}" not defined`);
-    throw new TemplateError('unknown function', `function "${text}" not defined`);
-  }
+function resultOf(level: Level): Expression {
+  const last = takeStage(level);
+  return level.stages.length === 0 ? last : { kind: 'pipe', stages: [...level.stages, last] };
 }
 
 /** Throws a TemplateError for text that is not an expression, and for unknown functions. */
-export function parseExpression(text: string, functions: Functions): Expression {
-  return new Parser(text, functions).whole();
+export function parseExpression(source: string, functions: Functions): Expression {
+  const around: Level[] = [];
+  let level: Level = { stages: [], values: [] };
+  for (const { text, path } of tokenize(source)) {
+    const add = (value: Expression): number =>
+      level.values.push(path === '' ? value : fieldOf(value, path));
+    const followsValue = level.values.length > 0;
+    if (text === '(') {
+      if (around.push(level) > depthMax) {
+        throw new TemplateError(`more than ${depthMax} nested parentheses`);
+      }
+      level = { stages: [], values: [] };
+    } else if (text === ')' && followsValue) {
+      const inner = resultOf(level);
+      const outer = around.pop();
+      if (outer === undefined) throw new TemplateError('unexpected text after a value', text);
+      level = outer;
+      add(inner);
+    } else if (text === '|' && followsValue) level.stages.push(takeStage(level));
+    else add(wordOf(text, functions));
+  }
+  const result = resultOf(level);
+  if (around.length > 0) throw new TemplateError('a parenthesis is not closed');
+  return result;
 }
