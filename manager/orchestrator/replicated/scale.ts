@@ -1,5 +1,6 @@
 /** The scaling part of a plan: chooses the slots to keep, and the numbers of new ones. */
-import { type Task, TaskState } from '#proto/gen/swarm';
+import { groupBy } from '#lib/collections';
+import { TaskState } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { isFilled } from '../filled.ts';
@@ -58,31 +59,28 @@ function removeSlot(draft: Draft, slot: Slot): void {
  * In a tie, slots that do not run go first, then those with high numbers.
  */
 export function chooseSlotsToKeep(slots: readonly Slot[], count: number): Slot[] {
-  const runningFirst = [...slots].sort(
-    (left, right) =>
-      Number(isRunning(right)) - Number(isRunning(left)) || left.key.slot - right.key.slot,
-  );
-  const seen = new Map<string, number>();
-  const ranked = runningFirst.map((slot) => ({ slot, rank: positionOnNode(slot, seen) }));
-  ranked.sort((left, right) => left.rank - right.rank);
-  return ranked.slice(0, count).map(({ slot }) => slot);
+  // The nodes take turns: in each round, every node keeps the best slot that it has left.
+  const rounds: Slot[][] = [];
+  const byNode = groupBy(slots, soleNodeOf);
+  const unsettled = byNode.get('') ?? [];
+  byNode.delete('');
+  for (const ofNode of byNode.values()) {
+    for (const [round, slot] of ofNode.sort(bestFirst).entries()) {
+      rounds[round] ??= [];
+      rounds[round].push(slot);
+    }
+  }
+  return [...rounds, unsettled].flatMap((round) => round.sort(bestFirst)).slice(0, count);
 }
 
-/**
- * Position of this slot among the slots on its node, from 1. Slots with several active tasks or
- * without a node sort last.
- */
-function positionOnNode(slot: Slot, seen: Map<string, number>): number {
-  const [task, ...others] = activeTasks(slot);
-  const nodeId = others.length === 0 ? nodeOf(task ?? slot.tasks.at(-1)) : '';
-  if (nodeId === '') return Number.MAX_SAFE_INTEGER;
-  const rank = (seen.get(nodeId) ?? 0) + 1;
-  seen.set(nodeId, rank);
-  return rank;
+/** Empty for a slot with several active tasks or without a node. */
+function soleNodeOf(slot: Slot): string {
+  const [task = slot.tasks.at(-1), second] = activeTasks(slot);
+  return second === undefined ? (task?.nodeId ?? '') : '';
 }
 
-function nodeOf(task: Task | undefined): string {
-  return task?.nodeId ?? '';
+function bestFirst(left: Slot, right: Slot): number {
+  return Number(isRunning(right)) - Number(isRunning(left)) || left.key.slot - right.key.slot;
 }
 
 function isRunning(slot: Slot): boolean {
