@@ -6,31 +6,21 @@ import { shmMount, shmPath } from '../../parse/mount.ts';
 import type { ProjectService } from '../load.ts';
 import { tmpfsMount } from '../model/tmpfs.ts';
 import { cleanPath, type Volume } from '../model/volumes.ts';
-import type { Scope } from './scope.ts';
+import { declared, type Scope } from './scope.ts';
 
 function volumeOptions(
   { source = '', volume }: Volume,
   scope: Scope,
 ): Pick<MountJson, 'Source' | 'VolumeOptions'> {
-  const declared = own(scope.project.volumes, source);
-  if (declared === undefined) {
-    throw scope.errorIn(
-      'volumes',
-      `has the undefined volume "${source}": add it under the top-level key volumes`,
-    );
-  }
-  const { name, external, labels, driver, driver_opts } = declared;
-  const options: MountJson['VolumeOptions'] = definedFields({
-    NoCopy: volume?.nocopy,
-    Subpath: volume?.subpath,
+  const { name, external, labels, driver, driver_opts } = declared(scope, 'volumes', source);
+  const config = definedFields({ Name: driver, Options: driver_opts });
+  const ofUse = definedFields({ NoCopy: volume?.nocopy, Subpath: volume?.subpath });
+  // A node needs these to create the volume. An external one exists already.
+  const ofCreation = definedFields({
+    Labels: scope.labels(labels),
+    DriverConfig: Object.keys(config).length === 0 ? undefined : config,
   });
-  if (external !== true) {
-    options.Labels = scope.labels(labels);
-    if (driver !== undefined || driver_opts !== undefined) {
-      options.DriverConfig = definedFields({ Name: driver, Options: driver_opts });
-    }
-  }
-  return { Source: name ?? scope.nameOf(source), VolumeOptions: options };
+  return { Source: name, VolumeOptions: external === true ? ofUse : { ...ofUse, ...ofCreation } };
 }
 
 function bindOptions({ bind }: Volume, scope: Scope): MountJson['BindOptions'] {

@@ -1,9 +1,9 @@
 /** What a service uses: networks, secrets and configs. */
-import { own } from '#lib/objects';
+import { definedFields, own } from '#lib/objects';
 import type { NetworkAttachmentJson } from '#services/api-types/specs';
 import { modeDefault, type Reference } from '#services/parse/reference';
 import type { ProjectService } from '../load.ts';
-import type { Scope } from './scope.ts';
+import { declared, type Scope } from './scope.ts';
 
 const defaultNetwork = 'default';
 
@@ -24,20 +24,11 @@ export function attachmentsOf(
 ): NetworkAttachmentJson[] {
   if (service.network_mode !== undefined) return [{ Target: service.network_mode }];
   const attachments = networkKeysOf(service).map((key): NetworkAttachmentJson => {
-    const network = own(scope.project.networks, key);
-    if (network === undefined && key !== defaultNetwork) {
-      throw scope.errorIn(
-        'networks',
-        `has the undefined network "${key}": add it under the top-level key networks`,
-      );
-    }
+    const implicit = key === defaultNetwork ? {} : undefined;
+    const Target = declared(scope, 'networks', key, implicit).name;
     const { aliases = [], driver_opts } = own(service.networks ?? {}, key) ?? {};
-    const Target = network?.name ?? scope.nameOf(key);
-    return {
-      Target,
-      ...(nodeNetworks.includes(Target) ? {} : { Aliases: [...aliases, name] }),
-      ...(driver_opts === undefined ? {} : { DriverOpts: driver_opts }),
-    };
+    const Aliases = nodeNetworks.includes(Target) ? undefined : [...aliases, name];
+    return { Target, ...definedFields({ Aliases, DriverOpts: driver_opts }) };
   });
   return attachments.sort((a, b) => (a.Target < b.Target ? -1 : 1));
 }
@@ -47,22 +38,12 @@ export function referencesOf(
   kind: 'secrets' | 'configs',
   scope: Scope,
 ): Reference[] {
-  const references = (used ?? []).map(({ source = '', target, uid, gid, mode }): Reference => {
-    const data = own(scope.project[kind], source);
-    if (data === undefined) {
-      throw scope.errorIn(
-        kind,
-        `has the undefined ${kind.slice(0, -1)} "${source}": add it under the top-level key ${kind}`,
-      );
-    }
-    const file = {
-      Name: target ?? source,
-      UID: uid ?? '0',
-      GID: gid ?? '0',
-      Mode: mode ?? modeDefault,
-    };
-    return { source: data.name ?? scope.nameOf(source), file };
-  });
-  // The order in the file must not matter, or a service would be updated without need.
+  const references = (used ?? []).map(
+    ({ source = '', target = source, uid = '0', gid = '0', mode = modeDefault }): Reference => ({
+      source: declared(scope, kind, source).name,
+      file: { Name: target, UID: uid, GID: gid, Mode: mode },
+    }),
+  );
+  // In the order of the stock client, so that deploying with either one updates nothing.
   return references.sort((a, b) => (a.source < b.source ? -1 : Number(a.source > b.source)));
 }
