@@ -13,62 +13,61 @@ const chainMax = 100;
 
 const readExtends = shape({ service: text, file: text });
 
-class Extension {
-  readonly #count: FileCount;
+interface Files {
+  readonly count: FileCount;
   /** By the file that names them and their path, because many services may extend one file. */
-  readonly #files = new Map<Source, Map<string, Services>>();
+  readonly read: Map<Source, Map<string, Services>>;
+}
 
-  constructor(count: FileCount) {
-    this.#count = count;
-  }
+function servicesIn(link: Node, file: string, { count, read }: Files): Services {
+  const known = read.get(link.source) ?? new Map<string, Services>();
+  const cached = known.get(file);
+  if (cached !== undefined) return cached;
+  const text = readNamedFile(link, file, count);
+  const source = sourceIn(link.source, link.source.resolvePath(file));
+  const contents = documentsOf(text, source).map((document) => sectionsOf(document).content);
+  const services = objectsOf(contents.reduce(mergeFiles), 'services');
+  read.set(link.source, known.set(file, services));
+  return services;
+}
 
-  /** `chain` has the services that lead here, as `NAME (FILE)`. */
-  complete(service: Node, services: Services, chain: readonly string[]): Node {
-    const node = entryOf(service, 'extends');
-    if (node === undefined || node.value === null || !isMap(service.value)) return service;
-    const given = isMap(node.value) ? readExtends(node) : { service: text(node) };
+/** Collects the options that each service of the chain adds, then lays them over the last base. */
+function flattened(first: string, service: Node, siblings: Services, files: Files): Node {
+  const chain = [`${first} (${service.source.file})`];
+  const layers: (readonly [link: Node, options: Node])[] = [];
+  let [last, services] = [service, siblings];
+  while (isMap(last.value)) {
+    const options = new Map(last.value);
+    const link = options.get('extends');
+    if (link === undefined || link.value === null) break;
+    options.delete('extends');
+    layers.push([link, { ...last, value: options }]);
+    const given = isMap(link.value) ? readExtends(link) : { service: text(link) };
     const { service: name = '', file } = given as { service?: string; file?: string };
-    if (name === '') throw errorAt(node, 'has no service');
-    const others = file === undefined ? services : this.#read(node, file);
-    const base = others.get(name);
-    const where = file ?? node.source.file;
-    if (base === undefined) throw errorAt(node, `names the service ${name}, which ${where} lacks`);
+    if (name === '') throw errorAt(link, 'has no service');
+    if (file !== undefined) services = servicesIn(link, file, files);
+    const base = services.get(name);
+    const where = file ?? link.source.file;
+    if (base === undefined) throw errorAt(link, `names the service ${name}, which ${where} lacks`);
     const step = `${name} (${base.source.file})`;
-    const steps = [...chain, step];
-    if (chain.includes(step)) throw errorAt(node, `leads in a circle: ${steps.join(' → ')}`);
-    if (chain.length > chainMax) throw errorAt(node, `is a chain of over ${chainMax} services`);
-    const own = new Map(service.value);
-    own.delete('extends');
-    const whole = this.complete(base, others, steps);
-    charging(node, (budget) => chargeCopy(whole, budget));
-    return mergeServices(whole, { ...service, value: own });
+    const isCircle = chain.includes(step);
+    chain.push(step);
+    if (isCircle) throw errorAt(link, `leads in a circle: ${chain.join(' → ')}`);
+    if (layers.length > chainMax) throw errorAt(link, `is a chain of over ${chainMax} services`);
+    last = base;
   }
-
-  #read(node: Node, file: string): Services {
-    const known = this.#files.get(node.source) ?? new Map<string, Services>();
-    const services = known.get(file) ?? this.#parse(node, file);
-    this.#files.set(node.source, known.set(file, services));
-    return services;
-  }
-
-  #parse(node: Node, file: string): Services {
-    const text = readNamedFile(node, file, this.#count);
-    const source = sourceIn(node.source, node.source.resolvePath(file));
-    const contents = documentsOf(text, source).map((document) => sectionsOf(document).content);
-    return objectsOf(contents.reduce(mergeFiles), 'services');
-  }
+  return layers.reduceRight((below, [link, options]) => {
+    charging(link, (budget) => chargeCopy(below, budget));
+    return mergeServices(below, options);
+  }, last);
 }
 
 /** Returns the sections with complete services. */
 export function withExtensions(content: Node, count: FileCount): Node {
   const services = entryOf(content, 'services');
   if (services === undefined || !isMap(services.value) || !isMap(content.value)) return content;
-  const extension = new Extension(count);
-  const all = services.value;
-  const complete = [...all].map(([name, service]): [string, Node] => {
-    const start = `${name} (${service.source.file})`;
-    return [name, extension.complete(service, all, [start])];
-  });
-  const section = { ...services, value: new Map(complete) };
+  const [all, files] = [services.value, { count, read: new Map() }];
+  const complete = new Map([...all].map(([name, one]) => [name, flattened(name, one, all, files)]));
+  const section = { ...services, value: complete };
   return { ...content, value: new Map([...content.value, ['services', section]]) };
 }
