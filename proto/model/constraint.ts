@@ -14,21 +14,19 @@ export interface Constraint {
   readonly value: string;
 }
 
-const keyPattern = /^[a-z_][a-z0-9\-_.]+$/i;
-const valuePattern = /^[a-z0-9:\-_\s.*()?+[\]\\^$|/]+$/i;
+/** What may stand on each side of the operator. */
+const sides = { key: /^[A-Za-z_][\w.-]+$/, value: /^[\w\s$()*+./:?[\\\]^|-]+$/ } as const;
 
-/** Throws `invalid_argument`. */
+/** Throws `invalid_argument`. The reasons are in Swarm's words. */
 export function parseConstraint(text: string): Constraint {
-  const operator = ['==', '!='].find((candidate) => text.includes(candidate));
-  if (operator === undefined) {
-    throw invalid(text, 'constraint expected one operator from ==, !=');
-  }
-  const at = text.indexOf(operator);
-  const key = text.slice(0, at).trim();
-  const value = text.slice(at + operator.length).trim();
-  if (!keyPattern.test(key)) throw invalid(text, `key '${key}' is invalid`);
-  if (!valuePattern.test(value)) throw invalid(text, `value '${value}' is invalid`);
-  return { key, equal: operator === '==', value };
+  const equal = text.includes('==');
+  const operator = equal ? '==' : '!=';
+  const [key = '', ...rest] = text.split(operator);
+  if (rest.length === 0) throw invalid(text, 'constraint expected one operator from ==, !=');
+  const constraint = { key: key.trim(), equal, value: rest.join(operator).trim() };
+  const wrong = (['key', 'value'] as const).find((side) => !sides[side].test(constraint[side]));
+  if (wrong === undefined) return constraint;
+  throw invalid(text, `${wrong} '${constraint[wrong]}' is invalid`);
 }
 
 function invalid(text: string, reason: string): ShoalError {
