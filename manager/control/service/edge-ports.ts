@@ -47,16 +47,15 @@ function remedyFor(port: PortConfig): string {
         '--constraint and "shoal swarm update --edge-constraint"';
 }
 
-/** `ownId` is undefined for a new service. Only admins are told about services of other stacks. */
+/** Only admins are told about services of other stacks. */
 export function* edgePortRefusals(
   view: ReadTx,
   spec: ServiceSpec,
-  ownId: string | undefined,
+  isOther: (service: Service) => boolean,
   namesOthers: boolean,
 ): Generator<ShoalError> {
   const [cluster] = view.cluster.all();
   const name = spec.annotations?.name;
-  const isOther = ({ id }: Service): boolean => id !== ownId;
   for (const port of takenPorts(view, cluster, spec)) {
     if (!hasRoutes(spec) && !view.service.all().filter(isOther).some(isRoutedService)) break;
     const remedy = hasRoutes(spec) ? 'its routes need no published port' : remedyFor(port);

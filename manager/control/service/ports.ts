@@ -15,7 +15,11 @@ import { portsOf } from '#proto/model/mesh/service-ports';
 import { tunnelPortsOf } from '#proto/model/mesh/tunnel-ports';
 
 /** Throws `failed_precondition` with the port and the service that uses it. */
-export function refusePortConflicts(view: ReadTx, serviceId: string, spec: ServiceSpec): void {
+export function refusePortConflicts(
+  view: ReadTx,
+  serviceId: string | undefined,
+  spec: ServiceSpec,
+): void {
   const requested = (spec.endpoint?.ports ?? []).filter(({ publishedPort }) => publishedPort !== 0);
   if (requested.length === 0) return;
   const numbers = new Set(requested.map(({ publishedPort }) => publishedPort));

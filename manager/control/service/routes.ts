@@ -20,40 +20,39 @@ import {
   routesOf,
 } from '#proto/model/edge/routes';
 import { attachmentsOf, driverOf, networkName } from '#proto/model/network';
-import { refuseOlderManagers } from '#proto/model/older-manager';
 import { stableSpecOf } from '#proto/model/release/release';
 import { updateConfigOf } from '#proto/model/spec-defaults';
 import { refuseNew } from '#proto/model/validate/common';
 import { edgePortRefusals } from './edge-ports.ts';
 
 export interface RouteChange {
-  /** With the ids of its networks. */
   readonly spec: ServiceSpec;
   /** Undefined for a new service. */
   readonly stored: Service | undefined;
   /** Only the requests of operators have these. Errors tell them nothing about other stacks. */
   readonly rights: VolumeRights | undefined;
+  /** Selects the services whose routes and ports are not in the way. */
+  readonly ignores?: (other: Service) => boolean;
 }
 
-/** Call it in the transaction that stores the spec. A conflict that exists already is accepted. */
+/** The spec names its networks by id. A conflict that exists already is accepted. */
 export function refuseBadRoutes(view: ReadTx, change: RouteChange): void {
   const { spec, stored } = change;
-  refuseOlderManagers(view, spec, stored?.spec);
   const found = [...refusalsOf(view, spec, change)];
   if (found.length > 0) refuseNew(found, stored?.spec && refusalsOf(view, stored.spec, change));
-  if (hasRoutes(spec) && !hasRoutes(stored?.spec)) refuseWithoutProxy(view, spec);
 }
 
 /** `spec` is the new or the stored spec. */
 function* refusalsOf(
   view: ReadTx,
   spec: ServiceSpec,
-  { stored, rights }: RouteChange,
+  { stored, rights, ignores }: RouteChange,
 ): Generator<ShoalError> {
-  yield* edgePortRefusals(view, spec, stored?.id, rights === undefined);
+  const isOther = (one: Service): boolean => one.id !== stored?.id && !ignores?.(one);
+  yield* edgePortRefusals(view, spec, isOther, rights === undefined);
   if (!hasRoutes(spec)) return;
   yield* networkRefusals(view, spec);
-  const related = mayShareHostWith(view, spec).filter(({ id }) => id !== stored?.id);
+  const related = mayShareHostWith(view, spec).filter(isOther);
   yield* hostRefusals(spec, related, rights === undefined);
   yield* certificateRefusals(spec, related);
 }
@@ -147,7 +146,8 @@ function* certificateRefusals(
 }
 
 /** Only the first route is refused: later, an outage of the edge must not stop deployments. */
-function refuseWithoutProxy(view: ReadTx, spec: ServiceSpec): void {
+export function refuseWithoutProxy(view: ReadTx, spec: ServiceSpec, before?: ServiceSpec): void {
+  if (!hasRoutes(spec) || hasRoutes(before)) return;
   const [cluster] = view.cluster.all();
   const nodes = view.node.all().filter(({ status }) => status?.state !== NodeStatusState.DOWN);
   // A node that has just joined has not described itself yet.

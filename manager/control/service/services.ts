@@ -20,24 +20,15 @@ import { newJobStatus } from '#proto/model/schedule/status';
 import { withDefaults } from '#proto/model/spec-defaults';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import type { ReadTx, TableView } from '../../store/types.ts';
-import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
 import { emptyOrIncludes, matchesAnnotations } from '../filters.ts';
-import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
 import { requireId, requireStored } from '../request.ts';
 import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
-import { refuseMissingTarget } from './backup-target.ts';
-import { refuseOverCapacity } from './capacity.ts';
-import { refuseMissingLogDriver } from './log-driver.ts';
-import { withNetworkIds } from './networks.ts';
-import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
-import { refuseMissingData } from './references.ts';
-import { refuseBadRoutes } from './routes.ts';
+import { admit } from './admission.ts';
 import { listStatusesInTurns } from './status.ts';
-import { refuseUnsupported } from './supported.ts';
 import { recordApprovals } from './volume-approvals.ts';
-import { awaitVolumeReports, refuseChangedVolumeOptions } from './volume-options.ts';
+import { awaitVolumeReports } from './volume-options.ts';
 
 type ServiceMethods =
   | 'getService'
@@ -63,7 +54,6 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
     createService: async (request) => {
       const spec = withName(request.spec, store.view, random);
       validateServiceSpec(spec);
-      refuseUnsupported(spec);
       await awaitVolumeReports(deps, spec);
       const service = await createService(deps, request.spec ?? spec, request.volumeRights);
       return { service: redactService(service) };
@@ -99,18 +89,8 @@ function createService(
   return store.update((tx) => {
     // Choose the name in the transaction, so that concurrent requests get different ones.
     const spec = withName(sent, tx, random);
-    refuseAgainstPolicy(tx, spec);
-    refuseMissingData(tx, spec);
-    refuseMissingLogDriver(tx, spec);
-    refuseTunnelPorts(tx, spec);
-    refusePortConflicts(tx, id, spec);
-    refuseChangedVolumeOptions(tx, spec);
-    refuseMissingTarget(tx, spec);
+    const attached = admit({ cause: 'create', view: tx, deps, spec, stored: undefined, rights });
     recordApprovals(tx, id, { before: undefined, after: spec.task, rights, isRollback: false });
-    const attached = withNetworkIds(tx, spec);
-    refuseBadRoutes(tx, { spec: attached, stored: undefined, rights });
-    refuseBadRouteCertificate(tx, attached, undefined, clock.now());
-    refuseOverCapacity(tx, deps, attached);
     // The first spec has version 0, so each update has a higher one.
     const specVersion = { index: 0 };
     const jobStatus = newJobStatus(spec, clock.now());

@@ -22,34 +22,24 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { openRelease } from '#proto/model/release/release';
 import { isJob } from '#proto/model/revision/iteration';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { updatedJobStatus } from '#proto/model/schedule/status';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { timestampOfMs } from '#proto/model/time';
 import { validateServiceSpec } from '#proto/model/validate/service';
-import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
-import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
 import { isCurrent, requireId, requireStored, requireVersion } from '../request.ts';
 import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps } from '../types.ts';
-import { refuseMissingTarget } from './backup-target.ts';
-import { refuseOverCapacity } from './capacity.ts';
+import { admit, type Cause, isAbort } from './admission.ts';
 import { withFollowedImage } from './followed-image.ts';
-import { refuseMissingLogDriver } from './log-driver.ts';
-import { withNetworkIds } from './networks.ts';
-import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
 import { promoted, takePromotion } from './promotion.ts';
-import { refuseMissingData } from './references.ts';
 import { type ReleaseScope, withRelease } from './release.ts';
 import { isRepetition } from './repetition.ts';
 import { refuseClosedPorts } from './route-listeners.ts';
-import { refuseBadRoutes } from './routes.ts';
-import { refuseUnsupported } from './supported.ts';
 import { recordApprovals } from './volume-approvals.ts';
-import { awaitVolumeReports, refuseChangedVolumeOptions } from './volume-options.ts';
+import { awaitVolumeReports } from './volume-options.ts';
 
 /** Rejects with `aborted` ("update out of sequence") if the caller has read an older spec. */
 export async function updateService(
@@ -70,7 +60,7 @@ async function replaceSpec(
   meta: Meta,
   request: UpdateServiceRequest,
 ): Promise<Service> {
-  const { spec: sent, restoredRevision: restored } = request;
+  const { spec: sent, restoredRevision: restored, volumeRights: rights } = request;
   const { view } = deps.store;
   const stored = view.service.get(id);
   const revisions = stored && restored !== 0 ? listRevisions(view, stored) : [];
@@ -78,29 +68,23 @@ async function replaceSpec(
   validateServiceSpec(sent, stored?.spec, target?.spec);
   const { spec, revision } = takePromotion(sent);
   await awaitVolumeReports(deps, spec, stored?.spec);
-  await refuseClosedPorts(deps, stored, spec);
+  const causeFor = (service: Service | undefined): Cause => {
+    if (restored === 0) return 'update';
+    return isSameSpec(service?.previousSpec, spec) ? 'rollback' : 'restore';
+  };
+  if (!isAbort(causeFor(stored), stored)) await refuseClosedPorts(deps, stored, spec);
   return deps.store.update((tx) => {
     const service = requireStored(tx, 'service', id);
     refuseHeld(service, 'change');
     refuseIdentityChange(service, spec);
-    refuseUnsupported(spec, service.spec);
-    refuseMissingData(tx, spec);
-    refuseMissingLogDriver(tx, spec, service.spec);
-    refuseTunnelPorts(tx, spec);
-    refusePortConflicts(tx, id, spec);
-    refuseChangedVolumeOptions(tx, spec, service.spec);
-    if (restored === 0) refuseMissingTarget(tx, spec, service.spec);
+    const change = { view: tx, deps, spec, stored: service, rights };
+    const attached = admit({ cause: causeFor(service), ...change });
     recordApprovals(tx, id, {
       before: service.spec?.task,
       after: spec.task,
-      rights: request.volumeRights,
+      rights,
       isRollback: restored !== 0,
     });
-    const attached = withNetworkIds(tx, spec);
-    refuseAgainstPolicy(tx, attached, service.spec);
-    refuseBadRoutes(tx, { spec: attached, stored: service, rights: request.volumeRights });
-    if (restored === 0) refuseBadRouteCertificate(tx, attached, service.spec, deps.clock.now());
-    refuseOverCapacity(tx, deps, attached, service);
     const followed = restored === 0 ? withFollowedImage(attached, service) : attached;
     const next = withAuth(followed, service, request.registryAuthFrom);
     const seen = versionToUpdate(service, meta);
@@ -128,7 +112,7 @@ async function rollBack(
   { volumeRights: rights }: UpdateServiceRequest,
 ): Promise<Service> {
   const stored = deps.store.view.service.get(id);
-  if (stored && !openRelease(stored)) await refuseClosedPorts(deps, stored, stored.previousSpec);
+  if (!isAbort('rollback', stored)) await refuseClosedPorts(deps, stored, stored?.previousSpec);
   return deps.store.update((tx) => {
     const service = requireStored(tx, 'service', id);
     refuseHeld(service, 'change');
@@ -137,20 +121,14 @@ async function rollBack(
       const message = `service ${id} does not have a previous spec: it was never updated`;
       throw new ShoalError('failed_precondition', message);
     }
-    refuseAgainstPolicy(tx, previousSpec, service.spec);
-    refuseMissingData(tx, previousSpec);
-    refusePortConflicts(tx, id, previousSpec);
-    refuseChangedVolumeOptions(tx, previousSpec, service.spec);
+    const change = { view: tx, deps, spec: previousSpec, stored: service, rights };
+    const spec = admit({ cause: 'rollback', ...change });
     recordApprovals(tx, id, {
       before: service.spec?.task,
       after: previousSpec.task,
       rights,
       isRollback: true,
     });
-    const spec = withNetworkIds(tx, previousSpec);
-    // Nothing may keep a release from being aborted.
-    if (!openRelease(service)) refuseBadRoutes(tx, { spec, stored: service, rights });
-    refuseOverCapacity(tx, deps, spec, service);
     const nowMs = deps.clock.now();
     const seen = versionToUpdate(service, meta);
     const scope = { view: tx, random: deps.random, nowMs, isRollback: true };

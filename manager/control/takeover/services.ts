@@ -16,12 +16,13 @@ import { isMesh } from '#proto/model/network';
 import { replicasOf } from '#proto/model/spec-defaults';
 import { isReleasedIn, referencesOf } from '#proto/model/takeover';
 import { validateServiceSpec } from '#proto/model/validate/service';
-import { areInConflict, refuseTunnelPorts } from '../service/ports.ts';
+import { admit } from '../service/admission.ts';
+import { areInConflict } from '../service/ports.ts';
 import { nameOf, refusal } from './refusals.ts';
 import { followsDocker, type Scope } from './scope.ts';
 
 export function syncService(scope: Scope, docker: Service): void {
-  const { tx, groups } = scope;
+  const { tx, deps, groups } = scope;
   const stored = tx.service.get(docker.id);
   const group = groups.get(docker.id);
   if (group !== undefined) {
@@ -35,6 +36,8 @@ export function syncService(scope: Scope, docker: Service): void {
   if (!isSameSpec) {
     validateServiceSpec(spec, stored?.spec);
     refuseConflicts(scope, docker, spec);
+    const ignores = (other: Service): boolean => followsDocker(scope, other);
+    admit({ cause: 'sync', view: tx, deps, spec, stored, rights: undefined, ignores });
   }
   refuseMissing(tx, spec);
   if (stored === undefined) {
@@ -97,7 +100,6 @@ function refuseConflicts(scope: Scope, docker: Service, spec: ServiceSpec): void
   if (holder !== undefined && holder.id !== docker.id) {
     throw refusal('Shoal has another service of this name: remove one of the two');
   }
-  refuseTunnelPorts(tx, spec);
   for (const port of spec.endpoint?.ports ?? []) {
     const user = usersOf(tx, docker.id, port).find((other) => !followsDocker(scope, other));
     if (user === undefined) continue;

@@ -47,5 +47,9 @@ export function refusals(
 ): Finding[] {
   return checks
     .flatMap((check) => [...refusalOf(check)])
-    .map(({ message }) => blocks(subject, `Shoal refuses it: ${message}`, remedy));
+    .map((error) => refusedWith(subject, error, remedy));
+}
+
+export function refusedWith(subject: Subject, { message }: Error, remedy: string): Finding {
+  return blocks(subject, `Shoal refuses it: ${message}`, remedy);
 }

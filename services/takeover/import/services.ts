@@ -1,11 +1,6 @@
 /** Converts services, and runs the checks that Shoal's managers run for a new one. */
 import { isShoalError } from '#lib/errors';
-import { refuseAgainstPolicy } from '#manager/control/policy';
-import { refuseOverCapacity } from '#manager/control/service/capacity';
-import { withNetworkIds } from '#manager/control/service/networks';
-import { refuseTunnelPorts } from '#manager/control/service/ports';
-import { refuseMissingData } from '#manager/control/service/references';
-import { refuseUnsupported } from '#manager/control/service/supported';
+import { admit } from '#manager/control/service/admission';
 import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
 import type { ReadTx } from '#manager/store/types';
 import { type Service, ServiceSpec, type Task, TaskState } from '#proto/gen/swarm';
@@ -20,7 +15,7 @@ import { serviceWarnings } from '#proto/model/validate/warnings';
 import { serviceSpec } from '#services/api/convert/spec/service-spec';
 import type { Finding } from '../finding.ts';
 import { pruneNotes } from '../pruning.ts';
-import { blocks, differs, refusals, subjectOf } from './findings.ts';
+import { blocks, differs, refusals, refusedWith, subjectOf } from './findings.ts';
 import { labelFindings } from './labels.ts';
 
 /**
@@ -70,18 +65,18 @@ export function specFindings(service: Service, view: ReadTx): Finding[] {
     return [blocks(subject, problem, 'Remove the service')];
   }
   const { container } = task;
-  const refused = refusals(subject, 'Change the service in Docker', [
+  const change = 'Change the service in Docker';
+  const unlabel = 'Remove the labels shoal.* from its containers; add them again after the move';
+  const refused = refusals(subject, change, [
     // With the spec as its own predecessor, labels are judged below.
     () => validateServiceSpec(spec, spec),
     () => refuseNew(unsupportedSettings('TaskTemplate.ContainerSpec', container)),
-    () => refuseUnsupported(spec),
-    () => refuseTunnelPorts(view, spec),
-    () => refuseMissingData(view, spec),
-    () => withNetworkIds(view, spec),
-    () => refuseOverCapacity(view, {}, spec),
   ]);
-  const remedy = 'Remove the labels shoal.* from its containers; add them again after the move';
-  refused.push(...refusals(subject, remedy, [() => refuseAgainstPolicy(view, spec)]));
+  admit(
+    { cause: 'importing', view, deps: {}, spec, stored: undefined, rights: undefined },
+    (error, rule) =>
+      refused.push(refusedWith(subject, error, rule === 'policy' ? unlabel : change)),
+  );
   if (refused.length > 0) return refused;
   // Warnings about these three parts are true of Docker, too.
   const rest = { ...task, placement: undefined, restart: undefined, resources: undefined };

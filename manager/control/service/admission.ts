@@ -1,0 +1,157 @@
+/**
+ * The rules that a valid spec (`validateServiceSpec`) must meet before a service gets it. Each rule
+ * says for each cause of a change whether it applies, or else why not.
+ */
+import { must } from '#lib/assert';
+import { isShoalError, type ShoalError } from '#lib/errors';
+import type { ReadTx } from '#manager/store/types';
+import type { Service, ServiceSpec } from '#proto/gen/swarm';
+import { refuseOlderManagers } from '#proto/model/older-manager';
+import { openRelease } from '#proto/model/release/release';
+import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
+import { refuseAgainstPolicy } from '../policy.ts';
+import type { ControlDeps } from '../types.ts';
+import { refuseMissingTarget } from './backup-target.ts';
+import { refuseOverCapacity } from './capacity.ts';
+import { refuseMissingLogDriver } from './log-driver.ts';
+import { withNetworkIds } from './networks.ts';
+import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
+import { refuseMissingData } from './references.ts';
+import { type RouteChange, refuseBadRoutes, refuseWithoutProxy } from './routes.ts';
+import { refuseUnsupported } from './supported.ts';
+import { refuseChangedVolumeOptions } from './volume-options.ts';
+
+/**
+ * A `rollback` returns to the previous spec, and a `restore` to an older revision. In a takeover, the
+ * command checks Docker's services on their own (`importing`), and the leader then compares those that
+ * are new or changed with Shoal's (`sync`).
+ */
+export type Cause = 'create' | 'update' | 'restore' | 'rollback' | 'importing' | 'sync';
+
+export interface Change extends RouteChange {
+  readonly cause: Cause;
+  readonly view: ReadTx;
+  /** An import has neither. */
+  readonly deps: Partial<Pick<ControlDeps, 'clock' | 'taskMemoryBytes'>>;
+}
+
+type Rule = {
+  /** True, a condition, or the reason why the rule does not apply. */
+  readonly on: Readonly<Record<Cause, true | ((change: Change) => boolean) | string>>;
+} & (
+  | { readonly check: (change: Change) => void }
+  | { readonly rewrite: (change: Change) => ServiceSpec }
+);
+
+/** Nothing about routes may keep a release from being aborted. */
+export function isAbort(cause: Cause, stored: Service | undefined): boolean {
+  return cause === 'rollback' && stored !== undefined && openRelease(stored) !== undefined;
+}
+
+const unlessAbort = ({ cause, stored }: Change): boolean => !isAbort(cause, stored);
+const [create, update, restore, rollback] = [true, true, true, true] as const;
+const wayBack = 'the way back from a bad update stays open, as it is for an automatic rollback';
+const repairable = 'the service runs without it, and it can be repaired afterwards';
+const imported = 'the import has checked it';
+const alone = 'the import sees no other service';
+const held = 'a held service does not use it, and it can be set up before the move';
+const unreported = 'the nodes that still run Docker have not reported this to Shoal';
+const noneOlder = 'a takeover admits no such manager';
+
+/** In the order in which they run. The rules after `networks` get a spec with the ids of networks. */
+const rules = {
+  supported: {
+    check: ({ spec, stored }) => refuseUnsupported(spec, stored?.spec),
+    on: { create, update, restore, rollback: wayBack, importing: true, sync: imported },
+  },
+  data: {
+    check: ({ view, spec }) => refuseMissingData(view, spec),
+    on: {
+      create,
+      update,
+      restore,
+      rollback,
+      importing: true,
+      sync: 'it checks all references itself',
+    },
+  },
+  logDriver: {
+    check: ({ view, spec, stored }) => refuseMissingLogDriver(view, spec, stored?.spec),
+    on: { create, update, restore, rollback: wayBack, importing: unreported, sync: unreported },
+  },
+  tunnelPorts: {
+    check: ({ view, spec }) => refuseTunnelPorts(view, spec),
+    on: { create, update, restore, rollback: wayBack, importing: true, sync: true },
+  },
+  ports: {
+    check: ({ view, spec, stored }) => refusePortConflicts(view, stored?.id, spec),
+    on: { create, update, restore, rollback, importing: alone, sync: 'it checks ports itself' },
+  },
+  volumeOptions: {
+    check: ({ view, spec, stored }) => refuseChangedVolumeOptions(view, spec, stored?.spec),
+    on: { create, update, restore, rollback, importing: unreported, sync: unreported },
+  },
+  backupTarget: {
+    check: ({ view, spec, stored }) => refuseMissingTarget(view, spec, stored?.spec),
+    on: { create, update, restore: repairable, rollback: repairable, importing: held, sync: held },
+  },
+  networks: {
+    rewrite: ({ view, spec }) => withNetworkIds(view, spec),
+    on: { create, update, restore, rollback, importing: true, sync: imported },
+  },
+  policy: {
+    check: ({ view, spec, stored }) => refuseAgainstPolicy(view, spec, stored?.spec),
+    on: { create, update, restore, rollback, importing: true, sync: imported },
+  },
+  managers: {
+    check: ({ view, spec, stored }) => refuseOlderManagers(view, spec, stored?.spec),
+    on: { create, update, restore, rollback: unlessAbort, importing: noneOlder, sync: noneOlder },
+  },
+  routes: {
+    check: (change) => refuseBadRoutes(change.view, change),
+    on: { create, update, restore, rollback: unlessAbort, importing: alone, sync: true },
+  },
+  proxy: {
+    check: ({ view, spec, stored }) => refuseWithoutProxy(view, spec, stored?.spec),
+    on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
+  },
+  routeCertificate: {
+    check: ({ view, spec, stored, deps }) =>
+      refuseBadRouteCertificate(
+        view,
+        spec,
+        stored?.spec,
+        must(deps.clock, 'a leader has one').now(),
+      ),
+    on: { create, update, restore: repairable, rollback: repairable, importing: held, sync: held },
+  },
+  capacity: {
+    check: ({ view, spec, stored, deps }) => refuseOverCapacity(view, deps, spec, stored),
+    on: { create, update, restore, rollback, importing: true, sync: imported },
+  },
+} satisfies Record<string, Rule>;
+
+type RuleName = keyof typeof rules;
+
+/**
+ * Returns the spec to store. Call it in the transaction that does so. It throws the first refusal,
+ * unless `collect` takes them all.
+ */
+export function admit(
+  sent: Change,
+  collect?: (refusal: ShoalError, rule: RuleName) => void,
+): ServiceSpec {
+  let change = sent;
+  for (const [name, rule] of Object.entries<Rule>(rules)) {
+    const applies = rule.on[change.cause];
+    if (typeof applies === 'string' || (applies !== true && !applies(change))) continue;
+    try {
+      if ('check' in rule) rule.check(change);
+      else change = { ...change, spec: rule.rewrite(change) };
+    } catch (error) {
+      if (collect === undefined || !isShoalError(error)) throw error;
+      collect(error, name as RuleName);
+    }
+  }
+  return change.spec;
+}
