@@ -16,7 +16,7 @@ import { OperationVolume, VolumeOperation, VolumeOperationKind } from '#proto/ge
 import { requireTarget } from '#proto/model/backups/targets';
 import { timestampOfMs } from '#proto/model/time';
 import { openOperations, volumeOperations } from '#proto/model/volumes/operations';
-import { replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import {
   type ConfiguredVolume,
@@ -45,7 +45,7 @@ export interface VolumeSchedulesDeps {
   readonly log: Logger;
 }
 
-const watchedKinds = [replicaVolumesKind, trackedVolumes.kind, volumeOperations.kind];
+const watchedKinds = [replicaVolumes.kind, trackedVolumes.kind, volumeOperations.kind];
 
 export class VolumeSchedules extends ReconcileLoop {
   readonly #deps: VolumeSchedulesDeps;

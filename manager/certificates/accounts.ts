@@ -7,8 +7,7 @@ import { generateKey, privateKeyOf } from '#lib/tls/keys';
 import type { Store } from '#manager/store/types';
 import { AcmeAccount } from '#proto/gen/swarm';
 import type { AcmeSettings } from '#proto/model/edge/acme-settings';
-import { acmeAccountKind } from '#proto/model/edge/certificates';
-import { putResource } from '#proto/model/volumes/resources';
+import { acmeAccounts } from '#proto/model/edge/certificates';
 
 /** Other hosts get the answer to a refused registration for this long, without asking again. */
 const refusalKeptMs = 60_000;
@@ -22,7 +21,7 @@ export class Authority {
   readonly settings: AcmeSettings;
   readonly client: AcmeClient;
   readonly #deps: AuthorityDeps;
-  readonly #id: string;
+  readonly #key: string;
   readonly #turns = new Limiter(1);
   #refusal: { readonly error: AcmeRefusal; readonly untilMs: number } | undefined;
 
@@ -30,7 +29,7 @@ export class Authority {
     this.settings = settings;
     this.client = new AcmeClient(settings, deps);
     this.#deps = deps;
-    this.#id = `${acmeAccountKind}/${sha256Hex(settings.directory)}`;
+    this.#key = sha256Hex(settings.directory);
   }
 
   /** Whether the authority knows the account under another address than the present one. */
@@ -92,13 +91,10 @@ export class Authority {
   }
 
   #stored(): AcmeAccount {
-    const payload = this.#deps.store.view.resource.get(this.#id)?.payload;
-    return AcmeAccount.decode(payload?.value ?? new Uint8Array(0));
+    return acmeAccounts.get(this.#deps.store.view, this.#key) ?? AcmeAccount.create();
   }
 
   #save(account: AcmeAccount | undefined): Promise<void> {
-    const identity = { id: this.#id, kind: acmeAccountKind };
-    const payload = account && AcmeAccount.encode(account);
-    return this.#deps.store.update((tx) => putResource(tx, identity, payload));
+    return this.#deps.store.update((tx) => acmeAccounts.put(tx, this.#key, account));
   }
 }

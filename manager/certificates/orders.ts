@@ -8,7 +8,7 @@ import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Change } from '#manager/store/types';
 import type { HostCertificate } from '#proto/gen/swarm';
-import { certificateKind, certificateOf } from '#proto/model/edge/certificates';
+import { certificateOf, hostCertificates } from '#proto/model/edge/certificates';
 import { Authority } from './accounts.ts';
 import { Attempt, type AttemptDeps } from './attempt.ts';
 import { publisherOf } from './dns-challenges.ts';
@@ -88,7 +88,7 @@ export class Orders {
     if (change.table === 'cluster') return true;
     if (this.#session === undefined) return false;
     return change.table === 'resource'
-      ? change.object.kind === certificateKind
+      ? change.object.kind === hostCertificates.kind
       : change.table === 'secret';
   }
 

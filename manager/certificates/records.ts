@@ -1,19 +1,17 @@
 /** Reads and writes what the store holds about the certificates of routes. */
 import type { ReadTx, WriteTx } from '#manager/store/types';
-import { HostCertificate } from '#proto/gen/swarm';
+import type { HostCertificate } from '#proto/gen/swarm';
 import { type AcmeSettings, acmeSettingsOf } from '#proto/model/edge/acme-settings';
-import { certificateId, certificateIn, certificateKind } from '#proto/model/edge/certificates';
+import { hostCertificates } from '#proto/model/edge/certificates';
 import { secretNamed } from '#proto/model/edge/secret-certificate';
-import { putResource } from '#proto/model/volumes/resources';
 
-export function storedCertificates(view: ReadTx): HostCertificate[] {
-  return view.resource.where('kind', certificateKind).map(certificateIn);
+export function storedCertificates(view: ReadTx): readonly HostCertificate[] {
+  return hostCertificates.all(view);
 }
 
 /** Without a record, removes the stored one. Writes nothing if nothing changes. */
 export function putCertificate(tx: WriteTx, host: string, record?: HostCertificate): void {
-  const identity = { id: certificateId(host), kind: certificateKind };
-  putResource(tx, identity, record && HostCertificate.encode(record));
+  hostCertificates.put(tx, host, record);
 }
 
 /** The digest also changes with a new version of the secret for DNS. */

@@ -13,8 +13,7 @@ import type {
   Task,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { authorityKind } from '#proto/model/access/users';
-import { kindsWithKeys } from '#proto/model/edge/certificates';
+import { isSecretKind } from '#proto/model/stored/kinds';
 
 const nothing = new Uint8Array(0);
 
@@ -45,8 +44,7 @@ export function redactSecret(secret: Secret): Secret {
 }
 
 export function redactResource(resource: Resource): Resource {
-  const hasKey = resource.kind === authorityKind || kindsWithKeys.includes(resource.kind);
-  return hasKey ? { ...resource, payload: undefined } : resource;
+  return isSecretKind(resource.kind) ? { ...resource, payload: undefined } : resource;
 }
 
 function redactClusterSpec(spec: ClusterSpec | undefined): ClusterSpec | undefined {

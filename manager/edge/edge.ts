@@ -10,7 +10,7 @@ import { abortable, deferred } from '#lib/signal';
 import type { Change, ReadTx, Store } from '#manager/store/types';
 import type { EdgeUpdate } from '#proto/gen/shoal';
 import { type Node, NodeStatusState, type Service, type Task } from '#proto/gen/swarm';
-import { certificateKind } from '#proto/model/edge/certificates';
+import { hostCertificates } from '#proto/model/edge/certificates';
 import type { ChallengeBoard } from '#proto/model/edge/challenges';
 import { servesRoutes } from '#proto/model/edge/edge-settings';
 import { hasRoutes, routedHosts, routesOf } from '#proto/model/edge/routes';
@@ -255,7 +255,7 @@ function hasProgram({ description }: Node): boolean {
 
 /** Whether the change may alter what `servingStateOf` returns. */
 function isAboutState(change: Change): boolean {
-  if (change.table === 'resource') return change.object.kind === certificateKind;
+  if (change.table === 'resource') return change.object.kind === hostCertificates.kind;
   if (change.table !== 'service') return change.table === 'cluster';
   return hasRoutes(change.object.spec) || hasRoutes(change.previous?.spec);
 }

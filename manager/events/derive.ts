@@ -1,12 +1,14 @@
 /** Derives the events of a commit. Every manager gets the same ones from the same log entry. */
+
 import type { Change, Commit, ReadTx } from '#manager/store/types';
 import type { StoreEvent, StoreRecord } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { certificateEvent } from '#proto/model/edge/certificate-events';
+import { isOwnKind, type KindWith } from '#proto/model/stored/kinds';
 import { msOfTimestamp } from '#proto/model/time';
-import { replicaVolumesKind, replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { attributesOf } from './attributes.ts';
-import { storageEvent } from './storage.ts';
+import { operationEvent, type ResourceChange, targetEvent, trackedEvent } from './storage.ts';
 
 function stackOfChange({ table, object }: Change): string {
   if (table === 'task') return stackOf(object.serviceAnnotations);
@@ -16,10 +18,9 @@ function stackOfChange({ table, object }: Change): string {
 }
 
 /** The event about a task that starts without the data of its replica, if the change has one. */
-function volumeReset(change: Change, view: ReadTx): StoreRecord | undefined {
-  if (change.table !== 'resource' || change.object.kind !== replicaVolumesKind) return undefined;
-  const { lastReset } = replicaVolumesOf(change.object);
-  const before = change.previous && replicaVolumesOf(change.previous).lastReset;
+function volumeReset(change: ResourceChange, view: ReadTx): StoreRecord | undefined {
+  const { lastReset } = replicaVolumes.of(change.object);
+  const before = change.previous && replicaVolumes.of(change.previous).lastReset;
   const task = view.task.get(lastReset?.taskId ?? '');
   if (lastReset === undefined || task === undefined || before?.taskId === task.id) return undefined;
   const { volume, message } = lastReset;
@@ -35,6 +36,16 @@ function volumeReset(change: Change, view: ReadTx): StoreRecord | undefined {
   const stack = stackOf(task.serviceAnnotations);
   return { type: 'volume', action: 'reset', id: volume, attributes, stack };
 }
+
+type EventOf = (change: ResourceChange, view: ReadTx, commit: Commit) => StoreRecord | undefined;
+
+const eventsByKind: Readonly<Record<string, EventOf>> = {
+  'shoal.backup-target': targetEvent,
+  'shoal.certificate': certificateEvent,
+  'shoal.replica-volumes': volumeReset,
+  'shoal.volume': trackedEvent,
+  'shoal.volume-operation': operationEvent,
+} satisfies Record<KindWith<{ hasEvents: true }>, EventOf>;
 
 /** Older leaders put their time only into the objects that they write. */
 function estimatedTimeMs({ changes }: Commit, nowMs: number): number {
@@ -68,12 +79,10 @@ export function eventsOf(commit: Commit, view: ReadTx, nowMs: number): StoreEven
     });
   };
   for (const [index, change] of changes.entries()) {
-    const reset = volumeReset(change, view);
-    if (reset !== undefined) add(reset, index);
-    const certificate = change.table === 'resource' && certificateEvent(change, view);
-    if (certificate) add(certificate, index);
-    const storage = change.table === 'resource' && storageEvent(change, commit, view);
-    if (storage) add(storage, index);
+    if (change.table === 'resource' && isOwnKind(change.object.kind)) {
+      const event = eventsByKind[change.object.kind]?.(change, view, commit);
+      if (event !== undefined) add(event, index);
+    }
     const attributes = attributesOf(change, view);
     if (attributes === undefined) continue;
     const { table: type, kind: action, object } = change;

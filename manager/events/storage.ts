@@ -18,7 +18,7 @@ import { rfc3339 } from '#proto/model/time';
 import { verbOf, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 
-type ResourceChange = Extract<Change, { table: 'resource' }>;
+export type ResourceChange = Extract<Change, { table: 'resource' }>;
 type Attributes = Record<string, string>;
 
 /** The operation, or the status of the backups, has the whole text. */
@@ -29,22 +29,12 @@ function messageOf(error: string): string {
   return printable(shortened(withoutStorageDetail(error), messageCharsMax));
 }
 
-/** `view` is the state after the commit. */
-export function storageEvent(
-  change: ResourceChange,
-  commit: Commit,
+export function trackedEvent(
+  { kind, object, previous }: ResourceChange,
   view: ReadTx,
+  commit: Commit,
 ): StoreRecord | undefined {
-  const { kind, object } = change;
-  const previous = kind === 'update' ? change.previous : undefined;
-  if (object.kind === backupTargets.kind) {
-    return targetEvent(kind, backupTargets.of(object), previous && backupTargets.of(previous));
-  }
   if (kind === 'remove') return undefined;
-  if (object.kind === volumeOperations.kind) {
-    return operationEvent(volumeOperations.of(object), previous && volumeOperations.of(previous));
-  }
-  if (object.kind !== trackedVolumes.kind) return undefined;
   const [record, before] = [trackedVolumes.of(object), previous && trackedVolumes.of(previous)];
   return copyEvent(record, before, view) ?? refusedBackup(record, before, commit);
 }
@@ -56,10 +46,10 @@ function stateOf({ phase }: VolumeOperation): string {
   return phase === VolumeOperationPhase.ABORTING ? 'aborting' : 'started';
 }
 
-function operationEvent(
-  operation: VolumeOperation,
-  before: VolumeOperation | undefined,
-): StoreRecord | undefined {
+export function operationEvent(change: ResourceChange): StoreRecord | undefined {
+  if (change.kind === 'remove') return undefined;
+  const operation = volumeOperations.of(change.object);
+  const before = change.previous && volumeOperations.of(change.previous);
   const state = stateOf(operation);
   if (before !== undefined && stateOf(before) === state) return undefined;
   const { id, kind, error, target, stack } = operation;
@@ -142,11 +132,9 @@ function checkAttributes(target: BackupTarget, before: BackupTarget): Attributes
 }
 
 /** The URL is left out: it may name a user or a host that viewers need not know. */
-function targetEvent(
-  kind: ResourceChange['kind'],
-  target: BackupTarget,
-  before: BackupTarget | undefined,
-): StoreRecord | undefined {
+export function targetEvent({ kind, object, previous }: ResourceChange): StoreRecord | undefined {
+  const target = backupTargets.of(object);
+  const before = kind === 'update' ? previous && backupTargets.of(previous) : undefined;
   const name = targetName(target);
   const event = (action: string, attributes: Attributes = {}): StoreRecord => ({
     type: 'backup-target',

@@ -20,16 +20,16 @@ import { openRelease } from '#proto/model/release/release';
 import { abortedRelease, completedRelease } from '#proto/model/release/transitions';
 import { isSameSpec, keptSpec, networkNamesOf } from './specs.ts';
 import {
-  decodeRevision,
   pruneRevisions,
   putRevision,
+  serviceRevisions,
   storedRevision,
   storedRevisions,
 } from './storage.ts';
 
 /** Oldest first. The last one is the current spec. */
 export function listRevisions(view: ReadTx, service: Service): readonly ServiceRevision[] {
-  const revisions = storedRevisions(view, service.id).map(decodeRevision);
+  const revisions = storedRevisions(view, service.id).map((one) => serviceRevisions.of(one));
   revisions.push(...unrecorded(view, service, revisions.at(-1)));
   const current = must(revisions.pop(), 'the current spec is a revision');
   revisions.push({ ...current, rollout: service.updateStatus ?? current.rollout });
@@ -68,7 +68,7 @@ export function recordChange(tx: WriteTx, change: SpecChange): void {
 /** Saves how far the rollout of the replaced spec came, and returns its revision. */
 function closeLast(tx: WriteTx, { before, after, cause }: SpecChange): ServiceRevision {
   const resource = storedRevisions(tx, before.id).at(-1);
-  const stored = resource && decodeRevision(resource);
+  const stored = resource && serviceRevisions.of(resource);
   const missing = unrecorded(tx, before, stored);
   for (const revision of missing) putRevision(tx, before.id, revision);
   const last = must(missing.at(-1) ?? stored, 'the replaced spec is a revision');
@@ -120,7 +120,7 @@ function restoredBy(view: ReadTx, { before, after, cause, restored }: SpecChange
   if (restored !== undefined) return restored;
   // The stable spec differs from its revision if the service was scaled during the release.
   const stable = openRelease(before)?.stableRevision ?? 0;
-  const revisions = storedRevisions(view, after.id).map(decodeRevision);
+  const revisions = storedRevisions(view, after.id).map((one) => serviceRevisions.of(one));
   return revisions.findLast(({ spec }) => isSameSpec(spec, after.spec))?.number ?? stable;
 }
 

@@ -2,11 +2,21 @@
  * Stores each revision as an object of the `resource` table. Managers of older versions replicate
  * that table, and writes of the service's status do not carry its history along.
  */
+
 import type { ReadTx, WriteTx } from '#manager/store/types';
-import { Annotations, Resource, ServiceRevision, ServiceRevisionCause } from '#proto/gen/swarm';
+import {
+  Annotations,
+  type Resource,
+  ServiceRevision,
+  ServiceRevisionCause,
+} from '#proto/gen/swarm';
+import { StoredKind } from '#proto/model/stored/stored-kind';
 import { historyBytesMax, revisionsMax, scaleRevisionsMax } from './limits.ts';
 
-export const revisionKind = 'shoal.service-revision';
+export const serviceRevisions = new StoredKind('shoal.service-revision', ServiceRevision, {
+  isKeyId: true,
+  isUncached: true,
+});
 /** Marks revisions that only scale, so that pruning decodes nothing. */
 const scaleAnnotations = Annotations.create({ labels: { cause: 'scale' } });
 /** Numbers are padded, because the store sorts ids as text. */
@@ -23,8 +33,7 @@ export function storedRevision(
   serviceId: string,
   number: number,
 ): ServiceRevision | undefined {
-  const resource = view.resource.get(idOf(serviceId, number));
-  return resource && decodeRevision(resource);
+  return serviceRevisions.get(view, idOf(serviceId, number));
 }
 
 function idOf(serviceId: string, number: number): string {
@@ -35,24 +44,10 @@ export function serviceIdOf({ id }: Resource): string {
   return id.slice(0, id.lastIndexOf('@'));
 }
 
-export function decodeRevision({ payload }: Resource): ServiceRevision {
-  return ServiceRevision.decode(payload?.value ?? new Uint8Array(0));
-}
-
 /** Creates or replaces the revision. */
 export function putRevision(tx: WriteTx, serviceId: string, revision: ServiceRevision): void {
-  const id = idOf(serviceId, revision.number);
-  // The encoder returns a part of a shared buffer, which the store would keep alive.
-  const value = new Uint8Array(ServiceRevision.encode(revision));
-  const resource = Resource.create({
-    id,
-    meta: tx.resource.get(id)?.meta,
-    kind: revisionKind,
-    annotations: revision.cause === ServiceRevisionCause.SCALE ? scaleAnnotations : undefined,
-    payload: { type_url: '', value },
-  });
-  if (resource.meta === undefined) tx.create('resource', resource);
-  else tx.update('resource', resource);
+  const annotations = revision.cause === ServiceRevisionCause.SCALE ? scaleAnnotations : undefined;
+  serviceRevisions.write(tx, idOf(serviceId, revision.number), revision, annotations);
 }
 
 /** Removes the oldest revisions beyond the limits. */

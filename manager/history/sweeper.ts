@@ -4,7 +4,7 @@
  */
 import { LeaderLoop, type LeaderLoopDeps } from '#manager/loop/leader-loop';
 import type { Resource } from '#proto/gen/swarm';
-import { revisionKind, serviceIdOf } from './storage.ts';
+import { serviceIdOf, serviceRevisions } from './storage.ts';
 
 export function createHistorySweeper(deps: LeaderLoopDeps): LeaderLoop {
   /** Undefined until they were looked for. This leader adds none, so once is enough. */
@@ -14,8 +14,8 @@ export function createHistorySweeper(deps: LeaderLoopDeps): LeaderLoop {
       follow: () => false,
       collect: () => {
         const { view } = deps.store;
-        orphans ??= view.resource
-          .where('kind', revisionKind)
+        orphans ??= serviceRevisions
+          .resources(view)
           .filter((resource) => view.service.get(serviceIdOf(resource)) === undefined);
       },
       get hasWork(): boolean {

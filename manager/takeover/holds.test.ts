@@ -18,7 +18,6 @@ import {
   NetworkSpec,
   PortConfig,
   ReplicaVolumes,
-  Resource,
   Service,
   ServiceSpec,
   StoreSnapshot,
@@ -27,9 +26,8 @@ import {
   TakeoverPart,
   VolumePlace,
 } from '#proto/gen/swarm';
-import { takeoverKind } from '#proto/model/takeover';
-import { replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
-import { putResource } from '#proto/model/volumes/resources';
+import { takeovers } from '#proto/model/takeover';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { putGroup } from './groups.ts';
 import { applyHolds, createHoldKeeper } from './holds.ts';
 
@@ -87,8 +85,8 @@ test('holds: a sync is not committed yet → the allocator does not give out its
     proposer.commit(count);
     await clock.advanceAsync(0);
   };
-  const takeover = Takeover.encode(Takeover.create({ phase: 'moving' }));
-  void store.update((tx) => putResource(tx, { id: takeoverKind, kind: takeoverKind }, takeover));
+  const takeover = Takeover.create({ phase: 'moving' });
+  void store.update((tx) => takeovers.put(tx, takeovers.kind, takeover));
   const releases = new Releases(() => clock.now());
   const deps = { store, clock, releases, random: seededRandom(1), log: nullLogger };
   const allocator = new Allocator({}, deps);
@@ -128,8 +126,7 @@ test('holds: Docker runs the replica elsewhere between two moves → it follows 
     const places = nodeId ? [VolumePlace.create({ name: 'db', nodeId, hostname: nodeId })] : [];
     if (nodeId) cluster.host(nodeId).volumes.set('db', 99);
     const record = ReplicaVolumes.create({ serviceName: 'db', replica: '1', places });
-    const payload = { type_url: '', value: ReplicaVolumes.encode(record) };
-    const resources = [Resource.create({ kind: replicaVolumesKind, payload })];
+    const resources = [replicaVolumes.resourceOf('', record)];
     const objects = StoreSnapshot.create({ resources });
     await control.syncTakeover(TakeoverPart.create({ clusterId: 'c', objects }), context);
     await enter('entering-shoal');

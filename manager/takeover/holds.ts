@@ -9,7 +9,7 @@ import type { ReadTx, Store } from '#manager/store/types';
 import type { Service } from '#proto/gen/swarm';
 import { hasSchedule } from '#proto/model/schedule/schedule';
 import { withRewoundSchedule } from '#proto/model/schedule/status';
-import { groupKind, isReleasedIn } from '#proto/model/takeover';
+import { isReleasedIn, takeoverGroups } from '#proto/model/takeover';
 import { writeInBatches } from './batches.ts';
 import { groupsByService } from './groups.ts';
 
@@ -57,7 +57,9 @@ export function createHoldKeeper(deps: HoldDeps & { readonly log: Logger }): Rec
     },
     subscribe: (wake) =>
       deps.store.watch(({ changes }) => {
-        if (changes.some((one) => one.table === 'resource' && one.object.kind === groupKind))
+        if (
+          changes.some((one) => one.table === 'resource' && one.object.kind === takeoverGroups.kind)
+        )
           wake();
       }),
   });

@@ -14,26 +14,20 @@ import {
   TakeoverOrigin,
 } from '#proto/gen/swarm';
 import { vniOption } from '#proto/model/network';
-import { putResource } from '#proto/model/volumes/resources';
+import { StoredKind } from '#proto/model/stored/stored-kind';
 
-export const originKind = 'shoal.takeover-origin';
-
-/** The ids of Docker's objects are random, so they are unique across the tables. */
-export function originId(objectId: string): string {
-  return `${originKind}/${objectId}`;
-}
+/** The key is the id of Docker's object. These are random, so they are unique across the tables. */
+export const origins = new StoredKind('shoal.takeover-origin', TakeoverOrigin);
 
 /** Empty for an object that does not come from Docker. */
 export function originOf(view: ReadTx, objectId: string): TakeoverOrigin {
-  const value = view.resource.get(originId(objectId))?.payload?.value;
-  return value === undefined ? TakeoverOrigin.create() : TakeoverOrigin.decode(value);
+  return origins.get(view, objectId) ?? TakeoverOrigin.create();
 }
 
 /** Removes an origin that is empty. */
 export function putOrigin(tx: WriteTx, objectId: string, origin: Partial<TakeoverOrigin>): void {
-  const payload = TakeoverOrigin.encode(TakeoverOrigin.create(origin));
-  const resource = { id: originId(objectId), kind: originKind };
-  putResource(tx, resource, payload.length === 0 ? undefined : payload);
+  const whole = TakeoverOrigin.create(origin);
+  origins.put(tx, objectId, TakeoverOrigin.encode(whole).length === 0 ? undefined : whole);
 }
 
 /** Docker stores maps in any order. */

@@ -10,9 +10,9 @@ import { hasRoutes, type ServicesView } from './edge/routes.ts';
 import { releasePolicyOf } from './release/release.ts';
 import { readStored } from './settings/read.ts';
 import { settings } from './settings/table.ts';
+import type { ResourceView } from './stored/stored-kind.ts';
 import { isTakingOver } from './takeover.ts';
 import { openOperations } from './volumes/operations.ts';
-import type { ResourceView } from './volumes/resources.ts';
 import { trackedVolumes } from './volumes/tracked.ts';
 
 export function predatesHolds({ description }: Node): boolean {

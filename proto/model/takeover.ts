@@ -15,11 +15,13 @@ import {
 } from '#proto/gen/swarm';
 import { attachmentsOf } from './network.ts';
 import { isJob } from './revision/iteration.ts';
+import { StoredKind } from './stored/stored-kind.ts';
 import { invalid, validateCount, validateLine } from './validate/common.ts';
 
-/** The kind and the id of the takeover's resource. */
-export const takeoverKind = 'shoal.takeover';
-export const groupKind = 'shoal.takeover-group';
+/** There is one, and its key is the kind. */
+export const takeovers = new StoredKind('shoal.takeover', Takeover, { isKeyId: true });
+/** The key is the name. */
+export const takeoverGroups = new StoredKind('shoal.takeover-group', TakeoverGroup);
 
 const takeoverPhases: readonly string[] = ['moving', 'finishing', 'finished'];
 const groupPhases: readonly string[] = [
@@ -82,26 +84,14 @@ interface View {
   readonly resource: { get(id: string): Resource | undefined };
 }
 
-export function takeoverOf(view: View): Takeover | undefined {
-  const resource = view.resource.get(takeoverKind);
-  if (resource?.payload === undefined) return undefined;
-  return {
-    ...Takeover.decode(resource.payload.value),
-    version: resource.meta?.version?.index ?? 0,
-  };
+/** A record of the takeover has the version of its resource. */
+export function versioned<T>(kind: StoredKind<T>, resource: Resource): T {
+  return { ...kind.of(resource), version: resource.meta?.version?.index ?? 0 };
 }
 
-/** Resources are immutable, and each batch of services reads all records. */
-const decoded = new WeakMap<Resource, TakeoverGroup>();
-
-/** Without its details. */
-export function groupOf(resource: Resource): TakeoverGroup {
-  const group = decoded.get(resource) ?? {
-    ...TakeoverGroup.decode(resource.payload?.value ?? new Uint8Array(0)),
-    version: resource.meta?.version?.index ?? 0,
-  };
-  decoded.set(resource, group);
-  return group;
+export function takeoverOf(view: View): Takeover | undefined {
+  const resource = view.resource.get(takeovers.kind);
+  return resource && versioned(takeovers, resource);
 }
 
 /** Whether Docker may still run beside Shoal. */
@@ -146,3 +136,6 @@ export function withDockerFacts({ services, tasks }: StoreSnapshot): Service[] {
     return { ...given, dockerTaskIds };
   });
 }
+
+export const groupKind = takeoverGroups.kind;
+export const groupOf = takeoverGroups.of.bind(takeoverGroups);

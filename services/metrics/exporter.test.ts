@@ -22,7 +22,6 @@ import {
   NodeStatusState,
   ReleaseStatus,
   ReleaseVerdict,
-  Resource,
   ResourceRequirements,
   Resources,
   Service,
@@ -31,7 +30,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { certificateId, certificateKind } from '#proto/model/edge/certificates';
+import { hostCertificates } from '#proto/model/edge/certificates';
 import { timestampOfMs } from '#proto/model/time';
 import { Harness } from '#services/api/testing/harness';
 import { makeNode, makeTask } from '#services/api/testing/objects';
@@ -258,15 +257,8 @@ describe('metrics', () => {
       });
       for (const host of ['shop.test', 'removed.test']) {
         const [issuer, notAfter] = [HostCertificateIssuer.ACME, timestampOfMs(7_000)];
-        const value = HostCertificate.encode(
-          HostCertificate.create({ host, issuer, notAfter, error: 'wrong DNS' }),
-        );
-        const annotations = Annotations.create({ name: certificateId(host) });
-        const payload = { type_url: '', value };
-        tx.create(
-          'resource',
-          Resource.create({ id: certificateId(host), annotations, kind: certificateKind, payload }),
-        );
+        const certificate = HostCertificate.create({ host, issuer, notAfter, error: 'wrong DNS' });
+        hostCertificates.put(tx, host, certificate);
       }
     });
     const text = await world.exporter.scrape();

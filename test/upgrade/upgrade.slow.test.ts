@@ -23,7 +23,7 @@ import { RaftNode } from '#manager/raft/node';
 import { MemoryStore } from '#manager/store/store';
 import type { ReadTx } from '#manager/store/types';
 import { StoreSnapshot } from '#proto/gen/swarm';
-import { userKind, userOf } from '#proto/model/access/users';
+import { userOf, users } from '#proto/model/access/users';
 import { parseUnlockKey } from '#proto/model/unlock-key';
 import { IdentityFiles } from '#services/node/identity/files';
 import { nodeSealing } from '#services/node/identity/node-sealing';
@@ -78,7 +78,7 @@ function tablesOf(view: ReadTx): Tables {
     secret: view.secret.all(),
     config: view.config.all(),
     resource: view.resource.all(),
-    user: view.resource.where('kind', userKind).map((resource) => userOf(view, resource)),
+    user: users.resources(view).map((resource) => userOf(view, resource)),
     history: services.map((service) => ({
       id: service.id,
       revisions: listRevisions(view, service),

@@ -11,8 +11,6 @@ import {
   RootCA,
   SecretSpec,
 } from '#proto/gen/swarm';
-import { kindsWithKeys } from '#proto/model/edge/certificates';
-import { putResource } from '#proto/model/volumes/resources';
 import { newCluster } from '../cluster-object.ts';
 import { context, createFixture, type Fixture, serviceSpec } from '../testing/fixture.ts';
 import { refuseBadAcmeSettings, refuseBadRouteCertificate } from './certificate-checks.ts';
@@ -104,13 +102,4 @@ test('ACME settings: a new swarm with a key among its roots → refused', () => 
   const annotations = Annotations.create({ labels: { 'shoal.acme.ca': root + key } });
   const options = { id: 'c', rootCa: RootCA.create(), spec: { annotations } };
   assert.throws(() => newCluster(options), /remove the key/);
-});
-
-test('resources with keys: asked for through the API → without their payload', async () => {
-  const { store, control } = createFixture();
-  for (const kind of kindsWithKeys) {
-    await store.update((tx) => putResource(tx, { id: kind, kind }, Buffer.from('key')));
-    const { resource } = await control.getResource({ resourceId: kind }, context);
-    assert.deepEqual([resource?.kind, resource?.payload], [kind, undefined]);
-  }
 });

@@ -23,9 +23,8 @@ import {
   TaskStatus,
   UpdateNodeRequest,
 } from '#proto/gen/swarm';
-import { takeoverKind } from '#proto/model/takeover';
+import { takeovers } from '#proto/model/takeover';
 import { msOfTimestamp } from '#proto/model/time';
-import { putResource } from '#proto/model/volumes/resources';
 import {
   addCluster,
   addNode,
@@ -267,10 +266,8 @@ describe('control: removing nodes', () => {
 it('promotion during a takeover → refused for a node of version 0.2.0', async () => {
   const fixture = await managers(1);
   await addCluster(fixture.store);
-  const takeover = Takeover.encode(Takeover.create({ phase: 'moving' }));
-  await fixture.store.update((tx) =>
-    putResource(tx, { id: takeoverKind, kind: takeoverKind }, takeover),
-  );
+  const takeover = Takeover.create({ phase: 'moving' });
+  await fixture.store.update((tx) => takeovers.put(tx, takeovers.kind, takeover));
   const promote = async (id: string, engineVersion: string): Promise<Node> => {
     const node = await addNode(fixture, id);
     const description = NodeDescription.create({

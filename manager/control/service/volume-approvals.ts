@@ -1,24 +1,21 @@
 /** Stores which volume mounts of a service no admin has approved. */
 
 import type { WriteTx } from '#manager/store/types';
-import { TaskState, UnapprovedVolumes } from '#proto/gen/swarm';
+import { TaskState } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
 import {
   type SpecChange,
   unapprovedAfter,
-  unapprovedId,
-  unapprovedKind,
   unapprovedOf,
+  unapprovedVolumes,
 } from '#proto/model/volumes/approval';
 import { namedVolumeMounts, sourceKeysOf } from '#proto/model/volumes/mounts';
-import { putResource } from '#proto/model/volumes/resources';
 
 /** Call in the transaction that changes the spec. */
 export function recordApprovals(tx: WriteTx, serviceId: string, change: SpecChange): void {
   const all = unapprovedAfter(unapprovedOf(tx, serviceId), change);
   const sources = all.length === 0 ? all : stillMounted(tx, serviceId, change, all);
-  const payload = sources.length === 0 ? undefined : UnapprovedVolumes.encode({ sources });
-  putResource(tx, { id: unapprovedId(serviceId), kind: unapprovedKind }, payload);
+  unapprovedVolumes.put(tx, serviceId, sources.length === 0 ? undefined : { sources });
 }
 
 /** A rollback can restore the former specs, and a task of any earlier one may still get a node. */

@@ -6,8 +6,8 @@ import { ShoalError } from '#lib/errors';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { writeInBatches } from '#manager/takeover/batches';
 import {
+  groupPieces,
   groupsByService,
-  pieceKind,
   piecesOf,
   putGroup,
   removeGroup,
@@ -16,7 +16,7 @@ import {
   storedGroups,
 } from '#manager/takeover/groups';
 import { applyHolds } from '#manager/takeover/holds';
-import { originKind, originOf } from '#manager/takeover/origins';
+import { originOf, origins } from '#manager/takeover/origins';
 import {
   type GetTakeoverResponse,
   NodeStatusState,
@@ -30,13 +30,12 @@ import {
 import {
   isReleasedIn,
   isTakingOver,
-  takeoverKind,
   takeoverOf,
+  takeovers,
   validateGroup,
   validateTakeover,
 } from '#proto/model/takeover';
 import { isTerminal, observedState } from '#proto/model/task-state';
-import { putResource } from '#proto/model/volumes/resources';
 import type { ControlDeps } from '../types.ts';
 import { namesOf, refusal, requireMoving, requireTakeover } from './refusals.ts';
 
@@ -82,14 +81,13 @@ export async function saveTakeover(
     if ((stored?.version ?? 0) !== takeover.version) throw outOfSequence('the takeover');
     if (stored?.phase === 'finished' && phase !== 'finished') requireMoving(tx);
     if (phase !== 'moving') refuseUnmoved(tx);
-    const resource = { id: takeoverKind, kind: takeoverKind };
-    putResource(tx, resource, Takeover.encode({ ...takeover, version: 0 }));
+    takeovers.put(tx, takeovers.kind, { ...takeover, version: 0 });
     tx.record({ type: 'takeover', action: 'update', attributes: { phase } });
     return requireTakeover(tx).version;
   });
   if (phase !== 'finished') return version;
-  await writeInBatches(store, store.view.resource.where('kind', originKind), (tx, batch) => {
-    for (const { id } of batch) putResource(tx, { id, kind: originKind }, undefined);
+  await writeInBatches(store, origins.resources(store.view), (tx, batch) => {
+    for (const { id } of batch) if (tx.resource.get(id) !== undefined) tx.remove('resource', id);
   });
   return version;
 }
@@ -125,15 +123,15 @@ export async function saveTakeoverGroup(
   const pieces = piecesOf(group);
   await applyHolds(deps);
   if (group.phase === 'entering-docker') await awaitStop(deps, group, signal);
-  for (const { id, bytes } of pieces) {
+  for (const { key, bytes } of pieces) {
     await store.update((tx) => {
       checkGroup(tx, group);
-      putResource(tx, { id, kind: pieceKind }, bytes);
+      groupPieces.put(tx, key, bytes);
     });
   }
   const version = await store.update((tx) => {
     checkGroup(tx, group);
-    if (pieces.some(({ id }) => tx.resource.get(id) === undefined)) {
+    if (pieces.some(({ key }) => groupPieces.get(tx, key) === undefined)) {
       throw outOfSequence(`group ${group.name}`);
     }
     recordGroup(tx, 'update-group', group);

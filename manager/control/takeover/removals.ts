@@ -8,7 +8,7 @@ import { type Node, NodeStatusState, type Service } from '#proto/gen/swarm';
 import { isPredefined, networkName } from '#proto/model/network';
 import { type Reference, referencesOf } from '#proto/model/takeover';
 import { isTerminal, observedState } from '#proto/model/task-state';
-import { replicaVolumesKind, replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import type { ControlDeps } from '../types.ts';
 import { followsDocker, type Scope } from './scope.ts';
 
@@ -30,9 +30,8 @@ export function goneNodes({ store, membership }: ControlDeps, all: ReadonlySet<s
   const { view } = store;
   const isOwn = (service: Service | undefined): boolean => service?.isHeld !== true;
   const hasData = (id: string): boolean =>
-    view.resource
-      .where('kind', replicaVolumesKind)
-      .map(replicaVolumesOf)
+    replicaVolumes
+      .all(view)
       .filter(({ places }) => places.some(({ nodeId }) => nodeId === id))
       .some(({ serviceName }) => view.service.where('name', serviceName).some(isOwn));
   return view.node.all().filter(({ id, status }) => {

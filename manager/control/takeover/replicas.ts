@@ -1,17 +1,12 @@
 /** Takes what Docker's tasks have left: the results of jobs, and the places of volumes. */
 import { originOf } from '#manager/takeover/origins';
-import { ReplicaVolumes, type Resource, type Task, TaskState } from '#proto/gen/swarm';
+import { type ReplicaVolumes, type Resource, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { isReleasedIn } from '#proto/model/takeover';
 import { isTerminal, observedState } from '#proto/model/task-state';
-import {
-  replicaVolumesId,
-  replicaVolumesKind,
-  replicaVolumesOf,
-} from '#proto/model/volumes/replica-volumes';
+import { replicaVolumes, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import { reportedRemoval } from '#proto/model/volumes/report';
-import { putResource } from '#proto/model/volumes/resources';
 import { followsDocker, type Scope } from './scope.ts';
 
 /** An ended task keeps its slot from running again. */
@@ -38,14 +33,14 @@ function isOutdated(stored: Task, { specVersion }: Task): boolean {
 
 /** While a service is held, its newest data is where Docker has last run it. */
 export function syncPlaces({ tx, groups }: Scope, resource: Resource): void {
-  if (resource.kind !== replicaVolumesKind) return;
-  const docker = replicaVolumesOf(resource);
+  if (resource.kind !== replicaVolumes.kind) return;
+  const docker = replicaVolumes.of(resource);
   const [service] = tx.service.where('name', docker.serviceName);
   if (service?.isHeld !== true || docker.places.length === 0) return;
   if (isReleasedIn(groups.get(service.id)?.phase ?? '')) return;
-  const id = replicaVolumesId(docker);
-  const stored = tx.resource.get(id);
-  if (stored !== undefined && deepEqual(factsOf(replicaVolumesOf(stored)), factsOf(docker))) return;
+  const key = replicaVolumesKey(docker);
+  const stored = replicaVolumes.get(tx, key);
+  if (stored !== undefined && deepEqual(factsOf(stored), factsOf(docker))) return;
   // To remove a shared volume in Shoal only removes a link, so Docker still has the data.
   const places = docker.places.map((place) => ({
     ...place,
@@ -56,8 +51,7 @@ export function syncPlaces({ tx, groups }: Scope, resource: Resource): void {
     .where('service', service.id)
     .filter(({ slot, nodeId }) => docker.replica === String(slot) && nodeId !== places[0]?.nodeId)
     .map((task) => task.id);
-  const record = ReplicaVolumes.encode({ ...docker, places, formerTaskIds });
-  putResource(tx, { id, kind: replicaVolumesKind }, record);
+  replicaVolumes.put(tx, key, { ...docker, places, formerTaskIds });
 }
 
 /** Leaves out what the leader adds from the reports of nodes. */

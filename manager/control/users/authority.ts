@@ -9,8 +9,8 @@ import { createRoot, fingerprintOf, issueLeaf, parseCertificate } from '#lib/tls
 import { publicKeyOfCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import type { WriteTx } from '#manager/store/types';
-import { Annotations, Resource, UserAuthority, type UserCertificate } from '#proto/gen/swarm';
-import { type Authority, authorityIn, authorityKind, userUnit } from '#proto/model/access/users';
+import { Annotations, type UserCertificate } from '#proto/gen/swarm';
+import { type Authority, authorityIn, userAuthorities, userUnit } from '#proto/model/access/users';
 import type { ControlDeps } from '../types.ts';
 
 const daySeconds = 86_400;
@@ -36,9 +36,7 @@ export function createAuthority({ clock, random }: ControlDeps, tx: WriteTx): Au
   const validity = { notBeforeMs: nowMs - backdateMs, notAfterMs: nowMs + authorityValidMs };
   // Browsers choose a certificate by the name of its issuer, so each authority has its own.
   const pair = createRoot(generateKey(), { commonName: `Shoal users ${id}` }, validity, random);
-  const annotations = Annotations.create({ name: authorityKind });
-  const payload = { type_url: authorityKind, value: UserAuthority.encode(pair) };
-  tx.create('resource', Resource.create({ id, kind: authorityKind, annotations, payload }));
+  userAuthorities.write(tx, id, pair, Annotations.create({ name: userAuthorities.kind }));
   return { ...pair, id };
 }
 

@@ -7,13 +7,13 @@ import {
   type CreateUserRequest,
   type IssuedUserResponse,
   type RenewUserRequest,
-  Resource,
+  type Resource,
   type UpdateUserRequest,
   User,
   UserSpec,
 } from '#proto/gen/swarm';
 import { validateUserSpec } from '#proto/model/access/roles';
-import { findUserResource, userKind, userOf, userResourceName } from '#proto/model/access/users';
+import { findUserResource, userOf, userResourceName, users } from '#proto/model/access/users';
 import { requireObject } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { createAuthority, issueCertificate } from './authority.ts';
@@ -28,11 +28,12 @@ type UserMethods =
   | 'listUsers'
   | 'rotateUserAuthority';
 
-function payloadOf({
-  spec,
-  certificates,
-}: Pick<User, 'spec' | 'certificates'>): Resource['payload'] {
-  return { type_url: userKind, value: User.encode(User.create({ spec, certificates })) };
+function save(
+  tx: WriteTx,
+  { id, annotations }: Pick<Resource, 'id' | 'annotations'>,
+  { spec, certificates }: Pick<User, 'spec' | 'certificates'>,
+): Resource {
+  return users.write(tx, id, User.create({ spec, certificates }), annotations);
 }
 
 function requireUser(tx: WriteTx, name: string): Resource {
@@ -57,17 +58,13 @@ function create(deps: ControlDeps, tx: WriteTx, request: CreateUserRequest): Iss
     const message = `user ${name} already exists: "shoal user renew" issues another certificate`;
     throw new ShoalError('already_exists', message);
   }
-  if (tx.resource.where('kind', userKind).length >= usersMax) {
+  if (users.resources(tx).length >= usersMax) {
     throw new ShoalError('resource_exhausted', `a swarm has at most ${usersMax} users`);
   }
   const { entry, ...issued } = issueCertificate(deps, tx, name, request);
-  const resource = Resource.create({
-    id: newId(deps.random),
-    kind: userKind,
-    annotations: Annotations.create({ name: userResourceName(name) }),
-    payload: payloadOf({ spec, certificates: [entry] }),
-  });
-  return { ...issued, user: recorded(tx, 'create', tx.create('resource', resource)) };
+  const annotations = Annotations.create({ name: userResourceName(name) });
+  const saved = save(tx, { id: newId(deps.random), annotations }, { spec, certificates: [entry] });
+  return { ...issued, user: recorded(tx, 'create', saved) };
 }
 
 function renew(deps: ControlDeps, tx: WriteTx, request: RenewUserRequest): IssuedUserResponse {
@@ -82,11 +79,8 @@ function renew(deps: ControlDeps, tx: WriteTx, request: RenewUserRequest): Issue
     );
   }
   const { entry, ...issued } = issueCertificate(deps, tx, name, request);
-  const payload = payloadOf({ spec, certificates: [...kept, entry] });
-  return {
-    ...issued,
-    user: recorded(tx, 'renew', tx.update('resource', { ...resource, payload })),
-  };
+  const saved = save(tx, resource, { spec, certificates: [...kept, entry] });
+  return { ...issued, user: recorded(tx, 'renew', saved) };
 }
 
 function update(tx: WriteTx, { spec = UserSpec.create(), version }: UpdateUserRequest): void {
@@ -94,8 +88,7 @@ function update(tx: WriteTx, { spec = UserSpec.create(), version }: UpdateUserRe
   const resource = requireUser(tx, spec.name);
   const user = userOf(tx, resource);
   if (user.version !== version) throw new ShoalError('aborted', 'update out of sequence');
-  const payload = payloadOf({ ...user, spec });
-  recorded(tx, 'update', tx.update('resource', { ...resource, payload }));
+  recorded(tx, 'update', save(tx, resource, { ...user, spec }));
 }
 
 export function userHandlers(deps: ControlDeps): Pick<ControlHandlers, UserMethods> {
@@ -107,7 +100,7 @@ export function userHandlers(deps: ControlDeps): Pick<ControlHandlers, UserMetho
   return {
     listUsers: async () => {
       const { view } = store;
-      return { users: view.resource.where('kind', userKind).map((each) => userOf(view, each)) };
+      return { users: users.resources(view).map((each) => userOf(view, each)) };
     },
     createUser: (request) => store.update((tx) => create(deps, tx, request)),
     renewUser: (request) => store.update((tx) => renew(deps, tx, request)),

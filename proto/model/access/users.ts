@@ -1,15 +1,19 @@
 /** Reads users and their authority from the resources that store them. */
+
 import { type Resource, User, UserAuthority } from '#proto/gen/swarm';
+import { type ResourceView, StoredKind } from '../stored/stored-kind.ts';
 import { msOfTimestamp } from '../time.ts';
 
-export const userKind = 'shoal.user';
-export const authorityKind = 'shoal.user-authority';
+/** The key of both is a random id. */
+const options = { isKeyId: true, hasTypeUrl: true } as const;
+export const users = new StoredKind('shoal.user', User, options);
+export const userAuthorities = new StoredKind('shoal.user-authority', UserAuthority, options);
 /** The organizational unit in the certificates of users. */
 export const userUnit = 'shoal-user';
 
-export interface UserView {
-  readonly resource: { where(index: 'name' | 'kind', key: string): readonly Resource[] };
-}
+export type UserView = ResourceView & {
+  readonly resource: { where(index: 'name', name: string): readonly Resource[] };
+};
 
 export interface Authority extends UserAuthority {
   readonly id: string;
@@ -17,22 +21,18 @@ export interface Authority extends UserAuthority {
 
 /** The names of resources are unique across kinds. */
 export function userResourceName(name: string): string {
-  return `${userKind}/${name}`;
-}
-
-function payloadOf({ payload }: Resource): Uint8Array {
-  return payload?.value ?? new Uint8Array(0);
+  return `${users.kind}/${name}`;
 }
 
 export function authorityIn(view: UserView): Authority | undefined {
-  const [resource] = view.resource.where('kind', authorityKind);
-  return resource && { ...UserAuthority.decode(payloadOf(resource)), id: resource.id };
+  const [resource] = userAuthorities.resources(view);
+  return resource && { ...userAuthorities.of(resource), id: resource.id };
 }
 
 /** Leaves out the certificates of replaced authorities. */
 export function userOf(view: UserView, resource: Resource): User {
-  const [authority] = view.resource.where('kind', authorityKind);
-  const { spec, certificates } = User.decode(payloadOf(resource));
+  const [authority] = userAuthorities.resources(view);
+  const { spec, certificates } = users.of(resource);
   return {
     spec,
     certificates: certificates.filter(({ authorityId }) => authorityId === authority?.id),
@@ -43,5 +43,7 @@ export function userOf(view: UserView, resource: Resource): User {
 }
 
 export function findUserResource(view: UserView, name: string): Resource | undefined {
-  return view.resource.where('name', userResourceName(name)).find(({ kind }) => kind === userKind);
+  return view.resource
+    .where('name', userResourceName(name))
+    .find(({ kind }) => kind === users.kind);
 }

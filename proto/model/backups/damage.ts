@@ -4,8 +4,8 @@ import { damageIn, damageText, repairCommand } from '#lib/restic/damage';
 import type { Damage } from '#lib/restic/types';
 import { printable } from '#lib/text/printable';
 import { type BackupTarget, TargetCheck, TargetDamage, TargetDamageKind } from '#proto/gen/swarm';
+import type { ResourceView, ResourceWriter } from '../stored/stored-kind.ts';
 import { timestampOfMs } from '../time.ts';
-import type { ResourceView, ResourceWriter } from '../volumes/resources.ts';
 import { backupTargets, putTarget } from './targets.ts';
 
 const { LOST, MISSING, CORRUPT } = TargetDamageKind;

@@ -7,9 +7,9 @@ import {
   type Secret,
   type VolumeOperation,
 } from '#proto/gen/swarm';
+import { type ResourceView, type ResourceWriter, StoredKind } from '../stored/stored-kind.ts';
 import { msOfTimestamp } from '../time.ts';
 import { openOperations } from '../volumes/operations.ts';
-import { type ResourceView, type ResourceWriter, StoredKind } from '../volumes/resources.ts';
 
 /** The key is the name. */
 export const backupTargets = new StoredKind('shoal.backup-target', BackupTarget);

@@ -2,7 +2,7 @@
 import { HostCertificateIssuer, type Resource, type StoreRecord } from '#proto/gen/swarm';
 import { stackOf } from '../access/roles.ts';
 import { rfc3339 } from '../time.ts';
-import { certificateIn, certificateKind } from './certificates.ts';
+import { hostCertificates } from './certificates.ts';
 import { routedHosts, type ServicesView } from './routes.ts';
 
 export interface ResourceChange {
@@ -16,9 +16,9 @@ export function certificateEvent(
   { kind, object, previous }: ResourceChange,
   view: ServicesView,
 ): StoreRecord | undefined {
-  if (object.kind !== certificateKind || kind === 'remove') return undefined;
-  const { host, issuer, chain, source, notAfter, error } = certificateIn(object);
-  const before = previous && certificateIn(previous);
+  if (object.kind !== hostCertificates.kind || kind === 'remove') return undefined;
+  const { host, issuer, chain, source, notAfter, error } = hostCertificates.of(object);
+  const before = previous && hostCertificates.of(previous);
   const event = (action: string, attributes: Record<string, string>): StoreRecord => ({
     type: 'certificate',
     action,

@@ -1,46 +1,32 @@
 /** Reads the certificates of routes, and their authority, from the resources that store them. */
+
 import {
+  AcmeAccount,
   CertificateStatus,
   HostCertificate,
   HostCertificateIssuer,
   type Resource,
   RouteAuthority,
 } from '#proto/gen/swarm';
+import { StoredKind } from '../stored/stored-kind.ts';
 import { msOfTimestamp, rfc3339 } from '../time.ts';
 
-export const certificateKind = 'shoal.certificate';
-export const routeAuthorityKind = 'shoal.route-authority';
-export const acmeAccountKind = 'shoal.acme-account';
-/** No response may contain the payload of these resources. */
-export const kindsWithKeys: readonly string[] = [
-  certificateKind,
-  routeAuthorityKind,
-  acmeAccountKind,
-];
+/** The key is the host. */
+export const hostCertificates = new StoredKind('shoal.certificate', HostCertificate);
+/** There is one, and its key is the kind. */
+export const routeAuthorities = new StoredKind('shoal.route-authority', RouteAuthority, {
+  isKeyId: true,
+});
+/** The key is the SHA-256 of the directory's URL. */
+export const acmeAccounts = new StoredKind('shoal.acme-account', AcmeAccount);
 
 export interface CertificateView {
   readonly resource: { get(id: string): Resource | undefined };
 }
 
-export function certificateId(host: string): string {
-  return `${certificateKind}/${host}`;
-}
-
-const decoded = new WeakMap<Resource, HostCertificate>();
-
-/** Decodes each stored resource once. */
-export function certificateIn(resource: Resource): HostCertificate {
-  const known = decoded.get(resource);
-  if (known !== undefined) return known;
-  const certificate = HostCertificate.decode(resource.payload?.value ?? new Uint8Array(0));
-  decoded.set(resource, certificate);
-  return certificate;
-}
-
 /** `host` is that of a route: a name below a wildcard route has no certificate of its own. */
 export function certificateOf(view: CertificateView, host: string): HostCertificate | undefined {
-  const resource = view.resource.get(certificateId(host));
-  return resource && certificateIn(resource);
+  return hostCertificates.get(view, host);
 }
 
 /** What users may see of the host's certificate. */
@@ -75,6 +61,5 @@ export function certificateProblemOf(view: CertificateView, host: string, nowMs:
 
 /** Undefined until a route or `shoal route ca` has needed it: see `ensureRouteAuthority`. */
 export function routeAuthorityOf(view: CertificateView): RouteAuthority | undefined {
-  const payload = view.resource.get(routeAuthorityKind)?.payload;
-  return payload && RouteAuthority.decode(payload.value);
+  return routeAuthorities.get(view, routeAuthorities.kind);
 }

@@ -6,9 +6,9 @@ import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import { createRoot } from '#lib/tls/certificate';
 import { generateKey } from '#lib/tls/keys';
-import { RouteAuthority } from '#proto/gen/swarm';
-import { putResource } from '../volumes/resources.ts';
-import { routeAuthorityKind, routeAuthorityOf } from './certificates.ts';
+import type { RouteAuthority } from '#proto/gen/swarm';
+import type { ResourceWriter } from '../stored/stored-kind.ts';
+import { routeAuthorities, routeAuthorityOf } from './certificates.ts';
 
 const dayMs = 86_400_000;
 /** As long as the swarm's root. */
@@ -16,7 +16,7 @@ const validMs = 20 * 365 * dayMs;
 
 /** Returns the authority. Creates it if the swarm has none. */
 export function ensureRouteAuthority(
-  tx: Parameters<typeof putResource>[0],
+  tx: ResourceWriter,
   nowMs: number,
   random: Random,
 ): RouteAuthority {
@@ -26,7 +26,6 @@ export function ensureRouteAuthority(
   const subject = { commonName: `Shoal routes ${newId(random)}` };
   const validity = { notBeforeMs: nowMs - dayMs, notAfterMs: nowMs + validMs };
   const authority = createRoot(generateKey(), subject, validity, random);
-  const identity = { id: routeAuthorityKind, kind: routeAuthorityKind };
-  putResource(tx, identity, RouteAuthority.encode(authority));
+  routeAuthorities.put(tx, routeAuthorities.kind, authority);
   return authority;
 }

@@ -6,27 +6,17 @@
  * The list is a resource, because an older leader drops unknown fields of services. A service
  * without one has only approved mounts.
  */
-import {
-  type Resource,
-  type TaskSpec,
-  UnapprovedVolumes,
-  type VolumeRights,
-} from '#proto/gen/swarm';
+
+import { type TaskSpec, UnapprovedVolumes, type VolumeRights } from '#proto/gen/swarm';
+import { type ResourceView, StoredKind } from '../stored/stored-kind.ts';
 import { changedMounts, namedVolumeMounts, sourceKey, sourceKeysOf } from './mounts.ts';
 
-export const unapprovedKind = 'shoal.unapproved-volumes';
-
-export function unapprovedId(serviceId: string): string {
-  return `${unapprovedKind}/${serviceId}`;
-}
+/** The key is the id of the service. */
+export const unapprovedVolumes = new StoredKind('shoal.unapproved-volumes', UnapprovedVolumes);
 
 /** The `sourceKey` of each unapproved mount of the service, also in its earlier specs. */
-export function unapprovedOf(
-  view: { readonly resource: { get(id: string): Resource | undefined } },
-  serviceId: string,
-): readonly string[] {
-  const value = view.resource.get(unapprovedId(serviceId))?.payload?.value;
-  return value === undefined ? [] : UnapprovedVolumes.decode(value).sources;
+export function unapprovedOf(view: ResourceView, serviceId: string): readonly string[] {
+  return unapprovedVolumes.get(view, serviceId)?.sources ?? [];
 }
 
 export interface SpecChange {
@@ -53,3 +43,6 @@ export function unapprovedAfter(sources: readonly string[], change: SpecChange):
   const approved = new Set(sourceKeysOf(changedMounts(change.after, change.before)));
   return sources.filter((source) => !approved.has(source));
 }
+
+export const unapprovedKind = unapprovedVolumes.kind;
+export const unapprovedId = unapprovedVolumes.idOf.bind(unapprovedVolumes);

@@ -8,10 +8,10 @@ import {
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
+import type { ResourceView } from '../stored/stored-kind.ts';
 import { msOfTimestamp } from '../time.ts';
 import { holdsTasks, openOperations, volumeNamesOf } from './operations.ts';
 import { reportedRemoval, reportedVolume } from './report.ts';
-import type { ResourceView } from './resources.ts';
 import { movedCopyKeptMs, trackedVolumes } from './tracked.ts';
 
 const activities: Readonly<Record<VolumeOperationKind, string>> = {

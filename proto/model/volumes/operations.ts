@@ -5,7 +5,7 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { type ResourceView, type ResourceWriter, StoredKind } from './resources.ts';
+import { type ResourceView, type ResourceWriter, StoredKind } from '../stored/stored-kind.ts';
 
 const { STOPPING, COMMITTED, ABORTING, SUCCEEDED, FAILED } = VolumeOperationPhase;
 

@@ -3,26 +3,17 @@
  * older versions keep unchanged. Its id has the name of the service, so that a service that is
  * created again finds it.
  */
-import { ReplicaVolumes, type Resource, type Task } from '#proto/gen/swarm';
+
+import { ReplicaVolumes, type Task } from '#proto/gen/swarm';
+import { StoredKind } from '../stored/stored-kind.ts';
 import { isTerminal, observedState } from '../task-state.ts';
 
-export const replicaVolumesKind = 'shoal.replica-volumes';
+export const replicaVolumes = new StoredKind('shoal.replica-volumes', ReplicaVolumes);
 
 export type ReplicaKey = Pick<ReplicaVolumes, 'serviceName' | 'replica'>;
 
-export function replicaVolumesId({ serviceName, replica }: ReplicaKey): string {
-  return `${replicaVolumesKind}/${serviceName}/${replica}`;
-}
-
-/** Resources are immutable, and the leader reads each many times. */
-const decoded = new WeakMap<Resource, ReplicaVolumes>();
-
-export function replicaVolumesOf(resource: Resource): ReplicaVolumes {
-  const known = decoded.get(resource);
-  if (known !== undefined) return known;
-  const record = ReplicaVolumes.decode(resource.payload?.value ?? new Uint8Array(0));
-  decoded.set(resource, record);
-  return record;
+export function replicaVolumesKey({ serviceName, replica }: ReplicaKey): string {
+  return `${serviceName}/${replica}`;
 }
 
 /**
@@ -35,4 +26,11 @@ export function errorWithVolumeNote(task: Task): string {
   const hasNeverRun = isTerminal(observedState(task)) && !task.status?.container?.containerId;
   if (note === '' || hasNeverRun) return err;
   return err === '' ? note : `${err}; ${note}`;
+}
+
+export const replicaVolumesKind = replicaVolumes.kind;
+export const replicaVolumesOf = replicaVolumes.of.bind(replicaVolumes);
+
+export function replicaVolumesId(key: ReplicaKey): string {
+  return replicaVolumes.idOf(replicaVolumesKey(key));
 }

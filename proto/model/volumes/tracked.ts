@@ -1,6 +1,6 @@
 /** Reads and writes the records that say which node owns a volume. */
 import { TrackedVolume } from '#proto/gen/swarm';
-import { type ResourceView, type ResourceWriter, StoredKind } from './resources.ts';
+import { type ResourceView, type ResourceWriter, StoredKind } from '../stored/stored-kind.ts';
 
 /** How long the copy that a move leaves behind is kept. */
 export const movedCopyKeptMs = 24 * 3_600_000;

@@ -6,7 +6,6 @@ import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { nodeCertificateExpiryMs, signerOf, textOf } from '#manager/ca/cluster-signer';
 import {
-  BackupTarget,
   type Cluster,
   Meta,
   Node,
@@ -57,8 +56,8 @@ function withLineage(resource: Resource, lineage: string): Resource {
   if (resource.kind !== backupTargets.kind) return resource;
   const target = backupTargets.of(resource);
   const formerLineages = [...target.formerLineages, target.lineage].slice(-formerLineagesMax);
-  const value = BackupTarget.encode({ ...target, lineage, formerLineages });
-  return { ...resource, payload: { type_url: '', value } };
+  const { payload } = backupTargets.resourceOf('', { ...target, lineage, formerLineages });
+  return { ...resource, payload };
 }
 
 /** The state of a backup, plus a new manager node for this machine. */

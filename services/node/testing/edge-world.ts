@@ -26,11 +26,10 @@ import {
   NodeDescription,
   NodeStatus,
   NodeStatusState,
-  Resource,
   type RouteStatus,
   Service,
 } from '#proto/gen/swarm';
-import { certificateId, certificateKind } from '#proto/model/edge/certificates';
+import { hostCertificates } from '#proto/model/edge/certificates';
 import { timestampOfMs } from '#proto/model/time';
 
 export const host = 'shop.test';
@@ -150,15 +149,7 @@ export class EdgeWorld {
       notAfter,
       ...init,
     });
-    const id = certificateId(stored.host);
-    const payload = { type_url: '', value: HostCertificate.encode(stored) };
-    const annotations = Annotations.create({ name: id });
-    await this.store.update((tx) => {
-      const known = tx.resource.get(id);
-      if (known !== undefined) tx.update('resource', { ...known, payload });
-      else
-        tx.create('resource', Resource.create({ id, annotations, kind: certificateKind, payload }));
-    });
+    await this.store.update((tx) => hostCertificates.write(tx, stored.host, stored));
     await settle();
   }
 

@@ -7,8 +7,8 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { systemRandom } from '#lib/random';
 import { readVersion } from '#lib/version';
-import { ReplicaVolumes, StoreSnapshot } from '#proto/gen/swarm';
-import { replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import { StoreSnapshot } from '#proto/gen/swarm';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import type { Context } from '#services/cli/context';
 import { sealBackup } from '#services/node/recovery/backup-file';
 import type { Finding } from '../finding.ts';
@@ -62,8 +62,8 @@ function review(context: Context, all: readonly Finding[], isForced: boolean): v
 /** Describes each volume that a replica waits for, such as `db_data on w1`. */
 function awaitedVolumes({ resources }: StoreSnapshot): string[] {
   const texts = resources
-    .flatMap(({ kind, payload }) => (kind === replicaVolumesKind && payload ? [payload.value] : []))
-    .flatMap((value) => ReplicaVolumes.decode(value).places)
+    .filter(({ kind }) => kind === replicaVolumes.kind)
+    .flatMap((resource) => replicaVolumes.of(resource).places)
     .map(({ name, hostname, nodeId }) => `${name} on ${hostname || nodeId}`);
   return [...new Set(texts)].sort();
 }

@@ -2,10 +2,12 @@
  * Turns the objects of a Docker Swarm into those of Shoal, and tells what differs or blocks. Pure:
  * the same objects get the same ids, VXLAN ids and addresses in each call.
  */
+
 import { groupBy } from '#lib/collections';
 import type { NodeLookup } from '#manager/scheduler/volumes/places';
 import type { ReadTx } from '#manager/store/types';
 import { type Resource, type Service, StoreSnapshot, type Task, TaskState } from '#proto/gen/swarm';
+import { isOwnKind } from '#proto/model/stored/kinds';
 import { observedState } from '#proto/model/task-state';
 import type { Finding } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
@@ -145,7 +147,7 @@ export function convertState(docker: StoreSnapshot, inventories: readonly Invent
     tasks: services.flatMap((service) => service.tasks),
     resources: [
       // Shoal's managers trust resources of their own kinds.
-      ...docker.resources.filter(({ kind }) => !kind.startsWith('shoal.')),
+      ...docker.resources.filter(({ kind }) => !isOwnKind(kind)),
       ...services.flatMap((service) => service.resources),
     ],
   });

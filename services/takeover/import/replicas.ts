@@ -11,7 +11,7 @@ import {
   type Node,
   NodeVolume,
   ReplicaVolumes,
-  Resource,
+  type Resource,
   type Service,
   type Task,
   TaskState,
@@ -20,7 +20,7 @@ import {
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
-import { replicaVolumesId, replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import { replicaVolumes, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import type { Inventory } from '../node/steps.ts';
 import { nameOf } from './findings.ts';
 
@@ -114,14 +114,7 @@ export function replicasOfService(
 export function placeResources({ meta }: Service, replicas: readonly Replica[]): Resource[] {
   return replicas
     .filter(({ volumes }) => volumes.places.length > 0)
-    .map(({ volumes }) =>
-      Resource.create({
-        id: replicaVolumesId(volumes),
-        kind: replicaVolumesKind,
-        meta,
-        payload: { type_url: '', value: new Uint8Array(ReplicaVolumes.encode(volumes)) },
-      }),
-    );
+    .map(({ volumes }) => replicaVolumes.resourceOf(replicaVolumesKey(volumes), volumes, { meta }));
 }
 
 /** Docker leaves gaps when it scales down, and volumes and host names may have these numbers. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Node, Service, StoreSnapshot } from '#proto/gen/swarm';
-import { replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { serviceSpec } from '#services/api/convert/spec/service-spec';
 import { renumbered } from './homes.ts';
 import { parkedSpec, restoredSpec, returningSpec } from './parking.ts';
@@ -57,7 +57,9 @@ test('withHomes: a parked service without tasks → a place for each replica', (
     services,
     nodes: ['a', 'b'].map((id) => Node.create({ id })),
   });
-  const records = withHomes(store, { id: { 1: 'b', 3: 'a' } }).resources.map(replicaVolumesOf);
+  const records = withHomes(store, { id: { 1: 'b', 3: 'a' } }).resources.map((one) =>
+    replicaVolumes.of(one),
+  );
   assert.deepEqual(
     records.map(({ places, constraints }) => [places[0]?.name, places[0]?.nodeId, constraints]),
     [

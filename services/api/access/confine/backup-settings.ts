@@ -5,7 +5,7 @@ import { backupLabelsOf, mountsWithBackups } from '#proto/model/backups/labels';
 import { targetsUsing } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
 import { settings } from '#proto/model/settings/table';
-import type { ResourceView } from '#proto/model/volumes/resources';
+import type { ResourceView } from '#proto/model/stored/stored-kind';
 import { seesVolume } from './volumes.ts';
 
 /**

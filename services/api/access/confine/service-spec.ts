@@ -21,7 +21,7 @@ import { capabilityName, defaultCapabilities, sysctlOwner } from '#proto/model/k
 import { isFileLogDriver, noLogDriver } from '#proto/model/logging/log-driver';
 import { driverOf, networkName, overlayDriver } from '#proto/model/network';
 import { settings } from '#proto/model/settings/table';
-import type { ResourceView } from '#proto/model/volumes/resources';
+import type { ResourceView } from '#proto/model/stored/stored-kind';
 import { targetSecretObjections } from './backup-settings.ts';
 import { type VolumeView, volumeObjection } from './volumes.ts';
 

@@ -9,11 +9,11 @@ import {
   type VolumeOperation,
 } from '#proto/gen/swarm';
 import { wasKilled } from '#proto/model/replacement';
+import type { ResourceView } from '#proto/model/stored/stored-kind';
 import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import { volumeNamesOf } from '#proto/model/volumes/operations';
-import { replicaVolumesKind, replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
-import type { ResourceView } from '#proto/model/volumes/resources';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { ifSet } from '../../convert/meta.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Control, callOptions, listTasks } from '../cluster/control.ts';
@@ -22,9 +22,8 @@ import { type Control, callOptions, listTasks } from '../cluster/control.ts';
 function recordsOf(view: ResourceView, operation: VolumeOperation): readonly ReplicaVolumes[] {
   const names = volumeNamesOf(operation);
   const nodeIds = [operation.fromNodeId, operation.toNodeId];
-  return view.resource
-    .where('kind', replicaVolumesKind)
-    .map(replicaVolumesOf)
+  return replicaVolumes
+    .all(view)
     .filter(({ places }) =>
       places.some(({ name, nodeId }) => names.includes(name) && nodeIds.includes(nodeId)),
     );

@@ -24,8 +24,7 @@ import {
   VolumePlace,
 } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
-import { replicaVolumesId, replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
-import { putResource } from '#proto/model/volumes/resources';
+import { replicaVolumes, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import { Site, serviceOf, type Visitor } from '../../access/testing/site.ts';
 import type { Loose } from '../../testing/harness.ts';
 import { managerId, workerId } from '../../testing/objects.ts';
@@ -110,8 +109,7 @@ describe('backups and moves in the API', () => {
       for (const [replica, nodeId] of Object.entries({ 1: managerId, 2: 'elsewhere' })) {
         const places = [VolumePlace.create({ name: 'shop_db', nodeId })];
         const record = ReplicaVolumes.create({ serviceName: 'shop_pg', replica, places });
-        const key = { id: replicaVolumesId(record), kind: replicaVolumesKind };
-        putResource(tx, key, ReplicaVolumes.encode(record));
+        replicaVolumes.put(tx, replicaVolumesKey(record), record);
       }
     });
     assert.deepEqual(await site.api.get('/shoal/v1/volume-operations/shop_db/replicas'), [

@@ -2,7 +2,7 @@
 import { messageOf, ShoalError } from '#lib/errors';
 import { StoreSnapshot, TakeoverPart } from '#proto/gen/swarm';
 import { referencesOf, withDockerFacts } from '#proto/model/takeover';
-import { replicaVolumesKind, replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 
 /** A call may have 4 MiB, and the last object of a part may add a log entry's 1.5 MiB. */
 const partBytes = 512 * 1024;
@@ -31,8 +31,8 @@ export function decodeState(bytes: Uint8Array): StoreSnapshot {
   let state: StoreSnapshot;
   try {
     state = StoreSnapshot.decode(bytes);
-    const resources = state.resources.filter(({ kind }) => kind === replicaVolumesKind);
-    for (const resource of resources) replicaVolumesOf(resource);
+    const resources = state.resources.filter(({ kind }) => kind === replicaVolumes.kind);
+    for (const resource of resources) replicaVolumes.of(resource);
     state = { ...state, resources };
   } catch (error) {
     throw notAState(messageOf(error));
