@@ -5,7 +5,7 @@
 import { groupBy } from '#lib/collections';
 import { type ReadTx, slotKey } from '#manager/store/types';
 import { type TakeoverPlace, type Task, TaskState } from '#proto/gen/swarm';
-import { groupKind, groupOf } from '#proto/model/takeover';
+import { takeoverGroups } from '#proto/model/takeover';
 import { assign, type Decision } from './decision.ts';
 import type { NodeSet } from './node-set.ts';
 import type { Pipeline } from './pipeline.ts';
@@ -18,7 +18,7 @@ export function readFormerNodes(view: ReadTx): FormerNodes {
   let byService: ReadonlyMap<string, readonly TakeoverPlace[]> | undefined;
   return ({ serviceId, slot }) => {
     byService ??= groupBy(
-      view.resource.where('kind', groupKind).flatMap((resource) => groupOf(resource).places),
+      takeoverGroups.all(view).flatMap(({ places }) => places),
       (place) => place.serviceId,
     );
     const nodeId = byService.get(serviceId)?.find((place) => place.slot === slot)?.nodeId;

@@ -8,7 +8,7 @@ import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { settings } from '#proto/model/settings/table';
 import { hasFailed } from '#proto/model/task-state';
 import { volumeOperations } from '#proto/model/volumes/operations';
-import { replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { NodeSet } from './node-set.ts';
 import { revisionOf } from './plan.ts';
@@ -37,7 +37,7 @@ function movesOf(service: Service | undefined): string {
 const holdKinds: readonly string[] = [
   volumeOperations.kind,
   trackedVolumes.kind,
-  replicaVolumesKind,
+  replicaVolumes.kind,
 ];
 
 export class Mirror {

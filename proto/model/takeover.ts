@@ -136,6 +136,3 @@ export function withDockerFacts({ services, tasks }: StoreSnapshot): Service[] {
     return { ...given, dockerTaskIds };
   });
 }
-
-export const groupKind = takeoverGroups.kind;
-export const groupOf = takeoverGroups.of.bind(takeoverGroups);

@@ -11,7 +11,7 @@ import {
 } from '#proto/gen/swarm';
 import { namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { lastingSources, namesOn } from '#proto/model/volumes/names';
-import { replicaVolumesId } from '#proto/model/volumes/replica-volumes';
+import { replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import { volumeUsers } from '#proto/model/volumes/users';
 import { isBoundTo, type NodeLookup, volumesOf } from './places.ts';
 import { allRecords, isSlot } from './records.ts';
@@ -47,7 +47,7 @@ export function serviceVolumes(view: ReadTx): ServiceVolume[] {
     if (service === undefined) return [];
     const task = nextTaskOf(service, record);
     const mounts = namedVolumeMounts(task.spec);
-    const taskKey = replicaVolumesId(record);
+    const taskKey = replicaVolumesKey(record);
     return volumesOf(task, record.places, nodeOf).flatMap(({ source, places }) => {
       const mount = mounts.find((one) => one.source === source);
       if (mount === undefined) return [];

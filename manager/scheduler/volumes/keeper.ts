@@ -16,12 +16,11 @@ import {
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { observedState } from '#proto/model/task-state';
-import { unapprovedId, unapprovedKind } from '#proto/model/volumes/approval';
+import { unapprovedVolumes } from '#proto/model/volumes/approval';
 import {
   type ReplicaKey,
-  replicaVolumesId,
-  replicaVolumesKind,
-  replicaVolumesOf,
+  replicaVolumes,
+  replicaVolumesKey,
 } from '#proto/model/volumes/replica-volumes';
 import { isActive } from '../node-info.ts';
 import { claim, lateReset } from './claim.ts';
@@ -73,7 +72,7 @@ export class VolumeKeeper implements Planner {
   #noteTask(task: Task): void {
     const key = task.nodeId === '' ? undefined : replicaOf(this.#store.view, task);
     if (key !== undefined)
-      this.#checks.set(replicaVolumesId(key), { key, serviceId: task.serviceId });
+      this.#checks.set(replicaVolumesKey(key), { key, serviceId: task.serviceId });
   }
 
   collect(_nowMs: number, isFull: boolean): void {
@@ -83,7 +82,7 @@ export class VolumeKeeper implements Planner {
       const isDue =
         isFull ||
         record.places.some((place) => this.#nodeIds.has(place.nodeId) || isStranded(view, place));
-      const id = replicaVolumesId(record);
+      const id = replicaVolumesKey(record);
       const key = { serviceName: record.serviceName, replica: record.replica };
       if (isDue && !this.#checks.has(id)) this.#checks.set(id, { key, serviceId: '' });
     }
@@ -165,18 +164,18 @@ function catchUp(tx: WriteTx, record: ReplicaVolumes, task: Task): ReplicaVolume
 
 /** The approvals of removed services, and the oldest records of such services beyond the limit. */
 function surplusResources(view: ReadTx): string[] {
-  const approvals = view.resource.where('kind', unapprovedKind).filter(({ id }) => {
-    const serviceId = id.slice(unapprovedId('').length);
+  const approvals = unapprovedVolumes.resources(view).filter(({ id }) => {
+    const serviceId = id.slice(unapprovedVolumes.idOf('').length);
     return !view.service.get(serviceId) && view.task.where('service', serviceId).length === 0;
   });
-  const orphans = view.resource
-    .where('kind', replicaVolumesKind)
-    .filter((one) => view.service.where('name', replicaVolumesOf(one).serviceName).length === 0)
+  const orphans = replicaVolumes
+    .resources(view)
+    .filter((one) => view.service.where('name', replicaVolumes.of(one).serviceName).length === 0)
     .sort((a, b) => (b.meta?.version?.index ?? 0) - (a.meta?.version?.index ?? 0));
   const hasData = (resource: Resource): boolean =>
-    replicaVolumesOf(resource).places.some((place) =>
-      mayHaveData(place, (id) => view.node.get(id)),
-    );
+    replicaVolumes
+      .of(resource)
+      .places.some((place) => mayHaveData(place, (id) => view.node.get(id)));
   return [
     ...approvals,
     ...orphans.filter(hasData).slice(orphansMax),

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { Annotations, NodeSpecAvailability, TaskState } from '#proto/gen/swarm';
-import { replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { runs } from '#test/support/runs';
 import { DataCluster, type Start } from './testing/data-cluster.ts';
 import { outcome, story } from './testing/stories.ts';
@@ -156,7 +156,7 @@ describe('a replica with data waits for its node', () => {
     async (cluster) => {
       await cluster.connect('a', false);
       assert.match(await outcome(cluster), /^[bc]$/);
-      assert.deepEqual(cluster.store.view.resource.where('kind', replicaVolumesKind), []);
+      assert.deepEqual(replicaVolumes.all(cluster.store.view), []);
     },
     { sources: ['db-{{.Task.ID}}'] },
   );

@@ -17,12 +17,10 @@ import { namedVolumeMounts, sourceKeysOf } from '#proto/model/volumes/mounts';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import {
   type ReplicaKey,
-  replicaVolumesId,
-  replicaVolumesKind,
-  replicaVolumesOf,
+  replicaVolumes,
+  replicaVolumesKey,
 } from '#proto/model/volumes/replica-volumes';
 import { reportedVolume } from '#proto/model/volumes/report';
-import { putResource } from '#proto/model/volumes/resources';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames } from '#proto/model/volumes/users';
 import { claim } from './claim.ts';
@@ -52,8 +50,7 @@ export function tasksOf(view: ReadTx, key: ReplicaKey, serviceId: string): reado
 }
 
 export function storedRecord(view: ReadTx, key: ReplicaKey): ReplicaVolumes {
-  const resource = view.resource.get(replicaVolumesId(key));
-  return resource === undefined ? ReplicaVolumes.create(key) : replicaVolumesOf(resource);
+  return replicaVolumes.get(view, replicaVolumesKey(key)) ?? ReplicaVolumes.create(key);
 }
 
 /** The stored record, and what these tasks of the replica add to it. */
@@ -69,26 +66,26 @@ export function currentRecord(
 }
 
 export function allRecords(view: ReadTx): readonly ReplicaVolumes[] {
-  return view.resource.where('kind', replicaVolumesKind).map(replicaVolumesOf);
+  return replicaVolumes.all(view);
 }
 
 /** A record shares a log entry with its task. Only hundreds of mounts with long names reach this. */
 const recordBytesMax = 640 * 1024;
 
 /** Drops the oldest places of a record that is too large, those with known data last. */
-function encodeWithinLimit(record: ReplicaVolumes): Uint8Array {
+function withinLimit(record: ReplicaVolumes): ReplicaVolumes {
   const bytes = ReplicaVolumes.encode(record);
-  if (bytes.length <= recordBytesMax || record.places.length === 0) return bytes;
+  if (bytes.length <= recordBytesMax || record.places.length === 0) return record;
   const minor = record.places.filter(({ state }) => state !== VolumePlaceState.USED);
   const spare = minor.length > 0 ? minor : record.places;
   const dropped = new Set(spare.slice(0, Math.ceil(spare.length / 4)));
-  return encodeWithinLimit({ ...record, places: record.places.filter((one) => !dropped.has(one)) });
+  return withinLimit({ ...record, places: record.places.filter((one) => !dropped.has(one)) });
 }
 
 /** Removes a record that has no places. */
 export function putRecord(tx: WriteTx, record: ReplicaVolumes): void {
-  const payload = record.places.length === 0 ? undefined : encodeWithinLimit(record);
-  putResource(tx, { id: replicaVolumesId(record), kind: replicaVolumesKind }, payload);
+  const kept = record.places.length === 0 ? undefined : withinLimit(record);
+  replicaVolumes.put(tx, replicaVolumesKey(record), kept);
 }
 
 /**

@@ -43,6 +43,3 @@ export function unapprovedAfter(sources: readonly string[], change: SpecChange):
   const approved = new Set(sourceKeysOf(changedMounts(change.after, change.before)));
   return sources.filter((source) => !approved.has(source));
 }
-
-export const unapprovedKind = unapprovedVolumes.kind;
-export const unapprovedId = unapprovedVolumes.idOf.bind(unapprovedVolumes);

@@ -27,10 +27,3 @@ export function errorWithVolumeNote(task: Task): string {
   if (note === '' || hasNeverRun) return err;
   return err === '' ? note : `${err}; ${note}`;
 }
-
-export const replicaVolumesKind = replicaVolumes.kind;
-export const replicaVolumesOf = replicaVolumes.of.bind(replicaVolumes);
-
-export function replicaVolumesId(key: ReplicaKey): string {
-  return replicaVolumes.idOf(replicaVolumesKey(key));
-}
