@@ -1,14 +1,9 @@
 /** Holds services to the cluster's policy for host access, and checks changes of that policy. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
-import { type ClusterSpec, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
-import {
-  allowedBy,
-  allowedIn,
-  neededBy,
-  policyObjection,
-  predatesPolicy,
-} from '#proto/model/host-access/policy';
+import type { ClusterSpec, ServiceSpec } from '#proto/gen/swarm';
+import { allowedBy, allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
+import { requireOfManagers } from '#proto/model/manager-abilities';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { settingsOn } from '#proto/model/settings/table';
 
@@ -45,15 +40,5 @@ export function refuseUnenforceablePolicy(view: ReadTx, spec: ClusterSpec): void
   const before = allowedIn(view);
   const added = allowedBy(spec.annotations?.labels).filter((one) => !before.includes(one));
   if (added.length === 0) return;
-  const older = view.node
-    .all()
-    .filter((node) => node.role === NodeRole.MANAGER || node.spec?.desiredRole === NodeRole.MANAGER)
-    .filter(predatesPolicy)
-    .map(({ id, description }) => description?.hostname || id);
-  if (older.length === 0) return;
-  throw new ShoalError(
-    'failed_precondition',
-    `the swarm cannot allow ${added.join(', ')} while managers run a version without this ` +
-      `policy: upgrade or demote ${older.join(', ')}`,
-  );
+  requireOfManagers(view, 'hostAccess', `the swarm cannot allow ${added.join(', ')}`);
 }

@@ -17,8 +17,7 @@ import {
   RaftMember,
   type RaftMembershipService,
 } from '#proto/gen/swarm';
-import { refuseOlderManager } from '#proto/model/host-access/policy';
-import { refuseManagerWithoutHolds, refuseManagerWithoutRoutes } from '#proto/model/older-manager';
+import { refuseUnfitManager } from '#proto/model/manager-abilities';
 
 export interface MembershipDeps {
   readonly raft: Raft;
@@ -59,11 +58,7 @@ export class Membership {
   async #join(request: JoinRequest, { peer }: CallContext): Promise<JoinResponse> {
     const address = reachableAddress(request.addr, peer.address);
     this.#requireManagerRole(peer.nodeId);
-    if (!request.hostAccess) refuseOlderManager(this.#deps.store.view, peer.nodeId);
-    if (!request.knowsHolds) {
-      refuseManagerWithoutHolds(this.#deps.store.view, peer.nodeId);
-      refuseManagerWithoutRoutes(this.#deps.store.view, peer.nodeId);
-    }
+    refuseUnfitManager(this.#deps.store.view, peer.nodeId, (ability) => !request[ability]);
     const joined = await this.#deps.raft.addMember({ nodeId: peer.nodeId, address });
     try {
       // Adding the member may have taken long enough for the node to be demoted or removed.

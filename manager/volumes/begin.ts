@@ -3,6 +3,7 @@
  * leader then carries out. Each function throws `failed_precondition` with the reason. Only a
  * recovery may have written by then. The caller has chosen the volumes and the nodes.
  */
+
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
@@ -18,6 +19,7 @@ import {
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { requireOfManagers } from '#proto/model/manager-abilities';
 import { removalCommand } from '#proto/model/node/rejoin';
 import { timestampOfMs } from '#proto/model/time';
 import {
@@ -40,15 +42,7 @@ import {
   type Moment,
 } from './identity.ts';
 import { openOperationsMax, volumesPerOperationMax } from './limits.ts';
-import {
-  hostnameOf,
-  isLost,
-  isReady,
-  type Program,
-  requireAble,
-  requireNewManagers,
-  volumesText,
-} from './nodes.ts';
+import { hostnameOf, isLost, isReady, type Program, requireAble, volumesText } from './nodes.ts';
 
 export type { Moment } from './identity.ts';
 
@@ -318,7 +312,7 @@ function begin(
   what: string,
   { nowMs, random }: Moment,
 ): VolumeOperation {
-  requireNewManagers(tx, what);
+  requireOfManagers(tx, 'knowsHolds', what);
   const operation = VolumeOperation.create({
     ...fields,
     volumes: planned.map(({ volume }) => volume),

@@ -1,4 +1,5 @@
 /** Turns what a user asks of a move into its volumes and nodes. Pure. */
+
 import { ShoalError } from '#lib/errors';
 import { nearestWord } from '#lib/text/nearest-word';
 import { printable } from '#lib/text/printable';
@@ -7,13 +8,14 @@ import { serviceVolumes, volumeGroup } from '#manager/scheduler/volumes/inventor
 import { recoveryOf, recoveryText } from '#manager/scheduler/volumes/recovery';
 import type { ReadTx } from '#manager/store/types';
 import type { MoveVolumeRequest, Node } from '#proto/gen/swarm';
+import { requireOfManagers } from '#proto/model/manager-abilities';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn } from '#proto/model/volumes/tracked';
 import { type MoveRequest, refuseBusy } from './begin.ts';
 import { hasVolume } from './identity.ts';
 import { volumeNameCharsMax } from './limits.ts';
-import { findNode, hostnameOf, isLost, lackOf, requireAble, requireNewManagers } from './nodes.ts';
+import { findNode, hostnameOf, isLost, lackOf, requireAble } from './nodes.ts';
 
 export function resolveMove(view: ReadTx, request: MoveVolumeRequest): MoveRequest {
   const { name, fromNode, toNode } = request;
@@ -29,7 +31,7 @@ export function resolveMove(view: ReadTx, request: MoveVolumeRequest): MoveReque
     new ShoalError('failed_precondition', `${what}: ${why}`);
   const to = toNode === '' ? undefined : findNode(view, toNode);
   const from = fromNode === '' ? onlyOwner(view, name) : namedOwner(view, name, fromNode);
-  requireNewManagers(view, what);
+  requireOfManagers(view, 'knowsHolds', what);
   if (isLost(from)) {
     const advice = trackedOn(view, from.id, name)?.lastBackup
       ? `if it is lost, ${recoveryText(recoveryOf(view, from.id, [name]))}`

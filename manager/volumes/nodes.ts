@@ -2,8 +2,7 @@
 import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import type { ReadTx } from '#manager/store/types';
-import { type Node, NodeRole, NodeStatusState } from '#proto/gen/swarm';
-import { predatesHolds } from '#proto/model/older-manager';
+import { type Node, NodeStatusState } from '#proto/gen/swarm';
 
 export type Program = 'rsync' | 'restic';
 
@@ -68,19 +67,5 @@ export function findNode(view: ReadTx, wanted: string): Node {
   throw new ShoalError(
     'invalid_argument',
     `${subject} is ambiguous (${others.length + 1} matches found): use its id`,
-  );
-}
-
-/** As the leader, an older manager would start tasks with volumes that are on their way. */
-export function requireNewManagers(view: ReadTx, what: string): void {
-  const older = view.node
-    .all()
-    .filter(({ role, spec }) => role === NodeRole.MANAGER || spec?.desiredRole === NodeRole.MANAGER)
-    .filter(predatesHolds)
-    .map(hostnameOf);
-  if (older.length === 0) return;
-  throw new ShoalError(
-    'failed_precondition',
-    `${what} while managers run a version before 0.3.0: upgrade or demote ${older.join(', ')}`,
   );
 }

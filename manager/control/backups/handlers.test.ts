@@ -14,7 +14,7 @@ import {
   UpdateServiceRequest,
   VolumeSupport,
 } from '#proto/gen/swarm';
-import { refuseManagerWithoutRoutes } from '#proto/model/older-manager';
+import { refuseUnfitManager } from '#proto/model/manager-abilities';
 import { context } from '../testing/fixture.ts';
 
 test('backup target: created → a repository, and advice on the password and the place', () =>
@@ -112,7 +112,10 @@ test('backup settings: no such target, or several → refused; a stored choice i
 test('backups: a manager of 0.2.0 → it and a target exclude each other', () =>
   BackupSite.with(async (site) => {
     await site.addTarget();
-    assert.throws(() => refuseManagerWithoutRoutes(site.store.view, 'w1'), /has a backup target/);
+    assert.throws(
+      () => refuseUnfitManager(site.store.view, 'w1', () => true),
+      /has a backup target/,
+    );
     await site.describe('w1', { engine: EngineDescription.create({ engineVersion: '0.2.0' }) });
     await site.store.update((tx) => {
       tx.update('node', { ...must(tx.node.get('w1'), 'it exists'), role: NodeRole.MANAGER });

@@ -1,10 +1,11 @@
 /** Creates, changes, checks and removes backup targets. The leader opens a repository before it stores it. */
+
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { serviceName } from '#manager/backups/configured';
 import { clusterIdOf } from '#manager/backups/snapshots';
 import type { ReadTx } from '#manager/store/types';
-import { hostnameOf, requireNewManagers } from '#manager/volumes/nodes';
+import { hostnameOf } from '#manager/volumes/nodes';
 import {
   BackupTarget,
   BackupTargetResponse,
@@ -25,6 +26,7 @@ import {
   targetName,
 } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
+import { requireOfManagers } from '#proto/model/manager-abilities';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { verbOf, volumeNamesOf } from '#proto/model/volumes/operations';
 import type { ControlDeps } from '../types.ts';
@@ -189,7 +191,7 @@ function refuseFurther(view: ReadTx, spec: BackupTargetSpec): void {
     const message = `${what}: a swarm has at most ${backupTargetsMax} targets`;
     throw new ShoalError('failed_precondition', message);
   }
-  requireNewManagers(view, what);
+  requireOfManagers(view, 'knowsHolds', what);
   refuseIndirectSecrets(view, spec);
 }
 

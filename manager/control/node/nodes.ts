@@ -9,12 +9,7 @@ import {
   type UpdateNodeRequest,
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import { predatesPolicy, refuseOlderManager } from '#proto/model/host-access/policy';
-import {
-  predatesHolds,
-  refuseManagerWithoutHolds,
-  refuseManagerWithoutRoutes,
-} from '#proto/model/older-manager';
+import { lacks, refuseUnfitManager } from '#proto/model/manager-abilities';
 import { settings } from '#proto/model/settings/table';
 import { validateNodeSpec } from '#proto/model/validate/node';
 import { isDrained } from '#proto/model/volumes/drain';
@@ -92,11 +87,7 @@ function updateNode(deps: ControlDeps, request: UpdateNodeRequest): Promise<Node
     if (isDemotion) refuseDemotion(id, tx.node.all(), deps.membership());
     const isPromotion =
       node.spec?.desiredRole !== NodeRole.MANAGER && spec.desiredRole === NodeRole.MANAGER;
-    if (isPromotion && predatesPolicy(node)) refuseOlderManager(tx, id);
-    if (isPromotion && predatesHolds(node)) {
-      refuseManagerWithoutHolds(tx, id);
-      refuseManagerWithoutRoutes(tx, id);
-    }
+    if (isPromotion) refuseUnfitManager(tx, id, (ability) => lacks(node, ability));
     return tx.update('node', { ...node, meta: version, spec: afterDrain(spec, node) });
   });
 }

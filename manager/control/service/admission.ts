@@ -6,7 +6,7 @@ import { must } from '#lib/assert';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import type { Service, ServiceSpec } from '#proto/gen/swarm';
-import { refuseOlderManagers } from '#proto/model/older-manager';
+import { addedNeeds, requireOfManagers } from '#proto/model/manager-abilities';
 import { openRelease } from '#proto/model/release/release';
 import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
 import { refuseAgainstPolicy } from '../policy.ts';
@@ -104,7 +104,15 @@ const rules = {
     on: { create, update, restore, rollback, importing: true, sync: imported },
   },
   managers: {
-    check: ({ view, spec, stored }) => refuseOlderManagers(view, spec, stored?.spec),
+    check: ({ view, spec, stored }) => {
+      for (const { ability, feature } of addedNeeds(spec, stored?.spec)) {
+        requireOfManagers(
+          view,
+          ability,
+          `service ${spec.annotations?.name} cannot have ${feature}`,
+        );
+      }
+    },
     on: { create, update, restore, rollback: unlessAbort, importing: noneOlder, sync: noneOlder },
   },
   routes: {

@@ -1,4 +1,5 @@
 /** Decides which volumes leave a drained node, where they go, and why some stay. Pure. */
+
 import { isShoalError } from '#lib/errors';
 import { Destinations, imageTasks } from '#manager/scheduler/volumes/destination';
 import {
@@ -13,6 +14,7 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
+import { requireOfManagers } from '#proto/model/manager-abilities';
 import { msOfTimestamp } from '#proto/model/time';
 import { asksForMoves, drainMoves, isDrained } from '#proto/model/volumes/drain';
 import { VolumeHolds } from '#proto/model/volumes/holds';
@@ -21,7 +23,7 @@ import { trackedOn } from '#proto/model/volumes/tracked';
 import { volumeUsers } from '#proto/model/volumes/users';
 import { type MoveRequest, requireFewVolumes } from '../begin.ts';
 import { requireOwnCopy } from '../identity.ts';
-import { requireAble, requireNewManagers } from '../nodes.ts';
+import { requireAble } from '../nodes.ts';
 
 /** More moves at once would not be faster, and would prolong each stop. */
 export const movesPerNodeMax = 2;
@@ -111,7 +113,7 @@ function nextMove(
 ): Pick<LeavingVolume, 'next' | 'refusal'> {
   const fromNodeId = node.id;
   try {
-    requireNewManagers(view, 'volumes cannot move');
+    requireOfManagers(view, 'knowsHolds', 'volumes cannot move');
     requireAble(view, fromNodeId, ['rsync'], 'volumes cannot move');
     requireFewVolumes(names.length, 'volumes cannot move');
     for (const name of names)

@@ -5,8 +5,7 @@
  * The control API refuses specs against the policy, and the scheduler assigns no such task. It marks
  * the tasks that it has checked, and a node gives access to those only.
  */
-import { ShoalError } from '#lib/errors';
-import type { Cluster, Node, Service, TaskSpec } from '#proto/gen/swarm';
+import type { Cluster, Service, TaskSpec } from '#proto/gen/swarm';
 import { readStored } from '../settings/read.ts';
 import {
   type Labels,
@@ -56,23 +55,4 @@ export function policyObjection(
   const all = permissions.filter((one) => allowed.includes(one) || missing.includes(one));
   const command = `shoal swarm update --allow ${all.join(',')}`;
   return `the swarm's policy does not allow ${missing.join(', ')}; to allow it, run \`${command}\``;
-}
-
-/** Whether the node has described itself as a Docker Engine or an older Shoal. */
-export function predatesPolicy({ description }: Node): boolean {
-  return description !== undefined && !description.hostAccess;
-}
-
-/**
- * For a node that predates the policy: throws while host access is allowed or used. As the leader, it
- * would assign tasks to nodes that run them without their settings.
- */
-export function refuseOlderManager(view: PolicyView, nodeId: string): void {
-  const isUsed = view.service.all().some(({ spec }) => needsHostAccess(spec?.task));
-  if (!isUsed && allowedIn(view).length === 0) return;
-  throw new ShoalError(
-    'failed_precondition',
-    `node ${nodeId} cannot become a manager: its version does not know the swarm's policy for ` +
-      'privileges, devices and host namespaces; upgrade it first',
-  );
 }

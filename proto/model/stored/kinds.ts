@@ -2,30 +2,39 @@
  * The kinds of records that Shoal keeps in the store's `resource` table. Managers of every version
  * replicate that table, also the kinds that they do not know.
  */
+import type { JoinRequest } from '#proto/gen/swarm';
+
+/** A node that joins the Raft group sets a field of its request for each ability that it has. */
+export type Ability = Exclude<keyof JoinRequest, 'addr'>;
 
 interface KindRow {
   /** Whether the control API may return the payload. Without this, it is secret. */
   readonly isPublic?: true;
   /** Whether `manager/events/derive.ts` reports its changes. */
   readonly hasEvents: boolean;
+  /**
+   * The ability in `../manager-abilities.ts` without which a leader would do harm. A kind that only
+   * serves another kind or a feature of services needs nothing, because those are guarded.
+   */
+  readonly needs: Ability | 'nothing';
 }
 
 const kinds = {
-  'shoal.acme-account': { hasEvents: false },
-  'shoal.backup-target': { isPublic: true, hasEvents: true },
-  'shoal.certificate': { hasEvents: true },
-  'shoal.replica-volumes': { isPublic: true, hasEvents: true },
-  'shoal.route-authority': { hasEvents: false },
-  'shoal.service-revision': { isPublic: true, hasEvents: false },
-  'shoal.takeover': { isPublic: true, hasEvents: false },
-  'shoal.takeover-details': { isPublic: true, hasEvents: false },
-  'shoal.takeover-group': { isPublic: true, hasEvents: false },
-  'shoal.takeover-origin': { isPublic: true, hasEvents: false },
-  'shoal.unapproved-volumes': { isPublic: true, hasEvents: false },
-  'shoal.user': { isPublic: true, hasEvents: false },
-  'shoal.user-authority': { hasEvents: false },
-  'shoal.volume': { isPublic: true, hasEvents: true },
-  'shoal.volume-operation': { isPublic: true, hasEvents: true },
+  'shoal.acme-account': { hasEvents: false, needs: 'nothing' },
+  'shoal.backup-target': { isPublic: true, hasEvents: true, needs: 'knowsHolds' },
+  'shoal.certificate': { hasEvents: true, needs: 'nothing' },
+  'shoal.replica-volumes': { isPublic: true, hasEvents: true, needs: 'nothing' },
+  'shoal.route-authority': { hasEvents: false, needs: 'nothing' },
+  'shoal.service-revision': { isPublic: true, hasEvents: false, needs: 'nothing' },
+  'shoal.takeover': { isPublic: true, hasEvents: false, needs: 'knowsHolds' },
+  'shoal.takeover-details': { isPublic: true, hasEvents: false, needs: 'nothing' },
+  'shoal.takeover-group': { isPublic: true, hasEvents: false, needs: 'nothing' },
+  'shoal.takeover-origin': { isPublic: true, hasEvents: false, needs: 'nothing' },
+  'shoal.unapproved-volumes': { isPublic: true, hasEvents: false, needs: 'nothing' },
+  'shoal.user': { isPublic: true, hasEvents: false, needs: 'nothing' },
+  'shoal.user-authority': { hasEvents: false, needs: 'nothing' },
+  'shoal.volume': { isPublic: true, hasEvents: true, needs: 'knowsHolds' },
+  'shoal.volume-operation': { isPublic: true, hasEvents: true, needs: 'knowsHolds' },
 } as const satisfies Record<`shoal.${string}`, KindRow>;
 
 export type KindName = keyof typeof kinds;

@@ -1,8 +1,8 @@
 /** Keeps newer settings from an older leader, which would store them without effect. */
 import { ShoalError } from '#lib/errors';
 import { type Node, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
-import { predatesPolicy } from '#proto/model/host-access/policy';
-import { addedFeature, predatesHolds } from '#proto/model/older-manager';
+import { needsHostAccess } from '#proto/model/host-access/policy';
+import { addedNeeds, lacks } from '#proto/model/manager-abilities';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Control, listNodes } from './control.ts';
 
@@ -11,26 +11,28 @@ async function findLeader(control: Control, request: ApiRequest): Promise<Node |
   return nodes.find(({ managerStatus }) => managerStatus?.leader === true);
 }
 
-/** Throws if the spec adds routes, a release or a followed image, and the leader knows none. */
+/** Throws if the leader lacks an ability that the spec needs. */
 export async function refuseIgnoredFeatures(
   control: Control,
   request: ApiRequest,
   spec: ServiceSpec,
   before?: ServiceSpec,
 ): Promise<void> {
-  const feature = addedFeature(spec, before);
-  const leader = feature === undefined ? undefined : await findLeader(control, request);
-  if (leader === undefined || !predatesHolds(leader)) return;
+  if (needsHostAccess(spec.task)) await refuseOlderLeader(control, request);
+  const needs = addedNeeds(spec, before);
+  const leader = needs.length === 0 ? undefined : await findLeader(control, request);
+  const need = leader && needs.find(({ ability }) => lacks(leader, ability));
+  if (need === undefined) return;
   throw new ShoalError(
     'unimplemented',
-    `service ${spec.annotations?.name} cannot have ${feature}, because the leader ` +
-      `${leader.description?.hostname} runs a version before 0.3.0: upgrade all managers`,
+    `service ${spec.annotations?.name} cannot have ${need.feature}, because the leader ` +
+      `${leader?.description?.hostname} runs ${need.olderVersion}: upgrade all managers`,
   );
 }
 
 export async function refuseOlderLeader(control: Control, request: ApiRequest): Promise<void> {
   const leader = await findLeader(control, request);
-  if (leader === undefined || !predatesPolicy(leader)) return;
+  if (leader === undefined || !lacks(leader, 'hostAccess')) return;
   throw new ShoalError(
     'unimplemented',
     `the leader ${leader.description?.hostname} runs a version that gives services no ` +

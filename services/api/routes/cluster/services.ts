@@ -15,7 +15,6 @@ import {
   Version,
 } from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
-import { needsHostAccess } from '#proto/model/host-access/policy';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
 import { droppedKeptWarnings } from '#proto/model/volumes/kept';
@@ -32,7 +31,7 @@ import { type Control, callOptions, listNodes } from './control.ts';
 import { historyRoutes } from './history.ts';
 import { ingressOf } from './ingress.ts';
 import { pluginWarnings } from './plugin-warnings.ts';
-import { refuseIgnoredFeatures, refuseOlderLeader } from './policy.ts';
+import { refuseIgnoredFeatures } from './policy.ts';
 import { rebalanceRoutes } from './rebalance.ts';
 import { releaseRoutes } from './releases.ts';
 import { resolveService } from './resolve.ts';
@@ -103,7 +102,6 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
   const read = withSwapSettings(await readServiceSpec(deps, control, request), request);
   const spec = withRequestAuth(read, request);
-  if (needsHostAccess(spec.task)) await refuseOlderLeader(control, request);
   await refuseIgnoredFeatures(control, request, spec);
   const query = CreateServiceRequest.create({ spec });
   const { service } = await control.createService(query, callOptions(request));
@@ -157,7 +155,6 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const routed = rollback === Rollback.NONE ? withRoutePorts(whole, current) : undefined;
   const sent = withStoredNotation(routed?.spec ?? whole, current);
   const next = rollback === Rollback.NONE ? sent : current.previousSpec;
-  if (needsHostAccess(next?.task)) await refuseOlderLeader(control, request);
   if (next !== undefined) await refuseIgnoredFeatures(control, request, next, current.spec);
   const query = UpdateServiceRequest.create({
     serviceId: current.id,

@@ -1,0 +1,149 @@
+/**
+ * What managers must understand, because any of them can become the leader. A feature is refused
+ * while a manager lacks the ability for it, and such a node cannot become a manager while the swarm
+ * uses the feature.
+ */
+import { ShoalError } from '#lib/errors';
+import { type Node, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
+import { mountsWithBackups } from './backups/labels.ts';
+import { backupTargets } from './backups/targets.ts';
+import { hasRoutes } from './edge/routes.ts';
+import { allowedIn, needsHostAccess, type PolicyView } from './host-access/policy.ts';
+import { releasePolicyOf } from './release/release.ts';
+import { readStored } from './settings/read.ts';
+import { settings } from './settings/table.ts';
+import type { Ability, KindWith } from './stored/kinds.ts';
+import type { ResourceView } from './stored/stored-kind.ts';
+import { isTakingOver } from './takeover.ts';
+import { openOperations } from './volumes/operations.ts';
+import { trackedVolumes } from './volumes/tracked.ts';
+
+type View = PolicyView & ResourceView;
+
+/** Completes "node N cannot become a manager" if the swarm needs the ability now. */
+type Obstacle = (view: View) => string | false;
+
+interface Row<Name extends Ability> {
+  /** Completes "while managers run". */
+  readonly olderVersion: string;
+  readonly isLackedBy: (node: Node) => boolean;
+  /** What a spec can use that needs it. The key completes "service S cannot have". */
+  readonly features: Readonly<Record<string, (spec: ServiceSpec) => boolean>>;
+  /** One for each stored kind that needs it, and any others. */
+  readonly obstacles: Readonly<
+    Record<KindWith<{ needs: Name }>, Obstacle> & Record<string, Obstacle>
+  >;
+}
+
+function ignored(what: string): string {
+  return `: ${what}, which its version would ignore`;
+}
+
+const abilities: { readonly [Name in Ability]: Row<Name> } = {
+  // Such a leader would assign tasks to nodes that run them without their settings.
+  hostAccess: {
+    olderVersion: 'a version without this policy',
+    isLackedBy: ({ description }) => description !== undefined && !description.hostAccess,
+    // A spec can use only what the policy allows, so the change of the policy is refused instead.
+    features: {},
+    obstacles: {
+      policy: (view) =>
+        (allowedIn(view).length > 0 ||
+          view.service.all().some(({ spec }) => needsHostAccess(spec?.task))) &&
+        ": its version does not know the swarm's policy for privileges, devices and host namespaces",
+    },
+  },
+  // Such a leader would start the services that Docker runs, take the routes off all nodes, make no
+  // backups, and start tasks with volumes that have gone to another node.
+  knowsHolds: {
+    olderVersion: 'a version before 0.3.0',
+    isLackedBy: ({ description }) => /^0\.[12]\./.test(description?.engine?.engineVersion ?? ''),
+    features: {
+      routes: hasRoutes,
+      'release steps': (spec) => releasePolicyOf(spec) !== undefined,
+      'an image to follow': ({ annotations }) =>
+        Boolean(readStored(annotations?.labels, settings.imageFollow)),
+      backups: ({ task }) => mountsWithBackups(task).length > 0,
+      'volumes that move in a drain': ({ annotations }) =>
+        readStored(annotations?.labels, settings.volumesDrain) === 'move',
+    },
+    obstacles: {
+      'shoal.takeover': (view) =>
+        isTakingOver(view) &&
+        ' during a takeover: its version would start a second copy of the services that run in Docker',
+      'shoal.backup-target': (view) =>
+        backupTargets.all(view).length > 0 && ignored('the swarm has a backup target'),
+      'shoal.volume-operation': (view) =>
+        openOperations(view).length > 0 &&
+        ignored('the swarm has an operation on volumes under way'),
+      'shoal.volume': (view) =>
+        trackedVolumes
+          .all(view)
+          .some(({ formerCopies }) => formerCopies.some((one) => !one.asideName)) &&
+        ignored('the swarm has an outdated copy of a volume that is not set aside yet'),
+    },
+  },
+};
+
+const abilityNames = Object.keys(abilities) as Ability[];
+
+export function lacks(node: Node, ability: Ability): boolean {
+  return abilities[ability].isLackedBy(node);
+}
+
+export interface Need {
+  readonly feature: string;
+  readonly ability: Ability;
+  readonly olderVersion: string;
+}
+
+/** The features that the spec uses, and did not use `before`. */
+export function addedNeeds(spec: ServiceSpec | undefined, before?: ServiceSpec): Need[] {
+  return abilityNames.flatMap((ability) => {
+    const { features, olderVersion } = abilities[ability];
+    return Object.entries(features)
+      .filter(([, isIn]) => spec !== undefined && isIn(spec) && !(before && isIn(before)))
+      .map(([feature]) => ({ feature, ability, olderVersion }));
+  });
+}
+
+/** Throws while a manager, or a node that is becoming one, lacks it. `what` begins the message. */
+export function requireOfManagers(
+  view: { readonly node: { all(): readonly Node[] } },
+  ability: Ability,
+  what: string,
+): void {
+  const older = view.node
+    .all()
+    .filter(({ role, spec }) => role === NodeRole.MANAGER || spec?.desiredRole === NodeRole.MANAGER)
+    .filter((node) => lacks(node, ability))
+    .map(({ id, description }) => description?.hostname || id);
+  if (older.length === 0) return;
+  throw new ShoalError(
+    'failed_precondition',
+    `${what} while managers run ${abilities[ability].olderVersion}: upgrade or demote ${older.join(', ')}`,
+  );
+}
+
+/** Throws if the node lacks an ability that the swarm needs now. */
+export function refuseUnfitManager(
+  view: View,
+  nodeId: string,
+  isLacking: (ability: Ability) => boolean,
+): void {
+  const refusal = (why: string): ShoalError =>
+    new ShoalError(
+      'failed_precondition',
+      `node ${nodeId} cannot become a manager${why}; upgrade it first`,
+    );
+  for (const ability of abilityNames.filter(isLacking)) {
+    for (const obstacle of Object.values(abilities[ability].obstacles)) {
+      const why = obstacle(view);
+      if (why !== false) throw refusal(why);
+    }
+    for (const { spec } of view.service.all()) {
+      const need = addedNeeds(spec).find((one) => one.ability === ability);
+      if (need) throw refusal(ignored(`service ${spec?.annotations?.name} has ${need.feature}`));
+    }
+  }
+}
