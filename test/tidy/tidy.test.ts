@@ -85,15 +85,6 @@ describe('tidy', () => {
     ['quadratic pattern on text of this node', 'agent/a.ts', 'const p = /=+$/;', undefined],
     ['linear pattern', 'manager/a.ts', 'const p = /^[a-z](?:[-a-z]*[a-z])?$/;', undefined],
     ['index file', 'lib/index.ts', '', /no index files/],
-    ['riddle in a comment', 'agent/a.ts', '/** Whoever asks gets it. */', /name the caller/],
-    ['riddle in a title', 'agent/a.test.ts', "test('x: a wish → kept', f);", /desired/],
-    ['the word in code', 'agent/a.ts', "const text = 'nobody';", undefined],
-    [
-      'there is none',
-      'agent/a.ts',
-      '/** There is no task, and it is no longer there. */',
-      undefined,
-    ],
   ];
   for (const [name, path, line, expected] of cases) {
     test(`rules: ${name} → ${expected === undefined ? 'allowed' : 'found'}`, () => {

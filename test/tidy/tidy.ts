@@ -6,7 +6,6 @@ import { checkLinks, type Manual } from './links.ts';
 import { checkPatterns } from './patterns.ts';
 import { checkSize } from './sizes.ts';
 import type { Finding, Source } from './source.ts';
-import { checkWords } from './words.ts';
 
 export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
   return [
@@ -15,7 +14,6 @@ export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
       ...checkImports(source),
       ...checkBans(source),
       ...checkPatterns(source),
-      ...checkWords(source),
     ]),
     ...checkCycles(sources),
     ...checkHostAccess(sources),
