@@ -15,6 +15,8 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { createNamespace } from '#proto/gen/containerd/namespaces';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
+import { Connection, callOptions } from '../containerd-client/connection.ts';
+import { EventFeed } from '../containerd-client/event-feed.ts';
 import { type AdoptImage, adoptImage } from '../images/adopt.ts';
 import { ContainerdContent } from '../images/content/content.ts';
 import type { ImageContent } from '../images/content/types.ts';
@@ -31,7 +33,6 @@ import { createImageTransfers, type ImageTransfers } from '../images/transfer/tr
 import { ImageViews } from '../images/view.ts';
 import { type ForwardersDeps, LogForwarders } from '../logs/drivers/forwarders.ts';
 import { sharedLookup } from '../logs/drivers/links/shared-lookup.ts';
-import { findLogOrigin } from '../logs/drivers/origin.ts';
 import { type LogLimits, logLimits } from '../logs/limits.ts';
 import { LogCollector, watchFolder } from '../logs/log-collector.ts';
 import { RemovedLogs } from '../logs/removed-logs.ts';
@@ -47,12 +48,11 @@ import type {
   TagDigests,
 } from '../runtime/types.ts';
 import { loadWithParser } from './apparmor.ts';
-import { Connection, callOptions } from './connection.ts';
 import { ContainerdContainers } from './containers/containers.ts';
 import { ImageMounts } from './containers/image-mounts.ts';
+import { findLogOrigin } from './containers/log-origin.ts';
 import { ImageUsers } from './containers/users.ts';
 import { PrivateContainerd } from './daemon/daemon.ts';
-import { EventFeed } from './event-feed.ts';
 import { type NodeProbe, probeNode } from './probe.ts';
 import { findShims, type Shim } from './shims/find-shims.ts';
 import { ShimExits } from './shims/shim-exits.ts';

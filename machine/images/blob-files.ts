@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
 import { hasCode, ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
-import { type Clients, callOptions } from '../containerd/connection.ts';
+import { type Clients, callOptions } from '../containerd-client/connection.ts';
 
 /** Passes a blob through. Errors: data_loss at its end, if the content has another digest. */
 export async function* verified(

@@ -1,7 +1,7 @@
 /** Makes an image of what a container has written: another layer on those of its own image. */
 import { ShoalError } from '#lib/errors';
 import type { Mount } from '#proto/gen/containerd/types';
-import { type Clients, callOptions } from '../containerd/connection.ts';
+import { type Clients, callOptions } from '../containerd-client/connection.ts';
 import type { CommitRequest } from '../runtime/types.ts';
 import { ContentStore } from './content-store.ts';
 import { createImage, type LoadDeps } from './import.ts';

@@ -12,7 +12,7 @@ import {
   type WriteContentResponse,
 } from '#proto/gen/containerd/content';
 import { createFieldMask } from '#proto/gen/google';
-import { type Clients, callOptions } from '../containerd/connection.ts';
+import { type Clients, callOptions } from '../containerd-client/connection.ts';
 import { BlobFiles, verified } from './blob-files.ts';
 import { documentBytesMax } from './registry-client/manifest.ts';
 import type { BlobPart } from './registry-client/registry.ts';

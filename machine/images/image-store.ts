@@ -11,7 +11,7 @@ import type { CallOptions } from '#lib/rpc/types';
 import { createImage, type Image } from '#proto/gen/containerd/images';
 import { createDescriptor, type Descriptor } from '#proto/gen/containerd/types';
 import { createFieldMask } from '#proto/gen/google';
-import { type Connection, callOptions } from '../containerd/connection.ts';
+import { type Connection, callOptions } from '../containerd-client/connection.ts';
 import type { DamagedImage, ImageInfo, RemovedImage } from '../runtime/types.ts';
 import { ContentStore } from './content-store.ts';
 import { chainIds } from './layers.ts';

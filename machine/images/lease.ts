@@ -5,7 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { unlessMissing } from '#lib/errors';
 import type { Random } from '#lib/random';
-import { type Clients, type Connection, callOptions } from '../containerd/connection.ts';
+import { type Clients, type Connection, callOptions } from '../containerd-client/connection.ts';
 
 /** Longer than any pull. After a crash, the lease and its unused content expire after this time. */
 const leaseMs = 24 * 3600 * 1000;

@@ -9,7 +9,7 @@ import type { Random } from '#lib/random';
 import { createInfo } from '#proto/gen/containerd/snapshots';
 import { createDescriptor } from '#proto/gen/containerd/types';
 import { createFieldMask } from '#proto/gen/google';
-import { callOptions } from '../containerd/connection.ts';
+import { callOptions } from '../containerd-client/connection.ts';
 import { ContentStore } from './content-store.ts';
 import { type LayerFiles, syncedBytesLabel, topDirectory } from './layer-files.ts';
 import { chainIds, configLabels } from './layers.ts';

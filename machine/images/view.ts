@@ -8,7 +8,7 @@ import { dirname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { assert } from '#lib/assert';
 import type { Mount } from '#proto/gen/containerd/types';
-import { callOptions } from '../containerd/connection.ts';
+import { callOptions } from '../containerd-client/connection.ts';
 import { type LeaseDeps, withLease } from './lease.ts';
 
 const run = promisify(execFile);

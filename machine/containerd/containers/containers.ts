@@ -9,10 +9,11 @@ import { abortable } from '#lib/signal';
 import type { Mount } from '#proto/gen/containerd/types';
 import { hasReadableLog, noLogDriver, unreadableLogText } from '#proto/model/logging/log-driver';
 import { shownAttributes } from '#proto/model/logging/log-origin';
+import { callOptions } from '../../containerd-client/connection.ts';
+import { ignoreFailure } from '../../containerd-client/errors.ts';
 import { commitContainer } from '../../images/commit.ts';
 import { rawPaths } from '../../logs/container-log.ts';
 import { SharedMemory } from '../../oci/shared-memory.ts';
-import { storeRunSpec } from '../../oci/store.ts';
 import { cdiDirectories } from '../../runtime/access.ts';
 import type {
   ContainerProcess,
@@ -35,8 +36,6 @@ import type {
   LogQuery,
   ResourceRequest,
 } from '../../runtime/types.ts';
-import { callOptions } from '../connection.ts';
-import { ignoreFailure } from '../errors.ts';
 import { ContainerRoots } from '../files/container-roots.ts';
 import { ExecProcesses } from '../processes/exec-processes.ts';
 import { attach } from '../processes/main-process.ts';
@@ -52,6 +51,7 @@ import { nameLabel } from './record.ts';
 import { RecordStore } from './record-store.ts';
 import { Starter } from './starter.ts';
 import { Stopper } from './stopper.ts';
+import { storeRunSpec } from './store-run-spec.ts';
 import { updateContainer } from './updater.ts';
 
 /**

@@ -7,9 +7,9 @@ import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { createContainer } from '#proto/gen/containerd/containers';
+import { jsonAny, typeUrls } from '../../containerd-client/values.ts';
 import { instantClock } from '../../runtime/testing/defaults.ts';
 import { withCode } from '../../runtime/testing/runtime-suite.ts';
-import { jsonAny, typeUrls } from '../values.ts';
 import type { ContainersDeps } from './deps.ts';
 import { ExecRunner } from './exec.ts';
 

@@ -10,11 +10,11 @@ import { within } from '#lib/clock';
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { sigkill } from '#proto/model/kernel/signals';
+import { callOptions } from '../../containerd-client/connection.ts';
+import { jsonAny, textOf, typeUrls } from '../../containerd-client/values.ts';
 import { plainExecContext, plainExecRequest, renderExecProcess } from '../../oci/exec-process.ts';
 import type { OciSpec } from '../../oci/oci.ts';
 import type { ExecResult } from '../../runtime/types.ts';
-import { callOptions } from '../connection.ts';
-import { jsonAny, textOf, typeUrls } from '../values.ts';
 import type { ContainersDeps } from './deps.ts';
 
 /** Docker's limit for the output of a health check. */

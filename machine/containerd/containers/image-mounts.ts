@@ -7,11 +7,11 @@
 import { join, relative } from 'node:path';
 import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import type { Mount } from '#proto/gen/containerd/types';
+import { type Connection, callOptions } from '../../containerd-client/connection.ts';
 import type { ImageStore } from '../../images/image-store.ts';
 import { resolveInside } from '../../images/inside.ts';
 import type { ImageViews } from '../../images/view.ts';
 import type { ContainerRequest, MountRequest } from '../../runtime/types.ts';
-import { type Connection, callOptions } from '../connection.ts';
 import type { ImageMount } from './record.ts';
 
 export interface ImageMountsDeps {

@@ -5,7 +5,7 @@ import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { type Container, createContainer } from '#proto/gen/containerd/containers';
 import { Status } from '#proto/gen/containerd/task-types';
-import type { Connection } from '../connection.ts';
+import type { Connection } from '../../containerd-client/connection.ts';
 import { nameLabel, renderExtension, type StoredRecord, startedLabel } from './record.ts';
 import { RecordStore } from './record-store.ts';
 

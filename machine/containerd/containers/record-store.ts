@@ -9,10 +9,10 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import { type Container, createContainer } from '#proto/gen/containerd/containers';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
 import { createFieldMask } from '#proto/gen/google';
+import { type Connection, callOptions } from '../../containerd-client/connection.ts';
+import { textOf } from '../../containerd-client/values.ts';
 import type { OciSpec } from '../../oci/oci.ts';
 import type { ExitStatus } from '../../runtime/types.ts';
-import { type Connection, callOptions } from '../connection.ts';
-import { textOf } from '../values.ts';
 import { type ContainerRecord, exitLabel, parseRecord } from './record.ts';
 
 /**

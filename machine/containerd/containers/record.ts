@@ -4,8 +4,8 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Container } from '#proto/gen/containerd/containers';
+import { isoTime, jsonAny, textOf, typeUrls } from '../../containerd-client/values.ts';
 import type { ContainerRequest, ExitStatus } from '../../runtime/types.ts';
-import { isoTime, jsonAny, textOf, typeUrls } from '../values.ts';
 
 /** An image that is mounted into a container. Part of the container's stored record. */
 export interface ImageMount {

@@ -5,13 +5,13 @@
 import { ShoalError } from '#lib/errors';
 import { createContainer } from '#proto/gen/containerd/containers';
 import { Status } from '#proto/gen/containerd/task-types';
+import { callOptions } from '../../containerd-client/connection.ts';
+import { runcRefusal } from '../../containerd-client/errors.ts';
+import { jsonAny, textOf, typeUrls } from '../../containerd-client/values.ts';
 import { renderResourceChange, renderResources } from '../../oci/limits.ts';
 import type { OciSpec } from '../../oci/oci.ts';
 import { specJson } from '../../oci/spec.ts';
 import type { ResourceRequest } from '../../runtime/types.ts';
-import { callOptions } from '../connection.ts';
-import { runcRefusal } from '../errors.ts';
-import { jsonAny, textOf, typeUrls } from '../values.ts';
 import type { ContainersDeps } from './deps.ts';
 import { parseStored, recordExtension, renderExtension } from './record.ts';
 import type { RecordStore } from './record-store.ts';

@@ -26,7 +26,7 @@ import type { Random } from '#lib/random';
 import { Wakeup } from '#lib/signal';
 import type { NodeCondition } from '#proto/gen/swarm';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
-import { Connection } from '../connection.ts';
+import { Connection } from '../../containerd-client/connection.ts';
 import type { Shim } from '../shims/find-shims.ts';
 import { type DaemonPaths, daemonPaths, renderDaemonConfig } from './config.ts';
 import { answersGreeting } from './greeting.ts';

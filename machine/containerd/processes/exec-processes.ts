@@ -18,6 +18,9 @@ import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
 import { sighup } from '#proto/model/kernel/signals';
+import { type Connection, callOptions } from '../../containerd-client/connection.ts';
+import { ignoreFailure, runcRefusal } from '../../containerd-client/errors.ts';
+import { jsonAny, typeUrls } from '../../containerd-client/values.ts';
 import { allCapabilities } from '../../oci/capabilities.ts';
 import { renderExecProcess } from '../../oci/exec-process.ts';
 import type { HostCapabilities } from '../../oci/host-capabilities.ts';
@@ -29,11 +32,8 @@ import type {
   ProcessRequest,
   TerminalSize,
 } from '../../runtime/process.ts';
-import { type Connection, callOptions } from '../connection.ts';
 import type { RecordStore } from '../containers/record-store.ts';
 import { readDatabase } from '../containers/users.ts';
-import { ignoreFailure, runcRefusal } from '../errors.ts';
-import { jsonAny, typeUrls } from '../values.ts';
 import { BulkPipes } from './bulk-pipes.ts';
 import { isFifo, PipeEnds } from './fifo.ts';
 import { OutputPump } from './output-pump.ts';

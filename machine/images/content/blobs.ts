@@ -5,7 +5,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
-import { type Clients, callOptions } from '../../containerd/connection.ts';
+import { type Clients, callOptions } from '../../containerd-client/connection.ts';
 import { BlobFiles } from '../blob-files.ts';
 
 /** The size of a write to containerd, so that a node that receives a chunk need not regroup it. */

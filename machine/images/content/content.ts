@@ -1,7 +1,7 @@
 /** The manifests and blobs of a node's images, in containerd. */
 import { isShoalError, unlessMissing } from '#lib/errors';
 import { msOfTimestamp } from '#proto/model/time';
-import { callOptions } from '../../containerd/connection.ts';
+import { callOptions } from '../../containerd-client/connection.ts';
 import { ContentStore } from '../content-store.ts';
 import type { ImportDeps } from '../import.ts';
 import { withLease } from '../lease.ts';

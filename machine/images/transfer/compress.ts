@@ -2,7 +2,7 @@
 import { pipeline } from 'node:stream';
 import { createGzip } from 'node:zlib';
 import { unlessMissing } from '#lib/errors';
-import { type Clients, callOptions } from '../../containerd/connection.ts';
+import { type Clients, callOptions } from '../../containerd-client/connection.ts';
 import { BlobReader } from '../content/blobs.ts';
 import { ContentStore } from '../content-store.ts';
 import type { Hold } from '../lease.ts';

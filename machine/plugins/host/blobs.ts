@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { createDescriptor, createMount } from '#proto/gen/containerd/types';
-import { type Clients, callOptions } from '../../containerd/connection.ts';
+import { type Clients, callOptions } from '../../containerd-client/connection.ts';
 import { ContentStore } from '../../images/content-store.ts';
 import { type BlobDescriptor, describeBlob } from '../../images/registry-client/manifest.ts';
 import { type ImageSource, sha256Digest } from '../../images/registry-client/registry.ts';

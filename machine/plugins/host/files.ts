@@ -9,7 +9,7 @@ import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import { runProgram } from '#lib/run-program';
-import { type Connection, callOptions } from '../../containerd/connection.ts';
+import { type Connection, callOptions } from '../../containerd-client/connection.ts';
 import type {
   DockerPlugin,
   PluginFiles,

@@ -5,7 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
-import type { Clients } from '../../containerd/connection.ts';
+import type { Clients } from '../../containerd-client/connection.ts';
 import { verified } from '../../images/blob-files.ts';
 import { BlobReader } from '../../images/content/blobs.ts';
 import { ContentStore } from '../../images/content-store.ts';

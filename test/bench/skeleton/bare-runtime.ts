@@ -5,8 +5,8 @@
 
 import { must } from '#lib/assert';
 import { Limiter } from '#lib/limiter';
-import { Connection, callDeadlineMs } from '#machine/containerd/connection';
-import { jsonAny, textOf, typeUrls } from '#machine/containerd/values';
+import { Connection, callDeadlineMs } from '#machine/containerd-client/connection';
+import { jsonAny, textOf, typeUrls } from '#machine/containerd-client/values';
 import type { OciSpec } from '#machine/oci/oci';
 import { specJson } from '#machine/oci/spec';
 import type { Container } from '#proto/gen/containerd/containers';

@@ -1,9 +1,9 @@
 /** Looks up what log drivers tell about a container. */
 import { unlessMissing } from '#lib/errors';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
-import { type Connection, callOptions } from '../../containerd/connection.ts';
-import { imageLabel, parseRecord } from '../../containerd/containers/record.ts';
-import { textOf } from '../../containerd/values.ts';
+import { type Connection, callOptions } from '../../containerd-client/connection.ts';
+import { textOf } from '../../containerd-client/values.ts';
+import { imageLabel, parseRecord } from './record.ts';
 
 interface SpecWithEnvironment {
   readonly process?: { readonly env?: readonly string[] };

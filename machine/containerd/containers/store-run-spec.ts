@@ -1,13 +1,13 @@
 /** Gives containerd the spec for the next run of a container, and keeps that of its creation. */
 import { explain, ShoalError } from '#lib/errors';
 import { createContainer } from '#proto/gen/containerd/containers';
-import { type Connection, callOptions } from '../containerd/connection.ts';
-import type { RecordStore } from '../containerd/containers/record-store.ts';
-import { jsonAny, textOf, typeUrls } from '../containerd/values.ts';
-import type { ContainerRequest } from '../runtime/types.ts';
-import type { OciSpec } from './oci.ts';
-import { type RunSpecDeps, resolveRunSpec } from './run-spec.ts';
-import { specJson } from './spec.ts';
+import { type Connection, callOptions } from '../../containerd-client/connection.ts';
+import { jsonAny, textOf, typeUrls } from '../../containerd-client/values.ts';
+import type { OciSpec } from '../../oci/oci.ts';
+import { type RunSpecDeps, resolveRunSpec } from '../../oci/run-spec.ts';
+import { specJson } from '../../oci/spec.ts';
+import type { ContainerRequest } from '../../runtime/types.ts';
+import type { RecordStore } from './record-store.ts';
 
 /** Each run starts from this spec, so that nothing of an earlier run's devices remains. */
 const baseExtension = 'shoal.base-spec';
