@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { explain } from '#lib/errors';
 import { createFifos } from '#lib/linux/files';
 import { settleAll } from '#lib/signal';
-import { isFifo, PipeEnds } from '../containerd/processes/fifo.ts';
+import { isFifo, PipeEnds } from '../pipes/fifo.ts';
 import type { OutputChunk } from '../runtime/process.ts';
 import type { FrameStream } from './frame.ts';
 import type { LogLimits } from './limits.ts';

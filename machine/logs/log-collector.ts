@@ -12,9 +12,9 @@ import type { Logger } from '#lib/log';
 import { Pacer } from '#lib/pacer';
 import { Wakeup } from '#lib/signal';
 import { type LogSettings, noLogDriver } from '#proto/model/logging/log-driver';
-import { Attachments } from '../containerd/processes/attachments.ts';
-import type { PipeEnds } from '../containerd/processes/fifo.ts';
-import { OutputPump } from '../containerd/processes/output-pump.ts';
+import { Attachments } from '../pipes/attachments.ts';
+import type { PipeEnds } from '../pipes/fifo.ts';
+import { OutputPump } from '../pipes/output-pump.ts';
 import type { LogLine, LogQuery } from '../runtime/types.ts';
 import {
   ContainerLog,

@@ -220,7 +220,8 @@ const faces: Readonly<Record<string, RegExp>> = {
 const containerdUsers = /^(machine|services\/daemon|services\/doctor)/;
 
 function isPrivate(path: string, area: string): boolean {
-  if (/^machine\/containerd(-client)?\//.test(path)) return !containerdUsers.test(area);
+  if (/^machine\/(containerd|containerd-client|pipes)\//.test(path))
+    return !containerdUsers.test(area);
   if (area === 'manager' || area.startsWith('services')) return false;
   const face = faces[areaOf(path)];
   return face !== undefined && !face.test(path);

@@ -25,6 +25,11 @@ import { allCapabilities } from '../../oci/capabilities.ts';
 import { renderExecProcess } from '../../oci/exec-process.ts';
 import type { HostCapabilities } from '../../oci/host-capabilities.ts';
 import { emptyUserDatabase } from '../../oci/user.ts';
+import { BulkPipes } from '../../pipes/bulk-pipes.ts';
+import { isFifo, PipeEnds } from '../../pipes/fifo.ts';
+import { OutputPump } from '../../pipes/output-pump.ts';
+import { OutputQueue } from '../../pipes/output-queue.ts';
+import { PipeWriter } from '../../pipes/pipe-writer.ts';
 import type {
   ContainerProcess,
   OutputStream,
@@ -34,11 +39,6 @@ import type {
 } from '../../runtime/process.ts';
 import type { RecordStore } from '../containers/record-store.ts';
 import { readDatabase } from '../containers/users.ts';
-import { BulkPipes } from './bulk-pipes.ts';
-import { isFifo, PipeEnds } from './fifo.ts';
-import { OutputPump } from './output-pump.ts';
-import { OutputQueue } from './output-queue.ts';
-import { PipeWriter } from './pipe-writer.ts';
 
 /** Starting a process in a container takes about 70 ms. */
 const startDeadlineMs = 60_000;

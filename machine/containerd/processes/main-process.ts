@@ -6,6 +6,8 @@ import { noLogDriver } from '#proto/model/logging/log-driver';
 import { stdinPath } from '../../logs/container-log.ts';
 import type { LogCollector } from '../../logs/log-collector.ts';
 import type { LogMark } from '../../logs/piped-log.ts';
+import type { Attachment } from '../../pipes/attachments.ts';
+import { PipeWriter } from '../../pipes/pipe-writer.ts';
 import { wholeLog } from '../../runtime/log-query.ts';
 import type {
   OutputChunk,
@@ -15,8 +17,6 @@ import type {
 } from '../../runtime/process.ts';
 import type { AttachOptions } from '../../runtime/types.ts';
 import type { RecordStore } from '../containers/record-store.ts';
-import type { Attachment } from './attachments.ts';
-import { PipeWriter } from './pipe-writer.ts';
 
 export interface AttachDeps {
   readonly records: RecordStore;

@@ -3,7 +3,7 @@ import { type Clock, type Timer, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { deferred, ignoreRejection, Wakeup } from '#lib/signal';
 import { sigkill, signalNumber } from '#proto/model/kernel/signals';
-import { Attachments } from '../../containerd/processes/attachments.ts';
+import { Attachments } from '../../pipes/attachments.ts';
 import type { ProcessStreams, TerminalSize } from '../process.ts';
 import type {
   ContainerInfo,

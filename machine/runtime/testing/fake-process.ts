@@ -1,7 +1,7 @@
 /** A process in a container of the fake runtime. A test plays the program. */
 import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
-import { OutputQueue } from '../../containerd/processes/output-queue.ts';
+import { OutputQueue } from '../../pipes/output-queue.ts';
 import type {
   ContainerProcess,
   OutputStream,

@@ -3,7 +3,7 @@
  * wait, so a slow reader costs little memory.
  */
 import { Wakeup } from '#lib/signal';
-import type { OutputChunk, ProcessOutput } from '../../runtime/process.ts';
+import type { OutputChunk, ProcessOutput } from '../runtime/process.ts';
 import { bulkPipeBytes } from './bulk-pipes.ts';
 
 /** A few reads of a pipe. */

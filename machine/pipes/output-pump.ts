@@ -2,7 +2,7 @@
  * Reads the output pipes of a process and passes each chunk on. It reads the next one only when
  * every reader has taken the chunk, so that the process waits for slow readers.
  */
-import type { OutputChunk } from '../../runtime/process.ts';
+import type { OutputChunk } from '../runtime/process.ts';
 import type { BulkPipes } from './bulk-pipes.ts';
 import type { PipeEnds } from './fifo.ts';
 import type { OutputQueue } from './output-queue.ts';

@@ -7,7 +7,7 @@ import { describe, test } from 'node:test';
 import type { Clock } from '#lib/clock';
 import { createFifos, resizeFifo } from '#lib/linux/files';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import type { ProcessOutput } from '../../runtime/process.ts';
+import type { ProcessOutput } from '../runtime/process.ts';
 import { Attachments } from './attachments.ts';
 import { BulkPipes, bulkPipeBytes, bulkPipesMax } from './bulk-pipes.ts';
 import { PipeEnds } from './fifo.ts';

@@ -6,7 +6,7 @@
 import { closeSync, constants, openSync } from 'node:fs';
 import { lstat } from 'node:fs/promises';
 import { unlessMissing } from '#lib/errors';
-import type { OutputStream } from '../../runtime/process.ts';
+import type { OutputStream } from '../runtime/process.ts';
 import type { BulkPipes } from './bulk-pipes.ts';
 import { PipeReader } from './pipe-reader.ts';
 
