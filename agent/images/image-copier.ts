@@ -7,7 +7,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import { parseReference, repositoryName } from '#machine/images/registry-client/reference';
-import type { ImageInfo, Images, PullProgress } from '#machine/runtime/types';
+import type { ImageInfo, Images, PullProgress } from '#machine/images/types';
 import type { ImageLocation } from '#proto/gen/shoal';
 import { NodeSource } from './node-source.ts';
 import type { ImageManagers, WantedImage } from './types.ts';

@@ -6,7 +6,7 @@ import { type Clock, within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { deferred, withEither } from '#lib/signal';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
-import type { ImageInfo, Images } from '#machine/runtime/types';
+import type { ImageInfo, Images } from '#machine/images/types';
 import type { ImageLocation } from '#proto/gen/shoal';
 import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
 import type { Copy, ImageCopier } from './image-copier.ts';

@@ -4,7 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import type { CallContext } from '#lib/rpc/types';
 import { FakeClock } from '#lib/testing/fake-clock';
-import type { ImageInfo, Images } from '#machine/runtime/types';
+import type { ImageInfo, Images } from '#machine/images/types';
 import { taskImageCalls } from './task-images.ts';
 import { noCopies } from './testing/no-copies.ts';
 

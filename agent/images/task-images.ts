@@ -5,7 +5,8 @@
 import { ShoalError } from '#lib/errors';
 import type { Handlers } from '#lib/rpc/types';
 import { printable } from '#lib/text/printable';
-import type { ImageInfo, Runtime } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
+import type { Runtime } from '#machine/runtime/types';
 import type { AgentService } from '#proto/gen/shoal';
 import { ImagePuller, type ImagePullerDeps } from '../task/executor/image-puller.ts';
 import { isSameRegistry, parseRegistryAuth } from '../task/executor/registry-auth.ts';

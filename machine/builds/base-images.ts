@@ -5,7 +5,7 @@ import {
   parseReference,
   referenceName,
 } from '../images/registry-client/reference.ts';
-import type { ImageInfo, Images, PullProgress } from '../runtime/types.ts';
+import type { ImageInfo, Images, PullProgress } from '../images/types.ts';
 import type { BuildRequest, Report } from './types.ts';
 
 export async function findBaseImage(

@@ -4,7 +4,7 @@ import type { LocalRegistry } from '#machine/images/registry-server/local-regist
 import { builtInDefaults, type NodeDefaults, ulimitsWithDefaults } from '../containers/defaults.ts';
 import type { Standalone } from '../containers/standalone/standalone.ts';
 import type { Platform } from '../images/registry-client/platform.ts';
-import type { Images } from '../runtime/types.ts';
+import type { Images } from '../images/types.ts';
 import type { Buildah, Endpoint } from './buildah/buildah.ts';
 import type { Generations } from './buildah/generations.ts';
 import type { Results } from './buildah/results.ts';

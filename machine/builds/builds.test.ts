@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
 import { makeImage } from '#services/api/testing/objects';
 import { parsePlatform } from '../images/registry-client/platform.ts';
-import type { Images } from '../runtime/types.ts';
+import type { Images } from '../images/types.ts';
 import { findBaseImage } from './base-images.ts';
 import { Buildah } from './buildah/buildah.ts';
 import { fixedClient } from './fixed-client.ts';

@@ -5,7 +5,7 @@ import { deferred } from '#lib/signal';
 import type { Standalone } from '../containers/standalone/standalone.ts';
 import type { LentNetwork, NetworkSettings } from '../containers/standalone/types.ts';
 import type { Platform } from '../images/registry-client/platform.ts';
-import type { Images } from '../runtime/types.ts';
+import type { Images } from '../images/types.ts';
 import { serveAgent } from './agents.ts';
 import { findBaseImage } from './base-images.ts';
 import { type BuildPlaces, buildArguments, sharedPaths } from './buildah/arguments.ts';

@@ -3,7 +3,8 @@ import type { Duplex } from 'node:stream';
 import type { NetworkSettings } from '../containers/standalone/types.ts';
 import type { RegistryAuth } from '../images/registry-client/credentials.ts';
 import type { Platform } from '../images/registry-client/platform.ts';
-import type { PullProgress, Ulimit } from '../runtime/types.ts';
+import type { PullProgress } from '../images/types.ts';
+import type { Ulimit } from '../runtime/types.ts';
 
 /** The limits of each RUN step. Zero or empty means "not set". */
 export interface StepLimits {

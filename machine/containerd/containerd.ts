@@ -30,6 +30,7 @@ import { RegistryCircuitBreaker } from '../images/registry-client/transport/circ
 import { type Fetch, RegistryClient } from '../images/registry-client/transport/http.ts';
 import { LookupLimiter } from '../images/registry-client/transport/lookup.ts';
 import { createImageTransfers, type ImageTransfers } from '../images/transfer/transfers.ts';
+import type { Images, Registries, TagDigests } from '../images/types.ts';
 import { ImageViews } from '../images/view.ts';
 import { type ForwardersDeps, LogForwarders } from '../logs/drivers/forwarders.ts';
 import { sharedLookup } from '../logs/drivers/links/shared-lookup.ts';
@@ -38,15 +39,7 @@ import { LogCollector, watchFolder } from '../logs/log-collector.ts';
 import { RemovedLogs } from '../logs/removed-logs.ts';
 import { readCdiCatalog } from '../oci/cdi.ts';
 import { cdiDirectories } from '../runtime/access.ts';
-import type {
-  Containers,
-  Images,
-  Registries,
-  Runtime,
-  RuntimeEvent,
-  RuntimeFeatures,
-  TagDigests,
-} from '../runtime/types.ts';
+import type { Containers, Runtime, RuntimeEvent, RuntimeFeatures } from '../runtime/types.ts';
 import { loadWithParser } from './apparmor.ts';
 import { ContainerdContainers } from './containers/containers.ts';
 import { ImageMounts } from './containers/image-mounts.ts';

@@ -8,7 +8,7 @@ import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { createMount, type Mount, MountType, type Task } from '#proto/gen/swarm';
 import { taskIdLabel } from '#proto/model/task-name';
-import type { ImageInfo } from '../runtime/types.ts';
+import type { ImageInfo } from '../images/types.ts';
 import { containersWith } from '../volumes/volume-users.ts';
 import { isSameTarget, type MountParts } from './mounts.ts';
 

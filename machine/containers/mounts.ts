@@ -14,7 +14,8 @@ import {
   subpathRefusal,
 } from '#proto/model/validate/mount';
 import { namedVolumeMounts, sourceKey } from '#proto/model/volumes/mounts';
-import type { ImageInfo, MountRequest, Runtime } from '../runtime/types.ts';
+import type { ImageInfo } from '../images/types.ts';
+import type { MountRequest, Runtime } from '../runtime/types.ts';
 import type { BindSource } from '../volumes/bind-sources.ts';
 import { containerFilesAdvice, isContainerFilesPath, isSocketPath } from '../volumes/node-paths.ts';
 import { isPluginMount } from '../volumes/plugins/container-mounts.ts';

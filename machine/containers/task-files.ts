@@ -1,6 +1,7 @@
 /** What a task's container mounts from this machine: volumes, files in /etc, secrets and configs. */
 import { join } from 'node:path';
-import type { ContainerInfo, ImageInfo, MountRequest } from '../runtime/types.ts';
+import type { ImageInfo } from '../images/types.ts';
+import type { ContainerInfo, MountRequest } from '../runtime/types.ts';
 import { type EtcFilesInput, etcMounts, readNodeResolvConf, writeEtcFiles } from './etc-files.ts';
 import { Inheritances } from './inheritances.ts';
 import {

@@ -2,11 +2,11 @@
 import { ShoalError } from '#lib/errors';
 import type { Mount } from '#proto/gen/containerd/types';
 import { type Clients, callOptions } from '../containerd-client/connection.ts';
-import type { CommitRequest } from '../runtime/types.ts';
 import { ContentStore } from './content-store.ts';
 import { createImage, type LoadDeps } from './import.ts';
 import { withLease } from './lease.ts';
 import { type BlobDescriptor, mediaTypes } from './registry-client/manifest.ts';
+import type { CommitRequest } from './types.ts';
 
 /** The digest of an archive without files. */
 const emptyLayer = 'sha256:5f70bf18a086007016e948b04aed3b82103a36bea41755b6cddfaf10ace3c6ef';

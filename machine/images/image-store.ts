@@ -12,7 +12,6 @@ import { createImage, type Image } from '#proto/gen/containerd/images';
 import { createDescriptor, type Descriptor } from '#proto/gen/containerd/types';
 import { createFieldMask } from '#proto/gen/google';
 import { type Connection, callOptions } from '../containerd-client/connection.ts';
-import type { DamagedImage, ImageInfo, RemovedImage } from '../runtime/types.ts';
 import { ContentStore } from './content-store.ts';
 import { chainIds } from './layers.ts';
 import { AbandonedLeases } from './lease.ts';
@@ -22,6 +21,7 @@ import { NamingTimes } from './naming-times.ts';
 import { type ImageConfig, parseImageConfig } from './registry-client/image-config.ts';
 import { type BlobDescriptor, mediaTypes, parseManifest } from './registry-client/manifest.ts';
 import { choosePlatform, type Platform, platformText } from './registry-client/platform.ts';
+import type { DamagedImage, ImageInfo, RemovedImage } from './types.ts';
 
 /** The immutable data of an image: its digest determines all of it. */
 export interface ImageDetails {

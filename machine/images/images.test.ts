@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { plainImageConfig } from '../runtime/testing/defaults.ts';
 import { withCode } from '../runtime/testing/runtime-suite.ts';
-import type { ImageInfo } from '../runtime/types.ts';
 import {
   type ArchiveFiles,
   type Compression,
@@ -14,6 +13,7 @@ import { matchImages } from './match.ts';
 import { mediaTypes } from './registry-client/manifest.ts';
 import { nodePlatform } from './registry-client/platform.ts';
 import { sha256Digest } from './registry-client/registry.ts';
+import type { ImageInfo } from './types.ts';
 
 const hex = (digit: string): string => `sha256:${digit.repeat(64)}`;
 

@@ -6,14 +6,6 @@ import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection } from '#lib/signal';
-import type {
-  DamagedImage,
-  ImageInfo,
-  Images,
-  PullOptions,
-  PullProgress,
-  RemovedImage,
-} from '../runtime/types.ts';
 import { copyOut } from './copy-out.ts';
 import { ImageStore } from './image-store.ts';
 import { importArchive } from './import.ts';
@@ -28,6 +20,14 @@ import type { ImageSource } from './registry-client/registry.ts';
 import type { RegistrySettings } from './registry-client/settings.ts';
 import type { RegistryCircuitBreaker } from './registry-client/transport/circuit-breaker.ts';
 import type { Fetch } from './registry-client/transport/http.ts';
+import type {
+  DamagedImage,
+  ImageInfo,
+  Images,
+  PullOptions,
+  PullProgress,
+  RemovedImage,
+} from './types.ts';
 import type { ImageViews } from './view.ts';
 
 export interface ContainerdImagesOptions {

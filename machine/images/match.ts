@@ -3,13 +3,13 @@
  * or a prefix of one.
  */
 import { unlessInvalid } from '#lib/errors';
-import type { ImageInfo } from '../runtime/types.ts';
 import {
   type ImageReference,
   parseReference,
   referenceName,
   repositoryName,
 } from './registry-client/reference.ts';
+import type { ImageInfo } from './types.ts';
 
 /**
  * A prefix of an id has at least four digits. As in Docker, an image of that name takes precedence.

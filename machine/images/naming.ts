@@ -3,8 +3,9 @@
  * `repository@digest` or, if the image has no other record, by the image's id. Naming never loses
  * an image: one whose tag moves stays until it is removed or pruned. Pure.
  */
-import type { ImageInfo } from '../runtime/types.ts';
+
 import { repositoryOf } from './match.ts';
+import type { ImageInfo } from './types.ts';
 
 export interface NamedRecord extends Pick<ImageInfo, 'name' | 'digest' | 'configDigest'> {
   readonly targetDigest: string;

@@ -8,13 +8,13 @@ import { settle } from '#lib/testing/fake-clock';
 import { WriteAction, type WriteContentRequest } from '#proto/gen/containerd/content';
 import { instantClock } from '../runtime/testing/defaults.ts';
 import { never } from '../runtime/testing/runtime-suite.ts';
-import type { PullProgress } from '../runtime/types.ts';
 import { syncedBytesLabel } from './layer-files.ts';
 import { type PullDeps, pullImage } from './pull.ts';
 import { mediaTypes } from './registry-client/manifest.ts';
 import { nodePlatform, parsePlatform } from './registry-client/platform.ts';
 import { parseReference } from './registry-client/reference.ts';
 import { type Repository, sha256Digest } from './registry-client/registry.ts';
+import type { PullProgress } from './types.ts';
 
 /** A fake content store. Like containerd's, it refuses a second writer for a ref. */
 class FakeContent {

@@ -8,7 +8,6 @@ import { sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { KeyedMutex } from '#lib/keyed-mutex';
 import { abortable, ignoreRejection } from '#lib/signal';
-import type { PullProgress } from '../runtime/types.ts';
 import { ContentStore } from './content-store.ts';
 import type { ImageOrigin } from './image-store.ts';
 import { targetOf } from './image-store.ts';
@@ -25,6 +24,7 @@ import {
 import { choosePlatform, type Platform, platformText, runsOn } from './registry-client/platform.ts';
 import { familiarName, type ImageReference, referenceName } from './registry-client/reference.ts';
 import type { FetchedManifest, ImageSource } from './registry-client/registry.ts';
+import type { PullProgress } from './types.ts';
 import { type UnpackInput, unpackLayers } from './unpack.ts';
 
 /** Docker's default. More downloads would only share the same bandwidth. */

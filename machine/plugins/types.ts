@@ -1,7 +1,8 @@
 /** What the node stores about a plugin, and the parts that handle its files and its process. */
 import type { RegistryAuth } from '../images/registry-client/credentials.ts';
 import type { BlobDescriptor } from '../images/registry-client/manifest.ts';
-import type { LogLine, LogQuery, PullProgress } from '../runtime/types.ts';
+import type { PullProgress } from '../images/types.ts';
+import type { LogLine, LogQuery } from '../runtime/types.ts';
 import type { PluginConfig } from './config.ts';
 import type { Override } from './settings.ts';
 

@@ -7,46 +7,12 @@ import type { FileHandle } from 'node:fs/promises';
 import type { Driver } from '#proto/gen/swarm';
 import type { LogSettings } from '#proto/model/logging/log-driver';
 import type { ImageContent } from '../images/content/types.ts';
-import type { RegistryAuth } from '../images/registry-client/credentials.ts';
-import type { Healthcheck, ImageConfig } from '../images/registry-client/image-config.ts';
-import type { ImageSource } from '../images/registry-client/registry.ts';
+import type { Healthcheck } from '../images/registry-client/image-config.ts';
+import type { CommitRequest, ImageInfo, Images } from '../images/types.ts';
 import type { NodeAccess } from './access.ts';
 import type { LogLine, LogQuery } from './log-query.ts';
 import type { MountRequest } from './mount-request.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from './process.ts';
-
-type StoredBlob = { readonly digest: string; readonly size: number; readonly mediaType?: string };
-
-/** An image on this node. */
-export interface ImageInfo {
-  /** The name in full form, e.g. `docker.io/library/busybox:latest`. */
-  readonly name: string;
-  /**
-   * Digest of the index or manifest, as in `RepoDigests`. Empty for an imported image, because no
-   * registry has that digest.
-   */
-  readonly digest: string;
-  /** Like `digest`, but an imported image has one, too. Services are pinned to it. */
-  readonly targetDigest?: string;
-  /** Digest of the image configuration: Docker's image id. */
-  readonly configDigest: string;
-  readonly sizeBytes: number;
-  readonly createdAt: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly architecture: string;
-  readonly os: string;
-  readonly healthcheck: Healthcheck | undefined;
-  /** Paths that get a new volume unless the request has a mount there. */
-  readonly volumes: readonly string[];
-  /** The complete configuration of the image. */
-  readonly config: ImageConfig;
-  /** The disk usage of each layer in `config.diffIds`; empty if it is not known. */
-  readonly layerBytes: readonly number[];
-  /** The configuration and the layer archives, which the node keeps besides the unpacked files. */
-  readonly blobs?: readonly StoredBlob[];
-  /** The manifest that names them. For an index, the one that this node uses. */
-  readonly manifest?: StoredBlob;
-}
 
 export interface Ulimit {
   /** Docker's lower-case name: `nofile`, `nproc` … */
@@ -190,118 +156,6 @@ export interface ExecResult {
 
 export type { LogLine, LogQuery, MountRequest };
 
-/** An image in a registry. */
-export interface RemoteImage {
-  readonly mediaType: string;
-  /** The digest of the index or manifest. */
-  readonly digest: string;
-  readonly sizeBytes: number;
-  readonly platforms: readonly { readonly architecture: string; readonly os: string }[];
-}
-
-/** Registry requests that do not pull an image. */
-export interface Registries {
-  /**
-   * Resolves a full name. `isOptional` is for callers that do not need the result: it uses a short
-   * timeout. Errors: not_found, unauthenticated, unavailable.
-   */
-  resolve(
-    reference: string,
-    auth: RegistryAuth | undefined,
-    signal: AbortSignal,
-    isOptional?: boolean,
-  ): Promise<RemoteImage>;
-  /**
-   * Checks credentials. Returns an identity token, which replaces the password in later logins, or
-   * ''. Errors: unauthenticated, unavailable.
-   */
-  login(server: string, auth: RegistryAuth, signal: AbortSignal): Promise<string>;
-}
-
-/** Watches tags. */
-export interface TagDigests {
-  /**
-   * The digest that the tag in a full name stands for now. `credentials` are encoded as in the spec
-   * of a service. Errors: not_found, unauthenticated, unavailable, resource_exhausted.
-   */
-  digestOf(reference: string, credentials: string, signal: AbortSignal): Promise<string>;
-}
-
-export interface PullProgress {
-  readonly id: string;
-  readonly status: string;
-  readonly current?: number;
-  readonly total?: number;
-}
-
-export interface PullOptions {
-  /** `os/architecture[/variant]`; by default the platform of this node. */
-  readonly platform?: string;
-  /**
-   * For an image that is already on this node: the pull does nothing if the tag has not changed,
-   * and uses a short timeout.
-   */
-  readonly isRefresh?: boolean;
-  /** Replaces the registry. `isImported` says that no registry is known to have the image. */
-  readonly from?: { readonly source: ImageSource; readonly isImported: boolean };
-}
-
-export interface Images {
-  /** Finds a local image by name, digest or id prefix. Never contacts a registry. */
-  find(reference: string): Promise<ImageInfo | undefined>;
-  list(): Promise<readonly ImageInfo[]>;
-  /** The images that `find` and `list` have left out. `remove` takes their names. */
-  damaged(): readonly DamagedImage[];
-  /**
-   * Pulls the image from its registry. Errors: not_found, unauthenticated, unavailable,
-   * invalid_argument (malformed reference or platform).
-   */
-  pull(
-    reference: string,
-    auth: RegistryAuth | undefined,
-    signal: AbortSignal,
-    onProgress?: (progress: PullProgress) => void,
-    options?: PullOptions,
-  ): Promise<ImageInfo>;
-  /**
-   * Loads a tar of `docker save` or an OCI layout, plain or gzipped. Returns the loaded names. With
-   * `platforms`, each image must be for one of them, or nothing is loaded (not_found).
-   */
-  importArchive(
-    archive: AsyncIterable<Uint8Array>,
-    signal: AbortSignal,
-    platforms?: readonly string[],
-  ): Promise<readonly string[]>;
-  /**
-   * Copies the content of the image's directory `path` into the empty directory `target`, with
-   * owners, modes and attributes, also those of the directory itself. `target` must not be in use.
-   * Symbolic links are copied as links and never followed out of the image. Returns false if the
-   * image has no such directory. Errors: not_found (image), unavailable (disk full, timeout).
-   */
-  copyOut(reference: string, path: string, target: string, signal: AbortSignal): Promise<boolean>;
-  /**
-   * Gives an image another name, in full form. An image that had the name stays without it. Errors:
-   * not_found.
-   */
-  tag(reference: string, name: string): Promise<void>;
-  /**
-   * Removes a name or, for an id, all names. The image goes with its last name, unless `keepsImage`.
-   * Errors: not_found.
-   */
-  remove(reference: string, keepsImage?: boolean): Promise<RemovedImage>;
-}
-
-/** An image whose manifest or configuration cannot be read. */
-export interface DamagedImage {
-  readonly name: string;
-  readonly reason: string;
-}
-
-export interface RemovedImage {
-  readonly untagged: readonly string[];
-  readonly deleted: readonly string[];
-}
-
 export interface Containers {
   /**
    * Creates the container, its snapshot and its log files, but does not start it. Idempotent by id.
@@ -381,17 +235,6 @@ export interface Containers {
    * failed_precondition if the container's own image was removed.
    */
   commit(id: string, request: CommitRequest, signal: AbortSignal): Promise<string>;
-}
-
-export interface CommitRequest {
-  /** The full name of the new image; empty for none. */
-  readonly name: string;
-  readonly author: string;
-  readonly comment: string;
-  /** For the history of the image. */
-  readonly createdBy: string;
-  /** The defaults for containers, in the form of the image's configuration. */
-  readonly config: Readonly<Record<string, unknown>>;
 }
 
 export interface FileChange {

@@ -20,6 +20,7 @@ import { anonymousPathsOf } from '#machine/containers/mounts';
 import { type ProberDeps, probeUntilChange } from '#machine/containers/prober';
 import type { TaskFiles } from '#machine/containers/task-files';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
+import type { ImageInfo } from '#machine/images/types';
 import type { TaskAttachment } from '#machine/network/attachment/task-attachment';
 import type { ContainerNetworks } from '#machine/network/container-networks';
 import {
@@ -27,7 +28,7 @@ import {
   renderHostResolvConf,
   renderResolvConf,
 } from '#machine/network/resolver/resolv-conf';
-import type { ContainerInfo, ImageInfo, MountRequest, Runtime } from '#machine/runtime/types';
+import type { ContainerInfo, MountRequest, Runtime } from '#machine/runtime/types';
 import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';

@@ -10,7 +10,7 @@ import { abortable, ignoreRejection } from '#lib/signal';
 import { fullName } from '#machine/images/match';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { accessDenied } from '#machine/images/registry-client/transport/failure';
-import type { ImageInfo, Images } from '#machine/runtime/types';
+import type { ImageInfo, Images } from '#machine/images/types';
 import { fetchMissingImage, type MissingImageDeps } from '../../images/missing-image.ts';
 
 export interface ImagePullerDeps extends MissingImageDeps {

@@ -14,7 +14,7 @@ import {
 } from '#proto/gen/buildkit/control';
 import type { Timestamp } from '#proto/gen/google';
 import { timestampOfMs } from '#proto/model/time';
-import type { PullProgress } from '../../runtime/types.ts';
+import type { PullProgress } from '../../images/types.ts';
 import type { BuildEvent, Step } from '../types.ts';
 
 /** More output makes the build wait for the client, or is dropped if the client reads none. */

@@ -12,6 +12,7 @@ import { shownAttributes } from '#proto/model/logging/log-origin';
 import { callOptions } from '../../containerd-client/connection.ts';
 import { ignoreFailure } from '../../containerd-client/errors.ts';
 import { commitContainer } from '../../images/commit.ts';
+import type { CommitRequest } from '../../images/types.ts';
 import { rawPaths } from '../../logs/container-log.ts';
 import { SharedMemory } from '../../oci/shared-memory.ts';
 import { cdiDirectories } from '../../runtime/access.ts';
@@ -23,7 +24,6 @@ import type {
 } from '../../runtime/process.ts';
 import type {
   AttachOptions,
-  CommitRequest,
   ContainerCgroup,
   ContainerInfo,
   ContainerRequest,

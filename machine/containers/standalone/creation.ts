@@ -1,8 +1,9 @@
 /** Creates a standalone container with its image, mounts and files, without starting it. */
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
+import type { ImageInfo } from '../../images/types.ts';
 import { netnsPathOf } from '../../network/names.ts';
-import type { ContainerRequest, ImageInfo, MountRequest, Runtime } from '../../runtime/types.ts';
+import type { ContainerRequest, MountRequest, Runtime } from '../../runtime/types.ts';
 import { etcMounts, writeEtcFiles } from '../etc-files.ts';
 import { mergeHealthcheck } from '../health.ts';
 import { type MountParts, mountDepsOf, prepareMounts } from '../mounts.ts';

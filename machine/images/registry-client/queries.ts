@@ -3,7 +3,7 @@
  * credentials.
  */
 import { isShoalError, ShoalError } from '#lib/errors';
-import type { Registries, RemoteImage, TagDigests } from '../../runtime/types.ts';
+import type { Registries, RemoteImage, TagDigests } from '../types.ts';
 import { type Authorization, accessDeniedError, authorize } from './authorization.ts';
 import { decodeCredentials, type RegistryAuth } from './credentials.ts';
 import { hubDomain, type RegistryEndpoint, resolveEndpoint } from './endpoint.ts';

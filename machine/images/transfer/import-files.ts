@@ -1,13 +1,13 @@
 /** `docker import`: makes an image whose only layer is a tar archive of files. */
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { decompress } from '#lib/files/decompress';
-import type { CommitRequest } from '../../runtime/types.ts';
 import { committedConfig } from '../commit.ts';
 import { ContentStore } from '../content-store.ts';
 import { createImage, type ImportDeps } from '../import.ts';
 import { withLease } from '../lease.ts';
 import { describeBlob, mediaTypes } from '../registry-client/manifest.ts';
 import { parsePlatform } from '../registry-client/platform.ts';
+import type { CommitRequest } from '../types.ts';
 import { storeFile } from './archive-read.ts';
 
 export interface ImportRequest extends Pick<CommitRequest, 'name' | 'comment' | 'config'> {

@@ -3,7 +3,6 @@
  * once the image is complete. The image then gets the record `repository@digest`.
  */
 import { Limiter } from '#lib/limiter';
-import type { PullProgress } from '../../runtime/types.ts';
 import { BlobReader } from '../content/blobs.ts';
 import { ContentStore } from '../content-store.ts';
 import { targetOf } from '../image-store.ts';
@@ -24,6 +23,7 @@ import {
   type RetryContext,
   retryUpload,
 } from '../registry-client/upload-retry.ts';
+import type { PullProgress } from '../types.ts';
 import { compressLayer, type Leased } from './compress.ts';
 import { holdImage } from './held-image.ts';
 

@@ -1,7 +1,6 @@
 /** The ways to move images that only users need. Tasks need only `Images`. */
 
 import { isShoalError, ShoalError } from '#lib/errors';
-import type { PullProgress } from '../../runtime/types.ts';
 import { verified } from '../blob-files.ts';
 import { BlobReader } from '../content/blobs.ts';
 import type { ImportDeps } from '../import.ts';
@@ -14,6 +13,7 @@ import { type SearchQuery, type SearchResult, searchRegistry } from '../registry
 import { type RegistryDeps, RepositorySession } from '../registry-client/session.ts';
 import type { RegistrySettings } from '../registry-client/settings.ts';
 import { download } from '../registry-client/transport/download.ts';
+import type { PullProgress } from '../types.ts';
 import { packed, type SavedImage, writeArchive } from './archive-write.ts';
 import { holdImage } from './held-image.ts';
 import { type ImportRequest, importFiles } from './import-files.ts';

@@ -15,14 +15,13 @@ import { MemoryContent } from '../../images/content/testing/memory-content.ts';
 import { fullName, isIdOf, matchImages } from '../../images/match.ts';
 import { parseReference, referenceName } from '../../images/registry-client/reference.ts';
 import { sha256Digest } from '../../images/registry-client/registry.ts';
+import type { ImageInfo, Images } from '../../images/types.ts';
 import type {
   ContainerInfo,
   ContainerRequest,
   Containers,
   ExecResult,
   ExitStatus,
-  ImageInfo,
-  Images,
   LogLine,
   LogQuery,
   Runtime,

@@ -4,12 +4,8 @@ import { isObject } from '#lib/objects';
 import { clockSkewMsMax } from '#lib/skew';
 import { humanDuration } from '#lib/text/human-duration';
 import { isRestarting } from '#machine/containers/standalone/next-step';
-import type {
-  ContainerInfo,
-  ContainerRequest,
-  ContainerState,
-  ImageInfo,
-} from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
+import type { ContainerInfo, ContainerRequest, ContainerState } from '#machine/runtime/types';
 import type { ContainerSpec } from '#proto/gen/swarm';
 import { parseRfc3339, zeroTimeText } from '#proto/model/time';
 import type { AgentStatus } from '../backend.ts';

@@ -1,6 +1,7 @@
 /** The manifest of an image, from which `docker images` takes its sizes and its platforms. */
 import { mediaTypes } from '#machine/images/registry-client/manifest';
-import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
+import type { ContainerInfo } from '#machine/runtime/types';
 
 /** The bytes of the documents and layer archives, which a pull or a push transfers. */
 export function contentBytes({ manifest, blobs = [] }: ImageInfo): number {

@@ -2,7 +2,7 @@
 
 import { groupBy } from '#lib/collections';
 import { ShoalError, unlessInvalid } from '#lib/errors';
-import type { DamagedImage, ImageInfo } from '#machine/runtime/types';
+import type { DamagedImage, ImageInfo } from '#machine/images/types';
 import {
   familiarImageText,
   type ImageReference,

@@ -3,8 +3,9 @@
 import { builtInDefaults, type NodeDefaults } from '#machine/containers/defaults';
 import type { RegistrySettings } from '#machine/images/registry-client/settings';
 import { maskPassword } from '#machine/images/registry-client/transport/proxy';
+import type { DamagedImage } from '#machine/images/types';
 import { cdiDirectories } from '#machine/runtime/access';
-import type { DamagedImage, RuntimeFeatures } from '#machine/runtime/types';
+import type { RuntimeFeatures } from '#machine/runtime/types';
 import type { Cluster } from '#proto/gen/swarm';
 import { logDrivers } from '#proto/model/logging/log-driver';
 import type { EngineInfo, SwarmMembership } from '../backend.ts';

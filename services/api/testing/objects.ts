@@ -1,7 +1,9 @@
 /** Creates complete nodes, tasks, images and containers for tests. */
+
+import type { ImageInfo } from '#machine/images/types';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import type { FakeRuntime } from '#machine/runtime/testing/fake';
-import type { ContainerInfo, ContainerRequest, ImageInfo } from '#machine/runtime/types';
+import type { ContainerInfo, ContainerRequest } from '#machine/runtime/types';
 import {
   Annotations,
   EngineDescription,

@@ -12,7 +12,7 @@ import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { partsOf } from '#machine/images/content/documents';
 import { MemoryContent } from '#machine/images/content/testing/memory-content';
 import { parseManifest } from '#machine/images/registry-client/manifest';
-import type { ImageInfo, Images } from '#machine/runtime/types';
+import type { ImageInfo, Images } from '#machine/images/types';
 import { ImageDirectory } from '#manager/images/directory';
 import { BlobTransfers } from '#manager/images/transfers';
 import { createTestStore } from '#manager/store/testing/test-store';

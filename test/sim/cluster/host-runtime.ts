@@ -2,8 +2,9 @@
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { abortable } from '#lib/signal';
+import type { Images } from '#machine/images/types';
 import type { FakeRuntime } from '#machine/runtime/testing/fake';
-import type { Containers, Images, Runtime, RuntimeEvent } from '#machine/runtime/types';
+import type { Containers, Runtime, RuntimeEvent } from '#machine/runtime/types';
 import type { SimProcess } from '../world/process.ts';
 import { type Boundary, inProcess } from './in-process.ts';
 

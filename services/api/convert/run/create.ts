@@ -7,7 +7,7 @@ import {
   type NodeDefaults,
 } from '#machine/containers/defaults';
 import type { RestartPolicy, StandaloneRequest } from '#machine/containers/standalone/types';
-import type { ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
 import { Driver } from '#proto/gen/swarm';
 import {
   isFileLogDriver,

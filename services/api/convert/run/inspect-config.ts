@@ -5,8 +5,8 @@
 
 import type { ShownContainer, StandaloneRequest } from '#machine/containers/standalone/types';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
+import type { ImageInfo } from '#machine/images/types';
 import { maskedPaths, readonlyPaths } from '#machine/oci/spec';
-import type { ImageInfo } from '#machine/runtime/types';
 import { clearsEntrypoint } from '#proto/model/entrypoint';
 import { fileLogDriver } from '#proto/model/logging/log-driver';
 import type { Reader } from '../reader.ts';

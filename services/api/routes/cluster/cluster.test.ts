@@ -3,7 +3,7 @@ import { after, before, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
-import type { Registries } from '#machine/runtime/types';
+import type { Registries } from '#machine/images/types';
 import { NodeDescription, NodeVolume, Service, TaskState } from '#proto/gen/swarm';
 import { renderUnlockKey } from '#proto/model/unlock-key';
 import { Harness, type Loose } from '../../testing/harness.ts';

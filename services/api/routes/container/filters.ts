@@ -1,7 +1,8 @@
 /** The filters of `docker ps`. A container passes if it matches one value of every filter. */
 
 import { ShoalError } from '#lib/errors';
-import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
+import type { ContainerInfo } from '#machine/runtime/types';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { AgentStatus } from '../../backend.ts';
 import { exposedPortsOf, stateOf } from '../../convert/container.ts';

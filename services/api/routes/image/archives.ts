@@ -2,7 +2,7 @@
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import { isIdOf, isTagged } from '#machine/images/match';
-import type { ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
 import { newTagName, shortImageName } from '../../convert/image.ts';
 import { changeConfig } from '../../convert/run/image-changes.ts';
 import { type Answer, fileStream, jsonLine } from '../../http/answer.ts';

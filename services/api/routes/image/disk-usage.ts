@@ -6,7 +6,8 @@
 import { addCount, sum } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 import { chainIds } from '#machine/images/layers';
-import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
+import type { ContainerInfo } from '#machine/runtime/types';
 import { containersWith } from '#machine/volumes/volume-users';
 import type { Backend } from '../../backend.ts';
 import { containerSummaryJson } from '../../convert/container.ts';

@@ -4,7 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { fullName, isTagged, repositoryOf } from '#machine/images/match';
 import { platformOf } from '#machine/images/registry-client/manifest';
 import { isImageFor, parsePlatform, platformText } from '#machine/images/registry-client/platform';
-import type { DamagedImage, ImageInfo } from '#machine/runtime/types';
+import type { DamagedImage, ImageInfo } from '#machine/images/types';
 import { imageReferenceText } from '#proto/model/image-reference';
 import type { Backend } from '../../backend.ts';
 import { damageText, groupImages, imageReferenceOf, type NamedImage } from '../../convert/image.ts';

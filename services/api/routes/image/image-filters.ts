@@ -3,7 +3,7 @@
 import { Budget } from '#lib/budget';
 import { flatMapInTurns } from '#lib/slices';
 import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
-import type { ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
 import { parseRfc3339 } from '#proto/model/time';
 import { fullImageName, type NamedImage } from '../../convert/image.ts';
 import type { Filters } from '../../http/filters.ts';

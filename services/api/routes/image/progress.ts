@@ -3,7 +3,7 @@
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import { ignoreRejection, Wakeup } from '#lib/signal';
-import type { PullProgress } from '#machine/runtime/types';
+import type { PullProgress } from '#machine/images/types';
 import { type Answer, jsonLine, jsonType } from '../../http/answer.ts';
 import { progressPeriodMs } from '../../limits.ts';
 

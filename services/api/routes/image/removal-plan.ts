@@ -1,6 +1,7 @@
 /** Decides what `docker rmi` removes, by Docker's rules. Pure. */
 import { isIdOf, isTagged, repositoryOf } from '#machine/images/match';
-import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
+import type { ContainerInfo } from '#machine/runtime/types';
 import { shortImageName } from '../../convert/image.ts';
 import { HttpError } from '../../http/http-error.ts';
 

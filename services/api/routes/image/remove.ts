@@ -1,7 +1,7 @@
 /** Removes images: `docker rmi` and `docker image prune`. */
 
 import { isShoalError } from '#lib/errors';
-import type { ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
 import { groupImages, shortImageName } from '../../convert/image.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, json } from '../../http/answer.ts';

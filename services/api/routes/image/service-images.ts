@@ -4,7 +4,7 @@
  */
 
 import { isShoalError } from '#lib/errors';
-import type { ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
 import type { ImageNames } from '#proto/gen/shoal';
 import type { RouteDeps } from '../deps.ts';
 

@@ -1,6 +1,7 @@
 /** Finds the containers and tasks that use images. */
 import { matchImages } from '#machine/images/match';
-import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
+import type { ContainerInfo } from '#machine/runtime/types';
 import { MountType, type Task } from '#proto/gen/swarm';
 
 function idsOf(references: readonly string[], images: readonly ImageInfo[]): readonly string[] {

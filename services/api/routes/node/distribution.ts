@@ -6,7 +6,7 @@
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import { isIdOf } from '#machine/images/match';
-import type { ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/images/types';
 import type { ImageLocation } from '#proto/gen/shoal';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
