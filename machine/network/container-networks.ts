@@ -19,12 +19,12 @@ import { bareAttachment, type TaskAttachment } from './attachment/task-attachmen
 import { attachLinks, connectLink, type LinksDeps } from './attachment/task-links.ts';
 import { EdgePaths } from './edge/paths.ts';
 import { NetworkExecutor } from './executor.ts';
+import { type Attachment, NodeNetwork } from './gateway/node-network.ts';
 import type { PortRequest } from './host-ports.ts';
 import { ContainerLans } from './lan/lans.ts';
 import { NodeMesh } from './mesh/mesh.ts';
 import { NodeProbes } from './mesh/node-probes.ts';
 import { shortId, shortIdOfNamespace } from './names.ts';
-import { type Attachment, NodeNetwork } from './network.ts';
 import { Overlays } from './overlay/overlays.ts';
 import { RepairSchedule, type ScheduledRepair } from './repair-schedule.ts';
 import type { ResolverNetworks } from './resolver/node-resolver.ts';

@@ -1,5 +1,5 @@
 /** A container's attachment to the gateway network, together with its other networks. */
-import type { Attachment } from '../network.ts';
+import type { Attachment } from '../gateway/node-network.ts';
 import type { ContainerNetworking } from './container-networking.ts';
 
 export interface TaskAttachment extends Attachment {

@@ -2,11 +2,11 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
+import type { NodeNetwork } from '../gateway/node-network.ts';
 import type { PortRequest } from '../host-ports.ts';
 import { ByNodes } from '../mesh/by-nodes.ts';
 import type { NodeMesh } from '../mesh/mesh.ts';
 import { shortened } from '../mesh/node-probes.ts';
-import type { NodeNetwork } from '../network.ts';
 import { withoutGone } from '../rows/backends.ts';
 import { isSameList } from '../sandbox/nft-table.ts';
 import type { TableSource } from '../table-source.ts';

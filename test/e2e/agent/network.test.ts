@@ -10,7 +10,7 @@ import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { runCommand } from '#machine/network/command';
-import { NodeNetwork } from '#machine/network/network';
+import { NodeNetwork } from '#machine/network/gateway/node-network';
 import { probeNetwork } from '#machine/network/probe/probe';
 import { NodeResolver } from '#machine/network/resolver/node-resolver';
 import { resolverOnHost } from '#machine/network/resolver/process/placement';

@@ -1,10 +1,10 @@
 /** The network for ordering certificates, with the proxies and roots that the node has for pulls. */
 import type { AcmeNetwork } from '#lib/acme/network';
 import { SystemNetwork } from '#lib/acme/system-network';
-import type { RegistrySettings } from '../images/registry-client/settings.ts';
-import { Certificates } from '../images/registry-client/transport/certificates.ts';
-import { LookupLimiter } from '../images/registry-client/transport/lookup.ts';
-import { proxyFor } from '../images/registry-client/transport/proxy.ts';
+import type { RegistrySettings } from '#machine/images/registry-client/settings';
+import { Certificates } from '#machine/images/registry-client/transport/certificates';
+import { LookupLimiter } from '#machine/images/registry-client/transport/lookup';
+import { proxyFor } from '#machine/images/registry-client/transport/proxy';
 
 /** A lookup blocks one of Node.js's four threads. Pulls may take two, and the disk needs one. */
 const lookupsMax = 1;

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { ModelKernel } from './kernel/testing/model-kernel.ts';
-import { sandboxName, uplinkAddress } from './names.ts';
-import { NodeNetwork } from './network.ts';
+import { ModelKernel } from '../kernel/testing/model-kernel.ts';
+import { sandboxName, uplinkAddress } from '../names.ts';
+import { NodeNetwork } from './node-network.ts';
 
 const clusterBlock = '10.240.4.0/23';
 

@@ -14,16 +14,14 @@ import {
   NodeAddresses,
   type NodeAddressesDeps,
   type TakeAddress,
-} from './addresses/node-addresses.ts';
-import { firstInterface } from './attachment/interfaces.ts';
-import type { ExecutorDeps } from './executor.ts';
-import { Gateway, type GatewayOptions } from './gateway/gateway.ts';
-import { findEndpoints } from './gateway/recover.ts';
-import { areSatisfied, HostPorts, type PortRequest } from './host-ports.ts';
-import { listListeners, type ReadProcNet } from './listeners.ts';
-import { addressPair, containerNamespace, sandboxName, shortId } from './names.ts';
-import { observeNode, readPatiently } from './observe.ts';
-import { GatewaySockets } from './resolver/sockets/gateway-sockets.ts';
+} from '../addresses/node-addresses.ts';
+import { firstInterface } from '../attachment/interfaces.ts';
+import type { ExecutorDeps } from '../executor.ts';
+import { areSatisfied, HostPorts, type PortRequest } from '../host-ports.ts';
+import { listListeners, type ReadProcNet } from '../listeners.ts';
+import { addressPair, containerNamespace, sandboxName, shortId } from '../names.ts';
+import { observeNode, readPatiently } from '../observe.ts';
+import { GatewaySockets } from '../resolver/sockets/gateway-sockets.ts';
 import type {
   AddressPair,
   DesiredGateway,
@@ -32,8 +30,10 @@ import type {
   GatewayMesh,
   PublishedPort,
   Reach,
-} from './types.ts';
-import type { StampOf } from './verify/kernel-watch.ts';
+} from '../types.ts';
+import type { StampOf } from '../verify/kernel-watch.ts';
+import { Gateway, type GatewayOptions } from './gateway.ts';
+import { findEndpoints } from './recover.ts';
 
 export interface NodeNetworkOptions extends GatewayOptions {
   readonly nodeId: string;
