@@ -6,6 +6,7 @@
 import { syncFileSystem } from '#lib/files/sync';
 import type { Task } from '#proto/gen/swarm';
 import { NodeContainers } from './containers/containers.ts';
+import type { DefaultsDeps } from './containers/defaults.ts';
 import type { MountParts } from './containers/mounts.ts';
 import { type BridgeStatus, bridgesOf } from './containers/standalone/on-bridges.ts';
 import { Standalone } from './containers/standalone/standalone.ts';
@@ -30,7 +31,8 @@ export interface MachineCoreOptions extends NetworksOptions {
 }
 
 export interface MachineCoreDeps
-  extends Omit<NetworksDeps, 'presence'>,
+  extends Omit<NetworksDeps, 'presence' | 'defaults'>,
+    DefaultsDeps,
     Pick<MountParts, 'refuseDockerUsers'>,
     Partial<Pick<PluginVolumesDeps, 'pluginHost' | 'pluginSource'>>,
     VolumeTools {

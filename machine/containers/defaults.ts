@@ -5,8 +5,8 @@
 import type { GenericResource } from '#proto/gen/swarm';
 import { fileLogDriver, isRemoteLogDriver } from '#proto/model/logging/log-driver';
 import type { LogOptions } from '#proto/model/logging/option-values';
+import { builtInNetworkDefaults, type NetworkDefaults } from '../network/defaults.ts';
 import type { ContainerDns } from '../network/resolver/resolv-conf.ts';
-import { type Addressing, dockerAddressing } from '../network/subnet-pools.ts';
 import type { NodeAccess } from '../runtime/access.ts';
 import type { Ulimit } from '../runtime/types.ts';
 
@@ -24,11 +24,8 @@ export interface SeccompDefault {
   readonly profile: string;
 }
 
-export interface NodeDefaults {
+export interface NodeDefaults extends NetworkDefaults {
   readonly log: LogConfig;
-  readonly dns: ContainerDns;
-  /** The addresses of `host-gateway`; empty for the node's address on the gateway network. */
-  readonly hostGatewayIps: readonly string[];
   readonly ulimits: readonly Ulimit[];
   /** Zero for 64 MiB. */
   readonly shmBytes: number;
@@ -38,26 +35,14 @@ export interface NodeDefaults {
   readonly seccomp: SeccompDefault;
   /** For standalone containers; undefined for Docker's 10 seconds. */
   readonly stopTimeoutSeconds: number | undefined;
-  readonly addressing: Addressing;
-  /** The MTU of the interface through which containers reach the outside. */
-  readonly mtuBytes: number | undefined;
-  /** Where containers on the network `bridge` publish ports that name no address; empty for all. */
-  readonly hostIp: string;
-  /** Whether containers on the network `bridge` are kept from reaching each other. */
-  readonly isBridgeIsolating: boolean;
-  /** Whether the forwarding that Shoal turns on also serves networks other than its own. */
-  readonly routesOtherNetworks: boolean;
-  /** The options of new networks, by driver. */
-  readonly networkOptions: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** What tasks can reserve on this node besides processors and memory. */
   readonly genericResources: readonly GenericResource[];
 }
 
 /** The defaults of a node whose operator has set nothing. */
 export const builtInDefaults: NodeDefaults = {
+  ...builtInNetworkDefaults,
   log: { name: fileLogDriver, options: {} },
-  dns: { nameservers: [], search: [], options: [] },
-  hostGatewayIps: [],
   ulimits: [],
   shmBytes: 0,
   namespaces: {},
@@ -65,12 +50,6 @@ export const builtInDefaults: NodeDefaults = {
   noNewPrivileges: false,
   seccomp: { name: 'builtin', profile: 'default' },
   stopTimeoutSeconds: undefined,
-  addressing: dockerAddressing,
-  mtuBytes: undefined,
-  hostIp: '',
-  isBridgeIsolating: false,
-  routesOtherNetworks: false,
-  networkOptions: {},
   genericResources: [],
 };
 

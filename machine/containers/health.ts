@@ -7,6 +7,7 @@ import type { Duration } from '#proto/gen/google';
 import type { HealthConfig } from '#proto/gen/swarm';
 import { msOfDuration } from '#proto/model/time';
 import type { Healthcheck } from '../images/registry-client/image-config.ts';
+import type { HealthReport, ProbeRecord } from '../runtime/health-report.ts';
 
 export interface HealthCheck {
   readonly command: readonly string[];
@@ -61,7 +62,7 @@ export function healthCheckOf(config: Healthcheck | undefined): HealthCheck | un
 }
 
 export interface HealthState {
-  readonly status: 'starting' | 'healthy' | 'unhealthy';
+  readonly status: HealthReport['status'];
   /** Counted failures in a row. */
   readonly failures: number;
   /** Due times, counted from the start of the container. */
@@ -112,24 +113,6 @@ export function afterProbe(
 
 function intervalAt(check: HealthCheck, elapsedMs: number): number {
   return elapsedMs < check.startPeriodMs ? check.startIntervalMs : check.intervalMs;
-}
-
-/** One probe, as users see it. */
-export interface ProbeRecord {
-  /** ISO 8601. */
-  readonly startedAt: string;
-  readonly endedAt: string;
-  readonly code: number;
-  readonly output: string;
-}
-
-/** The health of a container, as users see it. */
-export interface HealthReport {
-  readonly status: HealthState['status'];
-  /** Counted failures in a row. */
-  readonly failures: number;
-  /** The latest probes, oldest first. */
-  readonly probes: readonly ProbeRecord[];
 }
 
 /** As many as Docker shows. */

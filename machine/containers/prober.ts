@@ -6,8 +6,9 @@ import type { Clock } from '#lib/clock';
 import { sleep } from '#lib/clock';
 import { type ErrorCode, isShoalError } from '#lib/errors';
 import type { Limiter } from '#lib/limiter';
+import type { ProbeRecord } from '../runtime/health-report.ts';
 import type { ExecResult } from '../runtime/types.ts';
-import type { HealthCheck, HealthState, ProbeRecord } from './health.ts';
+import type { HealthCheck, HealthState } from './health.ts';
 import { afterProbe, initialHealth, nextProbeMs } from './health.ts';
 
 /** The part of a check's output that goes into the status: one line that fits into a table. */

@@ -15,8 +15,6 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
-import { builtInDefaults } from '../containers/defaults.ts';
-import type { NetworksState, NodeNetworking } from '../containers/standalone/networking.ts';
 import { loadClusterBlock, saveClusterBlock } from './addresses/cluster-block.ts';
 import { KeptAddresses } from './addresses/kept-addresses.ts';
 import {
@@ -32,8 +30,10 @@ import type { TaskAttachment } from './attachment/task-attachment.ts';
 import type { Bridges } from './bridge/bridges.ts';
 import { openBridges } from './bridge/open-bridges.ts';
 import { ContainerNetworks } from './container-networks.ts';
+import { builtInNetworkDefaults } from './defaults.ts';
 import { claimForwarding } from './gateway/forwarding.ts';
 import { hostAddress, overlayNamespace, sandboxName } from './names.ts';
+import type { NetworksState, NodeNetworking } from './node-networking.ts';
 import { readUnderlayMtu } from './overlay/underlay.ts';
 import { NodeProbe } from './probe/node-probe.ts';
 import type { ProbeReport } from './probe/probe.ts';
@@ -296,7 +296,7 @@ export class Networks {
       (await savedLocalBlock(dataRoot, this.#deps.disk)) ??
       (await loadLocalBlock(dataRoot, this.#deps));
     if (subnet === undefined) return undefined;
-    const { bridge } = (this.#deps.defaults ?? builtInDefaults).addressing;
+    const { bridge } = (this.#deps.defaults ?? builtInNetworkDefaults).addressing;
     return { subnet, gateway: bridge?.subnet === subnet ? bridge.gateway : hostAddress };
   }
 

@@ -3,7 +3,7 @@
 import type { Clock } from '#lib/clock';
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { Task, TaskStatus } from '#proto/gen/swarm';
-import type { HealthReport } from '../containers/health.ts';
+import type { HealthReport } from '../runtime/health-report.ts';
 
 /** A container on a network. */
 export interface ContainerLink {

@@ -11,7 +11,6 @@ import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '#machine/co
 import {
   afterReport,
   type HealthCheck,
-  type HealthReport,
   healthChange,
   healthCheckOf,
   mergeHealthcheck,
@@ -28,6 +27,7 @@ import {
   renderHostResolvConf,
   renderResolvConf,
 } from '#machine/network/resolver/resolv-conf';
+import type { HealthReport } from '#machine/runtime/health-report';
 import type { ContainerInfo, MountRequest, Runtime } from '#machine/runtime/types';
 import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';

@@ -7,15 +7,10 @@ import { type Clock, sleep } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
+import type { HealthReport } from '../../runtime/health-report.ts';
 import type { ContainerInfo, Runtime } from '../../runtime/types.ts';
 import type { VolumeGate } from '../../volumes/gate.ts';
-import {
-  afterReport,
-  type HealthCheck,
-  type HealthReport,
-  healthChange,
-  healthCheckOf,
-} from '../health.ts';
+import { afterReport, type HealthCheck, healthChange, healthCheckOf } from '../health.ts';
 import { type ProberDeps, probeUntilChange } from '../prober.ts';
 
 const probesMax = 4;

@@ -14,13 +14,13 @@ import { isActive, isTerminal } from '#proto/model/task-state';
 import type { Bridges } from '../../network/bridge/bridges.ts';
 import { settingsOf } from '../../network/bridge/options.ts';
 import type { GatewayEnd } from '../../network/bridge/types.ts';
-import type { ContainerNetworks } from '../../network/container-networks.ts';
+import type { NodeNetworking } from '../../network/node-networking.ts';
 import {
   parseResolvConf,
   renderHostResolvConf,
   renderResolvConf,
 } from '../../network/resolver/resolv-conf.ts';
-import type { NodeTask, SwarmSource } from '../../network/table-source.ts';
+import type { NodeTask } from '../../network/table-source.ts';
 import type { Reach } from '../../network/types.ts';
 import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '../defaults.ts';
 import { readNodeResolvConf, replaceOwnAddress, writeEtcFiles } from '../etc-files.ts';
@@ -35,21 +35,6 @@ import {
 } from './on-bridges.ts';
 import type { Records } from './records.ts';
 import { isOnBridge, type StandaloneRecord, type WantedNetwork } from './types.ts';
-
-/** The networks that this node has at the moment: its own, and in a swarm those of the swarm. */
-export interface NodeNetworking {
-  readonly network: Pick<
-    ContainerNetworks,
-    'attach' | 'publish' | 'started' | 'detach' | 'find' | 'has' | 'isConnected' | 'setReach'
-  >;
-  /** Undefined outside a swarm. */
-  readonly swarm: Pick<SwarmSource, 'attachments' | 'tasks' | 'hasAllTasks'> | undefined;
-  /** Aborts when the node loses its networks. */
-  readonly signal: AbortSignal;
-}
-
-/** `changing`: the networks will return soon. `unavailable`: they will not without the operator. */
-export type NetworksState = Omit<NodeNetworking, 'signal'> | 'changing' | 'unavailable';
 
 export interface NetworkingDeps extends DefaultsDeps {
   readonly disk: Disk;

@@ -4,7 +4,8 @@
  */
 import { SetMap } from '#lib/collections';
 import { abortable, type Deferred, deferred } from '#lib/signal';
-import { hasUnknownAttachments, type NodeNetworking } from './networking.ts';
+import type { NodeNetworking } from '../../network/node-networking.ts';
+import { hasUnknownAttachments } from './networking.ts';
 import { needsSwarm, type StandaloneRecord } from './types.ts';
 
 export class Presence {

@@ -8,6 +8,7 @@ import { within } from '#lib/clock';
 import { explain, isShoalError, messageOf, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Bridges } from '../../network/bridge/bridges.ts';
+import type { NodeNetworking } from '../../network/node-networking.ts';
 import type { ContainerInfo } from '../../runtime/types.ts';
 import { AttachedClients } from '../attached.ts';
 import { exitCodeOfFailure } from '../exit-codes.ts';
@@ -15,7 +16,7 @@ import { type MountParts, removeAnonymousVolumes, startWithVolumes } from '../mo
 import { type CreationOptions, etcDirectory } from './creation.ts';
 import { HealthWatch } from './health-watch.ts';
 import { idlePeriodMs, outputWaitMs } from './limits.ts';
-import { missingNetworks, Networking, type NodeNetworking } from './networking.ts';
+import { missingNetworks, Networking } from './networking.ts';
 import {
   afterExit,
   afterFailure,

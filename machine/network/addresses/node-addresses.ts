@@ -8,8 +8,8 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { Random } from '#lib/random';
-import { builtInDefaults, type DefaultsDeps } from '../../containers/defaults.ts';
 import { prefixLengthOf } from '../attachment/interfaces.ts';
+import { builtInNetworkDefaults, type NetworkDefaultsDeps } from '../defaults.ts';
 import type { FixedBlock } from '../subnet-pools.ts';
 import { AddressPool, ownAddress } from './address-pool.ts';
 
@@ -26,7 +26,7 @@ interface Pool {
   readonly addresses: AddressPool;
 }
 
-export interface NodeAddressesDeps extends DefaultsDeps {
+export interface NodeAddressesDeps extends NetworkDefaultsDeps {
   readonly clock: Clock;
   readonly random: Random;
   /** Absent where standalone containers get addresses as tasks do. */
@@ -67,7 +67,7 @@ export class NodeAddresses {
   get usedLocalBlock(): string | undefined {
     const { local } = this.#pools;
     if (local === undefined) return undefined;
-    const { dns, hostGatewayIps } = this.#deps.defaults ?? builtInDefaults;
+    const { dns, hostGatewayIps } = this.#deps.defaults ?? builtInNetworkDefaults;
     const isNamed =
       this.#fixed(local.block) !== undefined ||
       [...dns.nameservers, ...hostGatewayIps].includes(this.localAddress ?? '');

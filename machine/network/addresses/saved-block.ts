@@ -9,13 +9,13 @@ import { writeDurable } from '#lib/disk/durable';
 import { explain, isShoalError } from '#lib/errors';
 import { parseIpBlock } from '#lib/ip/ip-block';
 import type { Logger } from '#lib/log';
-import { builtInDefaults, type DefaultsDeps } from '../../containers/defaults.ts';
+import { builtInNetworkDefaults, type NetworkDefaultsDeps } from '../defaults.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { observeNode } from '../observe.ts';
 import { parseResolvConf } from '../resolver/resolv-conf.ts';
 import { fixedBlockConflict, freeBlock, isFromPools } from './local-block.ts';
 
-export interface SavedBlockDeps extends DefaultsDeps {
+export interface SavedBlockDeps extends NetworkDefaultsDeps {
   readonly disk: Disk;
   readonly kernel: Kernel;
   readonly log: Logger;
@@ -49,7 +49,7 @@ export async function ensureLocalBlock(
   const saved = await savedLocalBlock(dataRoot, deps.disk);
   const hosts = managers.map((address) => address.replace(/:\d+$/, ''));
   const needed = [...nameservers(deps), ...hosts, ...(deps.keptAddresses?.() ?? [])];
-  const { addressing, dns } = deps.defaults ?? builtInDefaults;
+  const { addressing, dns } = deps.defaults ?? builtInNetworkDefaults;
   const { routes } = await observeNode(deps.kernel);
   const bridgeSubnets = deps.bridgeSubnets?.() ?? [];
   const request = { saved, needed, addressing, bridgeSubnets, nameservers: dns.nameservers };
@@ -87,7 +87,7 @@ export async function loadLocalBlock(
 
 /** Call at the start: replaces a saved block that the operator's settings no longer allow. */
 export async function updateLocalBlock(dataRoot: string, deps: SavedBlockDeps): Promise<void> {
-  const { addressing } = deps.defaults ?? builtInDefaults;
+  const { addressing } = deps.defaults ?? builtInNetworkDefaults;
   const saved = parseIpBlock((await savedLocalBlock(dataRoot, deps.disk)) ?? '');
   const isOutdated = saved !== undefined && !isFromPools(saved, addressing);
   if (isOutdated || addressing.bridge !== undefined) await loadLocalBlock(dataRoot, deps);

@@ -1,6 +1,6 @@
 /** The part of a container's status that the runtime does not know: health, addresses, ports. */
 
-import type { HealthReport } from '../../containers/health.ts';
+import type { HealthReport } from '../../runtime/health-report.ts';
 import { hostAddress } from '../names.ts';
 import type { PublishedPort } from '../types.ts';
 import type { ContainerNetwork } from './container-networking.ts';

@@ -5,9 +5,9 @@ import type { Disk } from '#lib/disk/disk';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
-import type { DefaultsDeps } from '../../containers/defaults.ts';
 import type { Runtime } from '../../runtime/types.ts';
 import type { RunCommand, StartDetached } from '../command.ts';
+import type { NetworkDefaultsDeps } from '../defaults.ts';
 import type { DockerFirewall } from '../firewall/docker-firewall.ts';
 import type { NodeNetworkOptions } from '../gateway/node-network.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -33,7 +33,7 @@ export interface ContainerNetworksOptions extends NodeNetworkOptions {
   readonly encryption: WireguardOptions;
 }
 
-export interface ContainerNetworksDeps extends DefaultsDeps {
+export interface ContainerNetworksDeps extends NetworkDefaultsDeps {
   readonly disk: Disk;
   readonly kernel: Kernel;
   readonly run: RunCommand;

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { RecordFiles, type RecordFormat } from '#lib/disk/record-files';
 import { reportDamage } from '../../conditions/damaged-file.ts';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
-import { builtInDefaults } from '../../containers/defaults.ts';
 import {
   ensureLocalBlock,
   nameservers,
   type SavedBlockDeps,
   savedLocalBlock,
 } from '../addresses/saved-block.ts';
+import { builtInNetworkDefaults } from '../defaults.ts';
 import { NetworkExecutor } from '../executor.ts';
 import type { NamespaceOptions } from '../names.ts';
 import { observeNode } from '../observe.ts';
@@ -43,7 +43,7 @@ export async function openBridges(
   const { disk, kernel } = deps;
   const records = await RecordFiles.open<BridgeNetwork>(join(dataRoot, 'bridges'), format, deps);
   for (const each of records.damaged.values()) reportDamage(deps.conditions, each, damagedAdvice);
-  const { addressing, dns } = deps.defaults ?? builtInDefaults;
+  const { addressing, dns } = deps.defaults ?? builtInNetworkDefaults;
   const executor = new NetworkExecutor({ kernel });
   return new Bridges({
     ...deps,

@@ -6,7 +6,7 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { deepEqual } from '#proto/model/equal';
 import type { Differences } from '#proto/model/mesh/verification';
-import type { DefaultsDeps } from '../../containers/defaults.ts';
+import type { NetworkDefaultsDeps } from '../defaults.ts';
 import { type ExecutorDeps, NetworkExecutor } from '../executor.ts';
 import {
   sandboxName,
@@ -43,7 +43,7 @@ export interface GatewayOptions extends EndpointSettings {
   readonly hasConntrack?: boolean;
 }
 
-export interface GatewayDeps extends ExecutorDeps, DefaultsDeps {
+export interface GatewayDeps extends ExecutorDeps, NetworkDefaultsDeps {
   readonly log: Logger;
   /** The desired state at this moment. */
   desired(): DesiredGateway;

@@ -8,7 +8,7 @@ import { Limiter } from '#lib/limiter';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type Deferred, deferred } from '#lib/signal';
 import type { Task } from '#proto/gen/swarm';
-import type { DefaultsDeps } from '../../containers/defaults.ts';
+import type { NetworkDefaultsDeps } from '../defaults.ts';
 import type { NetworkTablesView } from '../table-source.ts';
 import { type ClientAttachment, clientsOf, type NodeClients } from './directory/clients.ts';
 import type { NameServerDeps } from './directory/name-server.ts';
@@ -32,7 +32,7 @@ export interface ResolverNetworks {
   onChange(listener: () => Promise<void>): void;
 }
 
-export interface NodeResolverDeps extends NameServerDeps, DefaultsDeps {
+export interface NodeResolverDeps extends NameServerDeps, NetworkDefaultsDeps {
   readonly placeResolver: PlaceResolver;
   readonly networks: ResolverNetworks;
   readonly tasks: () => readonly Task[];

@@ -14,8 +14,8 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
+import type { NetworksState, NodeNetworking } from '../../../network/node-networking.ts';
 import type { AttachmentRequest, NodeTask } from '../../../network/table-source.ts';
-import type { NetworksState, NodeNetworking } from '../networking.ts';
 import type { NetworkSettings, StandaloneRecord, StandaloneRequest } from '../types.ts';
 
 const place: NetworkSettings = {
