@@ -198,11 +198,29 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
   'manager/volumes': ['manager/orchestrator', 'manager/scheduler'],
 };
 
+/** The folders of `machine/`, lowest first. Each may import only those of earlier rows. */
+const machineLayers: readonly (readonly string[])[] = [
+  ['machine/conditions', 'machine/containerd-client'],
+  ['machine/images'],
+  ['machine/runtime'],
+  ['machine/network', 'machine/oci', 'machine/pipes'],
+  ['machine/edge', 'machine/logs', 'machine/volumes'],
+  ['machine/containerd'],
+  ['machine/containers', 'machine/plugins'],
+  ['machine/builds'],
+];
+
+/** The folders of the rows before that of `area`; none if it has no row. */
+function layersBelow(area: string): readonly string[] {
+  const row = machineLayers.findIndex((layer) => layer.includes(area));
+  return machineLayers.slice(0, Math.max(0, row)).flat();
+}
+
 function allowedFor(area: string): readonly string[] {
   if (allowed[area] !== undefined) return allowed[area];
+  if (area.startsWith('machine/')) return [...shared, ...layersBelow(area), 'node', 'npm'];
   if (area.startsWith('manager/')) return [...managerPart, ...(borrowed[area] ?? [])];
-  const [room = ''] = area.split('/');
-  return room === 'machine' || room === 'agent' ? (allowed[room] ?? []) : [];
+  return area.startsWith('agent/') ? (allowed.agent ?? []) : [];
 }
 
 function permits(rule: string, target: string): boolean {

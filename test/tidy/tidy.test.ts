@@ -36,6 +36,48 @@ describe('tidy', () => {
       /is private to machine\/containerd/,
     ],
     [
+      'agent imports the containerd client',
+      'agent/task/a.ts',
+      "import { x } from '#machine/containerd-client/connection';",
+      /is private to machine\/containerd-client/,
+    ],
+    [
+      'machine folder imports a lower one',
+      'machine/containers/a.ts',
+      "import { x } from '../network/names.ts';",
+      undefined,
+    ],
+    [
+      'machine folder imports a type of a higher one',
+      'machine/network/a.ts',
+      "import type { X } from '../containers/health.ts';",
+      /machine\/network may not import machine\/containers/,
+    ],
+    [
+      'machine folder imports one of its row',
+      'machine/logs/a.ts',
+      "import { x } from '#machine/volumes/volumes';",
+      /machine\/logs may not import machine\/volumes/,
+    ],
+    [
+      'machine folder imports the whole machine',
+      'machine/builds/a.ts',
+      "import type { X } from '../core.ts';",
+      /may not import machine$/,
+    ],
+    [
+      'machine folder without a row imports another',
+      'machine/new/a.ts',
+      "import { x } from '../images/types.ts';",
+      /machine\/new may not import machine\/images/,
+    ],
+    [
+      'machine folder imports one without a row',
+      'machine/builds/a.ts',
+      "import { x } from '../new/a.ts';",
+      /may not import machine\/new/,
+    ],
+    [
       'part imports the store types',
       'manager/control/a.ts',
       "import { x } from '#manager/store/types';",
