@@ -1,11 +1,10 @@
 /**
  * Connects this node's containers to their networks: the gateway network, overlays and the node's
- * LANs. Applies the managers' tables, repairs what breaks and reports the result.
+ * LANs. It starts the loops that apply the managers' tables and repair what breaks, and reports the result.
  */
 
 import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
-import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
 import { isOnLan } from './attachment/container-networking.ts';
 import { type StoppingTask, waitForDrain } from './attachment/draining.ts';
@@ -14,7 +13,6 @@ import type {
   ContainerNetworksDeps,
   ContainerNetworksOptions,
 } from './attachment/networks-deps.ts';
-import { TablePace } from './attachment/table-pace.ts';
 import { bareAttachment, type TaskAttachment } from './attachment/task-attachment.ts';
 import { attachLinks, connectLink, type LinksDeps } from './attachment/task-links.ts';
 import { EdgePaths } from './edge/paths.ts';
@@ -30,15 +28,13 @@ import { RepairSchedule, type ScheduledRepair } from './repair-schedule.ts';
 import type { ResolverNetworks } from './resolver/node-resolver.ts';
 import { IsolatedNamespaces } from './sandbox/isolated.ts';
 import { describeVerification } from './sandbox/reconciler.ts';
+import { TableLoop } from './table-loop.ts';
 import type { ContainerLink, NetworkReport } from './table-source.ts';
 import { tryEach } from './try-each.ts';
 import type { NetworkStep, PublishedPort, Reach } from './types.ts';
 import { ChangeMonitor, checkPeriodMs } from './verify/change-monitor.ts';
 import { type Findings, Verifier } from './verify/verifier.ts';
 import { NodeWireguard } from './wireguard/wireguard.ts';
-
-/** The loop also wakes on changes; only processes that use published ports need this period. */
-const reconcilePeriodMs = 30_000;
 
 export class ContainerNetworks {
   readonly edge: EdgePaths;
@@ -52,8 +48,7 @@ export class ContainerNetworks {
   readonly #mesh: NodeMesh;
   readonly #isolated: IsolatedNamespaces;
   readonly #probes: NodeProbes;
-  readonly #reconcileLoop: ReconcileLoop;
-  readonly #pace: TablePace;
+  readonly #tableLoop: TableLoop;
   readonly #repairs: RepairSchedule;
   /** Makes the gateway's namespace follow the address blocks; undefined until the start. */
   #routing: ScheduledRepair | undefined;
@@ -106,14 +101,13 @@ export class ContainerNetworks {
     this.#isolated = new IsolatedNamespaces(options, executor);
     this.#probes = new NodeProbes(options, {
       ...deps,
-      onSilentChange: () => this.#silentNodesChanged(),
+      onSilentChange: () => this.#tableLoop.silentNodesChanged(),
       onPathsChange: () => deps.tables.reportChanged(),
     });
     const parts = { mesh: this.#mesh, gateway: this.#gateway, wireguard: this.#wireguard };
     this.edge = new EdgePaths(options.nodeId, { ...shared, ...parts });
-    this.#pace = new TablePace(deps.clock);
-    const round = (signal: AbortSignal): Promise<number> => this.#reconcile(signal);
-    this.#reconcileLoop = new ReconcileLoop({ ...deps, round });
+    const followers = { edge: this.edge, overlays: this.#overlays, probes: this.#probes };
+    this.#tableLoop = new TableLoop({ ...deps, ...parts, ...followers });
     this.#verifier = new Verifier(
       {
         overlays: (stampOf) => this.#overlays.verify(stampOf),
@@ -143,7 +137,7 @@ export class ContainerNetworks {
     await this.#gateway.recover();
     await this.#isolated.start();
     await this.#overlays.recover();
-    this.#stopWatching = this.#deps.tables.onChange((ids) => this.#tablesChanged(ids));
+    this.#stopWatching = this.#deps.tables.onChange((ids) => this.#tableLoop.tablesChanged(ids));
     // The mesh goes first, or the node's rules would omit the published ports for a moment.
     const steps = [
       () => this.#mesh.reconciler.change(),
@@ -156,17 +150,17 @@ export class ContainerNetworks {
     this.#probes.setTables(this.#deps.tables.tables());
     this.#probes.start();
     this.#wireguard.start();
-    this.#reconcileLoop.start();
+    this.#tableLoop.start();
     this.#verifier.start();
     this.#changeMonitor.start();
-    this.#deps.dockerFirewall?.start(() => this.#reconcileLoop.wake());
+    this.#deps.dockerFirewall?.start(() => this.#tableLoop.wake());
   }
 
   async stop(): Promise<void> {
     this.#stopWatching();
     this.#changeMonitor.stop();
     this.#probes.stop();
-    await Promise.all([this.#reconcileLoop.stop(), this.#verifier.stop()]);
+    await Promise.all([this.#tableLoop.stop(), this.#verifier.stop()]);
     await Promise.all([this.#wireguard.stop(), this.#deps.dockerFirewall?.stop()]);
     this.edge.stop();
     await this.#routing?.remove();
@@ -441,59 +435,5 @@ export class ContainerNetworks {
     const { nodeId } = this.#options;
     const own = this.#mesh.table?.nodes.find((node) => node.nodeId === nodeId);
     return own?.hostname || nodeId;
-  }
-
-  #tablesChanged(networkIds: readonly string[]): void {
-    this.#probes.setConnected(this.#deps.tables.isConnected);
-    if (networkIds.length === 0) return;
-    this.#overlays.changed(networkIds);
-    for (const id of networkIds) this.#pace.changed(id, this.#deps.tables.table(id));
-    const gateway = this.#mesh.table;
-    if (gateway !== undefined && networkIds.includes(gateway.networkId))
-      this.#mesh.reconciler.isDirty = true;
-    this.#probes.setTables(this.#deps.tables.tables());
-    this.#reconcileLoop.wake();
-  }
-
-  #silentNodesChanged(): void {
-    const nodes = [...this.#probes.silent];
-    if (nodes.length === 0) this.#deps.log.info('all nodes answer through the tunnel again');
-    else this.#deps.log.warn('nodes that do not answer through the tunnel', { nodes });
-    this.#overlays.changed('all');
-    this.#mesh.reconciler.isDirty = true;
-    this.#pace.hurry();
-    this.edge.changed();
-    this.#reconcileLoop.wake();
-    this.#deps.tables.reportChanged();
-  }
-
-  async #reconcile(signal: AbortSignal): Promise<number> {
-    try {
-      await this.#pace.run(() => this.edge.follow(() => this.#writeChanges()), signal);
-    } finally {
-      this.#deps.tables.reportChanged();
-    }
-    return this.#deps.clock.now() + (this.#mesh.eagerPeriodMs ?? reconcilePeriodMs);
-  }
-
-  async #writeChanges(): Promise<void> {
-    const isMeshDue = (await this.#mesh.hasOtherListeners()) || this.#mesh.isOutdated;
-    // Wait for both even if one fails.
-    const work = [
-      this.#reconcileOverlays(),
-      ...(isMeshDue ? [this.#mesh.reconciler.change()] : []),
-    ];
-    await Promise.allSettled(work);
-    await Promise.all(work);
-  }
-
-  /** Set up WireGuard before the encrypted tunnels that use it, and remove it after them. */
-  async #reconcileOverlays(): Promise<void> {
-    const isNeeded = this.#wireguard.isNeeded;
-    const before = isNeeded ? this.#wireguard.change() : Promise.resolve();
-    // If WireGuard fails, unencrypted networks still work, and encrypted ones send nothing.
-    await Promise.allSettled([before]);
-    await this.#overlays.applyChanges();
-    await (isNeeded ? before : this.#wireguard.change());
   }
 }
