@@ -31,14 +31,9 @@ import { formerHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
 import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import { type Claim, Clones, type ClonesOptions, setClones } from './clones.ts';
+import { DownNodes } from './down-nodes.ts';
 import { Handover, type HandoverDeps } from './handover.ts';
-import {
-  daemonWaitMs,
-  handoverGraceMs,
-  heartbeatPeriodMs,
-  orphanDelayMs,
-  upgradeMs,
-} from './limits.ts';
+import { daemonWaitMs, handoverGraceMs, heartbeatPeriodMs, upgradeMs } from './limits.ts';
 import { Liveness } from './liveness.ts';
 import { Machines, type MachinesDeps } from './machines.ts';
 import {
@@ -48,11 +43,9 @@ import {
   forgetFormerPeriod,
   isRegistered,
   mustGetNode,
-  orphanTasks,
   registerNode,
   runningTasksOf,
   setDaemonGone,
-  setDown,
   setNodeState,
   setRestarting,
   setShutDown,
@@ -91,8 +84,7 @@ export class Dispatcher {
   readonly #handover: Handover;
   readonly #clones: Clones;
   readonly #statuses: StatusBatch;
-  /** When nodes were found to be down, on the monotonic clock. */
-  readonly #downSince = new Map<string, number>();
+  readonly #down: DownNodes;
   readonly #machines: Machines;
   /** By node: the number of its registrations that wait for their commit. */
   readonly #registering = new Map<string, number>();
@@ -107,6 +99,15 @@ export class Dispatcher {
     this.#machines = new Machines(deps);
     this.#clones = new Clones(options);
     this.#liveness = new Liveness(deps.clock.monotonic());
+    this.#down = new DownNodes({
+      ...deps,
+      liveness: this.#liveness,
+      machines: this.#machines,
+      sessions: this.#sessions,
+      periodMs: () => this.#periodMs(),
+      isRegistering: (nodeId) => this.#registering.has(nodeId),
+      write: (what, body, retry) => this.#write(what, body, retry),
+    });
     const write: HandoverDeps['write'] = (body) => this.#write('nodes marked unknown', body);
     this.#handover = new Handover({ clock: deps.clock, write });
     this.#statuses = new StatusBatch({ ...deps, appliedBy: options.nodeId });
@@ -149,7 +150,7 @@ export class Dispatcher {
     const periodMs = Math.max(this.#periodMs(nodes.length), formerHeartbeatMs(this.#cluster));
     for (const node of nodes) {
       if (node.status?.state === NodeStatusState.DOWN) {
-        this.#downSince.set(node.id, nowMs);
+        this.#down.add(node.id, nowMs);
         continue;
       }
       this.#liveness.expectReturn(node.id, periodMs, nowMs, awayMsOf(node));
@@ -217,7 +218,7 @@ export class Dispatcher {
   #removeNode(nodeId: string): void {
     this.#liveness.forget(nodeId);
     this.#registrations.forget(nodeId);
-    this.#downSince.delete(nodeId);
+    this.#down.forget(nodeId);
     const reason = new ShoalError('not_found', `node ${nodeId} was removed from the swarm`);
     this.#sessions.get(nodeId)?.end(reason);
     this.#sessions.delete(nodeId);
@@ -233,14 +234,7 @@ export class Dispatcher {
 
   #checkLiveness(): void {
     const nowMs = this.#deps.clock.monotonic();
-    const { down, probe, isAnyLate } = this.#liveness.tick(nowMs, (id) => this.#machineAnswers(id));
-    for (const nodeId of down) this.#declareDown(nodeId, nowMs);
-    for (const nodeId of probe) this.#sessions.get(nodeId)?.probe();
-    if (isAnyLate) void this.#machines.read();
-    else this.#machines.forget();
-    for (const [nodeId, since] of this.#downSince) {
-      if (nowMs - since >= orphanDelayMs) this.#orphanTasks(nodeId, since);
-    }
+    this.#down.check(nowMs);
     for (const [nodeId, addresses] of this.#clones.changes(this.#deps.store.view, nowMs)) {
       if (addresses.length > 0) this.#deps.log.warn('node has clones', { nodeId, addresses });
       this.#write('clones of a node', (tx) => setClones(tx, nodeId, addresses));
@@ -249,42 +243,6 @@ export class Dispatcher {
     if (cluster?.formerHeartbeatPeriod && !this.#liveness.hasPeriodAbove(this.#periodMs())) {
       this.#write('all nodes have the new period', (tx) => forgetFormerPeriod(tx, cluster));
     }
-  }
-
-  #machineAnswers(nodeId: string): boolean {
-    const session = this.#sessions.get(nodeId);
-    if (session === undefined || session.isEnded) return false;
-    return this.#machines.acknowledges(session.address) === true;
-  }
-
-  #declareDown(nodeId: string, nowMs: number): void {
-    // The node has no deadline any more; without a new one it would never be declared down.
-    const waitAgain = (): void =>
-      this.#liveness.beat(nodeId, this.#periodMs(), this.#deps.clock.monotonic());
-    // The node is not silent: it waits for this manager's disk or for the other managers.
-    if (this.#registering.has(nodeId)) {
-      waitAgain();
-      return;
-    }
-    this.#deps.log.warn('node is down', { nodeId });
-    this.#downSince.set(nodeId, nowMs);
-    const reason = new ShoalError('not_found', `session of node ${nodeId} expired: register again`);
-    this.#sessions.get(nodeId)?.end(reason);
-    this.#sessions.delete(nodeId);
-    this.#write('node down', (tx) => setDown(tx, nodeId), waitAgain);
-  }
-
-  #orphanTasks(nodeId: string, since: number): void {
-    this.#downSince.delete(nodeId);
-    const wallMs = this.#deps.clock.now();
-    this.#write(
-      'tasks orphaned',
-      (tx) => orphanTasks(tx, nodeId, wallMs),
-      () => {
-        // Skip a node that has registered again since.
-        if (!this.#sessions.has(nodeId)) this.#downSince.set(nodeId, since);
-      },
-    );
   }
 
   async *#session(request: SessionRequest, context: CallContext): AsyncGenerator<SessionMessage> {
@@ -333,7 +291,7 @@ export class Dispatcher {
     before?.end(reason);
     const opened = new Session(newId(random), nodeId, peer.address);
     this.#sessions.set(nodeId, opened);
-    this.#downSince.delete(nodeId);
+    this.#down.forget(nodeId);
     this.#liveness.beat(nodeId, this.#periodMs(), clock.monotonic());
     this.#deps.log.debug('session opened', { nodeId, address: peer.address });
     return opened;
@@ -453,7 +411,7 @@ export class Dispatcher {
     await store.update((tx) => setShutDown(tx, nodeId, clock.now()));
     if (this.#sessions.get(nodeId) !== session) return;
     this.#liveness.forget(nodeId);
-    this.#downSince.set(nodeId, nowMs);
+    this.#down.add(nodeId, nowMs);
     // Leave the streams open: ending them could overtake the response to this heartbeat.
     this.#sessions.delete(nodeId);
   }
