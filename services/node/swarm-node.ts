@@ -1,6 +1,6 @@
 /**
  * This node as a member of a swarm: its identity, its agent and, on a manager, the local manager.
- * It applies the role that the cluster assigns, and alone writes the saved state of the node.
+ * It applies the role that the cluster assigns, and owns the file with the saved state of the node.
  */
 
 import { Agent } from '#agent/agent';
@@ -25,7 +25,6 @@ import type { Machine } from '#machine/machine';
 import type { RunCommand } from '#machine/network/command';
 import type { ReadProcNet } from '#machine/network/listeners';
 import type { NetworkAttachments } from '#machine/network/table-source';
-import type { StartMode } from '#manager/raft/types';
 import { type AgentService, RelayService } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
 import { IssuanceStatusState, NodeRole, ResourceAllocatorService } from '#proto/gen/swarm';
@@ -39,20 +38,13 @@ import { nodeSealing } from './identity/node-sealing.ts';
 import { ownAuthority } from './identity/own-authority.ts';
 import { CertificateRenewer } from './identity/renewer.ts';
 import { LeaderQueries } from './leader-queries.ts';
-import {
-  announceLeave,
-  fetchLockSettings,
-  joinRaftGroup,
-  LocalManager,
-  type LocalManagerDeps,
-} from './local-manager.ts';
+import { announceLeave, type LocalManager, type LocalManagerDeps } from './local-manager.ts';
 import type { NodeLock } from './lock/node-lock.ts';
 import { ManagerImages } from './manager-images.ts';
-import { demote } from './membership/demote.ts';
+import { ManagerRole } from './manager-role.ts';
 import { RoleFollower } from './membership/role-follower.ts';
 import { type KnownManager, type NodeState, NodeStateFile, tunnelAddressOf } from './node-state.ts';
 import type { Paths } from './paths.ts';
-import { ManagerResumer } from './recovery/manager-resumer.ts';
 import { sessionClients } from './session-clients.ts';
 import { PortChange } from './takeover/port-change.ts';
 
@@ -98,10 +90,9 @@ export class SwarmNode {
   readonly #connections: Connections;
   #agent: Agent;
   readonly #roles: RoleFollower;
-  readonly #resumer: ManagerResumer;
+  readonly #manager: ManagerRole;
   readonly #file: NodeStateFile;
   readonly #clone: CloneMark;
-  #localManager: LocalManager | undefined;
   #unwatch: (() => void) | undefined;
 
   constructor(
@@ -113,9 +104,16 @@ export class SwarmNode {
     this.#options = options;
     this.#file = new NodeStateFile(deps.disk, options.paths.nodeState, state);
     this.#deps = deps;
+    this.#manager = new ManagerRole(options, {
+      ...deps,
+      file: this.#file,
+      material: () => this.material,
+      addresses: () => this.#addresses(),
+      managerDeps: () => this.#managerDeps(),
+    });
     const stepBack = (): Promise<void> => this.#stepBack().catch(deps.onBroken);
     this.#clone = new CloneMark(options.paths.cloneMark, { ...deps, stepBack });
-    const localManager = (): LocalManager | undefined => this.#localManager;
+    const localManager = (): LocalManager | undefined => this.#manager.local;
     this.portChange = new PortChange({ ...deps, file: this.#file, localManager });
     this.#renewer = new CertificateRenewer(material, {
       ...deps,
@@ -136,19 +134,14 @@ export class SwarmNode {
       localManager,
     });
     this.#agent = this.#makeAgent(material.nodeId);
-    this.#resumer = new ManagerResumer(options.paths.raft, {
-      ...deps,
-      restart: async () => void (await this.#startManager({ mode: 'restart' })),
-      rejoin: (signal) => this.#rejoinManagers(signal),
-    });
     this.#roles = new RoleFollower({
       ...deps,
       role: () => this.material.role,
-      becomeManager: (signal) => this.#becomeManager(signal),
-      becomeWorker: () => this.#becomeWorker(),
+      becomeManager: (signal) => this.#manager.becomeManager(signal),
+      becomeWorker: () => this.#manager.becomeWorker(),
     });
     this.#renewer.onRenewed((renewed) => {
-      this.#localManager?.updateTls(renewed);
+      this.#manager.local?.updateTls(renewed);
       this.#roles.follow();
       // A root rotation ends only when every node has reported its new certificate.
       this.#agent.identityRenewed();
@@ -168,7 +161,7 @@ export class SwarmNode {
   }
 
   get localManager(): LocalManager | undefined {
-    return this.#localManager;
+    return this.#manager.local;
   }
 
   /** Whether this node is a manager or is becoming one. */
@@ -211,7 +204,7 @@ export class SwarmNode {
    * others.
    */
   #addresses(): readonly string[] {
-    const leader = this.#localManager?.manager.raft.status().leader?.address;
+    const leader = this.#manager.local?.manager.raft.status().leader?.address;
     const session = this.#agent.session.manager;
     const known = this.state.managers.map(({ addr }) => addr);
     return [...new Set([leader, session, ...known].filter((addr) => addr !== undefined))];
@@ -220,19 +213,13 @@ export class SwarmNode {
   /**
    * Starts the first manager of a new or restored cluster. Call `start` once the cluster exists.
    */
-  async startFirstManager(state?: Iterable<Uint8Array>): Promise<LocalManager> {
-    await LocalManager.removeState(this.#deps.disk, this.#options.paths);
-    const local = await this.#startManager({
-      mode: 'bootstrap',
-      ...(state !== undefined && { state }),
-    });
-    this.#file.update({ raftId: local.manager.raft.status().raftId });
-    return local;
+  startFirstManager(state?: Iterable<Uint8Array>): Promise<LocalManager> {
+    return this.#manager.startFirst(state);
   }
 
   /** Restarts the manager as the only member of its Raft group. Call `start` afterwards. */
   restartManagerAlone(): Promise<LocalManager> {
-    return this.#startManager({ mode: 'recover' });
+    return this.#manager.restartAlone();
   }
 
   /**
@@ -242,7 +229,7 @@ export class SwarmNode {
   async renewExpired(): Promise<void> {
     const isExpired = expiryProblem(this.material, this.#deps.clock.now()) !== undefined;
     if (!isExpired && !this.#renewer.isNotValidYet) return;
-    const { manager, self } = must(this.#localManager, 'a node that leads has a manager');
+    const { manager, self } = must(this.#manager.local, 'a node that leads has a manager');
     await this.#renewer.renewFrom(ownAuthority(manager.nodeCa, self));
   }
 
@@ -265,7 +252,7 @@ export class SwarmNode {
 
   /** A clone must not run the node's tasks, renew its certificate or vote in its name. */
   async #stepBack(): Promise<void> {
-    const manager = this.#roles.stop().then(() => this.#stopManager());
+    const manager = this.#roles.stop().then(() => this.#manager.stopManager());
     await Promise.all([this.#agent.dropTasks(), this.#renewer.stop(), manager]);
   }
 
@@ -284,8 +271,7 @@ export class SwarmNode {
     await this.#roles.stop();
     await this.#agent.stop();
     await this.#clone.settled();
-    await this.#localManager?.stop();
-    this.#resumer.reset();
+    await this.#manager.close();
     await this.#renewer.stop();
     await this.#file.settled();
     this.#connections.close();
@@ -327,7 +313,7 @@ export class SwarmNode {
 
   async #announceLeave(): Promise<void> {
     // A manager that has stopped is still a member of the group.
-    const status = this.#localManager?.manager.raft.status();
+    const status = this.#manager.local?.manager.raft.status();
     const raftId = status?.raftId || this.state.raftId;
     const members = status?.members.length || this.state.managers.length;
     if (this.#clone.isSet) return;
@@ -378,7 +364,7 @@ export class SwarmNode {
    * after Raft does, so after a crash its saved list may name only this node.
    */
   #shareMembers(): void {
-    const members = this.#localManager?.manager.raft.status().members ?? [];
+    const members = this.#manager.local?.manager.raft.status().members ?? [];
     this.#agent.addManagers(members.map(({ nodeId, address }) => ({ nodeId, address })));
   }
 
@@ -400,68 +386,6 @@ export class SwarmNode {
     });
   }
 
-  async #becomeManager(signal: AbortSignal): Promise<void> {
-    if (this.#localManager !== undefined && !this.#resumer.hasFailed) return this.#saveRaftId();
-    if (this.state.raftId !== 0) return this.#resumer.resume(signal);
-    await this.#stopManager();
-    this.#resumer.reset();
-    await this.#file.saveRaftId(0);
-    await LocalManager.removeState(this.#deps.disk, this.#options.paths);
-    const { advertiseAddr } = this.state;
-    const ask = () => this.#addresses();
-    const { lock, files } = this.#deps;
-    await lock.applySettings(
-      await fetchLockSettings(ask, this.#managerDeps(), signal),
-      this.material.certPem,
-    );
-    await files.reseal();
-    await this.#startManager(await joinRaftGroup(ask, advertiseAddr, this.#managerDeps(), signal));
-    await this.#saveRaftId();
-  }
-
-  /** Replaces this node's member of the Raft group by a new one, which gets the leader's state. */
-  async #rejoinManagers(signal: AbortSignal): Promise<void> {
-    await this.#stopManager();
-    const ask = () => this.#addresses();
-    const mode = await joinRaftGroup(ask, this.state.advertiseAddr, this.#managerDeps(), signal);
-    await this.#file.saveRaftId(0);
-    await LocalManager.removeState(this.#deps.disk, this.#options.paths);
-    await this.#startManager(mode);
-    await this.#saveRaftId();
-  }
-
-  async #stopManager(): Promise<void> {
-    const local = this.#localManager;
-    this.#localManager = undefined;
-    await local?.stop();
-  }
-
-  /** Saves the Raft id, with which the node restarts its manager from the Raft log on disk. */
-  async #saveRaftId(): Promise<void> {
-    await this.#file.saveRaftId(this.#localManager?.manager.raft.status().raftId ?? 0);
-  }
-
-  /** Stops the manager, if there is one, and removes its state, also that of an earlier run. */
-  async #becomeWorker(): Promise<void> {
-    const local = this.#localManager;
-    this.#resumer.reset();
-    await demote({
-      stopManager: () => this.#stopManager(),
-      clearRaftId: () => this.#file.saveRaftId(0),
-      removeManagerState: () => LocalManager.removeState(this.#deps.disk, this.#options.paths),
-      removeLock: () => this.#removeLock(),
-    });
-    if (local !== undefined) this.#deps.log.info('this node is no longer a manager');
-  }
-
-  /** A worker holds no cluster secrets, and would not learn of a new unlock key. */
-  async #removeLock(): Promise<void> {
-    const { lock, files } = this.#deps;
-    lock.disable();
-    await files.reseal();
-    await lock.remove();
-  }
-
   #managerDeps(): LocalManagerDeps {
     const { clock, files } = this.#deps;
     return {
@@ -474,7 +398,7 @@ export class SwarmNode {
       ownGatewayTable: () => this.#agent.tables.recentGatewayTable(),
       notifyOwnAgent: (notice) => this.#agent.serveCall(notice),
       onFailed: (error) => {
-        this.#resumer.failed(error);
+        this.#manager.failed(error);
         this.#roles.follow();
       },
       onRemoved: () => {
@@ -482,13 +406,5 @@ export class SwarmNode {
         this.#roles.memberRemoved();
       },
     };
-  }
-
-  async #startManager(mode: StartMode): Promise<LocalManager> {
-    await this.#stopManager();
-    const options = { ...this.#options, ...this.state };
-    const local = await LocalManager.start(options, this.#managerDeps(), mode);
-    this.#localManager = local;
-    return local;
   }
 }
