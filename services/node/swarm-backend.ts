@@ -2,26 +2,15 @@
  * The swarm membership of this daemon as the API sees it: init, join, leave, unlock and restore,
  * and the control service of the cluster. Only one change of membership runs at a time.
  */
-import type { networkInterfaces } from 'node:os';
 import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { newId } from '#lib/ids';
 import type { Client } from '#lib/rpc/types';
-import { createClusterSecurity, rootCaOf } from '#manager/ca/cluster-security';
-import { newCluster } from '#manager/control/cluster-object';
 import type { ClusterCopy } from '#manager/control/dry-run';
 import { confirmLeadership } from '#manager/linearizable';
 import type { Manager } from '#manager/manager';
 import type { Commit, Store } from '#manager/store/types';
-import {
-  type Cluster,
-  type ControlService,
-  Node,
-  NodeRole,
-  NodeSpec,
-  NodeSpecMembership,
-} from '#proto/gen/swarm';
-import { newUnlockKey, unlockKeyOf } from '#proto/model/unlock-key';
+import type { Cluster, ControlService } from '#proto/gen/swarm';
+import { unlockKeyOf } from '#proto/model/unlock-key';
 import type {
   InitRequest,
   JoinRequest,
@@ -31,34 +20,25 @@ import type {
   TakeoverRequest,
 } from '#services/api/backend';
 import type { TargetRestoreRequest } from '#services/api/target-restore';
-import { formatHostPort, parseHostPort } from './address.ts';
-import { bootstrapIdentity } from './identity/bootstrap.ts';
-import { joinCluster } from './identity/join.ts';
-import type { Material } from './identity/material.ts';
 import type { LocalManager } from './local-manager.ts';
-import type { LockSettings } from './lock/node-lock.ts';
 import { AddressMove } from './membership/address-move.ts';
 import { AddressWatch } from './membership/address-watch.ts';
-import { availabilityOf } from './membership/availability.ts';
 import { awaitActive, awaitLeadership } from './membership/await-active.ts';
 import { MembershipChanges } from './membership/changes.ts';
 import { describeMember, describeNonMember } from './membership/describe.ts';
-import { initialSpec, withOwnRoot } from './membership/initial-spec.ts';
 import { useLateFeatures } from './membership/late-features.ts';
 import { refuseManagerLeave } from './membership/leave-refusal.ts';
-import { newNodeState } from './membership/new-state.ts';
 import { withAdvertiseAddress } from './membership/own-address.ts';
-import { leaveUnfinished, removeMembership, removeSwarm } from './membership/remove-membership.ts';
+import { leaveUnfinished, removeSwarm } from './membership/remove-membership.ts';
 import { readMembership } from './membership/saved-membership.ts';
-import { type NodeState, readNodeState, writeNodeState } from './node-state.ts';
-import type { Paths } from './paths.ts';
+import { readNodeState, writeNodeState } from './node-state.ts';
 import { backupOf } from './recovery/backup.ts';
 import { type Backup, openBackup } from './recovery/backup-file.ts';
 import { refuseNeedlessRestart } from './recovery/force-new-cluster.ts';
-import { restoredState } from './recovery/restored-state.ts';
 import { fetchState } from './recovery/target-state.ts';
-import { SwarmNode, type SwarmNodeDeps, type SwarmNodeOptions } from './swarm-node.ts';
-import { confirmEntry, prepareEntry } from './takeover/entry.ts';
+import { SwarmEntry, type SwarmEntryDeps, type SwarmEntryOptions } from './swarm-entry.ts';
+import { SwarmNode } from './swarm-node.ts';
+import { confirmEntry } from './takeover/entry.ts';
 import {
   alreadyInSwarm,
   isWorkerText,
@@ -70,20 +50,15 @@ import {
 /** How long the agent retries a failed start when the daemon resumes its membership. */
 const resumePatienceMs = 30_000;
 
-export interface SwarmBackendOptions extends SwarmNodeOptions {
-  readonly paths: Paths;
-  readonly defaultAdvertiseAddr: string;
-}
-
-export interface SwarmBackendDeps extends SwarmNodeDeps {
-  readonly networkInterfaces: typeof networkInterfaces;
-}
+export type SwarmBackendOptions = SwarmEntryOptions;
+export type SwarmBackendDeps = SwarmEntryDeps;
 
 export class SwarmBackend implements Swarm {
   readonly #options: SwarmBackendOptions;
   readonly #deps: SwarmBackendDeps;
   #node: SwarmNode | undefined;
   readonly #changes: MembershipChanges;
+  readonly #entry: SwarmEntry;
   readonly #addressWatch: AddressWatch;
   readonly #addressMove: AddressMove;
   /** Why the saved membership could not be resumed; empty if it was. */
@@ -93,6 +68,9 @@ export class SwarmBackend implements Swarm {
     this.#options = options;
     this.#deps = deps;
     this.#changes = new MembershipChanges(deps.clock, () => this.#settleNetworks());
+    this.#entry = new SwarmEntry(options, deps, (node) => {
+      this.#node = node;
+    });
     const follow = (): Promise<void> =>
       this.#followAddress().then(() => useLateFeatures(this.#node, this.#changes, deps));
     this.#addressMove = new AddressMove(options, deps);
@@ -256,65 +234,8 @@ export class SwarmBackend implements Swarm {
         return this.#forceNewCluster(this.#node, request.advertiseAddr);
       }
       this.#refuseWhenMember();
-      const availability = availabilityOf(request.availability);
-      const state = this.#newState(request);
-      const { clock, random } = this.#deps;
-      const security = createClusterSecurity(random, clock.now());
-      const spec = initialSpec(request);
-      const isLocked = spec.encryptionConfig?.autoLockManagers === true;
-      const cluster = newCluster({
-        id: security.clusterId,
-        ...withOwnRoot({ rootCa: rootCaOf(security), spec }, clock.now(), random),
-        unlockKeys: isLocked ? [newUnlockKey(random)] : [],
-        defaultAddressPools: request.defaultAddrPool,
-        subnetSize: request.subnetSize,
-        vxlanPort: request.dataPathPort,
-      });
-      const nodeId = newId(random);
-      const { material, certificate } = bootstrapIdentity(security, nodeId, clock.now(), random);
-      // The agent connects to this node's own manager first.
-      const managers = [{ nodeId, addr: state.advertiseAddr }];
-      const node = new SwarmNode(this.#options, { ...state, managers }, material, this.#deps);
-      const nodeSpec = NodeSpec.create({
-        desiredRole: NodeRole.MANAGER,
-        membership: NodeSpecMembership.ACCEPTED,
-        availability,
-      });
-      const role = NodeRole.MANAGER;
-      const self = Node.create({ id: nodeId, spec: nodeSpec, role, certificate });
-      await this.#startCluster(node, cluster, {
-        create: ({ manager }) => manager.createCluster(cluster, self),
-      });
-      return nodeId;
+      return this.#entry.init(request);
     });
-  }
-
-  /**
-   * Starts a cluster with this node as its only manager and saves the membership. On failure
-   * nothing is left on disk. A cluster with autolock is locked before it writes its first secret.
-   */
-  async #startCluster(
-    node: SwarmNode,
-    cluster: Cluster,
-    from: { create?: (local: LocalManager) => Promise<void>; state?: Iterable<Uint8Array> },
-  ): Promise<void> {
-    const { files, lock } = this.#deps;
-    try {
-      const version = cluster.meta?.version?.index ?? 0;
-      await lock.applySettings({ unlockKey: unlockKeyOf(cluster), version }, undefined);
-      const local = await node.startFirstManager(from.state);
-      await awaitLeadership(local, this.#deps.clock);
-      await from.create?.(local);
-      await files.save(node.material);
-      await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, node.state);
-    } catch (error) {
-      await node.stop();
-      await removeMembership(this.#options.paths, this.#deps);
-      throw error;
-    }
-    this.#node = node;
-    await node.start();
-    await awaitActive(node, this.#deps.clock);
   }
 
   /** An encrypted backup of the cluster's current state. Managers only. */
@@ -337,82 +258,29 @@ export class SwarmBackend implements Swarm {
     return { snapshot, warnings, nodeId: await this.#restore(backup, request) };
   }
 
-  #restore({ state, head }: Backup, request: TargetRestoreRequest | RestoreRequest) {
+  #restore(backup: Backup, request: TargetRestoreRequest | RestoreRequest) {
     return this.#changes.run(async () => {
       this.#refuseWhenMember();
-      const { clock, random } = this.#deps;
-      const nodeId = newId(random);
-      const { material, chunks, cluster } = restoredState(state, nodeId, clock.now(), random);
-      const addresses = this.#newState({ ...request, dataPathAddr: '' });
-      const managers = [{ nodeId, addr: addresses.advertiseAddr }];
-      const node = new SwarmNode(this.#options, { ...addresses, managers }, material, this.#deps);
-      await this.#startCluster(node, cluster, { state: chunks });
-      this.#deps.log.info('the swarm was restored from a backup', { ...head });
-      return nodeId;
+      return this.#entry.restore(backup, request);
     });
   }
 
   join(request: JoinRequest): Promise<void> {
     return this.#changes.run(async () => {
       this.#refuseWhenMember();
-      if (request.remoteAddrs.length === 0) {
-        const message = 'at least one RemoteAddr is required: the address of a manager to join';
-        throw new ShoalError('invalid_argument', message);
-      }
-      const addresses = request.remoteAddrs.map((text) => formatHostPort(parseHostPort(text)));
-      const state = this.#newState(request);
-      const options = {
-        addresses,
-        token: request.joinToken,
-        availability: availabilityOf(request.availability),
-        // Joining has a deadline of its own, and its error says what happened at each address.
-        signal: new AbortController().signal,
-      };
-      const material = await joinCluster(options, this.#deps);
-      await this.#startMember(state, addresses, material);
+      await this.#entry.join(request);
     });
-  }
-
-  /** Saves the membership of a node that has joined, and starts the node. On failure nothing is saved. */
-  async #startMember(
-    state: NodeState,
-    addresses: readonly string[],
-    material: Material,
-    lock?: LockSettings,
-  ): Promise<void> {
-    const joined = { ...state, managers: addresses.map((addr) => ({ nodeId: '', addr })) };
-    try {
-      if (lock !== undefined) await this.#deps.lock.applySettings(lock, undefined);
-      await this.#deps.files.save(material);
-      await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, joined);
-    } catch (error) {
-      await removeMembership(this.#options.paths, this.#deps).catch((cause: unknown) => {
-        this.#deps.log.warn('files of the failed join stay', { reason: explain(cause) });
-      });
-      throw error;
-    }
-    const node = new SwarmNode(this.#options, joined, material, this.#deps);
-    this.#node = node;
-    await node.start();
-    await awaitActive(node, this.#deps.clock);
   }
 
   enterTakeover(request: TakeoverRequest): Promise<void> {
     return this.#changes.run(async () => {
-      const { dataRoot } = this.#options.paths;
       if (this.#node !== undefined) {
+        const { dataRoot } = this.#options.paths;
         await confirmEntry(request, this.#node.material, dataRoot, this.#deps.disk);
         return awaitActive(this.#node, this.#deps.clock);
       }
       this.#refuseWhenMember();
-      const state = this.#newState(request);
-      const entry = await prepareEntry(request, dataRoot, this.#deps);
-      const { material } = entry;
-      if (entry.kind === 'join')
-        return this.#startMember(state, [entry.address], material, entry.lock);
-      const managers = [{ nodeId: material.nodeId, addr: state.advertiseAddr }];
-      const node = new SwarmNode(this.#options, { ...state, managers }, material, this.#deps);
-      await this.#startCluster(node, entry.cluster, { state: entry.chunks });
+      await this.#entry.takeOver(request);
     });
   }
 
@@ -488,13 +356,5 @@ export class SwarmBackend implements Swarm {
     this.#problem = leaveUnfinished;
     await removeSwarm(this.#options.paths, this.#deps, mayKeepRemnants);
     this.#problem = '';
-  }
-
-  #newState(request: Parameters<typeof newNodeState>[0]): NodeState {
-    return newNodeState(
-      request,
-      this.#options.defaultAdvertiseAddr,
-      this.#deps.networkInterfaces(),
-    );
   }
 }

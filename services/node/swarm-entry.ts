@@ -1,0 +1,198 @@
+/**
+ * The ways in which a node that is in no swarm becomes a member: init, restore, join and takeover.
+ * Each obtains an identity, saves the membership and starts the node.
+ */
+import type { networkInterfaces } from 'node:os';
+import { explain, ShoalError } from '#lib/errors';
+import { newId } from '#lib/ids';
+import { createClusterSecurity, rootCaOf } from '#manager/ca/cluster-security';
+import { newCluster } from '#manager/control/cluster-object';
+import { type Cluster, Node, NodeRole, NodeSpec, NodeSpecMembership } from '#proto/gen/swarm';
+import { newUnlockKey, unlockKeyOf } from '#proto/model/unlock-key';
+import type {
+  InitRequest,
+  JoinRequest,
+  RestoreRequest,
+  TakeoverRequest,
+} from '#services/api/backend';
+import type { TargetRestoreRequest } from '#services/api/target-restore';
+import { formatHostPort, parseHostPort } from './address.ts';
+import { bootstrapIdentity } from './identity/bootstrap.ts';
+import { joinCluster } from './identity/join.ts';
+import type { Material } from './identity/material.ts';
+import type { LocalManager } from './local-manager.ts';
+import type { LockSettings } from './lock/node-lock.ts';
+import { availabilityOf } from './membership/availability.ts';
+import { awaitActive, awaitLeadership } from './membership/await-active.ts';
+import { initialSpec, withOwnRoot } from './membership/initial-spec.ts';
+import { newNodeState } from './membership/new-state.ts';
+import { removeMembership } from './membership/remove-membership.ts';
+import { type NodeState, writeNodeState } from './node-state.ts';
+import type { Backup } from './recovery/backup-file.ts';
+import { restoredState } from './recovery/restored-state.ts';
+import { SwarmNode, type SwarmNodeDeps, type SwarmNodeOptions } from './swarm-node.ts';
+import { prepareEntry } from './takeover/entry.ts';
+
+export interface SwarmEntryOptions extends SwarmNodeOptions {
+  readonly defaultAdvertiseAddr: string;
+}
+
+export interface SwarmEntryDeps extends SwarmNodeDeps {
+  readonly networkInterfaces: typeof networkInterfaces;
+}
+
+export class SwarmEntry {
+  readonly #options: SwarmEntryOptions;
+  readonly #deps: SwarmEntryDeps;
+  readonly #onMember: (node: SwarmNode) => void;
+
+  /** `onMember` gets the node once its membership is saved. Its start may still fail. */
+  constructor(
+    options: SwarmEntryOptions,
+    deps: SwarmEntryDeps,
+    onMember: (node: SwarmNode) => void,
+  ) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#onMember = onMember;
+  }
+
+  /** Creates a cluster. Returns the id of this node. */
+  async init(request: InitRequest): Promise<string> {
+    const availability = availabilityOf(request.availability);
+    const state = this.#newState(request);
+    const { clock, random } = this.#deps;
+    const security = createClusterSecurity(random, clock.now());
+    const spec = initialSpec(request);
+    const isLocked = spec.encryptionConfig?.autoLockManagers === true;
+    const cluster = newCluster({
+      id: security.clusterId,
+      ...withOwnRoot({ rootCa: rootCaOf(security), spec }, clock.now(), random),
+      unlockKeys: isLocked ? [newUnlockKey(random)] : [],
+      defaultAddressPools: request.defaultAddrPool,
+      subnetSize: request.subnetSize,
+      vxlanPort: request.dataPathPort,
+    });
+    const nodeId = newId(random);
+    const { material, certificate } = bootstrapIdentity(security, nodeId, clock.now(), random);
+    // The agent connects to this node's own manager first.
+    const managers = [{ nodeId, addr: state.advertiseAddr }];
+    const node = new SwarmNode(this.#options, { ...state, managers }, material, this.#deps);
+    const nodeSpec = NodeSpec.create({
+      desiredRole: NodeRole.MANAGER,
+      membership: NodeSpecMembership.ACCEPTED,
+      availability,
+    });
+    const role = NodeRole.MANAGER;
+    const self = Node.create({ id: nodeId, spec: nodeSpec, role, certificate });
+    await this.#startCluster(node, cluster, {
+      create: ({ manager }) => manager.createCluster(cluster, self),
+    });
+    return nodeId;
+  }
+
+  /** Makes this node the only manager of the backup's cluster. Returns the id of this node. */
+  async restore(
+    { state, head }: Backup,
+    request: TargetRestoreRequest | RestoreRequest,
+  ): Promise<string> {
+    const { clock, random } = this.#deps;
+    const nodeId = newId(random);
+    const { material, chunks, cluster } = restoredState(state, nodeId, clock.now(), random);
+    const addresses = this.#newState({ ...request, dataPathAddr: '' });
+    const managers = [{ nodeId, addr: addresses.advertiseAddr }];
+    const node = new SwarmNode(this.#options, { ...addresses, managers }, material, this.#deps);
+    await this.#startCluster(node, cluster, { state: chunks });
+    this.#deps.log.info('the swarm was restored from a backup', { ...head });
+    return nodeId;
+  }
+
+  async join(request: JoinRequest): Promise<void> {
+    if (request.remoteAddrs.length === 0) {
+      const message = 'at least one RemoteAddr is required: the address of a manager to join';
+      throw new ShoalError('invalid_argument', message);
+    }
+    const addresses = request.remoteAddrs.map((text) => formatHostPort(parseHostPort(text)));
+    const state = this.#newState(request);
+    const options = {
+      addresses,
+      token: request.joinToken,
+      availability: availabilityOf(request.availability),
+      // Joining has a deadline of its own, and its error says what happened at each address.
+      signal: new AbortController().signal,
+    };
+    const material = await joinCluster(options, this.#deps);
+    await this.#startMember(state, addresses, material);
+  }
+
+  async takeOver(request: TakeoverRequest): Promise<void> {
+    const state = this.#newState(request);
+    const entry = await prepareEntry(request, this.#options.paths.dataRoot, this.#deps);
+    const { material } = entry;
+    if (entry.kind === 'join')
+      return this.#startMember(state, [entry.address], material, entry.lock);
+    const managers = [{ nodeId: material.nodeId, addr: state.advertiseAddr }];
+    const node = new SwarmNode(this.#options, { ...state, managers }, material, this.#deps);
+    await this.#startCluster(node, entry.cluster, { state: entry.chunks });
+  }
+
+  /**
+   * Starts a cluster with this node as its only manager and saves the membership. On failure
+   * nothing is left on disk. A cluster with autolock is locked before it writes its first secret.
+   */
+  async #startCluster(
+    node: SwarmNode,
+    cluster: Cluster,
+    from: { create?: (local: LocalManager) => Promise<void>; state?: Iterable<Uint8Array> },
+  ): Promise<void> {
+    const { files, lock } = this.#deps;
+    try {
+      const version = cluster.meta?.version?.index ?? 0;
+      await lock.applySettings({ unlockKey: unlockKeyOf(cluster), version }, undefined);
+      const local = await node.startFirstManager(from.state);
+      await awaitLeadership(local, this.#deps.clock);
+      await from.create?.(local);
+      await files.save(node.material);
+      await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, node.state);
+    } catch (error) {
+      await node.stop();
+      await removeMembership(this.#options.paths, this.#deps);
+      throw error;
+    }
+    this.#onMember(node);
+    await node.start();
+    await awaitActive(node, this.#deps.clock);
+  }
+
+  /** Saves the membership of a node that has joined, and starts the node. On failure nothing is saved. */
+  async #startMember(
+    state: NodeState,
+    addresses: readonly string[],
+    material: Material,
+    lock?: LockSettings,
+  ): Promise<void> {
+    const joined = { ...state, managers: addresses.map((addr) => ({ nodeId: '', addr })) };
+    try {
+      if (lock !== undefined) await this.#deps.lock.applySettings(lock, undefined);
+      await this.#deps.files.save(material);
+      await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, joined);
+    } catch (error) {
+      await removeMembership(this.#options.paths, this.#deps).catch((cause: unknown) => {
+        this.#deps.log.warn('files of the failed join stay', { reason: explain(cause) });
+      });
+      throw error;
+    }
+    const node = new SwarmNode(this.#options, joined, material, this.#deps);
+    this.#onMember(node);
+    await node.start();
+    await awaitActive(node, this.#deps.clock);
+  }
+
+  #newState(request: Parameters<typeof newNodeState>[0]): NodeState {
+    return newNodeState(
+      request,
+      this.#options.defaultAdvertiseAddr,
+      this.#deps.networkInterfaces(),
+    );
+  }
+}
