@@ -11,10 +11,10 @@ import {
   parseIp,
 } from '#lib/ip/ip-block';
 import { parsePairs } from '#lib/text/units';
-import type { NodeDefaults } from '#machine/containers/defaults';
 import { ownAddress } from '#machine/network/addresses/address-pool';
 import { blockOf, specialBlocks } from '#machine/network/addresses/local-block';
 import { validateOptions } from '#machine/network/bridge/options';
+import type { NetworkDefaults } from '#machine/network/defaults';
 import type { FixedBlock, SubnetPool } from '#machine/network/subnet-pools';
 import { gatewayPool } from '#manager/allocator/limits';
 import { mtuMax, mtuMinIpv6 } from '#proto/model/limits';
@@ -22,15 +22,8 @@ import { mtuOption } from '#proto/model/network';
 import { validateMtu } from '#proto/model/validate/mtu';
 import { type OptionReader, unusable } from './option-reader.ts';
 
-type NetworkDefaults = Pick<
-  NodeDefaults,
-  | 'addressing'
-  | 'mtuBytes'
-  | 'hostIp'
-  | 'isBridgeIsolating'
-  | 'routesOtherNetworks'
-  | 'networkOptions'
->;
+/** The settings of DNS are read with those of containers. */
+type AddressDefaults = Omit<NetworkDefaults, 'dns' | 'hostGatewayIps'>;
 
 /** A subnet needs four addresses: its own, the node's, one for a container, and the broadcast. */
 const hostBitsMin = 2;
@@ -38,7 +31,7 @@ const hostBitsMin = 2;
 const prefixMin = 8;
 const swarmAdvice = `the swarm gives its tasks addresses of ${gatewayPool}: choose others`;
 
-export function readNetworkDefaults(read: OptionReader): NetworkDefaults {
+export function readNetworkDefaults(read: OptionReader): AddressDefaults {
   const networkOptions = networkOptionsOf(read);
   const bridge = read.parse('bip', bipOf);
   // Containers of bridge networks reach the outside through the interface that `mtu` is for.
@@ -138,7 +131,7 @@ function hostIpOf(text: string): string {
 }
 
 /** `driver=key=value`. */
-function networkOptionsOf(read: OptionReader): NodeDefaults['networkOptions'] {
+function networkOptionsOf(read: OptionReader): NetworkDefaults['networkOptions'] {
   const entries = read.each('default-network-opt', (text) => {
     const [, driver = '', key = '', value = ''] = /^(\w[^=]*)=([^=]+)=(.*)$/.exec(text) ?? [];
     if (driver === '') throw unusable(`${text} must be driver=key=value`);
