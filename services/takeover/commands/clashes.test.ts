@@ -36,6 +36,17 @@ test('check: a service of Shoal has the name or port of one in Docker → blocks
   );
 });
 
+test('check: Shoal has routes → a service that publishes port 443 in Docker blocks', () => {
+  const services = [publishing('proxy', 443), publishing('wiki', 81)];
+  const own = serviceJson(service('shop')) as ServiceJson;
+  const routed = { ...own, Spec: { ...own.Spec, Labels: { 'shoal.route': 'shop.test:80' } } };
+  const found = serviceClashes(groupsOf(swarm({ services }), [], []), services, [routed]);
+  assert.deepEqual(
+    found.map(({ name }) => name),
+    ['proxy'],
+  );
+});
+
 test('check: Shoal has its own copy of a volume → blocks; one that it lacks does not', async () => {
   const problems: Record<string, string> = { fresh: unsharedText, shared: '', twice: 'other data' };
   const names = Object.keys(problems);

@@ -5,7 +5,10 @@
 import { groupBy } from '#lib/collections';
 import { messageOf } from '#lib/errors';
 import { areInConflict } from '#manager/control/service/ports';
-import type { Service } from '#proto/gen/swarm';
+import { type PortConfig, PortConfigProtocol, type Service } from '#proto/gen/swarm';
+import { httpPort, httpsPort } from '#proto/model/edge/routes';
+import { isMesh } from '#proto/model/network';
+import { settings } from '#proto/model/settings/table';
 import { port as portCodec } from '#services/api/convert/spec/common';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { Finding } from '../finding.ts';
@@ -14,6 +17,12 @@ import { forEach } from '../move/waiting.ts';
 import { unsharedText } from '../node/examine.ts';
 import type { Inventory, NodeSteps } from '../node/steps.ts';
 import type { Group } from '../plan/types.ts';
+
+/** Whether a port in host mode is on a node of the edge, only the leader can tell. */
+function isEdgePort(port: PortConfig): boolean {
+  const isTcp = port.protocol === PortConfigProtocol.TCP;
+  return isTcp && isMesh(port) && [httpPort, httpsPort].includes(port.publishedPort);
+}
 
 /** `groups` have not begun to move. Pure. */
 export function serviceClashes(
@@ -30,6 +39,7 @@ export function serviceClashes(
       (Endpoint.Ports ?? []).map((json) => ({ user: Spec.Name, port: portCodec.decode(json, '') })),
     )
     .filter(({ port }) => port.publishedPort !== 0);
+  const routed = own.find(({ Spec }) => Spec.Labels?.[settings.route.name]);
   return docker
     .filter(({ id }) => waiting.has(id))
     .flatMap((service) => {
@@ -38,6 +48,11 @@ export function serviceClashes(
         return blocks(subject, 'Shoal has another service of this name', 'Remove one of the two');
       }
       const ports = service.spec?.endpoint?.ports ?? [];
+      const ofEdge = ports.find(isEdgePort);
+      if (routed !== undefined && ofEdge !== undefined) {
+        const problem = `The routes of service ${routed.Spec.Name} need its port ${ofEdge.publishedPort} in Shoal`;
+        return blocks(subject, problem, 'Give it another port, or remove the routes');
+      }
       return taken
         .filter(({ port }) => ports.some((wanted) => areInConflict(wanted, port)))
         .map(({ user, port }) => {
