@@ -1,0 +1,58 @@
+/** What a member does to its log when the leader of its term writes, and what it answers. */
+import { includes } from './configuration.ts';
+import type { Log } from './log.ts';
+import type { Outbox } from './outbox.ts';
+import type { Append, Heartbeat, Message, SnapshotOffer } from './types.ts';
+
+function acknowledge(outbox: Outbox, { from, to, term }: Message, index: number): void {
+  outbox.promise({ kind: 'acknowledgement', from: to, to: from, term, index });
+}
+
+export function takeAppend(log: Log, outbox: Outbox, append: Append): void {
+  const { from, to, term, previous, entries } = append;
+  if (previous.index < log.commit) {
+    // That entry may be compacted, but every leader has what is committed.
+    acknowledge(outbox, append, log.commit);
+    return;
+  }
+  if (!log.has(previous)) {
+    const bound = log.agreementBound(previous);
+    const hint = { index: bound, term: log.termAt(bound) ?? 0 };
+    outbox.promise({ kind: 'mismatch', from: to, to: from, term, index: previous.index, hint });
+    return;
+  }
+  const replaced = log.merge(entries);
+  if (replaced !== undefined) {
+    outbox.add({
+      kind: 'event',
+      event: { kind: 'entries-replaced', from: replaced, leader: from },
+    });
+  }
+  // Entries behind those of the message may still be another leader's.
+  const agreed = previous.index + entries.length;
+  log.commitTo(Math.min(append.commit, agreed));
+  acknowledge(outbox, append, agreed);
+}
+
+/** The answer promises nothing about the disk, so a slow disk costs the leader no quorum. */
+export function takeHeartbeat(log: Log, outbox: Outbox, heartbeat: Heartbeat): void {
+  const { from, to, term, commit, context } = heartbeat;
+  if (commit > log.lastIndex) {
+    outbox.add({ kind: 'entries-lost', commit });
+    return;
+  }
+  log.commitTo(commit);
+  outbox.send({ kind: 'heartbeat-answer', from: to, to: from, term, context });
+}
+
+/** Returns true if the snapshot has replaced the log. */
+export function takeSnapshot(log: Log, outbox: Outbox, offer: SnapshotOffer): boolean {
+  const { snapshot } = offer;
+  const isUseful = snapshot.index > log.commit && includes(snapshot.configuration, offer.to);
+  // A log that reaches the snapshot stays, because entries behind it may be acknowledged.
+  const isNeeded = isUseful && !log.has(snapshot);
+  if (isNeeded) log.restartAt(snapshot);
+  else if (isUseful) log.commitTo(snapshot.index);
+  acknowledge(outbox, offer, log.commit);
+  return isNeeded;
+}
