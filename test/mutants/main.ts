@@ -19,7 +19,7 @@ const given = new Arguments(`usage: npm run mutants -- [OPTIONS]
   --jobs J         try so many mutants side by side (1)
 `);
 /** Every mutant must be found within this many seeds. */
-const seedsMax = { raft: 500, store: 200, core: 200, cluster: 500 } as const;
+const seedsMax = { raft: 500, store: 200, core: 200, consensus: 500, cluster: 500 } as const;
 const violationShown = 160;
 
 const values = given.parse({

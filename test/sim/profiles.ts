@@ -1,6 +1,7 @@
 /** The simulation profiles by name, and the events that many seeds of each must have seen. */
 import { loadFeatures } from './cluster/load-features.ts';
 import { runCluster } from './cluster/run.ts';
+import { mustBeSeen as consensusMustSee, runConsensus } from './consensus/run.ts';
 import { runCore } from './core-run.ts';
 import type { ProfileName } from './options.ts';
 import { raftProfile } from './profiles/raft.ts';
@@ -58,6 +59,7 @@ export const profiles: Readonly<Record<Exclude<ProfileName, 'cluster'>, Simulati
       'transfers asked',
     ],
   },
+  consensus: { run: runConsensus, mustBeSeen: consensusMustSee },
 };
 
 /** All profiles. */

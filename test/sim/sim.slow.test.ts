@@ -31,9 +31,9 @@ const mustBeSeen = [
   'writes unknown',
 ];
 
-/** Runs of the core are always short, so they must see everything. */
+/** Runs of cores alone are always short, so they must see everything. */
 function mustSee(name: string, profile: SimulationProfile): readonly string[] {
-  return name === 'core' ? profile.mustBeSeen : mustBeSeen;
+  return name === 'core' || name === 'consensus' ? profile.mustBeSeen : mustBeSeen;
 }
 
 describe('simulation', () => {
