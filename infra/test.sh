@@ -121,7 +121,7 @@ main() {
   infra/storage-tools.sh true || step 'tests with rclone and SeaweedFS will be skipped'
   trap stop_jobs EXIT
   start_job "$consensus" simulate --profile raft --profile store --profile core \
-    --seeds "$CONSENSUS_SEEDS"
+    --profile consensus --seeds "$CONSENSUS_SEEDS"
   start_job "$cluster" simulate --profile cluster --seeds "$CLUSTER_SEEDS" --cover --no-shrink
   checks_and_unit_tests
   step "checks and unit tests passed after $((SECONDS - began)) s"
