@@ -56,10 +56,28 @@ const elections: readonly Mutant[] = [
     'alike < majorityOf(this.#configuration)',
     'alike < voters.length / 2',
   ),
+  mutant(
+    'outbox',
+    'a new vote in the same term is not written',
+    ' || vote !== this.#hardState.vote',
+    '',
+  ),
+  mutant(
+    'consensus',
+    'an earlier write counts as the vote for itself',
+    'else if (hardState.term === this.#term) ',
+    'else ',
+  ),
   mutant('consensus', 'messages of earlier terms are obeyed', 'return isPreVote;', 'return true;'),
 ];
 
 const replication: readonly Mutant[] = [
+  mutant(
+    'log',
+    'replaced entries still count as written',
+    'this.#durable = Math.min(this.#durable, index);',
+    '',
+  ),
   mutant(
     'leader',
     'an entry of an earlier term is committed by counting',
@@ -141,6 +159,18 @@ const replication: readonly Mutant[] = [
 ];
 
 const members: readonly Mutant[] = [
+  mutant(
+    'outbox',
+    'a write lacks the commit index',
+    'commit: this.#log.commit',
+    'commit: this.#hardState.commit',
+  ),
+  mutant(
+    'consensus',
+    'a candidate goes on after it learns of a committed change',
+    "this.#role.kind !== 'follower' && !this.canCampaign",
+    'false',
+  ),
   mutant(
     'leader',
     'two membership changes are under way',

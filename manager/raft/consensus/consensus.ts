@@ -115,10 +115,6 @@ export class Consensus {
     return this.#leading?.successor ?? 0;
   }
 
-  get isWriting(): boolean {
-    return this.#outbox.isWriting;
-  }
-
   /** True from the arrival of a snapshot until its write has ended. */
   get isInstalling(): boolean {
     return this.#log.isInstalling;
@@ -221,7 +217,7 @@ export class Consensus {
 
   /**
    * Returns the next entry that is committed and on this disk. It counts as applied at once, and a
-   * membership change has taken effect.
+   * membership change has taken effect. That can end the leadership, so take the effects after one.
    */
   applyNext(): Entry | undefined {
     const entry = this.#log.takeNextToApply();
@@ -272,9 +268,7 @@ export class Consensus {
     if (isPreVote || (message.kind === 'vote-grant' && message.isPreVote)) return true;
     this.#term = message.term;
     this.#vote = 0;
-    const { kind } = message;
-    const isFromLeader = kind === 'append' || kind === 'heartbeat' || kind === 'snapshot';
-    this.#become({ kind: 'follower', leader: isFromLeader ? message.from : 0 }, 'later-term');
+    this.#become({ kind: 'follower', leader: 0 }, 'later-term');
     return true;
   }
 

@@ -81,23 +81,28 @@ export class Feed implements Peer {
     }
   }
 
+  /** An acknowledgement proves where the logs agree, so a feed that was searching can go on there. */
   acknowledged(index: number): void {
     const { log } = this.#office;
-    const mode = this.#mode;
     this.#silentTicks = 0;
-    const isNews = index > this.#match;
-    if (index > log.lastIndex || (!isNews && index !== this.#cursor)) return;
+    const proves = index > this.#match || index === this.#cursor;
+    if (!proves || index > log.lastIndex) return;
     this.#match = Math.max(this.#match, index);
     this.#isStalled = false;
-    if (mode.kind === 'streaming') {
-      while (mode.ends.length > 0 && (mode.ends[0] ?? 0) <= index) mode.ends.shift();
-      this.#cursor = Math.max(this.#cursor, index);
-    } else if (mode.kind === 'asking' || index >= log.base.index) {
-      this.#mode = { kind: 'streaming', ends: [] };
-      this.#cursor = this.#match;
-      this.#announced = 0;
-      this.#isDue = false;
-    }
+    if (this.#mode.kind !== 'streaming') this.#streamFromMatch();
+    if (this.#mode.kind !== 'streaming') return;
+    const { ends } = this.#mode;
+    ends.splice(0, ends.findLastIndex((end) => end <= index) + 1);
+    this.#cursor = Math.max(this.#cursor, index);
+  }
+
+  /** A late answer about compacted entries is of no use, and must not cause another snapshot. */
+  #streamFromMatch(): void {
+    if (this.#match < this.#office.log.base.index) return;
+    this.#mode = { kind: 'streaming', ends: [] };
+    this.#cursor = this.#match;
+    this.#announced = 0;
+    this.#isDue = false;
   }
 
   mismatched({ index, hint }: Mismatch): void {

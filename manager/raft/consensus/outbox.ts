@@ -20,10 +20,6 @@ export class Outbox {
     this.#hardState = hardState;
   }
 
-  get isWriting(): boolean {
-    return this.#underWay !== undefined;
-  }
-
   add(effect: Effect): void {
     this.#effects.push(effect);
   }

@@ -3,8 +3,7 @@
  * entries that they apply and the roles that they claim. A broken rule throws.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { changed, emptyConfiguration, majorityOf } from '#manager/raft/consensus/configuration';
-import type { Configuration, Entry, Position, Write } from '#manager/raft/consensus/types';
+import type { Change, Configuration, Entry, Position, Write } from '#manager/raft/consensus/types';
 import { decodeChange } from '#manager/raft/consensus/wire';
 import { type Message, MessageType } from '#proto/gen/raft';
 import { Violation, type World } from '../world/world.ts';
@@ -46,6 +45,21 @@ function keyOf(term: number, other: number): number {
 function isSame(a: Entry, b: Entry): boolean {
   if (a === b) return true;
   return a.term === b.term && a.type === b.type && Buffer.compare(a.data, b.data) === 0;
+}
+
+const emptyConfiguration: Configuration = { voters: [], learners: [] };
+
+function isMajority(count: number, { voters }: Configuration): boolean {
+  return 2 * count > voters.length;
+}
+
+function changed(before: Configuration, { kind, member }: Change): Configuration {
+  const [voters, learners] = [new Set(before.voters), new Set(before.learners)];
+  if (kind !== 'update') for (const ids of [voters, learners]) ids.delete(member);
+  if (kind === 'make-voter') voters.add(member);
+  if (kind === 'make-learner') learners.add(member);
+  const sorted = (ids: Set<number>): number[] => [...ids].sort((a, b) => a - b);
+  return { voters: sorted(voters), learners: sorted(learners) };
 }
 
 export class Rules {
@@ -107,9 +121,9 @@ export class Rules {
 
   /** In a later term, another leader may have replaced the entries. */
   #acknowledges(id: number, disk: StoredState, term: number, index: number): void {
-    if (index === 0 || disk.hardState.term > term) return;
     const key = keyOf(term, id);
     this.#acknowledged.set(key, Math.max(index, this.#acknowledged.get(key) ?? 0));
+    if (index === 0 || disk.hardState.term > term) return;
     const wanted = this.#reigns.get(term)?.sent.get(index);
     const isStored = wanted === undefined ? index <= disk.lastIndex : disk.has(index, wanted);
     if (isStored && disk.hardState.term === term) return;
@@ -175,9 +189,10 @@ export class Rules {
   #isSafe({ index, term }: Position, configuration: Configuration): boolean {
     const holders = configuration.voters.filter((id) => {
       const disk = this.#disks.get(id);
-      return disk?.has(index, term) || (disk?.hardState.term ?? 0) > term;
+      const hadIt = (this.#acknowledged.get(keyOf(term, id)) ?? 0) >= index;
+      return disk?.has(index, term) || (hadIt && (disk?.hardState.term ?? 0) > term);
     });
-    return holders.length >= majorityOf(configuration);
+    return isMajority(holders.length, configuration);
   }
 
   #elected({ id, disk, applied }: Judged, { term, commit, configuration }: Engine): Reign {
@@ -185,13 +200,13 @@ export class Rules {
     this.#world.count('leaders');
     this.#voted(id, disk, term, id);
     const votes = configuration.voters.filter((each) => this.#votes.get(keyOf(term, each)) === id);
-    if (votes.length < majorityOf(configuration))
+    if (!isMajority(votes.length, configuration))
       broken(`${id} leads term ${term} without a majority`);
     const owed = this.#chosen.findLast(({ byTerm }) => byTerm < term)?.entry;
     if (owed !== undefined && !disk.has(owed.index, owed.term)) {
       broken(`${id} leads term ${term} without the committed entry ${owed.index}`);
     }
-    if (disk.changesAfter(applied).some((index) => index <= disk.hardState.commit)) {
+    if (disk.changesAfter(applied).some((index) => index <= commit)) {
       broken(`${id} was elected before it applied a committed membership change`);
     }
     const firstIndex = disk.lastIndex + 1;
@@ -236,6 +251,7 @@ export class Rules {
     const least = this.#reads[Number(Buffer.from(name))] ?? broken(`${id} serves an unknown read`);
     if (index < least)
       broken(`${id} reads at ${index}, but ${least} was committed before it asked`);
+    if (index > this.#highestCommit) broken(`${id} reads at ${index}, which is not committed`);
     this.#world.count('reads');
   }
 }
