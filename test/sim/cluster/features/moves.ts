@@ -279,6 +279,31 @@ class Moves {
     void answerWaits(cluster, cluster.world.fork(), ledgerName, (hostname, name) =>
       this.ledger.isStoredOn(hostname, name),
     );
+    if (this.#lacksRecoveredData()) void this.user.restoreInPlace(cluster.world.fork());
+  }
+
+  /** A recovery was given up for another before its node had the data in place, and that failed too. */
+  #lacksRecoveredData(): boolean {
+    const cluster = this.#cluster;
+    const operations = volumeOperations.all(cluster.view);
+    const service = findService(cluster, ledgerName);
+    if (service === undefined || operations.some(isOpen)) return false;
+    if (runningContainers(cluster, ledgerName).length > 0) return false;
+    // Until then the leader allows for a late report, and a restore expects the volume.
+    if (
+      trackedVolumes
+        .all(cluster.view)
+        .some((one) => one.isAdopted && !one.isReported && !one.isRetired)
+    )
+      return false;
+    const givenUp = operations.filter(
+      ({ isRecovery, error }) => isRecovery && error.includes('a recovery has begun'),
+    );
+    return tasksOf(cluster, service.id).some(
+      ({ nodeId, status }) =>
+        status?.err.includes('run "shoal backup restore') &&
+        givenUp.some(({ toNodeId }) => toNodeId === nodeId),
+    );
   }
 
   unsettled(): string | undefined {

@@ -137,6 +137,12 @@ export class LedgerUser {
     await this.#restore(random, `restore ${volumeName} on ${toNode || 'its node'}`, changes);
   }
 
+  restoreInPlace(random: Random): Promise<void> {
+    return this.#restore(random, `restore ${volumeName} as the error advises`, {
+      includesGroup: true,
+    });
+  }
+
   recover(random: Random): Promise<void> {
     const toNode = this.#someNode(random);
     const what = `recover ${volumeName} on ${toNode || 'any node'}`;
