@@ -182,3 +182,24 @@ test('node drain: an anonymous volume, at a terminal → drains only after a yes
     );
   }
 });
+
+test('node drain: the preview fails, at a terminal → drains only if the daemon is older', async () => {
+  for (const [message, drains] of [
+    ['the swarm has no leader', false],
+    ['node w1 is not being drained', true],
+  ] as const) {
+    const answers = {
+      'GET /shoal/v1/nodes/w1/drain': { status: 503, body: { message } },
+      'POST /shoal/v1/nodes/w1/drain': state(0),
+      'GET /shoal/v1/volume-operations': { body: [] },
+    };
+    const { seen } = await shoal(['node', 'drain', '--detach', 'w1'], {
+      answers,
+      isTerminal: true,
+    });
+    assert.equal(
+      seen.some(({ request }) => request.startsWith('POST')),
+      drains,
+    );
+  }
+});

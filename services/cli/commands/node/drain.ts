@@ -175,9 +175,10 @@ async function confirmLosses(context: Context, name: string): Promise<readonly s
   const preview = context
     .client()
     .get<Pick<DrainJson, 'Warnings'>>(routeOf(name), { preview: '1' });
-  // Version 0.3.0 has no preview. Any other error returns with the drain.
+  // Version 0.3.0 has no preview, and knows of no anonymous volumes.
   const { Warnings = [] } = await preview.catch((error: unknown) => {
-    if (error instanceof ApiError) return { Warnings: [] };
+    if (error instanceof ApiError && error.message.includes('is not being drained'))
+      return { Warnings: [] };
     throw error;
   });
   if (Warnings.length === 0 || (await confirms(context, Warnings.join('\n')))) return Warnings;
