@@ -218,9 +218,11 @@ export async function keepInShoal(claim: Claim, shoal: View): Promise<void> {
       const keep = (): Promise<readonly OwnVolume[]> =>
         systems.node(id).keepOwnVolumes({ serviceIds });
       const kept = await retried(systems, keep).catch((error: unknown) => {
-        // Such a node is older or has no Engine, and `dataLossesOf` has named it.
-        if (isRefusal(error)) return [];
-        throw error;
+        // A node that is older or has no Engine refuses, and must not block the way back.
+        if (!isRefusal(error)) throw error;
+        const node = hostnameIn(shoal.nodes, id);
+        claim.say(`node ${node} deletes the anonymous volumes of its tasks: ${messageOf(error)}`);
+        return [];
       });
       for (const volume of kept) claim.say(volumeText(volume, hostnameIn(shoal.nodes, id)));
     },
