@@ -60,7 +60,7 @@ function addTransfers(plugin: ShoalCommand, context: Context): void {
     .argument('<plugin>')
     .argument('[key=value...]')
     .option('--alias <string>', 'Install it under this name')
-    .option('--disable', 'Leave it disabled for now')
+    .option('--disable', 'Install it without enabling it')
     .option('--grant-all-permissions', grantHelp)
     .examples('shoal plugin install --alias rclone rclone/docker-volume-rclone:amd64 args=-v')
     .action((name: string, settings: string[], flags: InstallFlags) =>
