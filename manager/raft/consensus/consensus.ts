@@ -193,8 +193,9 @@ export class Consensus {
     this.#leading?.feedOf(id)?.unreachable();
   }
 
-  snapshotSent(id: number, isDelivered: boolean): void {
-    this.#leading?.feedOf(id)?.snapshotSent(isDelivered);
+  /** The transfer of a snapshot to that member has ended, whether it arrived or not. */
+  snapshotSent(id: number): void {
+    this.#leading?.feedOf(id)?.snapshotSent();
   }
 
   /** A snapshot of applied entries is on disk, and can be sent. */

@@ -1,6 +1,11 @@
 /**
- * Brings the leader's log to one other member. Answers only change what the feed knows; `flush`
- * then sends what is due, so that many answers and proposals lead to few messages.
+ * Brings the leader's log to one other member. The feed assumes that whatever it has sent arrives,
+ * and sends new entries without waiting. When it has a reason to doubt that, it holds the entries
+ * back and asks with an empty append whether the member has the log up to the cursor. An
+ * acknowledgement that reaches the cursor ends every doubt.
+ *
+ * Answers only change what the feed knows. `flush` then sends what is due, so that many answers and
+ * proposals lead to few messages.
  */
 import { must } from '#lib/assert';
 import { includes, membersOf } from './configuration.ts';
@@ -16,15 +21,9 @@ export interface Office {
   readonly outbox: Outbox;
 }
 
-type Mode =
-  /** It is unknown whether the member has the log up to `cursor`. One append asks, and waits. */
-  | { readonly kind: 'asking' }
-  /** Appends leave without waiting. `ends` has the last index of each unanswered one. */
-  | { readonly kind: 'streaming'; readonly ends: number[] }
-  /** The snapshot at `index` is on its way. */
-  | { readonly kind: 'snapshot'; readonly index: number };
+/** Why the member may lack the log up to the cursor. No question helps while a snapshot travels. */
+type Doubt = 'unconfirmed' | 'snapshot-travels';
 
-const asking: Mode = { kind: 'asking' };
 const noEntries: readonly Entry[] = [];
 
 export class Feed implements Peer {
@@ -32,14 +31,15 @@ export class Feed implements Peer {
   /** The latest round of reads that the member has confirmed. */
   confirmedRound = 0;
   readonly #office: Office;
-  #mode = asking;
   #match = 0;
-  /** The next append begins behind this index. */
+  /** The member should have the log up to here, once everything on the way has arrived. */
   #cursor: number;
+  #doubt: Doubt | undefined;
+  /** For each unanswered append with entries, the index before its first. */
+  #unanswered: number[] = [];
   /** The highest commit index that the member can take from the appends so far. */
   #announced = 0;
-  /** An append must leave, even if it has nothing new. */
-  #isDue = true;
+  #isQuestionDue = false;
   /** Nothing has moved since the last regular heartbeat, so a message may be lost. */
   #isStalled = false;
   #silentTicks = 0;
@@ -55,7 +55,7 @@ export class Feed implements Peer {
   }
 
   get neededAfter(): number {
-    return this.#mode.kind === 'snapshot' ? this.#mode.index : this.#match;
+    return this.#doubt === 'snapshot-travels' ? this.#cursor : this.#match;
   }
 
   get isHeard(): boolean {
@@ -63,7 +63,7 @@ export class Feed implements Peer {
   }
 
   get isKeepingUp(): boolean {
-    return this.isHeard && this.#mode.kind === 'streaming';
+    return this.isHeard && this.#match > 0 && this.#doubt === undefined;
   }
 
   tick(isHeartbeatDue: boolean): void {
@@ -71,101 +71,89 @@ export class Feed implements Peer {
     if (isHeartbeatDue) this.#isStalled = true;
   }
 
-  /** Reads cause many heartbeats, but an append is repeated only once per regular one. */
+  /** Reads cause many heartbeats, but a question is repeated only once per regular one. */
   heartbeatAnswered(): void {
     this.#silentTicks = 0;
     if (!this.#isStalled) return;
     this.#isStalled = false;
-    if (this.#mode.kind === 'asking' || this.#match < this.#office.log.lastIndex) {
-      this.#isDue = true;
-    }
+    if (this.#doubt !== undefined || this.#match < this.#cursor) this.#isQuestionDue = true;
   }
 
-  /** An acknowledgement proves where the logs agree, so a feed that was searching can go on there. */
   acknowledged(index: number): void {
-    const { log } = this.#office;
     this.#silentTicks = 0;
-    const proves = index > this.#match || index === this.#cursor;
-    if (!proves || index > log.lastIndex) return;
-    this.#match = Math.max(this.#match, index);
-    this.#isStalled = false;
-    if (this.#mode.kind !== 'streaming') this.#streamFromMatch();
-    if (this.#mode.kind !== 'streaming') return;
-    const { ends } = this.#mode;
-    ends.splice(0, ends.findLastIndex((end) => end <= index) + 1);
-    this.#cursor = Math.max(this.#cursor, index);
+    if (index > this.#office.log.lastIndex) return;
+    if (index > this.#match) {
+      this.#match = index;
+      this.#isStalled = false;
+    }
+    this.#unanswered.splice(0, this.#unanswered.findLastIndex((before) => before < index) + 1);
+    if (index < this.#cursor) return;
+    this.#cursor = index;
+    this.#doubt = undefined;
+    this.#isQuestionDue = false;
   }
 
-  /** A late answer about compacted entries is of no use, and must not cause another snapshot. */
-  #streamFromMatch(): void {
-    if (this.#match < this.#office.log.base.index) return;
-    this.#mode = { kind: 'streaming', ends: [] };
-    this.#cursor = this.#match;
-    this.#announced = 0;
-    this.#isDue = false;
-  }
-
+  /** The appends behind a lost one are refused, too. The cursor has left those behind by then. */
   mismatched({ index, hint }: Mismatch): void {
-    const { kind } = this.#mode;
     this.#silentTicks = 0;
-    const isCurrent = kind === 'streaming' || (kind === 'asking' && index === this.#cursor);
-    if (!isCurrent || index <= this.#match) return;
+    if (index <= this.#match || index > this.#cursor || this.#doubt === 'snapshot-travels') return;
     const bound = hint.term === 0 ? hint.index : this.#office.log.agreementBound(hint);
-    this.#mode = asking;
-    this.#cursor = Math.max(this.#match, Math.min(index - 1, bound));
-    this.#isDue = true;
+    this.#hold('unconfirmed', Math.max(this.#match, Math.min(index - 1, bound)));
+    this.#isQuestionDue = true;
   }
 
-  /** Messages were dropped. More entries would be wasted until the member answers again. */
+  /** Messages were dropped. The member is asked as soon as it answers a heartbeat. */
   unreachable(): void {
-    if (this.#mode.kind === 'snapshot') return;
-    this.#mode = asking;
+    this.#hold(this.#doubt ?? 'unconfirmed', this.#cursor);
     this.#isStalled = true;
   }
 
-  /** The member normally acknowledges the snapshot. If not, it is asked after a heartbeat. */
-  snapshotSent(isDelivered: boolean): void {
-    if (this.#mode.kind !== 'snapshot') return;
-    if (isDelivered) this.#cursor = this.#mode.index;
-    this.#mode = asking;
-    this.#isDue = false;
+  /** The transfer has ended. If the member does not acknowledge it, a question shows the outcome. */
+  snapshotSent(): void {
+    if (this.#doubt !== 'snapshot-travels') return;
+    this.#hold('unconfirmed', this.#cursor);
     this.#isStalled = false;
   }
 
   /** The member may have been waiting for this snapshot. */
   snapshotSaved(): void {
-    if (this.isHeard && this.#cursor < this.#office.log.base.index) this.#isDue = true;
+    if (this.isHeard && this.#cursor < this.#office.log.base.index) this.#isQuestionDue = true;
+  }
+
+  #hold(doubt: Doubt, cursor: number): void {
+    this.#doubt = doubt;
+    this.#cursor = cursor;
+    this.#unanswered = [];
+    this.#announced = 0;
+    this.#isQuestionDue = false;
   }
 
   flush(configuration: Configuration): void {
     const { log, settings } = this.#office;
-    const mode = this.#mode;
-    if (mode.kind === 'snapshot') return;
+    const isSure = this.#doubt === undefined;
+    if (this.#doubt === 'snapshot-travels' || !(isSure || this.#isQuestionDue)) return;
     if (this.#cursor < log.base.index) {
-      if (this.#isDue || mode.kind === 'streaming') this.#sendSnapshot(configuration);
+      this.#sendSnapshot(configuration);
       return;
     }
-    if (mode.kind === 'asking') {
-      if (this.#isDue) this.#send(log.entriesAfter(this.#cursor, settings.appendBytesMax));
-      return;
+    while (isSure && this.#cursor < log.lastIndex && this.#hasRoom) {
+      this.#unanswered.push(this.#cursor);
+      this.#send(log.entriesAfter(this.#cursor, settings.appendBytesMax));
     }
-    while (this.#cursor < log.lastIndex && this.#hasRoom(mode.ends)) {
-      const entries = log.entriesAfter(this.#cursor, settings.appendBytesMax);
-      this.#send(entries);
-      this.#cursor += entries.length;
-      mode.ends.push(this.#cursor);
+    if (this.#isQuestionDue || this.#announced < Math.min(log.commit, this.#cursor)) {
+      this.#send(noEntries);
     }
-    if (this.#isDue || this.#announced < Math.min(log.commit, this.#cursor)) this.#send(noEntries);
   }
 
-  #hasRoom(ends: readonly number[]): boolean {
+  get #hasRoom(): boolean {
     const { log, settings } = this.#office;
+    const bytes = log.bytesBetween(this.#unanswered[0] ?? this.#cursor, this.#cursor);
     return (
-      ends.length < settings.unansweredAppendsMax &&
-      log.bytesBetween(this.#match, this.#cursor) < settings.unansweredBytesMax
+      this.#unanswered.length < settings.unansweredAppendsMax && bytes < settings.unansweredBytesMax
     );
   }
 
+  /** Every append also asks whether the member has the log before it. */
   #send(entries: readonly Entry[]): void {
     const { log, outbox, settings, term } = this.#office;
     const previous = log.positionAt(this.#cursor);
@@ -179,20 +167,20 @@ export class Feed implements Peer {
       entries,
       commit,
     });
-    this.#announced = Math.min(commit, this.#cursor + entries.length);
-    this.#isDue = false;
+    this.#cursor += entries.length;
+    this.#announced = Math.min(commit, this.#cursor);
+    this.#isQuestionDue = false;
   }
 
   /** A member refuses a snapshot that lacks it, and would not admit other members that it lacks. */
   #sendSnapshot(configuration: Configuration): void {
     const { log, outbox, settings, term } = this.#office;
     const snapshot = must(log.snapshot, 'a compacted log has a snapshot');
-    this.#isDue = false;
     if (membersOf(configuration).every((id) => includes(snapshot.configuration, id))) {
-      this.#mode = { kind: 'snapshot', index: snapshot.index };
+      this.#hold('snapshot-travels', snapshot.index);
       outbox.send({ kind: 'snapshot', from: settings.id, to: this.id, term, snapshot });
     } else {
-      this.#mode = asking;
+      this.#hold('unconfirmed', this.#cursor);
       outbox.add({ kind: 'make-snapshot' });
     }
   }

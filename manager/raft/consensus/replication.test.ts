@@ -87,6 +87,29 @@ describe('consensus replication', () => {
     assert.deepEqual(group.at(3).applied, ['a']);
   });
 
+  it('one append of many is lost → one question, and each entry is sent once more', () => {
+    const group = Group.led(3, { appendBytesMax: 1 });
+    group.isDropped = (message) =>
+      message.kind === 'append' &&
+      message.to === 3 &&
+      message.entries[0]?.index === 4 &&
+      group.sentOf('mismatch').length === 0;
+    group.propose(1, ...'abcde');
+    assert.deepEqual(sizesSentTo(group, 3), [1, 1, 1, 1, 1, 0, 1, 1, 1, 1]);
+    assert.deepEqual(group.at(3).applied, [...'abcde']);
+  });
+
+  it('new member that has never answered → does not count as keeping up', () => {
+    const group = new Group([[1, 1]]);
+    group.campaign(1);
+    group.change(1, 'make-learner', 2);
+    assert.equal(group.core(1).peers[0]?.isKeepingUp, false);
+    group.add(2);
+    group.at(1).compact();
+    group.tick(heartbeatTicks, 1);
+    assert.equal(group.core(1).peers[0]?.isKeepingUp, true);
+  });
+
   it('heartbeat commits beyond the log → the loss is reported, and not answered', () => {
     const member = new Group([[], [], []]).at(3);
     member.core.receive({
@@ -198,7 +221,7 @@ describe('consensus snapshots', () => {
     const group = behind();
     group.isDropped = ({ kind }) => kind === 'snapshot';
     group.tick(heartbeatTicks, 1);
-    group.core(1).snapshotSent(3, false);
+    group.core(1).snapshotSent(3);
     group.cutOff();
     group.tick(heartbeatTicks, 1);
     assert.deepEqual(group.at(3).applied, ['c']);
@@ -208,7 +231,7 @@ describe('consensus snapshots', () => {
     const group = behind();
     group.isDropped = ({ kind }) => kind === 'acknowledgement';
     group.tick(heartbeatTicks, 1);
-    group.core(1).snapshotSent(3, true);
+    group.core(1).snapshotSent(3);
     group.cutOff();
     group.tick(heartbeatTicks, 1);
     assert.deepEqual(group.at(3).applied, ['c']);

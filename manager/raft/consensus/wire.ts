@@ -33,6 +33,13 @@ export function encodeChange({ kind, member, context }: Change): Uint8Array {
   return ConfChangeV2.encode({ transition: 0, changes: [{ type, nodeId: member }], context });
 }
 
+/** The entry for a change that a member makes without being the leader. */
+export function soleChangeAt({ index, term }: Position, { kind, member, context }: Change): Entry {
+  const type = changeKinds.indexOf(kind) as ConfChangeType;
+  const data = ConfChange.encode({ id: 0, type, nodeId: member, context });
+  return { type: EntryType.soleChange, term, index, data };
+}
+
 export function decodeChange({ type, data }: Entry): Change {
   const whole = type === EntryType.soleChange ? ConfChange.decode(data) : ConfChangeV2.decode(data);
   const [single, ...more] = 'changes' in whole ? whole.changes : [whole];

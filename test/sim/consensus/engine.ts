@@ -123,8 +123,8 @@ export class ConsensusEngine implements Engine {
     this.#core.unreachable(id);
   }
 
-  snapshotSent(id: number, isDelivered: boolean): void {
-    this.#core.snapshotSent(id, isDelivered);
+  snapshotSent(id: number): void {
+    this.#core.snapshotSent(id);
   }
 
   snapshotSaved(snapshot: Snapshot, compactTo: number): void {

@@ -67,6 +67,8 @@ export class Rules {
   readonly #disks = new Map<number, StoredState>();
   /** By term. */
   readonly #reigns = new Map<number, Reign>();
+  /** By term: the member that stood in it because its leader told it to. */
+  readonly #successors = new Map<number, number>();
   /** By term and voter. */
   readonly #votes = new Map<number, number>();
   /** By term and member: the highest index. */
@@ -98,6 +100,7 @@ export class Rules {
 
   sent({ id, disk }: Judged, message: Message): void {
     const { type, term, index, reject } = message;
+    if (type === MessageType.MsgVote && message.context.length > 0) this.#successors.set(term, id);
     if (type === MessageType.MsgVote) this.#voted(id, disk, term, id);
     else if (type === MessageType.MsgVoteResp && !reject) this.#voted(id, disk, term, message.to);
     else if (type === MessageType.MsgAppResp && !reject) this.#acknowledges(id, disk, term, index);
@@ -198,6 +201,7 @@ export class Rules {
   #elected({ id, disk, applied }: Judged, { term, commit, configuration }: Engine): Reign {
     this.#world.note(`${id} leads term ${term}, voters ${configuration.voters}`);
     this.#world.count('leaders');
+    if (this.#successors.get(term) === id) this.#world.count('transfers done');
     this.#voted(id, disk, term, id);
     const votes = configuration.voters.filter((each) => this.#votes.get(keyOf(term, each)) === id);
     if (!isMajority(votes.length, configuration))
@@ -230,6 +234,8 @@ export class Rules {
       configuration = changed(configuration, change);
       this.#world.note(`entry ${index}: ${change.kind} ${change.member}`);
       this.#world.count(`changes: ${change.kind}`);
+      const isOwn = change.member === this.#reigns.get(entry.term)?.leader;
+      if (isOwn && change.kind === 'make-learner') this.#world.count('leaders demoted');
     }
     this.#chosen.push({ entry, configuration, byTerm: this.#highestTerm });
   }

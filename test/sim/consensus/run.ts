@@ -6,8 +6,8 @@
 import { explain } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { includes, membersOf } from '#manager/raft/consensus/configuration';
-import { type Change, EntryType, noBytes, type Settings } from '#manager/raft/consensus/types';
-import { encodeChange, encodeMessage } from '#manager/raft/consensus/wire';
+import { type Change, noBytes, type Settings } from '#manager/raft/consensus/types';
+import { encodeMessage, soleChangeAt } from '#manager/raft/consensus/wire';
 import type { RunOptions, RunResult } from '../run.ts';
 import { pick, Violation, World } from '../world/world.ts';
 import { ConsensusEngine, type Engine } from './engine.ts';
@@ -39,7 +39,7 @@ export const mustBeSeen = [
   'reads',
   'restarts with the other core',
   'snapshots received',
-  'transfers asked',
+  'transfers done',
   'writes lost',
 ];
 
@@ -114,8 +114,8 @@ class Run {
 
   #found(size: number): void {
     const entries = Array.from({ length: size }, (_, at) => {
-      const data = encodeChange({ kind: 'make-voter', member: at + 1, context: noBytes });
-      return { type: EntryType.change, term: 1, index: at + 1, data };
+      const change = { kind: 'make-voter', member: at + 1, context: noBytes } as const;
+      return soleChangeAt({ term: 1, index: at + 1 }, change);
     });
     for (const { index } of entries) {
       const member = this.#create(index);
@@ -210,7 +210,6 @@ class Run {
     if (engine === undefined) return;
     const to = pick(this.#random, engine.configuration.voters);
     this.#note(`${engine.leader} hands over to ${to}`);
-    this.#world.count('transfers asked');
     if (to !== engine.leader) engine.transferTo(to);
   }
 
@@ -225,8 +224,6 @@ class Run {
     const engine = this.#anyLeader()?.engine;
     const change = engine && this.#nextChange(engine);
     if (engine === undefined || change === undefined) return;
-    const isOwn = change.kind === 'make-learner' && change.member === engine.leader;
-    if (isOwn) this.#world.count('leaders demoted');
     engine.proposeChange({ ...change, context: noBytes });
   }
 
