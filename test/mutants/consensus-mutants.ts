@@ -51,10 +51,10 @@ const elections: readonly Mutant[] = [
     "if (this.#role.kind === 'candidate') this.#count(",
   ),
   mutant(
-    'consensus',
+    'configuration',
     'half of the voters elect a leader',
-    'alike < majorityOf(this.#configuration)',
-    'alike < voters.length / 2',
+    ">= majority) return 'won'",
+    ">= voters.length / 2) return 'won'",
   ),
   mutant(
     'outbox',
@@ -204,8 +204,8 @@ const members: readonly Mutant[] = [
   mutant(
     'configuration',
     'learners count for a commit',
-    'const { voters } = configuration;',
-    'const voters = membersOf(configuration);',
+    'number {\n  const { voters } = configuration;',
+    'number {\n  const voters = membersOf(configuration);',
   ),
 ];
 

@@ -28,6 +28,17 @@ export function changed(before: Configuration, { kind, member }: Change): Config
   };
 }
 
+/** An election is lost as soon as the missing votes cannot make a majority. */
+export function outcomeOf(
+  configuration: Configuration,
+  votes: ReadonlyMap<number, boolean>,
+): 'won' | 'lost' | 'open' {
+  const { voters } = configuration;
+  const majority = majorityOf(configuration);
+  if (voters.filter((id) => votes.get(id) === true).length >= majority) return 'won';
+  return voters.filter((id) => votes.get(id) !== false).length >= majority ? 'open' : 'lost';
+}
+
 /** The highest value that a majority of the voters has reached. There are too few to sort them. */
 export function reachedByMajority(
   configuration: Configuration,

@@ -5,7 +5,7 @@
  */
 import { assert, unreachable } from '#lib/assert';
 import type { Random } from '#lib/random';
-import { changed, emptyConfiguration, includes, majorityOf } from './configuration.ts';
+import { changed, emptyConfiguration, includes, outcomeOf } from './configuration.ts';
 import { takeAppend, takeHeartbeat, takeSnapshot } from './following.ts';
 import { Leader } from './leader.ts';
 import { Log, type LogView } from './log.ts';
@@ -400,10 +400,9 @@ export class Consensus {
     const role = this.#role;
     if (role.kind === 'leader' || role.kind === 'follower' || role.kind !== stage) return;
     role.votes.set(voter, isGranted);
-    const { voters } = this.#configuration;
-    const alike = voters.filter((id) => role.votes.get(id) === isGranted).length;
-    if (alike < majorityOf(this.#configuration)) return;
-    if (!isGranted) this.#follow(0, 'defeated');
+    const outcome = outcomeOf(this.#configuration, role.votes);
+    if (outcome === 'open') return;
+    if (outcome === 'lost') this.#follow(0, 'defeated');
     else if (stage === 'pre-candidate') this.#stand('vote');
     else this.#lead();
   }

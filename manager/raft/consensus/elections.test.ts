@@ -75,7 +75,7 @@ describe('consensus elections', () => {
     const group = new Group([[], []]);
     group.core(2).campaign();
     group.campaign(1);
-    assert.deepEqual(group.roles, ['candidate 2', 'candidate 2']);
+    assert.deepEqual(group.roles, ['follower 2', 'follower 2']);
     group.tick(electionTicks, 2);
     assert.deepEqual(group.roles, ['follower 3', 'leader 3']);
   });
