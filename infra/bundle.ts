@@ -56,9 +56,7 @@ const assets = join(dist, 'dashboard');
 for (const [name, contents] of dashboard.files) save({ path: join(assets, name), contents });
 for (const name of readdirSync(assets)) if (!dashboard.files.has(name)) rmSync(join(assets, name));
 const inputs = [...programs.inputs, ...dashboard.inputs, 'node_modules/koffi'];
-const raftCredit =
-  'etcd-io/raft (Apache-2.0)\n\nCopyright The etcd Authors. The Raft core derives from it.';
-const licenses = [raftCredit, ...packagesOf(inputs).map(licenseOf)];
+const licenses = packagesOf(inputs).map(licenseOf);
 const notice = `${relative(root, dist)}/ contains code of these packages:`;
 const separator = `\n\n${'-'.repeat(80)}\n\n`;
 save({

@@ -109,7 +109,7 @@ end_to_end_tests() {
 main() {
   [[ $EUID -eq 0 ]] || die "namespaces and containers need root: sudo env \"PATH=\$PATH\" $0"
   local began=$SECONDS failed=0
-  local consensus='simulator: raft, store and core under faults'
+  local consensus='simulator: raft, store and consensus under faults'
   local cluster='simulator: the whole cluster under faults'
   cd "$ROOT"
   require_node
@@ -120,8 +120,8 @@ main() {
   infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
   infra/storage-tools.sh true || step 'tests with rclone and SeaweedFS will be skipped'
   trap stop_jobs EXIT
-  start_job "$consensus" simulate --profile raft --profile store --profile core \
-    --profile consensus --seeds "$CONSENSUS_SEEDS"
+  start_job "$consensus" simulate --profile raft --profile store --profile consensus \
+    --seeds "$CONSENSUS_SEEDS"
   start_job "$cluster" simulate --profile cluster --seeds "$CLUSTER_SEEDS" --cover --no-shrink
   checks_and_unit_tests
   step "checks and unit tests passed after $((SECONDS - began)) s"

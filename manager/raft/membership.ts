@@ -10,13 +10,7 @@ import {
   Membership,
   MembershipChange,
 } from '#proto/gen/shoal';
-import {
-  type ConfChange,
-  type ConfChangeSingle,
-  ConfChangeType,
-  type ConfChangeV2,
-  type ConfState,
-} from './core/types.ts';
+import type { Change, Configuration } from './consensus/types.ts';
 import type { Member } from './types.ts';
 
 export { Membership };
@@ -39,42 +33,19 @@ export function isRemoved(membership: Membership, raftId: number): boolean {
   return membership.removed.includes(raftId);
 }
 
-/** Encodes the context of a configuration change that adds or updates `member`. */
-export function encodeContext(member: MemberRecord): Uint8Array {
-  return MembershipChange.encode(createMembershipChange({ members: [member] }));
-}
-
-function singlesOf(change: ConfChange | ConfChangeV2): readonly ConfChangeSingle[] {
-  return 'changes' in change ? change.changes : [change];
-}
-
-/** Returns the raft ids of the voters after `change`. */
-export function votersAfter(
-  voters: readonly number[],
-  change: ConfChange | ConfChangeV2,
-): readonly number[] {
-  const after = new Set(voters);
-  for (const { type, nodeId } of singlesOf(change)) {
-    if (type === ConfChangeType.AddNode) after.add(nodeId);
-    else if (type !== ConfChangeType.UpdateNode) after.delete(nodeId);
-  }
-  return [...after];
-}
-
-/** Returns the raft ids that `change` removes. */
-export function removedBy(change: ConfChange | ConfChangeV2): readonly number[] {
-  return singlesOf(change)
-    .filter((each) => each.type === ConfChangeType.RemoveNode)
-    .map((each) => each.nodeId);
+/** The change carries the member's record, which replaces the former one. */
+export function changeOf(kind: Change['kind'], member: MemberRecord): Change {
+  const context = MembershipChange.encode(createMembershipChange({ members: [member] }));
+  return { kind, member: member.raftId, context };
 }
 
 /**
  * Returns the membership after `change`. A record for an id that was already removed is ignored.
  */
-export function applyChange(membership: Membership, change: ConfChange | ConfChangeV2): Membership {
-  const removedNow = removedBy(change);
+export function applyChange(membership: Membership, { kind, member, context }: Change): Membership {
+  const removedNow = kind === 'remove' ? [member] : [];
   const removed = [...new Set([...membership.removed, ...removedNow])];
-  const { members: records } = MembershipChange.decode(change.context);
+  const { members: records } = MembershipChange.decode(context);
   const known = new Map(membership.members.map((each) => [each.raftId, each]));
   for (const record of records) known.set(record.raftId, { ...record, learner: false });
   for (const raftId of removed) known.delete(raftId);
@@ -86,16 +57,16 @@ export function applyChange(membership: Membership, change: ConfChange | ConfCha
  * True if the member has no vote. A member that has just joined replays old configurations that do
  * not mention it yet; it has no vote in those either.
  */
-export function isLearner({ voters, votersOutgoing }: ConfState, raftId: number): boolean {
+export function isLearner({ voters }: Configuration, raftId: number): boolean {
   // No configuration is known yet. The records that a joining member was given do not say who
   // votes.
   if (voters.length === 0) return false;
-  return !voters.includes(raftId) && !votersOutgoing.includes(raftId);
+  return !voters.includes(raftId);
 }
 
 /** Lists the members in the form of the public interface. */
-export function listMembers(membership: Membership, confState: ConfState): Member[] {
+export function listMembers(membership: Membership, configuration: Configuration): Member[] {
   return membership.members.map(({ raftId, nodeId, address }) => {
-    return { raftId, nodeId, address, learner: isLearner(confState, raftId) };
+    return { raftId, nodeId, address, learner: isLearner(configuration, raftId) };
   });
 }

@@ -7,11 +7,10 @@ import { assert, must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { probes } from '#lib/metrics/probes';
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
-import { noNode } from './core/types.ts';
-import { tickMsDefault } from './driver/core-config.ts';
 import { Driver } from './driver/driver.ts';
 import { MemberChanges } from './driver/member-changes.ts';
 import { recoverNode, walDirectory } from './driver/recovery.ts';
+import { tickMsDefault } from './driver/settings.ts';
 import { statusBeforeStart, statusOf } from './driver/status.ts';
 import { listMembers } from './membership.ts';
 import type { PeerHandlers } from './transport/transport.ts';
@@ -44,7 +43,6 @@ const transferTries = 2;
 interface Running {
   readonly driver: Driver;
   readonly changes: MemberChanges;
-  readonly scrub: () => Promise<void>;
 }
 
 /** A requested transfer of leadership that has not finished. */
@@ -105,8 +103,7 @@ export class RaftNode implements Raft {
           for (const listener of this.#memberListeners) listener();
         },
       });
-      const scrub = (): Promise<void> => recovered.wal.scrub();
-      this.#running = { driver, changes: this.#memberChanges(driver), scrub };
+      this.#running = { driver, changes: this.#memberChanges(driver) };
       driver.wake();
     } catch (error) {
       if (this.#halting !== undefined) throw error;
@@ -180,7 +177,7 @@ export class RaftNode implements Raft {
   }): Promise<JoinedMember> {
     const { changes, driver } = this.#mustLead();
     const raftId = await changes.add(member.nodeId, member.address);
-    const members = listMembers(driver.membership, driver.confState());
+    const members = listMembers(driver.membership, driver.core.configuration);
     return { raftId, members, removed: driver.membership.removed };
   }
 
@@ -244,7 +241,7 @@ export class RaftNode implements Raft {
   async #transfer(driver: Driver, to: number | undefined): Promise<void> {
     const transferee = to ?? driver.bestTransferee();
     if (transferee === driver.raftId) return;
-    if (transferee === undefined || !driver.core.raft.tracker.isVoter(transferee)) {
+    if (transferee === undefined || !driver.core.configuration.voters.includes(transferee)) {
       throw new ShoalError(
         'failed_precondition',
         transferee === undefined
@@ -258,7 +255,7 @@ export class RaftNode implements Raft {
       done: deferred<void>(),
     };
     this.#transfers.add(transfer);
-    driver.core.transferLeader(transferee);
+    driver.core.transferTo(transferee);
     driver.wake();
     try {
       await abortable(transfer.done.promise, this.#stopped.signal);
@@ -268,13 +265,13 @@ export class RaftNode implements Raft {
   }
 
   #onRoleChange(): void {
-    const { raft } = this.#mustRun().driver.core;
-    if (raft.leader !== this.#knownLeader) {
-      this.#knownLeader = raft.leader;
+    const { leader, role } = this.#mustRun().driver.core;
+    if (leader !== this.#knownLeader) {
+      this.#knownLeader = leader;
       this.#leaderChangedMs = this.#deps.clock.monotonic();
     }
-    if (raft.role !== 'leader') for (const { done } of this.#transfers) done.resolve();
-    if (raft.role !== 'leader' && this.#handoverTicks > 0) this.#endHandover();
+    if (role !== 'leader') for (const { done } of this.#transfers) done.resolve();
+    if (role !== 'leader' && this.#handoverTicks > 0) this.#endHandover();
   }
 
   #onTick(): void {
@@ -298,11 +295,11 @@ export class RaftNode implements Raft {
     }
     // The core aborts a transfer after one election timeout. Try again: the transferee may only
     // have been busy.
-    if (driver.core.raft.leadTransferee === noNode) driver.core.transferLeader(transfer.transferee);
+    if (driver.core.successor === 0) driver.core.transferTo(transfer.transferee);
   }
 
   #scrub(running: Running): void {
-    running.scrub().catch((error: unknown) => {
+    running.driver.scrub().catch((error: unknown) => {
       this.#deps.log.error('raft log segment is damaged; a new snapshot will replace it', {
         reason: String(error),
       });

@@ -10,6 +10,9 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Client } from '#lib/rpc/types';
 import type { RaftPeerService } from '#proto/gen/shoal';
+import type { Position, RoleName } from './consensus/types.ts';
+
+export type { Position };
 
 /**
  * A committed entry that carries a proposal. Indexes have gaps, because the log also holds other
@@ -53,7 +56,7 @@ export interface MemberStatus extends Member {
   readonly matchIndex?: number;
 }
 
-export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
+export type RaftRole = RoleName;
 
 /**
  * Whether the node participates and, if not, why: it has not started, was stopped, was removed from
@@ -87,12 +90,6 @@ export interface RaftStatus {
 
 export interface Leadership {
   readonly isLeader: boolean;
-  readonly term: number;
-}
-
-/** The log position of a committed proposal. */
-export interface Position {
-  readonly index: number;
   readonly term: number;
 }
 

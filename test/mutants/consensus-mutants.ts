@@ -160,6 +160,12 @@ const replication: readonly Mutant[] = [
 
 const members: readonly Mutant[] = [
   mutant(
+    'consensus',
+    'a learner stands for election',
+    'this.#configuration.voters.includes(this.settings.id) && ',
+    'includes(this.#configuration, this.settings.id) && ',
+  ),
+  mutant(
     'outbox',
     'a write lacks the commit index',
     'commit: this.#log.commit',

@@ -14,12 +14,12 @@ const given = new Arguments(`usage: npm run mutants -- [OPTIONS]
   --by PROFILE     only the mutants that this profile must find
   --only TEXT      only those whose name contains the text; can be repeated
   --seed N         the first seed (1)
-  --seeds K        give up after so many seeds (500; 200 for store and core)
+  --seeds K        give up after so many seeds (500; 200 for store)
   --without NAME   as for the simulator
   --jobs J         try so many mutants side by side (1)
 `);
 /** Every mutant must be found within this many seeds. */
-const seedsMax = { raft: 500, store: 200, core: 200, consensus: 500, cluster: 500 } as const;
+const seedsMax = { raft: 500, store: 200, consensus: 500, cluster: 500 } as const;
 const violationShown = 160;
 
 const values = given.parse({

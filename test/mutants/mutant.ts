@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import type { ProfileName } from '../sim/options.ts';
 import type { Edit } from '../support/bundle-tests.ts';
 import { consensusMutants } from './consensus-mutants.ts';
-import { coreMutants } from './core-mutants.ts';
 import { raftMutants } from './raft-mutants.ts';
 import { storeMutants } from './store-mutants.ts';
 
@@ -55,7 +54,7 @@ export function editsOf(mutant: Mutant): Edit[] {
 
 /** All mutants. Each file in `cluster/` exports some as `mutants`. */
 export async function loadMutants(): Promise<Mutant[]> {
-  const all = [...raftMutants, ...storeMutants, ...coreMutants, ...consensusMutants];
+  const all = [...raftMutants, ...storeMutants, ...consensusMutants];
   const folder = join(import.meta.dirname, 'cluster');
   for (const file of readdirSync(folder).sort()) {
     const name = file.replace(/\.ts$/, '');

@@ -1,7 +1,7 @@
-/** Bugs in Raft that real implementations have had, or that were almost made here. */
+/** Bugs around the Raft core that real implementations have had, or that were almost made here. */
 import type { Mutant } from './mutant.ts';
 
-const core = 'manager/raft/core';
+const core = 'manager/raft/consensus';
 const driver = 'manager/raft/driver';
 const wal = 'manager/raft/wal';
 const by = 'raft';
@@ -12,44 +12,22 @@ const elections: readonly Mutant[] = [
     tests: 'manager/raft/node-disk',
     name: 'the vote is not stored',
     path: `${driver}/log-writer.ts`,
-    search: 'return { entries, hardState: isUnchanged ? undefined : this.#hardState };',
-    replace:
-      'return { entries, hardState: isUnchanged ? undefined : this.#hardState && { ...this.#hardState, vote: 0 } };',
+    search: 'await this.#append({ hardState, entries });',
+    replace: 'await this.#append({ hardState: { ...hardState, vote: 0 }, entries });',
   },
   {
     by,
     name: 'term and vote are not stored',
     path: `${driver}/log-writer.ts`,
-    search: 'if (entries.length === 0 && isSame) return undefined;',
-    replace: 'if (entries.length === 0) return undefined;',
+    search: 'await this.#append({ hardState, entries });',
+    replace: 'if (entries.length > 0) await this.#append({ hardState, entries });',
   },
   {
     by,
-    name: 'a member votes twice in a term',
-    path: `${core}/roles/election.ts`,
-    search: '(raft.vote === 0 && raft.leader === 0) ||',
-    replace: 'raft.leader === 0 ||',
-  },
-  {
-    by,
-    name: 'a member votes for a candidate without all committed entries',
-    path: `${core}/roles/election.ts`,
-    search: '!raft.log.isUpToDate(request.index, request.logTerm)',
-    replace: 'request.index < 0',
-  },
-  {
-    by,
-    name: 'learners stand for election',
-    path: `${core}/raft.ts`,
-    search: 'self !== undefined && !self.isLearner && !this.log.hasUnstableSnapshot()',
-    replace: 'self !== undefined && !this.log.hasUnstableSnapshot()',
-  },
-  {
-    by,
-    name: 'half of the votes are enough',
-    path: `${core}/membership/quorum.ts`,
-    search: 'const needed = (voters.length >> 1) + 1;',
-    replace: 'const needed = (voters.length + 1) >> 1;',
+    name: 'an election starts without a pre-vote',
+    path: `${core}/consensus.ts`,
+    search: "this.canCampaign) this.#stand('pre-vote');",
+    replace: "this.canCampaign) this.#stand('vote');",
   },
   {
     by,
@@ -63,61 +41,29 @@ const elections: readonly Mutant[] = [
 const replication: readonly Mutant[] = [
   {
     by,
-    name: 'one member less than a majority is enough to commit',
-    path: `${core}/membership/quorum.ts`,
-    search: 'return indexes[count >> 1] as number;',
-    replace: 'return indexes[Math.max(0, (count >> 1) - 1)] as number;',
-  },
-  {
-    by,
-    name: 'appends of an earlier term are accepted',
-    path: `${core}/roles/step.ts`,
-    search: '} else if (message.term !== 0 && message.term < raft.term) {',
-    replace:
-      '} else if (message.type !== MessageType.MsgApp && message.term !== 0 && message.term < raft.term) {',
-  },
-  {
-    by,
-    name: 'appends continue while a snapshot is being sent',
-    path: `${core}/membership/progress.ts`,
-    search: "return this.state === 'snapshot' || this.isFlowPaused;",
-    replace: 'return this.isFlowPaused;',
-  },
-  {
-    by,
-    name: 'heartbeats contain a commit index beyond the log of the follower',
-    path: `${core}/operations/replication.ts`,
-    search: 'const commit = Math.min(peer.match, raft.log.committed);',
-    replace: 'const commit = raft.log.committed;',
-  },
-  {
-    by,
     name: 'entries are acknowledged before they are on disk',
     path: `${driver}/log-writer.ts`,
-    search: `    if (record !== undefined) await this.#append(record);
-    for (const message of group) this.#deps.storage.append(message.entries);
-    this.#release(group);`,
-    replace: `    for (const message of group) this.#deps.storage.append(message.entries);
-    this.#release(group);
-    if (record !== undefined) await this.#append(record);`,
+    search: '    if (snapshot === undefined) {\n',
+    replace:
+      '    if (snapshot === undefined) {\n      this.#deps.onWritten(write);\n      return await this.#append({ hardState, entries });\n',
   },
 ];
 
 const application: readonly Mutant[] = [
   {
     by,
-    name: 'entries are applied out of order',
+    name: 'an entry is skipped at the end of a time slice',
     path: `${driver}/applier.ts`,
-    search: 'const entry = entries[this.#next++];',
-    replace: 'const entry = entries[end - 1 - (this.#next++ % entriesPerClockCheck)];',
+    search: 'if (entry === undefined) return;',
+    replace: 'if (entry === undefined || count % entriesPerClockCheck === 0) return;',
   },
   {
     by,
     name: 'entries are applied twice',
     path: `${driver}/applier.ts`,
-    search: 'else if (data.length > 0) this.#stateMachine.apply({ index, term, data });',
+    search: 'else if (data.length > 0) this.#deps.stateMachine.apply({ index, term, data });',
     replace:
-      'else for (const each of [data, data]) if (each.length > 0) this.#stateMachine.apply({ index, term, data });',
+      'else for (const each of [data, data]) if (each.length > 0) this.#deps.stateMachine.apply({ index, term, data });',
   },
   {
     by,
@@ -134,13 +80,6 @@ const application: readonly Mutant[] = [
     path: `${driver}/reads.ts`,
     search: 'if (next === undefined || next.index > index) return;',
     replace: 'if (next === undefined || next.index < 0) return;',
-  },
-  {
-    by,
-    name: 'the leader answers reads without asking a quorum',
-    path: `${core}/operations/reads.ts`,
-    search: 'if (raft.config.readOnlyLease || raft.tracker.isOnlyVoter(raft.id)) {',
-    replace: 'if (raft.id > 0) {',
   },
   {
     by,
@@ -171,8 +110,8 @@ const disk: readonly Mutant[] = [
     by,
     name: 'the record of a received snapshot is lost',
     path: `${driver}/log-writer.ts`,
-    search: '      snapshot: { index, term },\n',
-    replace: '      snapshot: index < 0 ? { index, term } : undefined,\n',
+    search: 'snapshot: { index, term }, ',
+    replace: '',
   },
   {
     by,

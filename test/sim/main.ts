@@ -6,7 +6,7 @@ import { Arguments, profileNames } from './options.ts';
 import { bundleSimulator, Simulator } from './simulator.ts';
 
 const given = new Arguments(`usage: npm run sim -- [OPTIONS]
-  --profile NAME   raft, store, core, consensus or cluster; by default all
+  --profile NAME   raft, store, consensus or cluster; by default all
   --seed N         the first seed (1)
   --seeds K        the number of seeds (100)
   --jobs J         run so many seeds side by side (1)

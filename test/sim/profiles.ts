@@ -2,7 +2,6 @@
 import { loadFeatures } from './cluster/load-features.ts';
 import { runCluster } from './cluster/run.ts';
 import { mustBeSeen as consensusMustSee, runConsensus } from './consensus/run.ts';
-import { runCore } from './core-run.ts';
 import type { ProfileName } from './options.ts';
 import { raftProfile } from './profiles/raft.ts';
 import { storeProfile } from './profiles/store.ts';
@@ -44,20 +43,6 @@ export const profiles: Readonly<Record<Exclude<ProfileName, 'cluster'>, Simulati
   store: {
     run: (seed, options) => runSeed(seed, storeProfile(), options),
     mustBeSeen: groupMustSee,
-  },
-  core: {
-    run: runCore,
-    mustBeSeen: [
-      'configurations of one voter',
-      'configurations of seven voters',
-      'joint configurations',
-      'leaders',
-      'messages doubled',
-      'processes killed',
-      'reads',
-      'snapshots received',
-      'transfers asked',
-    ],
   },
   consensus: { run: runConsensus, mustBeSeen: consensusMustSee },
 };

@@ -33,7 +33,7 @@ const mustBeSeen = [
 
 /** Runs of cores alone are always short, so they must see everything. */
 function mustSee(name: string, profile: SimulationProfile): readonly string[] {
-  return name === 'core' || name === 'consensus' ? profile.mustBeSeen : mustBeSeen;
+  return name === 'consensus' ? profile.mustBeSeen : mustBeSeen;
 }
 
 describe('simulation', () => {

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { makeMessage } from '#manager/raft/core/message';
-import { type Message, MessageType } from '#manager/raft/core/types';
-import { toWire } from '#manager/raft/transport/wire';
 import { emptyWalState } from '#manager/raft/wal/wal-state';
+import { createMessage, type Message, MessageType } from '#proto/gen/raft';
 import { createPeerBatch, createWalIdentity } from '#proto/gen/shoal';
 import { ConsensusChecker } from './group/consensus-checker.ts';
 import { profiles } from './profiles.ts';
@@ -22,7 +20,7 @@ describe('simulation', () => {
   function verdictOnDisk(message: Message, term: number): string {
     const world = new World(1);
     const checker = new ConsensusChecker(world);
-    const batch = createPeerBatch({ from: message.from, messages: [toWire(message)] });
+    const batch = createPeerBatch({ from: message.from, messages: [message] });
     world.network.tap({ path: '/shoal.v1.RaftPeer/Exchange', from: 'a', to: 'b', message: batch });
     const identity = createWalIdentity({ raftId: message.from });
     checker.checkDisk('m1', {
@@ -34,14 +32,20 @@ describe('simulation', () => {
   }
 
   it('checker: entries acknowledged in a term that is not on disk → violation', () => {
-    const message = makeMessage(MessageType.MsgAppResp, { from: 1, to: 2, term: 5, index: 9 });
+    const message = createMessage({
+      type: MessageType.MsgAppResp,
+      from: 1,
+      to: 2,
+      term: 5,
+      index: 9,
+    });
     assert.match(verdictOnDisk(message, 4), /acknowledged 9 in term 5/);
     assert.match(verdictOnDisk(message, 5), /acknowledged 9 in term 5/);
     assert.equal(verdictOnDisk(message, 6), 'none');
   });
 
   it('checker: leader whose vote for itself is not on disk → violation', () => {
-    const message = makeMessage(MessageType.MsgHeartbeat, { from: 1, to: 2, term: 5 });
+    const message = createMessage({ type: MessageType.MsgHeartbeat, from: 1, to: 2, term: 5 });
     assert.match(verdictOnDisk(message, 4), /voted for 1 in term 5/);
     assert.match(verdictOnDisk(message, 5), /voted for 1 in term 5/);
     assert.equal(verdictOnDisk(message, 6), 'none');

@@ -248,13 +248,17 @@ function isPrivate(path: string, area: string): boolean {
 /** The command line reaches the bundle of a takeover only through this file. */
 const takeoverLoader = 'services/cli/commands/takeover/load.ts';
 
+const raftCore = 'manager/raft/consensus/';
+/** Assertions, the type of random numbers, and the codec of its messages. */
+const raftCoreImports = /^(lib\/assert|lib\/random|proto\/gen\/raft)\.[jt]s$/;
+
 function checkOne(source: Source, { line, target }: Import): Finding | undefined {
   const finding = (message: string): Finding => ({ path: source.path, line, message });
   const path = resolve(source, target);
   const area = areaOf(source.path);
   if (path === undefined) {
     const kind = target.startsWith('node:') ? 'node' : 'npm';
-    const core = source.path.startsWith('manager/raft/core/');
+    const core = source.path.startsWith(raftCore);
     if (!core && allowedFor(area).some((rule) => permits(rule, kind))) return undefined;
     return source.isTest ? undefined : finding(`${area} may not import ${target}`);
   }
@@ -262,9 +266,9 @@ function checkOne(source: Source, { line, target }: Import): Finding | undefined
     return finding(`${path} is test support, which is not part of the build`);
   }
   const other = areaOf(path);
-  if (source.path.startsWith('manager/raft/core/') && !source.isTest) {
-    const inside = path.startsWith('manager/raft/core/') || path === 'lib/assert.ts';
-    return inside ? undefined : finding('the raft core imports assertions and its own files only');
+  if (source.path.startsWith(raftCore) && !source.isTest) {
+    const inside = path.startsWith(raftCore) || raftCoreImports.test(path);
+    return inside ? undefined : finding(`the raft core may not import ${target}`);
   }
   if (other === area) return undefined;
   if (target.startsWith('.') && other.split('/')[0] !== area.split('/')[0]) {

@@ -85,13 +85,13 @@ describe('tidy', () => {
     ],
     [
       'core imports node',
-      'manager/raft/core/a.ts',
+      'manager/raft/consensus/a.ts',
       "import { x } from 'node:fs';",
       /may not import node:fs/,
     ],
     [
       'core imports lib/clock',
-      'manager/raft/core/a.ts',
+      'manager/raft/consensus/a.ts',
       "import { x } from '#lib/clock';",
       /raft core/,
     ],

@@ -141,6 +141,14 @@ export class Consensus {
     return this.#role.kind === 'leader' ? this.#role : undefined;
   }
 
+  /** How far this leader's log is on a member's disk. Undefined unless this member leads. */
+  matchOf(id: number): number | undefined {
+    const leader = this.#leading;
+    return leader !== undefined && id === this.settings.id
+      ? this.#log.durable
+      : leader?.feedOf(id)?.match;
+  }
+
   /** What the calls since the last one have caused, in order. */
   takeEffects(): Effect[] {
     this.#leading?.flush();

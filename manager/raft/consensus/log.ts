@@ -11,7 +11,7 @@ const entryOverheadBytes = 24;
 /** What the caller of the core may read. */
 export type LogView = Pick<
   Log,
-  'base' | 'lastIndex' | 'durable' | 'commit' | 'applied' | 'snapshot' | 'entryAt' | 'termAt'
+  'base' | 'lastIndex' | 'durable' | 'commit' | 'applied' | 'snapshot' | 'entryAt' | 'positionAt'
 >;
 
 export class Log {

@@ -7,12 +7,14 @@ import {
   ConfChange,
   type ConfChangeType,
   ConfChangeV2,
+  type ConfState,
   MessageType as Type,
   type Message as WireMessage,
   type Snapshot as WireSnapshot,
 } from '#proto/gen/raft';
 import {
   type Change,
+  type Configuration,
   type Entry,
   EntryType,
   type Message,
@@ -83,14 +85,13 @@ function decodeHint(context: Uint8Array): Position | undefined {
   return index === undefined || term === undefined ? undefined : { index, term };
 }
 
+/** The form in which messages and snapshot files have a configuration. */
+export function confStateOf({ voters, learners }: Configuration): ConfState {
+  return { voters, learners, votersOutgoing: none, learnersNext: none, autoLeave: false };
+}
+
 function snapshotToWire({ index, term, configuration, data }: Snapshot): WireSnapshot {
-  const confState = {
-    ...configuration,
-    votersOutgoing: none,
-    learnersNext: none,
-    autoLeave: false,
-  };
-  return { data, metadata: { index, term, confState } };
+  return { data, metadata: { index, term, confState: confStateOf(configuration) } };
 }
 
 function snapshotFromWire(snapshot: WireSnapshot | undefined): Snapshot | undefined {

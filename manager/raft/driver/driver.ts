@@ -1,46 +1,36 @@
 /**
  * The loop around the core. Each turn passes everything that has arrived since the last one to the
- * core, and then sends, writes and applies its outputs. A turn is synchronous; disk and network
- * work runs in the background and reports to the next turn. After a disk failure, the driver only
- * transfers the leadership.
+ * core, and then carries out its effects and applies entries. A turn is synchronous; disk and
+ * network work runs in the background. After a disk failure, the driver only transfers the
+ * leadership.
  *
  * A proposal passes three stations. `proposals.ts` hands it to the core, which appends it. The core
- * asks `log-writer.ts` to store it, and the followers to do the same. Once a majority has, the core
- * hands it to `applier.ts`, which applies it to the store.
+ * asks `log-writer.ts` to store it, and the followers to do the same. Once a majority has,
+ * `applier.ts` takes it from the core and applies it to the store.
  */
+import { unreachable } from '#lib/assert';
 import { explain, type ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { RawNode } from '../core/raw-node.ts';
-import {
-  type ConfChange,
-  type ConfChangeV2,
-  type ConfState,
-  type Entry,
-  localAppendThread,
-  localApplyThread,
-  type Message,
-  MessageType,
-  noNode,
-  type Snapshot,
-} from '../core/types.ts';
-import { applyChange, Membership, memberOf, removedBy } from '../membership.ts';
+import { Consensus } from '../consensus/consensus.ts';
+import type { Change, Effect, Entry, Peer, SnapshotOffer, Write } from '../consensus/types.ts';
+import { applyChange, Membership, memberOf } from '../membership.ts';
 import { SnapshotInstaller } from '../snapshot/snapshot-installer.ts';
+import type { SnapshotStore } from '../snapshot/snapshot-store.ts';
 import { Snapshotter } from '../snapshot/snapshotter.ts';
 import type { ReceivedSnapshot } from '../transport/snapshot-receiver.ts';
 import { Transport } from '../transport/transport.ts';
 import type { Leadership, RaftDeps, RaftOptions } from '../types.ts';
 import { LostEntriesError } from '../wal/failure.ts';
+import type { Wal } from '../wal/wal.ts';
 import { Applier } from './applier.ts';
-import { coreConfig, electionTicksDefault, tickMsDefault } from './core-config.ts';
 import { EarlyElection } from './early-election.ts';
 import { Inbox } from './inbox.ts';
 import { LeadershipState } from './leadership.ts';
-import { LogStorage } from './log-storage.ts';
 import { LogWriter } from './log-writer.ts';
-import { ticksToDeadline } from './next-deadline.ts';
 import { Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { type RecoveredNode, walDirectory } from './recovery.ts';
+import { settingsOf, tickMsDefault } from './settings.ts';
 import { Ticker } from './ticker.ts';
 
 const snapshotEntriesDefault = 10_000;
@@ -63,19 +53,20 @@ export interface DriverOwner {
 }
 
 export class Driver {
-  readonly core: RawNode;
+  readonly core: Consensus;
   readonly transport: Transport;
   readonly proposals: Proposals;
   readonly reads: Reads;
   readonly leadership: LeadershipState;
-  readonly applier: Applier;
-  readonly snapshotter: Snapshotter;
+  readonly #applier: Applier;
+  readonly #snapshotter: Snapshotter;
   readonly #logWriter: LogWriter;
   readonly #installer: SnapshotInstaller;
   readonly #earlyElection: EarlyElection;
   readonly #ticker: Ticker;
   readonly #inbox = new Inbox(() => this.wake());
-  readonly #recovered: RecoveredNode;
+  readonly #wal: Wal;
+  readonly #snapshots: SnapshotStore;
   readonly #owner: DriverOwner;
   readonly #defer: (callback: () => void) => void;
   readonly #log: Logger;
@@ -93,18 +84,15 @@ export class Driver {
 
   constructor(options: RaftOptions, deps: RaftDeps, recovered: RecoveredNode, owner: DriverOwner) {
     const { clock, random, log, stateMachine, defer = setImmediate } = deps;
-    const { memoryStorage, snapshots, wal, identity, membership } = recovered;
-    this.#recovered = recovered;
+    const { stored, snapshots, wal, identity, membership } = recovered;
+    this.#wal = wal;
+    this.#snapshots = snapshots;
     this.#owner = owner;
     this.#defer = defer;
     this.#log = log;
     this.#walDirectory = walDirectory(options.directory);
     this.#membership = membership;
-    const { index, term } = memoryStorage.snapshot().metadata;
-    const storage = new LogStorage(memoryStorage);
-    const { electionTicks, heartbeatTicks } = options;
-    const settings = { raftId: identity.raftId, electionTicks, heartbeatTicks, applied: index };
-    this.core = new RawNode(coreConfig(settings, random, log), storage);
+    this.core = new Consensus(settingsOf(identity.raftId, options), stored, random);
     const wake = (): void => this.wake();
     const addressOf = (raftId: number): string | undefined => this.addressOf(raftId);
     const ping = (raftId: number): void => this.transport.ping(raftId);
@@ -117,64 +105,61 @@ export class Driver {
       onLost: () => this.proposals.leadershipLost(),
       onChange: owner.onLeadership,
     });
-    this.applier = new Applier(this.core, { index, term }, deps, {
-      onConfChange: (change, index) => this.#changeMembership(change, index),
+    this.#applier = new Applier(this.core, deps, {
+      onChange: (change) => this.#changeMembership(change),
       onApplied: (entry) => this.#applied(entry),
     });
     const { snapshotEntries = snapshotEntriesDefault, keepEntries = keepEntriesDefault } = options;
     const { onFailure } = owner;
     const { clusterId } = options;
-    this.snapshotter = new Snapshotter(
+    this.#snapshotter = new Snapshotter(
       { clusterId, snapshotEntries, keepEntries },
-      { snapshots, wal, memoryStorage, stateMachine, clock, log, onFailure },
+      { snapshots, wal, core: this.core, stateMachine, clock, log, wake, onFailure },
     );
-    storage.watchMembers({
-      present: () => this.#confState(),
-      onStale: () => this.snapshotter.force(),
-    });
     this.#installer = new SnapshotInstaller(options.directory, { snapshots, stateMachine, log });
     this.#logWriter = new LogWriter({
       wal,
-      storage: memoryStorage,
       clock,
       log,
       keepSnapshot: (snapshot) => this.#installer.keep(snapshot),
-      loadSnapshot: (snapshot) => this.#loadSnapshot(snapshot),
-      onDurable: (responses) => this.#inbox.addDurable(responses),
+      loadSnapshot: (snapshot) => this.#installer.load(snapshot),
+      onWritten: (write) => this.#written(write),
       onFailure,
     });
     this.transport = this.#openTransport(options, deps);
   }
 
   #openTransport(options: RaftOptions, deps: RaftDeps): Transport {
-    const { identity, membership, snapshots } = this.#recovered;
     const self = {
       clusterId: options.clusterId,
-      raftId: identity.raftId,
+      raftId: this.raftId,
       bootId: options.bootId ?? '',
       get address(): string {
         return options.address;
       },
     };
-    return new Transport(self, membership, deps, {
+    return new Transport(self, this.#membership, deps, {
       onMessages: (messages) => this.#inbox.addMessages(messages),
       onUnreachable: (raftId) => this.#inbox.addUnreachable(raftId),
       onLost: (raftId) => this.#inbox.addLost(raftId),
       onSnapshot: (snapshot) => this.#inbox.addSnapshot(snapshot),
-      onSnapshotSent: (raftId, isDelivered) => this.#inbox.addSentSnapshot(raftId, isDelivered),
+      onSnapshotSent: (raftId, isDelivered) => {
+        this.#log.info('raft snapshot transfer ended', { member: raftId, isDelivered });
+        this.#inbox.addSentSnapshot(raftId);
+      },
       onSnapshotUnreadable: (error) => this.#snapshotUnreadable(error),
       onRemoved: this.#owner.onRemoved,
-      trustsUnknownPeers: () => this.core.raft.log.committed === 0,
+      trustsUnknownPeers: () => this.core.log.commit === 0,
       isLeaderless: () => {
-        const { log, leader } = this.core.raft;
-        return log.applied === log.committed && !this.transport.isReachable(leader);
+        const { log, leader } = this.core;
+        return log.applied === log.commit && !this.transport.isReachable(leader);
       },
-      beginSnapshot: (meta) => snapshots.begin(meta),
+      beginSnapshot: (meta) => this.#snapshots.begin(meta),
     });
   }
 
   get raftId(): number {
-    return this.core.raft.id;
+    return this.core.settings.id;
   }
 
   get membership(): Membership {
@@ -183,14 +168,6 @@ export class Driver {
 
   get isDegraded(): boolean {
     return this.#isDegraded;
-  }
-
-  confState(): ConfState {
-    return this.#confState();
-  }
-
-  #confState(): ConfState {
-    return this.core.raft.tracker.confState();
   }
 
   /** The address at which a member is called. */
@@ -211,23 +188,15 @@ export class Driver {
     try {
       this.#feed();
       this.#drain();
-      if (!this.#isDegraded && !this.#installer.isLoading) this.#apply();
+      if (!this.#isDegraded) this.#apply();
       this.#drain();
       this.transport.flush();
     } catch (error) {
       this.#owner.onFailure(error);
     }
     if (this.#isHalted) return;
-    this.#ticker.plan(ticksToDeadline(this.core.raft));
-    if (this.applier.hasWork || this.core.hasReady()) this.#wakeForWork();
-  }
-
-  /**
-   * Avoids a busy loop: entries cannot be applied while a snapshot is being loaded, or after a disk
-   * failure.
-   */
-  #wakeForWork(): void {
-    if (this.core.hasReady() || !(this.#isDegraded || this.#installer.isLoading)) this.wake();
+    this.#ticker.plan(this.core.ticksToDeadline);
+    if (this.core.canApply && !this.#isDegraded) this.wake();
   }
 
   /**
@@ -238,27 +207,17 @@ export class Driver {
     const { quiet, due } = this.#ticker.take();
     for (let tick = 0; tick < quiet; tick++) this.#tick();
     const batch = this.#inbox.take();
-    for (const response of batch.durable) {
-      if (response.to === this.raftId) this.core.step(response);
-      else this.transport.send(response);
-    }
-    for (const message of batch.messages) {
-      this.#checkCommit(message);
-      this.core.step(message);
-    }
+    for (const message of batch.messages) this.core.receive(message);
     for (const snapshot of batch.snapshots) this.#takeSnapshot(snapshot);
-    for (const { raftId, isDelivered } of batch.sentSnapshots) {
-      this.core.reportSnapshot(raftId, isDelivered ? 'finished' : 'failed');
-    }
-    for (const raftId of batch.unreachable) this.core.reportUnreachable(raftId);
+    for (const raftId of batch.sentSnapshots) this.core.snapshotSent(raftId);
+    for (const raftId of batch.unreachable) this.core.unreachable(raftId);
     for (const raftId of batch.lost) this.#earlyElection.lost(raftId);
     for (let tick = 0; tick < due; tick++) this.#tick();
     this.#earlyElection.feed(batch.messages);
-    this.#campaignIfAlone();
     if (this.#isDegraded) return;
     if (this.proposals.hasQueued && !this.#isBatchUnderWay()) {
       // A proposal was computed from the leader's state, so drop it if this node no longer leads.
-      this.leadership.observe(this.core.raft.role, this.core.raft.term);
+      this.#observeRole();
       this.proposals.feed(this.core);
     }
     this.reads.feed(this.core);
@@ -269,15 +228,8 @@ export class Driver {
    * written yet, so they gather and share one message per follower. Either event ends the wait.
    */
   #isBatchUnderWay(): boolean {
-    const { log } = this.core.raft;
-    return this.#logWriter.isWriting && log.committed < log.lastIndex();
-  }
-
-  /** A heartbeat commits only entries that this member has acknowledged, so it must have them. */
-  #checkCommit({ type, term, commit }: Message): void {
-    const { raft } = this.core;
-    if (type !== MessageType.MsgHeartbeat || term < raft.term) return;
-    if (commit > raft.log.lastIndex()) throw new LostEntriesError(this.#walDirectory);
+    const { durable, commit, lastIndex } = this.core.log;
+    return Math.max(durable, commit) < lastIndex;
   }
 
   #tick(): void {
@@ -288,52 +240,60 @@ export class Driver {
   }
 
   #campaignIfAlone(): void {
-    if (!this.#mayCampaignAlone) return;
-    const { raft } = this.core;
-    const isAlone = raft.tracker.isOnlyVoter(this.raftId);
-    if (raft.log.applied < raft.log.committed) return;
+    const { log, configuration } = this.core;
+    if (!this.#mayCampaignAlone || log.applied < log.commit) return;
     this.#mayCampaignAlone = false;
-    if (isAlone) this.core.campaign();
+    if (configuration.voters.length === 1) this.core.campaign();
   }
 
   #drain(): void {
-    while (this.core.hasReady()) {
-      const ready = this.core.ready();
-      if (ready.softState !== undefined) {
+    for (const effect of this.core.takeEffects()) this.#carryOut(effect);
+  }
+
+  #carryOut(effect: Effect): void {
+    switch (effect.kind) {
+      case 'send':
+        if (effect.message.kind === 'snapshot') this.#sendSnapshot(effect.message);
+        else this.transport.send(effect.message);
+        break;
+      case 'write':
+        if (!this.#isDegraded) this.#logWriter.write(effect.write);
+        break;
+      case 'read':
+        this.reads.answered(effect.name, effect.index, this.core.log.applied);
+        break;
+      case 'role': {
+        const { kind: _, ...fields } = effect;
+        this.#log.debug('raft role changed', fields);
         this.#observeRole();
         this.reads.abandonRound();
         this.#owner.onRoleChange();
+        break;
       }
-      for (const message of ready.messages) this.#dispatch(message);
-      for (const state of ready.readStates) this.reads.answered(state, this.applier.index);
+      case 'make-snapshot':
+        this.#snapshotter.force();
+        this.wake();
+        break;
+      case 'entries-lost':
+        throw new LostEntriesError(this.#walDirectory);
+      case 'event':
+        this.#log.debug('raft event', effect.event);
+        break;
+      default:
+        unreachable(effect);
     }
   }
 
   #observeRole(): void {
-    if (!this.#isDegraded) this.leadership.observe(this.core.raft.role, this.core.raft.term);
+    if (!this.#isDegraded) this.leadership.observe(this.core.role, this.core.term);
   }
 
-  #dispatch(message: Message): void {
-    switch (message.to) {
-      case localAppendThread:
-        if (!this.#isDegraded) this.#logWriter.enqueue(message);
-        return;
-      case localApplyThread:
-        if (!this.#isDegraded) this.applier.enqueue(message);
-        return;
-      default:
-        if (message.type === MessageType.MsgSnap) this.#sendSnapshot(message);
-        else this.transport.send(message);
-    }
-  }
-
-  #sendSnapshot(message: Message): void {
-    const position = message.snapshot?.metadata ?? { index: 0, term: 0 };
-    this.#recovered.snapshots.read(position).then(
+  #sendSnapshot(message: SnapshotOffer): void {
+    this.#snapshots.read(message.snapshot).then(
       (reader) => this.transport.sendSnapshot(message, reader),
       (error: unknown) => {
         this.#snapshotUnreadable(error);
-        this.#inbox.addSentSnapshot(message.to, false);
+        this.#inbox.addSentSnapshot(message.to);
       },
     );
   }
@@ -345,58 +305,48 @@ export class Driver {
     if (this.#isHalted) return;
     const fields = { reason: explain(error) };
     this.#log.error('raft snapshot cannot be read; a new one will replace it', fields);
-    this.snapshotter.replaceUnreadable();
+    this.#snapshotter.replaceUnreadable();
   }
 
-  #takeSnapshot(received: ReceivedSnapshot): void {
-    this.core.step(received.message);
-    const { log } = this.core.raft;
-    const index = received.message.snapshot?.metadata.index ?? noNode;
-    const isWanted = log.unstable.nextSnapshot()?.metadata.index === index;
-    if (isWanted && !this.#isDegraded) this.#installer.expect(index, received.writer);
-    else this.#installer.drop(received.writer);
+  #takeSnapshot({ message, writer }: ReceivedSnapshot): void {
+    this.core.receive(message);
+    const isWanted = this.core.log.snapshot === message.snapshot;
+    if (isWanted && !this.#isDegraded) this.#installer.expect(message.snapshot.index, writer);
+    else this.#installer.drop(writer);
   }
 
-  async #loadSnapshot(snapshot: Snapshot): Promise<void> {
+  /** Runs outside a turn, so that the applied index changes together with a loaded snapshot. */
+  #written({ snapshot }: Write): void {
     if (this.#isHalted || this.#isDegraded) return;
-    // Apply the earlier entries first, so that the state never appears to go backwards.
-    this.applier.runAll();
-    await this.#installer.load(snapshot);
-    const { index, term } = snapshot.metadata;
-    this.applier.jumpTo(index, term);
-    this.snapshotter.jumpTo(index, this.applier.bytes);
-    this.#setMembership(Membership.decode(snapshot.data));
-    this.reads.applied(index);
+    this.core.written();
+    if (snapshot !== undefined) {
+      this.#snapshotter.jumpTo(snapshot.index, this.#applier.bytes);
+      this.#setMembership(Membership.decode(snapshot.data));
+      this.reads.applied(snapshot.index);
+    }
     this.wake();
   }
 
   #apply(): void {
-    this.applier.run();
-    // While a received snapshot is pending, the core already has its configuration, which does not
-    // match the applied state.
-    if (this.core.raft.log.hasUnstableSnapshot()) return;
-    const { index, bytes } = this.applier;
-    this.snapshotter.maybeStart(index, bytes, () => ({
-      index,
+    // The core already has the configuration of the received snapshot, but the state is older.
+    if (this.core.isInstalling) return;
+    this.#applier.run();
+    this.#campaignIfAlone();
+    const { log, configuration } = this.core;
+    const { applied: index } = log;
+    const { bytes } = this.#applier;
+    this.#snapshotter.maybeStart(index, bytes, () => ({
+      ...log.positionAt(index),
       bytes,
-      term: this.applier.term,
-      confState: this.#confState(),
+      configuration,
       membership: this.#membership,
-      neededFrom: this.#neededFrom(index),
+      // Unreachable followers do not hold back compaction.
+      neededFrom: Math.min(index, ...this.#reachablePeers.map((peer) => peer.neededAfter)),
     }));
   }
 
-  /**
-   * Index up to which all reachable followers have the log. Unreachable followers do not hold back
-   * compaction.
-   */
-  #neededFrom(index: number): number {
-    const { role, tracker } = this.core.raft;
-    if (role !== 'leader') return index;
-    const active = tracker.peers.filter(
-      (peer) => peer.id !== this.raftId && this.transport.isReachable(peer.id),
-    );
-    return Math.min(index, ...active.map((peer) => Math.max(peer.match, peer.pendingSnapshot)));
+  get #reachablePeers(): Peer[] {
+    return this.core.peers.filter(({ id }) => this.transport.isReachable(id));
   }
 
   #applied(entry: Entry): void {
@@ -405,12 +355,11 @@ export class Driver {
     this.reads.applied(entry.index);
   }
 
-  #changeMembership(change: ConfChange | ConfChangeV2, index: number): void {
-    this.core.applyConfChange(change, index);
+  #changeMembership(change: Change): void {
     this.#setMembership(applyChange(this.#membership, change));
     // If the change demotes this node, its leadership ends here.
     this.#observeRole();
-    if (removedBy(change).includes(this.raftId)) this.#owner.onRemoved();
+    if (change.kind === 'remove' && change.member === this.raftId) this.#owner.onRemoved();
   }
 
   #setMembership(membership: Membership): void {
@@ -427,32 +376,34 @@ export class Driver {
   degrade(): boolean {
     this.#isDegraded = true;
     this.leadership.lose();
-    if (this.core.raft.role !== 'leader') return false;
+    if (this.core.role !== 'leader') return false;
     const transferee = this.bestTransferee();
     if (transferee === undefined) return false;
-    this.core.transferLeader(transferee);
+    this.core.transferTo(transferee);
     this.wake();
     return true;
   }
 
+  /** Reads the finished segments of the WAL again. Rejects if one is damaged. */
+  scrub(): Promise<void> {
+    return this.#wal.scrub();
+  }
+
   /** Replaces everything that is on disk now. */
   async rewriteDisk(): Promise<void> {
-    await this.snapshotter.rewrite(await this.#logWriter.startSegment());
+    await this.#snapshotter.rewrite(await this.#logWriter.startSegment());
   }
 
   /** Returns the reachable voter with the longest log. */
   bestTransferee(): number | undefined {
-    const { tracker, id } = this.core.raft;
-    const voters = tracker.peers.filter(
-      (peer) => peer.id !== id && !peer.isLearner && this.transport.isReachable(peer.id),
-    );
-    const byMatch = voters.sort((a, b) => b.match - a.match);
-    return byMatch[0]?.id;
+    const { voters } = this.core.configuration;
+    const candidates = this.#reachablePeers.filter(({ id }) => voters.includes(id));
+    return candidates.sort((a, b) => b.match - a.match)[0]?.id;
   }
 
   /** Ticks that a transfer of leadership may take. */
   get handoverTicks(): number {
-    return this.core.raft.config.electionTick ?? electionTicksDefault;
+    return this.core.settings.electionTicks;
   }
 
   /** Stops the loop. Resolves once all background work has ended. */
@@ -462,9 +413,10 @@ export class Driver {
     this.#earlyElection.stop();
     await this.transport.stop();
     await this.#logWriter.stop();
-    await this.snapshotter.stop();
+    await this.#snapshotter.stop();
     await this.#installer.stop();
-    if (!this.#isDegraded) await this.#logWriter.writeFinalState();
-    await this.#recovered.wal.close();
+    const { commit, durable } = this.core.log;
+    if (!this.#isDegraded) await this.#logWriter.saveCommit(Math.min(commit, durable));
+    await this.#wal.close();
   }
 }

@@ -1,17 +1,16 @@
 import assert from 'node:assert/strict';
 import { endianness } from 'node:os';
 import { describe, it } from 'node:test';
-import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { MemoryStorage } from '../core/log/memory-storage.ts';
-import { makeMessage } from '../core/message.ts';
-import { RawNode } from '../core/raw-node.ts';
-import { MessageType, noNode } from '../core/types.ts';
-import { coreConfig } from './core-config.ts';
+import { Consensus } from '../consensus/consensus.ts';
+import { storedWith } from '../consensus/testing/group.ts';
+import { type Message, noBytes } from '../consensus/types.ts';
 import { EarlyElection } from './early-election.ts';
+import { settingsOf } from './settings.ts';
 
-const heartbeat = makeMessage(MessageType.MsgHeartbeat, { from: 1, to: 2, term: 1 });
+const envelope = { from: 1, to: 2, term: 1 };
+const heartbeat: Message = { kind: 'heartbeat', ...envelope, commit: 0, context: noBytes };
 const remote = endianness() === 'LE' ? '0100000A' : '0A000001';
 
 /**
@@ -22,8 +21,7 @@ async function leaderAfterSilence(
   isAcknowledged: boolean,
   onRead?: (hear: () => void) => void,
 ): Promise<number> {
-  const settings = { raftId: 2, electionTicks: undefined, heartbeatTicks: undefined, applied: 0 };
-  const core = new RawNode(coreConfig(settings, seededRandom(1), nullLogger), new MemoryStorage());
+  const core = new Consensus(settingsOf(2, {}), storedWith([1, 2, 3]), seededRandom(1));
   const clock = new FakeClock();
   let waitingBytes = 0;
   const readTcpTable = async (name: string): Promise<string | undefined> => {
@@ -39,17 +37,17 @@ async function leaderAfterSilence(
     wake: () => election.feed([]),
   });
   const hear = (): void => {
-    core.step(heartbeat);
+    core.receive(heartbeat);
     election.feed([heartbeat]);
   };
   hear();
   for (let step = 0; step < 10; step++) await clock.advanceAsync(100);
-  return core.raft.leader;
+  return core.leader;
 }
 
 describe('early election: a silent leader takes no new connection', () => {
   it('ping is not acknowledged → the leader is given up', async () => {
-    assert.equal(await leaderAfterSilence(false), noNode);
+    assert.equal(await leaderAfterSilence(false), 0);
   });
 
   it('its kernel acknowledges the ping → it stays the leader', async () => {

@@ -7,8 +7,8 @@
 import type { Timer } from '#lib/clock';
 import { hasAcknowledgedAll } from '#lib/ip/tcp-table';
 import { ignoreRejection } from '#lib/signal';
-import type { RawNode } from '../core/raw-node.ts';
-import { type Message, noNode } from '../core/types.ts';
+import type { Consensus } from '../consensus/consensus.ts';
+import type { Message } from '../consensus/types.ts';
 import type { RaftDeps } from '../types.ts';
 
 /** Time for the leader's kernel to answer: more than a round trip between continents. */
@@ -30,7 +30,7 @@ export interface EarlyElectionOwner {
 type Deps = Pick<RaftDeps, 'clock' | 'isMachineUp' | 'readTcpTable'>;
 
 export class EarlyElection {
-  readonly #core: RawNode;
+  readonly #core: Consensus;
   readonly #deps: Deps;
   readonly #owner: EarlyElectionOwner;
   /** The leader is probed when its heartbeat is one tick late. */
@@ -39,19 +39,19 @@ export class EarlyElection {
   #timer: Timer | undefined;
   #due: (() => void) | undefined;
 
-  constructor(core: RawNode, tickMs: number, deps: Deps, owner: EarlyElectionOwner) {
+  constructor(core: Consensus, tickMs: number, deps: Deps, owner: EarlyElectionOwner) {
     this.#core = core;
     this.#deps = deps;
     this.#owner = owner;
-    this.#silenceMs = (core.raft.config.heartbeatTick + 1) * tickMs;
+    this.#silenceMs = (core.settings.heartbeatTicks + 1) * tickMs;
   }
 
   /** The member `raftId` cannot be reached. */
   lost(raftId: number): void {
     if (!this.#follows(raftId)) return;
     this.#core.forgetLeader();
-    const { tracker, id, term } = this.#core.raft;
-    const rank = tracker.voterIds().filter((each) => each !== raftId && each < id).length;
+    const { configuration, settings, term } = this.#core;
+    const rank = configuration.voters.filter((id) => id !== raftId && id < settings.id).length;
     this.#after(rank * rankMs, () => this.#campaign(term, triesMax));
   }
 
@@ -60,7 +60,7 @@ export class EarlyElection {
    * process first reads what has arrived meanwhile.
    */
   feed(messages: readonly Message[]): void {
-    const { leader } = this.#core.raft;
+    const { leader } = this.#core;
     if (this.#follows(leader) && messages.some(({ from }) => from === leader)) {
       this.#after(this.#silenceMs, () => this.#probe(leader));
     }
@@ -76,7 +76,7 @@ export class EarlyElection {
   }
 
   #follows(raftId: number): boolean {
-    const { role, leader } = this.#core.raft;
+    const { role, leader } = this.#core;
     return role === 'follower' && leader === raftId;
   }
 
@@ -109,9 +109,9 @@ export class EarlyElection {
 
   /** `term` is that of the lost leader. */
   #campaign(term: number, triesLeft: number): void {
-    const { raft } = this.#core;
-    if (raft.leader !== noNode || raft.term !== term || !raft.isPromotable()) return;
-    this.#core.campaign();
+    const core = this.#core;
+    if (core.leader !== 0 || core.term !== term) return;
+    core.campaign();
     if (triesLeft > 1) this.#after(retryMs, () => this.#campaign(term, triesLeft - 1));
   }
 

@@ -1,35 +1,28 @@
 /**
  * Collects the inputs for the next turn of the driver. A turn processes them in a fixed order.
  */
-import type { Message } from '../core/types.ts';
+import type { Message } from '../consensus/types.ts';
 import type { ReceivedSnapshot } from '../transport/snapshot-receiver.ts';
 
 export interface Batch {
-  readonly durable: readonly Message[];
   readonly messages: readonly Message[];
   readonly snapshots: readonly ReceivedSnapshot[];
-  readonly sentSnapshots: readonly { readonly raftId: number; readonly isDelivered: boolean }[];
+  readonly sentSnapshots: readonly number[];
   readonly unreachable: readonly number[];
   readonly lost: readonly number[];
 }
 
 export class Inbox {
   readonly #wake: () => void;
-  #durable: Message[] = [];
   #messages: Message[] = [];
   #snapshots: ReceivedSnapshot[] = [];
-  #sentSnapshots: { raftId: number; isDelivered: boolean }[] = [];
+  #sentSnapshots: number[] = [];
   #unreachable: number[] = [];
   #lost: number[] = [];
 
   /** `wake` schedules a turn of the driver. */
   constructor(wake: () => void) {
     this.#wake = wake;
-  }
-
-  addDurable(responses: readonly Message[]): void {
-    for (const response of responses) this.#durable.push(response);
-    this.#wake();
   }
 
   addMessages(messages: readonly Message[]): void {
@@ -42,8 +35,8 @@ export class Inbox {
     this.#wake();
   }
 
-  addSentSnapshot(raftId: number, isDelivered: boolean): void {
-    this.#sentSnapshots.push({ raftId, isDelivered });
+  addSentSnapshot(raftId: number): void {
+    this.#sentSnapshots.push(raftId);
     this.#wake();
   }
 
@@ -59,14 +52,12 @@ export class Inbox {
 
   take(): Batch {
     const batch: Batch = {
-      durable: this.#durable,
       messages: this.#messages,
       snapshots: this.#snapshots,
       sentSnapshots: this.#sentSnapshots,
       unreachable: this.#unreachable,
       lost: this.#lost,
     };
-    this.#durable = [];
     this.#messages = [];
     this.#snapshots = [];
     this.#sentSnapshots = [];

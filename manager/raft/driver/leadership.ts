@@ -3,7 +3,7 @@
  * its term is applied, because only then does it have everything that earlier leaders acknowledged.
  * The end of the leadership is reported before any further entry is applied.
  */
-import type { Role } from '../core/types.ts';
+import type { RoleName } from '../consensus/types.ts';
 import type { Leadership } from '../types.ts';
 
 export interface LeadershipOwner {
@@ -28,7 +28,7 @@ export class LeadershipState {
   }
 
   /** Takes the current role and term of the core. Must be called before entries are applied. */
-  observe(role: Role, term: number): void {
+  observe(role: RoleName, term: number): void {
     this.#term = term;
     const isLeading = role === 'leader';
     if (this.#leadingTerm !== 0 && (!isLeading || term !== this.#leadingTerm)) this.lose();

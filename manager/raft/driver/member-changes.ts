@@ -5,16 +5,9 @@
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { createMemberRecord, type MemberRecord } from '#proto/gen/shoal';
-import type { Progress } from '../core/membership/progress.ts';
-import type { RawNode } from '../core/raw-node.ts';
-import { ConfChangeTransition, ConfChangeType, type ConfChangeV2 } from '../core/types.ts';
-import {
-  encodeContext,
-  isRemoved,
-  type Membership,
-  memberByNode,
-  memberOf,
-} from '../membership.ts';
+import type { Consensus } from '../consensus/consensus.ts';
+import type { Change } from '../consensus/types.ts';
+import { changeOf, isRemoved, type Membership, memberByNode, memberOf } from '../membership.ts';
 import type { Position } from '../types.ts';
 
 /**
@@ -24,24 +17,16 @@ import type { Position } from '../types.ts';
 const promotionLagEntries = 500;
 
 export interface MemberChangesDeps {
-  readonly core: RawNode;
+  readonly core: Consensus;
   readonly random: Random;
   readonly membership: () => Membership;
   readonly isLeader: () => boolean;
   readonly isReachable: (raftId: number) => boolean;
   readonly claimedAddress: (raftId: number) => string | undefined;
-  readonly propose: (change: ConfChangeV2) => Promise<Position>;
+  readonly propose: (change: Change) => Promise<Position>;
   readonly notLeaderError: () => ShoalError;
   /** Transfers the leadership; resolves once this node no longer leads. */
   readonly transfer: (to: number | undefined) => Promise<void>;
-}
-
-function changeOf(type: ConfChangeType, member: MemberRecord): ConfChangeV2 {
-  return {
-    transition: ConfChangeTransition.Auto,
-    changes: [{ type, nodeId: member.raftId }],
-    context: encodeContext(member),
-  };
 }
 
 export class MemberChanges {
@@ -73,7 +58,7 @@ export class MemberChanges {
       }
       const raftId = this.#newRaftId();
       const member = createMemberRecord({ raftId, nodeId, address });
-      await this.#propose(changeOf(ConfChangeType.AddLearnerNode, member));
+      await this.#propose(changeOf('make-learner', member));
       return raftId;
     });
   }
@@ -112,11 +97,11 @@ export class MemberChanges {
     }
   }
 
-  #nextChange(members: readonly MemberRecord[]): ConfChangeV2 | undefined {
+  #nextChange(members: readonly MemberRecord[]): Change | undefined {
     const leaving = members.find((each) => each.leaving && this.#isLearner(each.raftId));
-    if (leaving !== undefined) return changeOf(ConfChangeType.RemoveNode, leaving);
+    if (leaving !== undefined) return changeOf('remove', leaving);
     const ready = members.find((each) => this.#isCaughtUp(each.raftId));
-    return ready && changeOf(ConfChangeType.AddNode, ready);
+    return ready && changeOf('make-voter', ready);
   }
 
   /** Runs `change` after all earlier changes have ended. */
@@ -135,7 +120,7 @@ export class MemberChanges {
     return result;
   }
 
-  #propose(change: ConfChangeV2): Promise<Position> {
+  #propose(change: Change): Promise<Position> {
     if (!this.#deps.isLeader()) return Promise.reject(this.#deps.notLeaderError());
     return this.#deps.propose(change);
   }
@@ -143,7 +128,7 @@ export class MemberChanges {
   async #updateAddress(member: MemberRecord, address: string): Promise<number> {
     if (address === '') throw new ShoalError('invalid_argument', 'a raft member needs an address');
     if (address !== member.address) {
-      await this.#propose(changeOf(ConfChangeType.UpdateNode, { ...member, address }));
+      await this.#propose(changeOf('update', { ...member, address }));
     }
     return member.raftId;
   }
@@ -153,11 +138,11 @@ export class MemberChanges {
     const member = memberOf(membership(), raftId);
     if (member === undefined) return;
     this.#checkRemoval(member);
-    if (raftId === core.raft.id) {
+    if (raftId === core.settings.id) {
       await this.#deps.transfer(undefined);
       throw this.#deps.notLeaderError();
     }
-    if (this.#isLearner(raftId)) await this.#propose(changeOf(ConfChangeType.RemoveNode, member));
+    if (this.#isLearner(raftId)) await this.#propose(changeOf('remove', member));
     else await this.#removeVoter(member);
   }
 
@@ -171,9 +156,9 @@ export class MemberChanges {
    */
   async #removeVoter(member: MemberRecord): Promise<void> {
     const leaving = { ...member, leaving: true };
-    await this.#propose(changeOf(ConfChangeType.AddLearnerNode, leaving));
+    await this.#propose(changeOf('make-learner', leaving));
     try {
-      await this.#propose(changeOf(ConfChangeType.RemoveNode, leaving));
+      await this.#propose(changeOf('remove', leaving));
     } catch (cause) {
       throw new ShoalError(
         'unknown',
@@ -186,7 +171,7 @@ export class MemberChanges {
 
   #checkRemoval(member: MemberRecord): void {
     const { core, isReachable } = this.#deps;
-    const voters = core.raft.tracker.voterIds();
+    const { voters } = core.configuration;
     if (!voters.includes(member.raftId)) return;
     const rest = voters.filter((id) => id !== member.raftId);
     if (rest.length === 0) {
@@ -196,7 +181,7 @@ export class MemberChanges {
           'another manager first',
       );
     }
-    const reachable = rest.filter((id) => id === core.raft.id || isReachable(id)).length;
+    const reachable = rest.filter((id) => id === core.settings.id || isReachable(id)).length;
     const quorum = Math.floor(rest.length / 2) + 1;
     if (reachable >= quorum) return;
     throw new ShoalError(
@@ -209,24 +194,18 @@ export class MemberChanges {
   /**
    * A learner that has never acknowledged an entry can start with an empty disk under the same id.
    */
-  #hasAcknowledgedNothing(member: MemberRecord): boolean {
-    const progress = this.#progress(member.raftId);
-    return progress?.isLearner === true && progress.match === 0;
+  #hasAcknowledgedNothing({ raftId }: MemberRecord): boolean {
+    return this.#isLearner(raftId) && this.#deps.core.matchOf(raftId) === 0;
   }
 
   #isLearner(raftId: number): boolean {
-    return this.#progress(raftId)?.isLearner === true;
+    return this.#deps.core.configuration.learners.includes(raftId);
   }
 
   #isCaughtUp(raftId: number): boolean {
-    const progress = this.#progress(raftId);
-    if (progress?.isLearner !== true || !progress.recentActive) return false;
-    const lag = this.#deps.core.raft.log.lastIndex() - progress.match;
-    return progress.state === 'replicate' && lag <= promotionLagEntries;
-  }
-
-  #progress(raftId: number): Progress | undefined {
-    return this.#deps.core.raft.tracker.get(raftId);
+    const { peers, log } = this.#deps.core;
+    const peer = this.#isLearner(raftId) ? peers.find(({ id }) => id === raftId) : undefined;
+    return peer?.isKeepingUp === true && log.lastIndex - peer.match <= promotionLagEntries;
   }
 
   #newRaftId(): number {

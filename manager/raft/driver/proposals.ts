@@ -4,9 +4,8 @@
  */
 import { assert } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import type { StepOutcome } from '../core/outcome.ts';
-import type { RawNode } from '../core/raw-node.ts';
-import type { ConfChangeV2 } from '../core/types.ts';
+import type { Consensus } from '../consensus/consensus.ts';
+import type { Change, Refusal } from '../consensus/types.ts';
 import type { Position } from '../types.ts';
 
 /**
@@ -29,7 +28,7 @@ interface Queued extends Waiter {
 }
 
 interface QueuedChange extends Waiter {
-  readonly change: ConfChangeV2;
+  readonly change: Change;
 }
 
 /** A proposal in the log. A later leader may still replace the entry. */
@@ -77,7 +76,7 @@ export class Proposals {
     });
   }
 
-  proposeChange(change: ConfChangeV2): Promise<Position> {
+  proposeChange(change: Change): Promise<Position> {
     return new Promise((resolve, reject) => {
       this.#changes.push({ change, bytes: 0, resolve, reject });
     });
@@ -105,27 +104,27 @@ export class Proposals {
   }
 
   /** Passes all queued proposals to the core. */
-  feed(core: RawNode): void {
+  feed(core: Consensus): void {
     if (this.#queued.length > 0) {
       const queued = this.#queued;
       this.#queued = [];
-      const outcome = core.proposeBatch(queued.map((each) => each.data));
-      this.#settle(queued, outcome, core);
+      this.#settle(queued, core.propose(queued.map((each) => each.data)), core.term);
     }
     for (const queued of this.#changes.splice(0)) {
-      this.#settle([queued], core.proposeConfChange(queued.change), core);
+      this.#settle([queued], core.proposeChange(queued.change), core.term);
     }
   }
 
-  #settle(waiters: readonly Waiter[], outcome: StepOutcome, core: RawNode): void {
-    if (outcome === 'ok') {
-      const { term, log } = core.raft;
-      let index = log.lastIndex() - waiters.length;
-      for (const waiter of waiters) this.#appended.push({ index: ++index, term, waiter });
+  /** `outcome` is the index of the first entry, unless the core has refused them. */
+  #settle(waiters: readonly Waiter[], outcome: number | Refusal, term: number): void {
+    if (typeof outcome === 'number') {
+      let index = outcome;
+      for (const waiter of waiters) this.#appended.push({ index: index++, term, waiter });
       return;
     }
+    assert(outcome !== 'no-voter-left', 'the last voter is never asked to leave');
     const error =
-      outcome === 'conf-change-ignored'
+      outcome === 'change-under-way'
         ? new ShoalError('aborted', 'another membership change is under way; try again')
         : this.#notLeaderError();
     for (const waiter of waiters) this.#reject(waiter, error);

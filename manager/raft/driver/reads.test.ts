@@ -2,34 +2,15 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { seededRandom } from '#lib/random';
 import { settle } from '#lib/testing/fake-clock';
-import { MemoryStorage } from '../core/log/memory-storage.ts';
-import { RawNode } from '../core/raw-node.ts';
-import { noLimit } from '../core/types.ts';
 import { Reads } from './reads.ts';
 
 /** Ticks after which a round has certainly been repeated. */
 const ticks = 10;
 
 /** A core whose read requests the test answers. */
-class RecordingCore extends RawNode {
-  readonly contexts: Uint8Array[] = [];
-
-  override readIndex(context: Uint8Array): 'ok' {
-    this.contexts.push(context);
-    return 'ok';
-  }
-}
-
-function createCore(): RecordingCore {
-  const config = {
-    id: 1,
-    electionTick: 10,
-    heartbeatTick: 1,
-    maxSizePerMsg: noLimit,
-    maxInflightMsgs: 1,
-    random: () => 0,
-  };
-  return new RecordingCore(config, new MemoryStorage());
+function createCore(): { contexts: Uint8Array[]; read(name: Uint8Array): void } {
+  const contexts: Uint8Array[] = [];
+  return { contexts, read: (name) => contexts.push(name) };
 }
 
 describe('reads', () => {
@@ -72,7 +53,7 @@ describe('reads', () => {
     const answer = async (at: number): Promise<void> => {
       const context = core.contexts[at];
       assert.ok(context !== undefined);
-      reads.answered({ index: 7, context }, 7);
+      reads.answered(context, 7, 7);
       await settle();
     };
     const repeat = (): void => {

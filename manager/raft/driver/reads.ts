@@ -5,8 +5,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
-import type { RawNode } from '../core/raw-node.ts';
-import type { ReadState } from '../core/types.ts';
+import type { Consensus } from '../consensus/consensus.ts';
 
 /** Most callers waiting at once. Each takes a few hundred bytes of memory. */
 const waitingReadsMax = 65_536;
@@ -91,26 +90,26 @@ export class Reads {
   }
 
   /** Starts a round for all waiting callers, unless one is in progress. */
-  feed(core: RawNode): void {
+  feed(core: Pick<Consensus, 'read'>): void {
     if (!this.needsRound) return;
     const context = Uint8Array.from(this.#context);
     new DataView(context.buffer).setFloat64(8 + nonceBytes, ++this.#counter, true);
     this.#round = { context, waiters: this.#waiting, ticks: 0 };
     this.#waiting = new Set();
     // Without a leader the core drops this; the round is repeated until there is one.
-    core.readIndex(context);
+    core.read(context);
   }
 
-  answered(state: ReadState, applied: number): void {
+  answered(name: Uint8Array, index: number, applied: number): void {
     const asked = this.#round === undefined ? this.#late : [...this.#late, this.#round];
-    const at = asked.findIndex(({ context }) => Buffer.compare(context, state.context) === 0);
+    const at = asked.findIndex(({ context }) => Buffer.compare(context, name) === 0);
     const round = asked[at];
     if (round === undefined) return;
     if (round === this.#round) this.#round = undefined;
     // Callers of older rounds also belong to this one, so the older rounds can be dropped.
     this.#late = this.#late.slice(at + 1);
     for (const waiter of round.waiters) this.#forget(waiter);
-    this.#confirmed.push({ index: state.index, waiters: round.waiters });
+    this.#confirmed.push({ index, waiters: round.waiters });
     this.applied(applied);
   }
 

@@ -3,19 +3,17 @@
  * and refuses data that is inconsistent. A new member first writes its identity.
  */
 import { Readable } from 'node:stream';
-import { assert } from '#lib/assert';
 import { explain, ShoalError } from '#lib/errors';
-import type { Entry, HardState } from '#proto/gen/raft';
 import {
   createMemberRecord,
   createSnapshotMeta,
   createWalIdentity,
   type WalIdentity,
 } from '#proto/gen/shoal';
-import { encodeConfChange } from '../core/encoding/conf-change-codec.ts';
-import { MemoryStorage } from '../core/log/memory-storage.ts';
-import { ConfChangeType, emptyConfState, type Snapshot } from '../core/types.ts';
-import { emptyMembership, encodeContext, Membership, membershipOf } from '../membership.ts';
+import { emptyConfiguration } from '../consensus/configuration.ts';
+import type { Entry, Snapshot, Stored } from '../consensus/types.ts';
+import { confStateOf, soleChangeAt } from '../consensus/wire.ts';
+import { changeOf, emptyMembership, Membership, membershipOf } from '../membership.ts';
 import type { SnapshotPosition } from '../snapshot/frame.ts';
 import { SnapshotStore } from '../snapshot/snapshot-store.ts';
 import type { RaftDeps, RaftOptions, StartMode } from '../types.ts';
@@ -31,7 +29,7 @@ export interface RecoveredNode {
   readonly identity: WalIdentity;
   readonly wal: Wal;
   readonly snapshots: SnapshotStore;
-  readonly memoryStorage: MemoryStorage;
+  readonly stored: Stored;
   /** The membership as of the loaded snapshot, or the one that a joining member was given. */
   readonly membership: Membership;
 }
@@ -53,16 +51,11 @@ function firstRecord(
     return { identity: createWalIdentity({ clusterId, nodeId, raftId: start.raftId, known }) };
   }
   const raftId = newRaftId(deps);
-  const change = encodeConfChange({
-    id: 0,
-    type: ConfChangeType.AddNode,
-    nodeId: raftId,
-    context: encodeContext(createMemberRecord({ raftId, nodeId, address })),
-  });
+  const change = changeOf('make-voter', createMemberRecord({ raftId, nodeId, address }));
   return {
     identity: createWalIdentity({ clusterId, nodeId, raftId, known: emptyMembership }),
     hardState: { term: 1, vote: 0, commit: 1 },
-    entries: [{ ...change, term: 1, index: 1 }],
+    entries: [soleChangeAt({ term: 1, index: 1 }, change)],
   };
 }
 
@@ -135,10 +128,7 @@ function entriesAfter(state: WalState, at: SnapshotPosition): readonly Entry[] |
   return commit <= last ? behind : `entry ${commit} was committed, but the log ends at ${last}`;
 }
 
-interface Loaded {
-  readonly snapshot: Snapshot | undefined;
-  readonly entries: readonly Entry[];
-}
+type Loaded = Omit<Stored, 'hardState'>;
 
 /** Loads the newest snapshot that is intact and fits the log. */
 async function loadNewest(
@@ -179,7 +169,8 @@ async function restore(
     await deps.stateMachine.restore(reader.chunks());
     const { index, term, confState, membership } = reader.meta;
     const data = Membership.encode(membership ?? emptyMembership);
-    return { data, metadata: { index, term, confState: confState ?? emptyConfState } };
+    const { voters, learners } = confState ?? emptyConfiguration;
+    return { index, term, configuration: { voters, learners }, data };
   } finally {
     await reader.close();
   }
@@ -192,23 +183,8 @@ async function restore(
  */
 async function markReceived(wal: Wal, state: WalState, { snapshot }: Loaded): Promise<void> {
   if (snapshot === undefined || state.entries.length === 0) return;
-  const { index, term } = snapshot.metadata;
+  const { index, term } = snapshot;
   if (!isMadeFromLog(state, { index, term })) await wal.append({ snapshot: { index, term } });
-}
-
-function createMemoryStorage(state: WalState, loaded: Loaded): MemoryStorage {
-  const memoryStorage = new MemoryStorage();
-  const { snapshot, entries } = loaded;
-  if (snapshot !== undefined) memoryStorage.applySnapshot(snapshot);
-  memoryStorage.append(entries);
-  const saved: HardState = state.hardState ?? { term: 0, vote: 0, commit: 0 };
-  const commit = Math.max(saved.commit, snapshot?.metadata.index ?? 0);
-  assert(
-    commit <= memoryStorage.lastIndex(),
-    'recovery has checked that the log reaches the commit index',
-  );
-  memoryStorage.setHardState({ ...saved, commit });
-  return memoryStorage;
 }
 
 /** Starts a new cluster from a given state, saved as a snapshot at entry 1. */
@@ -219,7 +195,7 @@ async function saveInitialState(
   state: Iterable<Uint8Array>,
 ): Promise<void> {
   const membership = membershipOf([{ raftId, nodeId, address, learner: false }], []);
-  const confState = { ...emptyConfState, voters: [raftId] };
+  const confState = confStateOf({ voters: [raftId], learners: [] });
   const meta = createSnapshotMeta({ clusterId, index: 1, term: 1, confState, membership });
   await snapshots.save(meta, Readable.from(state));
 }
@@ -232,7 +208,7 @@ async function becomeSoleVoter(
   address: string,
 ): Promise<Loaded> {
   const { snapshot, entries } = found;
-  const at = snapshot?.metadata ?? { index: 0, term: 0 };
+  const at = snapshot ?? { index: 0, term: 0 };
   const remains = { ...found, snapshot: at, hardState: state.hardState };
   const record = soleVoterRecord(remains, address);
   await wal.append(record);
@@ -276,8 +252,8 @@ export async function recoverNode(
         : Membership.decode(found.snapshot.data);
     const hasLost = await hasLostEntries(disk, walOptions.directory);
     if (hasLost && start.mode !== 'recover') {
-      const voters = found.snapshot?.metadata.confState.voters ?? [];
-      const remains = { entries: found.entries, hardState: state.hardState, membership, voters };
+      const configuration = found.snapshot?.configuration ?? emptyConfiguration;
+      const remains = { ...found, hardState: state.hardState, membership, configuration };
       if (!mayVoteAfterLoss(remains)) throw new LostEntriesError(walOptions.directory);
     }
     const loaded =
@@ -288,8 +264,8 @@ export async function recoverNode(
       log.warn('raft log has lost its last entries; the member continues without them', walOptions);
       await clearLostEntries(disk, walOptions.directory);
     }
-    const memoryStorage = createMemoryStorage(state, loaded);
-    return { identity, wal, snapshots, memoryStorage, membership };
+    const hardState = state.hardState ?? { term: 0, vote: 0, commit: 0 };
+    return { identity, wal, snapshots, stored: { ...loaded, hardState }, membership };
   } catch (error) {
     await wal.close();
     throw error;

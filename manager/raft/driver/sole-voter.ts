@@ -6,9 +6,9 @@
 import { ShoalError } from '#lib/errors';
 import type { Entry, HardState } from '#proto/gen/raft';
 import { createMemberRecord, type MemberRecord, type WalIdentity } from '#proto/gen/shoal';
-import { decodeConfChange, encodeConfChange } from '../core/encoding/conf-change-codec.ts';
-import { type ConfChange, ConfChangeType, EntryType, noBytes } from '../core/types.ts';
-import { applyChange, encodeContext, isRemoved, type Membership } from '../membership.ts';
+import { type Change, EntryType, noBytes } from '../consensus/types.ts';
+import { decodeChange, soleChangeAt } from '../consensus/wire.ts';
+import { applyChange, changeOf, isRemoved, type Membership } from '../membership.ts';
 import type { WalRecord } from '../wal/wal-state.ts';
 
 /**
@@ -29,27 +29,20 @@ export function membersAfter({
   entries,
 }: Pick<RecoveredLog, 'membership' | 'entries'>): Membership {
   return entries
-    .filter(({ type }) => type !== EntryType.Normal)
-    .reduce(
-      (before, { type, data }) => applyChange(before, decodeConfChange(type, data)),
-      membership,
-    );
+    .filter(({ type }) => type !== EntryType.data)
+    .map(decodeChange)
+    .reduce(applyChange, membership);
 }
 
-function adding(member: MemberRecord): ConfChange {
-  const { raftId } = member;
-  return { id: 0, type: ConfChangeType.AddNode, nodeId: raftId, context: encodeContext(member) };
-}
-
-function removing({ raftId }: MemberRecord): ConfChange {
-  return { id: 0, type: ConfChangeType.RemoveNode, nodeId: raftId, context: noBytes };
+function removing({ raftId }: MemberRecord): Change {
+  return { kind: 'remove', member: raftId, context: noBytes };
 }
 
 /**
  * Returns the record that makes this member the only one, a voter at `address`. It keeps the whole
  * log: entries after the last known commit index may have been acknowledged, because a new commit
- * index is only written with the next batch. Each entry changes one member, so the configuration is
- * never joint. Throws `failed_precondition` if the cluster had already removed this member.
+ * index is only written with the next batch. Throws `failed_precondition` if the cluster had already
+ * removed this member.
  */
 export function soleVoterRecord(log: RecoveredLog, address: string): WalRecord {
   const { identity, snapshot, entries, hardState } = log;
@@ -67,11 +60,9 @@ export function soleVoterRecord(log: RecoveredLog, address: string): WalRecord {
   const last = entries.at(-1) ?? snapshot;
   // In a new term, no earlier leader's entry can have the same index and term.
   const term = Math.max(hardState?.term ?? 0, last.term) + 1;
-  const appended = [adding(self), ...others.map(removing)].map((change, at) => ({
-    ...encodeConfChange(change),
-    term,
-    index: last.index + 1 + at,
-  }));
+  const appended = [changeOf('make-voter', self), ...others.map(removing)].map((change, at) =>
+    soleChangeAt({ term, index: last.index + 1 + at }, change),
+  );
   const commit = last.index + appended.length;
   return { hardState: { term, vote: 0, commit }, entries: appended };
 }

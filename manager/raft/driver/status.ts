@@ -2,7 +2,6 @@
  * The node's view of itself and of the other members, for operators and for the rest of the
  * manager.
  */
-import type { ConfState } from '../core/types.ts';
 import { isLearner, memberOf } from '../membership.ts';
 import type { MemberStatus, RaftCondition, RaftStatus } from '../types.ts';
 import type { Driver } from './driver.ts';
@@ -34,46 +33,44 @@ export function statusBeforeStart(
 }
 
 function leaderOf(driver: Driver, isTakingPart: boolean): RaftStatus['leader'] {
-  const { raft } = driver.core;
   if (!isTakingPart) return undefined;
-  const member = memberOf(driver.membership, raft.leader);
+  const member = memberOf(driver.membership, driver.core.leader);
   if (member === undefined) return undefined;
   const { raftId, nodeId, address } = member;
   return { raftId, nodeId, address: driver.transport.claimedAddress(raftId) ?? address };
 }
 
-function memberStatuses(driver: Driver, confState: ConfState): MemberStatus[] {
-  const { raft } = driver.core;
-  return driver.membership.members.map(({ raftId, nodeId, address }) => {
-    const learner = isLearner(confState, raftId);
-    const reachable = driver.transport.isReachable(raftId);
-    const progress = raft.role === 'leader' ? raft.tracker.get(raftId) : undefined;
-    return progress === undefined
+function memberStatuses({ core, membership, transport }: Driver): MemberStatus[] {
+  return membership.members.map(({ raftId, nodeId, address }) => {
+    const learner = isLearner(core.configuration, raftId);
+    const reachable = transport.isReachable(raftId);
+    const matchIndex = core.matchOf(raftId);
+    return matchIndex === undefined
       ? { raftId, nodeId, address, learner, reachable }
-      : { raftId, nodeId, address, learner, reachable, matchIndex: progress.match };
+      : { raftId, nodeId, address, learner, reachable, matchIndex };
   });
 }
 
 /** Each API request asks for the status, so this function avoids spreads, which V8 runs slowly. */
 export function statusOf(driver: Driver, info: StatusInput): RaftStatus {
-  const { raft } = driver.core;
+  const { core } = driver;
   const { condition, failure, leaderChangedMs } = info;
   const isRunning = condition === 'running';
-  const hasLeader = isRunning && raft.leader !== 0;
+  const hasLeader = isRunning && core.leader !== 0;
   return {
     condition,
     failure,
-    raftId: raft.id,
-    term: raft.term,
-    role: isRunning ? raft.role : 'follower',
+    raftId: driver.raftId,
+    term: core.term,
+    role: isRunning ? core.role : 'follower',
     isLeader: isRunning && driver.leadership.isAnnounced,
     leader: leaderOf(driver, isRunning),
-    commit: raft.log.committed,
-    applied: driver.applier.index,
-    lastIndex: raft.log.lastIndex(),
+    commit: core.log.commit,
+    applied: core.log.applied,
+    lastIndex: core.log.lastIndex,
     noLeaderSinceMs: hasLeader ? undefined : leaderChangedMs,
     leaderSinceMs: hasLeader ? leaderChangedMs : undefined,
-    members: memberStatuses(driver, raft.tracker.confState()),
+    members: memberStatuses(driver),
     removed: driver.membership.removed,
   };
 }

@@ -5,7 +5,7 @@
 import { assert } from '#lib/assert';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import type { Snapshot } from '../core/types.ts';
+import type { Snapshot } from '../consensus/types.ts';
 import type { StateMachine } from '../types.ts';
 import { WalFailure } from '../wal/failure.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
@@ -26,7 +26,6 @@ export class SnapshotInstaller {
    */
   readonly #expected = new Map<number, SnapshotWriter>();
   readonly #dropping = new Set<Promise<void>>();
-  #isLoading = false;
 
   /** `directory` is only used in error messages. */
   constructor(directory: string, deps: SnapshotInstallerDeps) {
@@ -34,16 +33,9 @@ export class SnapshotInstaller {
     this.#deps = deps;
   }
 
-  /** True while the state machine is being replaced. Nothing may be applied then. */
-  get isLoading(): boolean {
-    return this.#isLoading;
-  }
-
-  /** The core has accepted this snapshot: expect a call of `keep` for it. */
+  /** The core has accepted this snapshot: expect a call of `keep` for it, or for a newer one. */
   expect(index: number, writer: SnapshotWriter): void {
-    const former = this.#expected.get(index);
     this.#expected.set(index, writer);
-    if (former !== undefined) this.drop(former);
   }
 
   /** Deletes the file of a snapshot that is not needed, in the background. */
@@ -60,12 +52,15 @@ export class SnapshotInstaller {
 
   /** Makes the file durable under its final name. Rejects with `WalFailure`. */
   async keep(snapshot: Snapshot): Promise<void> {
-    const { index } = snapshot.metadata;
+    const { index } = snapshot;
     const writer = this.#expected.get(index);
     assert(writer !== undefined, 'a snapshot is received before the core asks to keep it');
-    this.#expected.delete(index);
+    for (const [at, other] of this.#expected) {
+      if (at <= index) this.#expected.delete(at);
+      if (at < index) this.drop(other);
+    }
     try {
-      await this.#deps.snapshots.commit(writer, snapshot.metadata);
+      await this.#deps.snapshots.commit(writer, snapshot);
     } catch (error) {
       throw new WalFailure(this.#directory, 'keep a received snapshot', error);
     }
@@ -73,15 +68,13 @@ export class SnapshotInstaller {
 
   /** Loads the snapshot into the state machine. */
   async load(snapshot: Snapshot): Promise<void> {
-    this.#isLoading = true;
-    const reader = await this.#deps.snapshots.read(snapshot.metadata);
+    const reader = await this.#deps.snapshots.read(snapshot);
     try {
       await this.#deps.stateMachine.restore(reader.chunks());
     } finally {
       await reader.close();
-      this.#isLoading = false;
     }
-    const { index, term } = snapshot.metadata;
+    const { index, term } = snapshot;
     this.#deps.log.info('raft snapshot received and loaded', { index, term });
   }
 

@@ -8,8 +8,9 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { type Deferred, deferred } from '#lib/signal';
 import { createSnapshotMeta } from '#proto/gen/shoal';
-import type { MemoryStorage } from '../core/log/memory-storage.ts';
-import type { ConfState } from '../core/types.ts';
+import type { Consensus } from '../consensus/consensus.ts';
+import type { Configuration } from '../consensus/types.ts';
+import { confStateOf } from '../consensus/wire.ts';
 import { Membership } from '../membership.ts';
 import type { StateMachine } from '../types.ts';
 import { WalFailure } from '../wal/failure.ts';
@@ -40,10 +41,12 @@ export interface SnapshotterOptions {
 export interface SnapshotterDeps {
   readonly snapshots: SnapshotStore;
   readonly wal: Wal;
-  readonly memoryStorage: MemoryStorage;
+  readonly core: Pick<Consensus, 'log' | 'snapshotSaved' | 'compact'>;
   readonly stateMachine: StateMachine;
   readonly clock: Clock;
   readonly log: Logger;
+  /** Schedules a turn of the driver. */
+  readonly wake: () => void;
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -53,7 +56,7 @@ export interface AppliedState {
   readonly term: number;
   /** Payload bytes applied since the node started. */
   readonly bytes: number;
-  readonly confState: ConfState;
+  readonly configuration: Configuration;
   readonly membership: Membership;
   /**
    * Reachable followers still need the entries after this index. Equal to `index` if none lags
@@ -92,7 +95,7 @@ export class Snapshotter {
   constructor(options: SnapshotterOptions, deps: SnapshotterDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#lastIndex = deps.memoryStorage.snapshot().metadata.index;
+    this.#lastIndex = deps.core.log.base.index;
   }
 
   /** Makes the next call of `maybeStart` create a snapshot, even if none is due. */
@@ -167,22 +170,24 @@ export class Snapshotter {
 
   /** Never rejects. */
   async #create(state: AppliedState): Promise<void> {
-    const { index, term, bytes, confState, membership } = state;
-    const { snapshots, stateMachine, log, clock, onFailure } = this.#deps;
+    const { index, term, bytes, configuration, membership } = state;
+    const { core, snapshots, stateMachine, log, clock, wake, onFailure } = this.#deps;
     const former = { index: this.#lastIndex, bytes: this.#lastBytes };
     this.#lastIndex = index;
     this.#lastBytes = bytes;
     this.#hasFailed = false;
     const startMs = clock.monotonic();
     const { clusterId } = this.#options;
+    const confState = confStateOf(configuration);
     const meta = createSnapshotMeta({ clusterId, index, term, confState, membership });
     try {
       await snapshots.save(meta, stateMachine.snapshot());
       if (this.#isStopped) return;
       const data = Membership.encode(membership);
-      const outcome = this.#deps.memoryStorage.createSnapshot(index, confState, data);
-      const isNewest = this.#deps.memoryStorage.snapshot().metadata.index === index;
-      if (outcome === 'outdated' && !isNewest) return;
+      core.snapshotSaved({ index, term, configuration, data });
+      wake();
+      // A snapshot that was received meanwhile is newer.
+      if (core.log.snapshot?.index !== index) return;
       const durationMs = Math.round(clock.monotonic() - startMs);
       log.info('raft snapshot made', { index, term, durationMs });
       await this.#compact(state);
@@ -205,13 +210,13 @@ export class Snapshotter {
   }
 
   async #compact(state: AppliedState): Promise<void> {
-    const { memoryStorage, snapshots, wal } = this.#deps;
+    const { core, snapshots, wal } = this.#deps;
     const { index, bytes } = state;
     this.#marks.push({ index, bytes });
-    const spare = spareFrom(memoryStorage, index, this.#options.keepEntries);
+    const spare = spareFrom(core.log, index, this.#options.keepEntries);
     const wanted = Math.min(spare, state.neededFrom);
-    memoryStorage.compact(Math.max(wanted, this.#memoryLimitIndex(bytes)));
-    this.#marks = this.#marks.filter((mark) => mark.index >= memoryStorage.firstIndex());
+    core.compact(Math.max(wanted, this.#memoryLimitIndex(bytes)));
+    this.#marks = this.#marks.filter((mark) => mark.index > core.log.base.index);
     const [oldest, second] = snapshots.positions;
     if (oldest !== undefined && second !== undefined) await wal.compact(oldest.index);
   }

@@ -1,26 +1,26 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Entry } from '#proto/gen/raft';
-import { MemoryStorage } from '../core/log/memory-storage.ts';
+import { emptyConfiguration } from '../consensus/configuration.ts';
+import { Log } from '../consensus/log.ts';
+import { EntryType } from '../consensus/types.ts';
 import { spareBytesMax, spareFrom } from './spare-log.ts';
 
-function logOfTen(entryBytes: number): MemoryStorage {
-  const storage = new MemoryStorage();
+/** The entries behind `base`, up to 10. */
+function logOf(base: number, entryBytes: number): Log {
   const data = new Uint8Array(entryBytes);
-  storage.append(
-    Array.from({ length: 10 }, (_, at) => Entry.create({ index: at + 1, term: 1, data })),
-  );
-  return storage;
+  const entries = Array.from({ length: 10 - base }, (_, at) => {
+    return { type: EntryType.data, index: base + 1 + at, term: 1, data };
+  });
+  const snapshot = { index: base, term: 1, configuration: emptyConfiguration, data };
+  return new Log({ hardState: { term: 1, vote: 0, commit: 10 }, snapshot, entries });
 }
 
 test('spare log: small entries → limited by their number, or by what is there', () => {
-  const storage = logOfTen(100);
-  assert.equal(spareFrom(storage, 9, 5), 4);
-  assert.equal(spareFrom(storage, 9, 0), 9);
-  storage.compact(6);
-  assert.equal(spareFrom(storage, 9, 5), 6);
+  assert.equal(spareFrom(logOf(1, 100), 9, 5), 4);
+  assert.equal(spareFrom(logOf(1, 100), 9, 0), 9);
+  assert.equal(spareFrom(logOf(6, 100), 9, 5), 6);
 });
 
 test('spare log: large entries → limited by their size', () => {
-  assert.equal(spareFrom(logOfTen(spareBytesMax / 2), 9, 5), 7);
+  assert.equal(spareFrom(logOf(1, spareBytesMax / 2), 9, 5), 7);
 });

@@ -16,11 +16,12 @@ import {
   type PeerBatch,
   type RaftPeerService,
 } from '#proto/gen/shoal';
-import type { Message } from '../core/types.ts';
+import type { Message } from '../consensus/types.ts';
+import { encodeMessage } from '../consensus/wire.ts';
 import { removedDetail } from './admission.ts';
 import { PeerQueue } from './peer-queue.ts';
 import { PeerStream } from './peer-stream.ts';
-import { fromWire, toWire } from './wire.ts';
+import { streamedMessage } from './wire.ts';
 
 /**
  * Short delays, because a restarted peer is back within a second and an attempt costs next to
@@ -271,7 +272,7 @@ export class Link {
       this.#noteAddress(batch);
       if (batch.messages.length === 0) continue;
       this.#deps.onMessages(
-        batch.messages.map((each) => fromWire(each, raftId, this.#self.raftId)),
+        batch.messages.map((each) => streamedMessage(each, raftId, this.#self.raftId)),
       );
     }
   }
@@ -341,7 +342,7 @@ export class Link {
       from: raftId,
       to,
       address,
-      messages: messages.map(toWire),
+      messages: messages.map(encodeMessage),
     });
   }
 

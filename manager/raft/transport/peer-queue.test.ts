@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { makeMessage } from '../core/message.ts';
-import { type Message, MessageType } from '../core/types.ts';
+import { type Append, type Message, noBytes } from '../consensus/types.ts';
 import { PeerQueue } from './peer-queue.ts';
+import { append as appendBetween, indexesOf } from './testing/lab.ts';
 
-function append(index: number, bytes: number): Message {
-  const entries = [{ type: 0 as const, term: 1, index, data: new Uint8Array(bytes) }];
-  return makeMessage(MessageType.MsgApp, { index, entries });
+const envelope = { from: 1, to: 2, term: 1 };
+const heartbeat: Message = { kind: 'heartbeat', ...envelope, commit: 0, context: noBytes };
+
+function append(index: number, bytes: number): Append {
+  return appendBetween(1, 2, index, bytes);
 }
 
-function bareCommit(index: number, commit: number): Message {
-  return makeMessage(MessageType.MsgApp, { index, logTerm: 1, term: 1, commit });
+function bareCommit(index: number, commit: number): Append {
+  return { ...append(index + 1, 0), entries: [], commit };
 }
 
 describe('peer queue', () => {
@@ -35,7 +37,7 @@ describe('peer queue', () => {
     }
     const queue = new PeerQueue();
     queue.offer(bareCommit(7, 7));
-    queue.offer(makeMessage(MessageType.MsgHeartbeat, {}));
+    queue.offer(heartbeat);
     assert.ok(!queue.canWait);
     assert.equal(queue.take().length, 2);
   });
@@ -43,13 +45,13 @@ describe('peer queue', () => {
   it('heartbeat behind megabytes of entries → sent first, the entries keep their order', () => {
     const queue = new PeerQueue();
     for (let index = 1; index <= 6; index++) queue.offer(append(index, 200_000));
-    queue.offer(makeMessage(MessageType.MsgHeartbeat, {}));
+    queue.offer(heartbeat);
     const first = queue.take();
     assert.deepEqual(
-      first.map((each) => each.type),
-      [MessageType.MsgHeartbeat, MessageType.MsgApp, MessageType.MsgApp],
+      first.map((each) => each.kind),
+      ['heartbeat', 'append', 'append'],
     );
-    const rest = [first.slice(1), queue.take(), queue.take()].flat().map((each) => each.index);
+    const rest = indexesOf([first.slice(1), queue.take(), queue.take()].flat());
     assert.deepEqual(rest, [1, 2, 3, 4, 5, 6]);
     assert.ok(queue.isEmpty);
   });
@@ -58,14 +60,8 @@ describe('peer queue', () => {
     const queue = new PeerQueue();
     queue.offer(append(1, 1_500_000));
     queue.offer(append(2, 10));
-    assert.deepEqual(
-      queue.take().map((each) => each.index),
-      [1],
-    );
-    assert.deepEqual(
-      queue.take().map((each) => each.index),
-      [2],
-    );
+    assert.deepEqual(indexesOf(queue.take()), [1]);
+    assert.deepEqual(indexesOf(queue.take()), [2]);
   });
 
   it('too many messages or bytes → refused until some are sent', () => {
@@ -77,7 +73,7 @@ describe('peer queue', () => {
     assert.ok(queue.offer(append(1, 1_000_000)));
     queue.clear();
     let small = 0;
-    while (queue.offer(makeMessage(MessageType.MsgAppResp, {}))) small++;
+    while (queue.offer({ kind: 'acknowledgement', ...envelope, index: 1 })) small++;
     assert.equal(small, 4096);
   });
 });

@@ -2,8 +2,7 @@
  * The messages that wait to be sent to one peer. Heartbeats and votes go first: on a slow link they
  * would come too late behind megabytes of entries. All other messages keep their order.
  */
-import { type Message, MessageType } from '../core/types.ts';
-import { approximateSize } from './wire.ts';
+import type { Append, Message } from '../consensus/types.ts';
 
 /**
  * Many times the number that the core keeps in flight. If more are waiting, the peer is not
@@ -15,28 +14,34 @@ const queuedBytesMax = 16 * 1024 * 1024;
 /** Limit on one batch, so that a heartbeat behind it waits only milliseconds. */
 const batchBytesMax = 512 * 1024;
 
-const urgentTypes: ReadonlySet<MessageType> = new Set([
-  MessageType.MsgHeartbeat,
-  MessageType.MsgHeartbeatResp,
-  MessageType.MsgVote,
-  MessageType.MsgVoteResp,
-  MessageType.MsgPreVote,
-  MessageType.MsgPreVoteResp,
-  MessageType.MsgTimeoutNow,
+const urgentKinds: ReadonlySet<Message['kind']> = new Set([
+  'heartbeat',
+  'heartbeat-answer',
+  'vote-request',
+  'vote-grant',
+  'vote-refusal',
+  'campaign-now',
 ]);
 
-/** True for an append without entries, which only reports the commit index. */
-function isEmptyAppend({ type, entries }: Message): boolean {
-  return type === MessageType.MsgApp && entries.length === 0;
+/** Estimates the encoded size, accurately enough for limits. */
+function approximateSize(message: Message): number {
+  // The fixed fields of a message, and of an entry, take some tens of bytes each.
+  let bytes = 64;
+  if (message.kind === 'append') for (const { data } of message.entries) bytes += 24 + data.length;
+  return bytes;
+}
+
+/** True for an append without entries, which mostly just reports the commit index. */
+function isEmptyAppend(message: Message): message is Append {
+  return message.kind === 'append' && message.entries.length === 0;
 }
 
 /** True if `later` contains all information of the empty append `bare`. */
-function isCoveredBy(bare: Message, later: Message): boolean {
+function isCoveredBy(bare: Append, later: Message): boolean {
   return (
-    later.type === MessageType.MsgApp &&
+    later.kind === 'append' &&
     later.term === bare.term &&
-    later.index === bare.index &&
-    later.logTerm === bare.logTerm &&
+    later.previous.index === bare.previous.index &&
     later.commit >= bare.commit
   );
 }
@@ -50,7 +55,7 @@ export class PeerQueue {
     return this.#urgent.length === 0 && this.#ordered.length === 0;
   }
 
-  /** True if all queued messages can be delayed, because no answer depends on them. */
+  /** True if all queued messages can be delayed, because they carry no entries. */
   get canWait(): boolean {
     return this.#urgent.length === 0 && this.#ordered.every(isEmptyAppend);
   }
@@ -64,7 +69,7 @@ export class PeerQueue {
     const count = this.#urgent.length + this.#ordered.length;
     if (count >= queuedMessagesMax || this.#bytes + size > queuedBytesMax) return false;
     this.#bytes += size;
-    if (urgentTypes.has(message.type)) this.#urgent.push(message);
+    if (urgentKinds.has(message.kind)) this.#urgent.push(message);
     else this.#append(message);
     return true;
   }

@@ -3,7 +3,7 @@
  * a silent peer. Time is counted in ticks, so that a stall of this process is not mistaken for a
  * silent peer.
  */
-import type { Message } from '../core/types.ts';
+import type { Message } from '../consensus/types.ts';
 import type { PeerQueue } from './peer-queue.ts';
 
 /** An idle stream sends an empty batch at this interval, a multiple of that of heartbeats. */

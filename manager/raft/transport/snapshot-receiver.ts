@@ -12,10 +12,11 @@ import {
   type SnapshotPart,
   type SnapshotProgressResponse,
 } from '#proto/gen/shoal';
-import type { Message } from '../core/types.ts';
+import type { SnapshotOffer } from '../consensus/types.ts';
+import { confStateOf } from '../consensus/wire.ts';
 import { Membership } from '../membership.ts';
 import type { SnapshotWriter } from '../snapshot/snapshot-writer.ts';
-import { fromWire } from './wire.ts';
+import { snapshotOffer } from './wire.ts';
 
 /** Ticks after which an interrupted transfer is dropped: a minute. */
 const idleTicksMax = 600;
@@ -24,7 +25,7 @@ const idleTicksMax = 600;
  * A received snapshot whose chunks are all written. The recipient must commit or abort the writer.
  */
 export interface ReceivedSnapshot {
-  readonly message: Message;
+  readonly message: SnapshotOffer;
   readonly writer: SnapshotWriter;
 }
 
@@ -50,17 +51,14 @@ function isSame(a: SnapshotHeader, b: SnapshotHeader): boolean {
   );
 }
 
-function messageOf(header: SnapshotHeader): { message: Message; meta: SnapshotMeta } {
+function messageOf(header: SnapshotHeader): { message: SnapshotOffer; meta: SnapshotMeta } {
   if (header.message === undefined) {
     throw new ShoalError('invalid_argument', 'snapshot refused: its header has no message');
   }
-  const message = fromWire(header.message, header.from, header.to);
-  if (message.snapshot === undefined) {
-    throw new ShoalError('invalid_argument', 'snapshot refused: its message is not a MsgSnap');
-  }
-  const { metadata, data } = message.snapshot;
+  const message = snapshotOffer(header.message, header.from, header.to);
+  const { index, term, configuration, data } = message.snapshot;
   const membership = Membership.decode(data);
-  const { index, term, confState } = metadata;
+  const confState = confStateOf(configuration);
   const { clusterId } = header;
   return { message, meta: createSnapshotMeta({ clusterId, index, term, confState, membership }) };
 }

@@ -16,9 +16,9 @@ import {
   type RaftPeerService,
   type SnapshotHeader,
 } from '#proto/gen/shoal';
-import type { Message } from '../core/types.ts';
+import type { SnapshotOffer } from '../consensus/types.ts';
+import { encodeMessage } from '../consensus/wire.ts';
 import type { SnapshotReader } from '../snapshot/snapshot-reader.ts';
-import { toWire } from './wire.ts';
 
 /**
  * Failed attempts without progress after which the core is told that the transfer failed. The core
@@ -65,7 +65,7 @@ export class SnapshotSender {
 
   constructor(
     clusterId: string,
-    message: Message,
+    message: SnapshotOffer,
     reader: SnapshotReader,
     deps: SnapshotSenderDeps,
   ) {
@@ -76,7 +76,7 @@ export class SnapshotSender {
       clusterId,
       from: message.from,
       to: message.to,
-      message: toWire(message),
+      message: encodeMessage(message),
       chunkCount,
       byteCount,
       sha256,

@@ -10,29 +10,18 @@ import {
   type SnapshotHeader,
   type SnapshotPart,
 } from '#proto/gen/shoal';
-import { makeMessage } from '../core/message.ts';
-import { MessageType } from '../core/types.ts';
+import type { SnapshotOffer } from '../consensus/types.ts';
+import { confStateOf, encodeMessage } from '../consensus/wire.ts';
 import { Membership, membershipOf } from '../membership.ts';
 import { chunkBytes } from '../snapshot/frame.ts';
 import { clusterId, context, Lab, members, type Side } from './testing/lab.ts';
-import { toWire } from './wire.ts';
 
 describe('raft transport: snapshots', () => {
-  const confState = {
-    voters: [1, 2],
-    learners: [],
-    votersOutgoing: [],
-    learnersNext: [],
-    autoLeave: false,
-  };
+  const configuration = { voters: [1, 2], learners: [] };
+  const confState = confStateOf(configuration);
   const membership = membershipOf(members, []);
-  const metadata = { index: 50, term: 3, confState };
-  const message = makeMessage(MessageType.MsgSnap, {
-    from: 1,
-    to: 2,
-    term: 3,
-    snapshot: { data: Membership.encode(membership), metadata },
-  });
+  const snapshot = { index: 50, term: 3, configuration, data: Membership.encode(membership) };
+  const message: SnapshotOffer = { kind: 'snapshot', from: 1, to: 2, term: 3, snapshot };
 
   async function withSnapshot(lab: Lab, chunks: number): Promise<{ one: Side; two: Side }> {
     const one = await lab.start(1);
@@ -56,9 +45,9 @@ describe('raft transport: snapshots', () => {
     assert.deepEqual(one.sent, [[2, true]]);
     const [received] = two.snapshots;
     assert.ok(received !== undefined);
-    assert.deepEqual(received.message.snapshot?.metadata, metadata);
-    await two.store.commit(received.writer, metadata);
-    const reader = await two.store.read(metadata);
+    assert.deepEqual({ ...received.message.snapshot, data: snapshot.data }, snapshot);
+    await two.store.commit(received.writer, snapshot);
+    const reader = await two.store.read(snapshot);
     assert.deepEqual(reader.meta.membership, membership);
     let at = 0;
     for await (const chunk of reader.chunks()) assert.equal(chunk[0], ++at);
@@ -111,7 +100,7 @@ describe('raft transport: snapshots', () => {
       clusterId,
       from: 1,
       to: 2,
-      message: toWire(message),
+      message: encodeMessage(message),
       ...reader.footer,
     });
     await reader.close();
@@ -193,7 +182,7 @@ describe('raft transport: snapshots', () => {
       clusterId,
       from: 1,
       to: 2,
-      message: toWire(message),
+      message: encodeMessage(message),
       chunkCount: chunks.length,
       byteCount: whole.length,
       sha256: createHash('sha256').update(whole).digest(),
@@ -205,8 +194,8 @@ describe('raft transport: snapshots', () => {
     await two.transport.handlers.installSnapshot(parts, context({ nodeId: 'n1' }));
     const [received] = two.snapshots;
     assert.ok(received !== undefined);
-    await two.store.commit(received.writer, metadata);
-    const reader = await two.store.read(metadata);
+    await two.store.commit(received.writer, snapshot);
+    const reader = await two.store.read(snapshot);
     const behind: Uint8Array[] = [];
     for await (const chunk of reader.chunks(1)) behind.push(chunk);
     assert.ok(Buffer.concat(behind).equals(whole.subarray(4 * chunkBytes)));

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isShoalError } from '#lib/errors';
 import { settle } from '#lib/testing/fake-clock';
+import { createMessage, MessageType } from '#proto/gen/raft';
 import { createMembersRequest, createPeerBatch } from '#proto/gen/shoal';
-import { makeMessage } from '../core/message.ts';
-import { MessageType } from '../core/types.ts';
+import { emptyConfiguration } from '../consensus/configuration.ts';
+import { noBytes } from '../consensus/types.ts';
+import { encodeMessage } from '../consensus/wire.ts';
 import { membershipOf } from '../membership.ts';
-import { append, clusterId, context, Lab, members } from './testing/lab.ts';
-import { toWire } from './wire.ts';
+import { append, clusterId, context, indexesOf, Lab, members } from './testing/lab.ts';
 
 describe('raft transport: messages', () => {
   it('both sides connect at once → both can send', async () => {
@@ -20,14 +21,8 @@ describe('raft transport: messages', () => {
     one.transport.flush();
     two.transport.flush();
     await lab.run(0);
-    assert.deepEqual(
-      two.received.map((each) => each.entries[0]?.index),
-      [1],
-    );
-    assert.deepEqual(
-      one.received.map((each) => each.entries[0]?.index),
-      [9],
-    );
+    assert.deepEqual(indexesOf(two.received), [1]);
+    assert.deepEqual(indexesOf(one.received), [9]);
     assert.ok(one.transport.isReachable(2) && two.transport.isReachable(1));
     assert.equal(one.transport.isReachable(3), false);
     await lab.stop();
@@ -43,7 +38,7 @@ describe('raft transport: messages', () => {
     one.transport.flush();
     for (let turn = 0; turn < 8; turn++) await settle();
     assert.equal(lab.network.messageCount - before, 1);
-    const indexes = two.received.map((each) => each.entries[0]?.index);
+    const indexes = indexesOf(two.received);
     assert.deepEqual(
       indexes,
       Array.from({ length: 100 }, (_, i) => i + 1),
@@ -56,17 +51,14 @@ describe('raft transport: messages', () => {
     const one = await lab.start(1);
     const two = await lab.start(2);
     await lab.run(300);
-    const commit = { from: 1, to: 2, term: 1, index: 3, commit: 3 };
-    one.transport.send(makeMessage(MessageType.MsgApp, commit));
+    const commit = { ...append(1, 2, 4), entries: [], commit: 3 };
+    one.transport.send(commit);
     one.transport.flush();
     await settle();
     assert.equal(two.received.length, 0);
     await lab.clock.advanceAsync(5);
     await settle();
-    assert.deepEqual(
-      two.received.map((each) => each.commit),
-      [3],
-    );
+    assert.deepEqual(two.received, [commit]);
     await lab.stop();
   });
 
@@ -82,10 +74,7 @@ describe('raft transport: messages', () => {
     one.transport.send(append(1, 2, 6));
     one.transport.flush();
     await lab.run(0);
-    assert.deepEqual(
-      two.received.map((each) => each.entries[0]?.index),
-      [6],
-    );
+    assert.deepEqual(indexesOf(two.received), [6]);
     await lab.stop();
   });
 
@@ -123,10 +112,7 @@ describe('raft transport: messages', () => {
     two.transport.send(append(2, 1, 3));
     two.transport.flush();
     await lab.run(100);
-    assert.deepEqual(
-      one.received.map((each) => each.index),
-      [2],
-    );
+    assert.deepEqual(indexesOf(one.received), [3]);
     await lab.stop();
   });
 
@@ -222,17 +208,18 @@ describe('raft transport: admission', () => {
     await lab.stop();
   });
 
-  it('message from another sender, or of a local type → the stream ends', async () => {
+  it('message from another sender, of another type, or a snapshot → the stream ends', async () => {
+    const snapshot = { index: 1, term: 1, configuration: emptyConfiguration, data: noBytes };
     for (const bad of [
-      makeMessage(MessageType.MsgApp, { from: 3, to: 1 }),
-      makeMessage(MessageType.MsgHup, { from: 2, to: 1 }),
-      makeMessage(MessageType.MsgSnap, { from: 2, to: 1 }),
+      createMessage({ type: MessageType.MsgApp, from: 3, to: 1 }),
+      createMessage({ type: MessageType.MsgProp, from: 2, to: 1 }),
+      encodeMessage({ kind: 'snapshot', from: 2, to: 1, term: 1, snapshot }),
     ]) {
       const lab = new Lab();
       const one = await lab.start(1);
       const batches = (async function* () {
         yield createPeerBatch({ clusterId, from: 2, to: 1 });
-        yield createPeerBatch({ clusterId, from: 2, to: 1, messages: [toWire(bad)] });
+        yield createPeerBatch({ clusterId, from: 2, to: 1, messages: [bad] });
       })();
       const consume = async (): Promise<void> => {
         for await (const _ of one.transport.handlers.exchange(batches, context({})));

@@ -18,7 +18,7 @@ import {
   type SnapshotMeta,
   type SnapshotPart,
 } from '#proto/gen/shoal';
-import type { Message } from '../core/types.ts';
+import type { Message, SnapshotOffer } from '../consensus/types.ts';
 import { type Membership, memberByNode } from '../membership.ts';
 import type { SnapshotReader } from '../snapshot/snapshot-reader.ts';
 import type { SnapshotWriter } from '../snapshot/snapshot-writer.ts';
@@ -135,7 +135,7 @@ export class Transport {
   /**
    * Sends a snapshot in the background and reports the result to `onSnapshotSent`. Closes `reader`.
    */
-  sendSnapshot(message: Message, reader: SnapshotReader): void {
+  sendSnapshot(message: SnapshotOffer, reader: SnapshotReader): void {
     this.#track(this.#sendSnapshot(message, reader));
   }
 
@@ -268,7 +268,7 @@ export class Transport {
     return this.#receiver.install(header, iterator);
   }
 
-  async #sendSnapshot(message: Message, reader: SnapshotReader): Promise<void> {
+  async #sendSnapshot(message: SnapshotOffer, reader: SnapshotReader): Promise<void> {
     const { to } = message;
     const { signal } = this.#abort;
     const connect = (): Client<typeof RaftPeerService> => {

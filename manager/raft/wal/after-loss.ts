@@ -1,12 +1,12 @@
 /** Decides whether a member whose log has lost its last entries may still vote. Pure. */
-import { decodeConfChange } from '../core/encoding/conf-change-codec.ts';
-import { EntryType } from '../core/types.ts';
+import { changed } from '../consensus/configuration.ts';
+import { type Configuration, EntryType } from '../consensus/types.ts';
+import { decodeChange } from '../consensus/wire.ts';
 import { membersAfter, type RecoveredLog } from '../driver/sole-voter.ts';
-import { votersAfter } from '../membership.ts';
 
 export interface RemainingLog extends Pick<RecoveredLog, 'membership' | 'entries' | 'hardState'> {
   /** As of the snapshot. */
-  readonly voters: readonly number[];
+  readonly configuration: Configuration;
 }
 
 /**
@@ -17,11 +17,8 @@ export interface RemainingLog extends Pick<RecoveredLog, 'membership' | 'entries
 export function mayVoteAfterLoss(log: RemainingLog): boolean {
   const { members } = membersAfter(log);
   if (members.length !== 2) return members.length === 1;
-  const changes = log.entries.filter(({ type }) => type !== EntryType.Normal);
+  const changes = log.entries.filter(({ type }) => type !== EntryType.data);
   if (changes.some(({ index }) => index > (log.hardState?.commit ?? 0))) return false;
-  const voters = changes.reduce(
-    (before, { type, data }) => votersAfter(before, decodeConfChange(type, data)),
-    log.voters,
-  );
+  const { voters } = changes.map(decodeChange).reduce(changed, log.configuration);
   return members.every(({ raftId }) => voters.includes(raftId));
 }

@@ -3,9 +3,9 @@
  * of messages. The result is an upper bound for a leader, in entries per second of CPU time
  * including garbage collection.
  */
-import { MemoryStorage } from '#manager/raft/core/log/memory-storage';
-import { RawNode } from '#manager/raft/core/raw-node';
-import { noBytes } from '#manager/raft/core/types';
+import { Consensus } from '#manager/raft/consensus/consensus';
+import { noBytes } from '#manager/raft/consensus/types';
+import { settingsOf } from '#manager/raft/driver/settings';
 import { valueBytes } from './kv-server.ts';
 import type { LoadOptions } from './methods.ts';
 
@@ -14,78 +14,54 @@ const voters = [1, 2, 3];
 const keptEntries = 10_000;
 const microsecondsPerSecond = 1e6;
 
-interface Core {
-  readonly node: RawNode;
-  readonly storage: MemoryStorage;
-  applied: number;
-}
-
-function createCore(id: number): Core {
-  const storage = new MemoryStorage();
-  const confState = {
-    voters,
-    votersOutgoing: [],
-    learners: [],
-    learnersNext: [],
-    autoLeave: false,
-  };
-  storage.applySnapshot({ data: noBytes, metadata: { confState, index: 1, term: 1 } });
-  const config = {
-    id,
-    electionTick: 10,
-    heartbeatTick: 1,
-    maxSizePerMsg: 256 * 1024,
-    maxInflightMsgs: 256,
-    random: () => 0,
-  };
-  return { node: new RawNode(config, storage), storage, applied: 1 };
+function createCore(id: number): Consensus {
+  const snapshot = { index: 1, term: 1, configuration: { voters, learners: [] }, data: noBytes };
+  const stored = { hardState: { term: 1, vote: 0, commit: 1 }, snapshot, entries: [] };
+  return new Consensus(settingsOf(id, {}), stored, { integer: () => 0 });
 }
 
 /** Delivers messages until no core has work left. */
-function settle(cores: readonly Core[]): void {
+function settle(cores: readonly Consensus[]): void {
   for (let isQuiet = false; !isQuiet; ) {
     isQuiet = true;
-    for (const core of cores) {
-      while (core.node.hasReady()) {
-        isQuiet = false;
-        handle(core, cores);
-      }
-    }
+    for (const core of cores) if (runTurn(core, cores)) isQuiet = false;
   }
 }
 
-function handle(core: Core, cores: readonly Core[]): void {
-  const { node, storage } = core;
-  const ready = node.ready();
-  if (ready.hardState !== undefined) storage.setHardState(ready.hardState);
-  storage.append(ready.entries);
-  core.applied = ready.committedEntries.at(-1)?.index ?? core.applied;
-  for (const message of ready.messages) cores[message.to - 1]?.node.step(message);
-  node.advance();
-  if (core.applied - storage.firstIndex() < 2 * keptEntries) return;
-  const { confState } = storage.snapshot().metadata;
-  storage.createSnapshot(core.applied, confState, noBytes);
-  storage.compact(core.applied - keptEntries);
+/** Returns false if the core had no effects. */
+function runTurn(core: Consensus, cores: readonly Consensus[]): boolean {
+  while (core.canApply) core.applyNext();
+  const { log, configuration } = core;
+  if (log.applied - log.base.index >= 2 * keptEntries) {
+    core.snapshotSaved({ ...log.positionAt(log.applied), configuration, data: noBytes });
+    core.compact(log.applied - keptEntries);
+  }
+  const effects = core.takeEffects();
+  for (const effect of effects) {
+    if (effect.kind === 'send') cores[effect.message.to - 1]?.receive(effect.message);
+    else if (effect.kind === 'write') core.written();
+  }
+  return effects.length > 0;
 }
 
 export function coreEntriesPerCpuSecond({ inFlight, ms }: LoadOptions): number {
   const cores = voters.map(createCore);
   const [leader] = cores;
   if (leader === undefined) throw new Error('there is no core to lead');
-  leader.node.campaign();
+  leader.campaign();
   settle(cores);
   const batch = Array.from({ length: inFlight }, () => new Uint8Array(valueBytes).fill(1));
-  const first = leader.applied;
+  const first = leader.log.applied;
   const began = performance.now();
   const before = process.cpuUsage();
   while (performance.now() - began < ms) {
-    const outcome = leader.node.proposeBatch(batch);
-    if (outcome !== 'ok') throw new Error(`the core refused a proposal: ${outcome}`);
+    const outcome = leader.propose(batch);
+    if (typeof outcome !== 'number') throw new Error(`the core refused a proposal: ${outcome}`);
     settle(cores);
   }
   const { user, system } = process.cpuUsage(before);
-  for (const { applied } of cores) {
-    if (applied < leader.applied) throw new Error('a core lags behind in a quiet cluster');
+  for (const { log } of cores) {
+    if (log.applied < leader.log.applied) throw new Error('a core lags behind in a quiet cluster');
   }
-  return (leader.applied - first) / ((user + system) / microsecondsPerSecond);
+  return (leader.log.applied - first) / ((user + system) / microsecondsPerSecond);
 }

@@ -1,16 +1,11 @@
 /** One simulated machine: a core, its disk, and the write that a crash may lose. */
 import { assert } from '#lib/assert';
 import type { Random } from '#lib/random';
-import {
-  type Entry,
-  noBytes,
-  type Settings,
-  type Snapshot,
-  type Write,
-} from '#manager/raft/consensus/types';
+import { Consensus } from '#manager/raft/consensus/consensus';
+import { noBytes, type Settings, type Snapshot, type Write } from '#manager/raft/consensus/types';
+import { encodeMessage } from '#manager/raft/consensus/wire';
 import type { Message } from '#proto/gen/raft';
 import type { World } from '../world/world.ts';
-import type { Engine, Host, StartEngine } from './engine.ts';
 import type { Judged, Rules } from './rules.ts';
 import { StoredState } from './stored-state.ts';
 
@@ -21,11 +16,11 @@ export interface MemberDeps {
   readonly transmit: (sender: Member, message: Message) => void;
 }
 
-export class Member implements Host, Judged {
+export class Member implements Judged {
   readonly id: number;
   readonly disk = new StoredState();
   /** Undefined while the member is down. */
-  engine: Engine | undefined;
+  core: Consensus | undefined;
   applied = 0;
   servedReads = 0;
   /** For so many steps the process, its disk, or its state machine does nothing. */
@@ -42,18 +37,18 @@ export class Member implements Host, Judged {
     deps.rules.watch(this);
   }
 
-  start(startEngine: StartEngine): void {
+  start(): void {
     const { hardState, snapshot, entries, base } = this.disk;
     this.applied = base;
     const stored = { hardState, snapshot, entries: [...entries] };
-    this.engine = startEngine(this.#settings, stored, this, this.#deps.random);
+    this.core = new Consensus(this.#settings, stored, this.#deps.random);
   }
 
   /** The write under way arrives whole, or not at all, or only with its snapshot's file. */
   crash(): void {
     const { random, rules, world } = this.#deps;
     const write = this.#write;
-    this.engine = undefined;
+    this.core = undefined;
     this.#write = undefined;
     if (write === undefined) return;
     const fate = random.integer(3);
@@ -64,27 +59,27 @@ export class Member implements Host, Judged {
 
   /** Lets the disk, the clock and the state machine move, each by chance, and ends the turn. */
   step(snapshotOneIn: number): void {
-    const { engine, stalls } = this;
+    const { core, stalls } = this;
     const { random, rules } = this.#deps;
-    if (engine === undefined || stalls.process-- > 0) return;
-    if (stalls.disk-- <= 0 && random.integer(3) > 0) this.#endWrite(engine);
-    if (random.integer(3) === 0) engine.tick();
-    rules.observe(this, engine);
-    if (random.integer(2) === 0) engine.flush();
-    if (stalls.applying-- <= 0) engine.apply();
-    rules.observe(this, engine);
-    if (this.#isSnapshotWanted || random.integer(snapshotOneIn) === 0) this.#makeSnapshot(engine);
-    engine.flush();
-    rules.observe(this, engine);
+    if (core === undefined || stalls.process-- > 0) return;
+    if (stalls.disk-- <= 0 && random.integer(3) > 0) this.#endWrite(core);
+    if (random.integer(3) === 0) core.tick();
+    rules.observe(this, core);
+    if (random.integer(2) === 0) this.#takeEffects(core);
+    if (stalls.applying-- <= 0) this.#apply(core);
+    rules.observe(this, core);
+    if (this.#isSnapshotWanted || random.integer(snapshotOneIn) === 0) this.#makeSnapshot(core);
+    this.#takeEffects(core);
+    rules.observe(this, core);
   }
 
-  #endWrite(engine: Engine): void {
+  #endWrite(core: Consensus): void {
     const { rules, world } = this.#deps;
     const write = this.#write;
     if (write === undefined) return;
     this.#write = undefined;
     rules.store(this, write);
-    engine.written();
+    core.written();
     if (write.snapshot === undefined) return;
     rules.holds(this.id, write.snapshot, write.snapshot.configuration);
     this.applied = write.snapshot.index;
@@ -93,42 +88,46 @@ export class Member implements Host, Judged {
   }
 
   /** Describes the applied state. */
-  snapshotOf({ configuration }: Engine): Snapshot {
+  snapshotOf({ configuration }: Consensus): Snapshot {
     const { applied: index, disk } = this;
     return { index, term: disk.termAt(index) ?? 0, configuration, data: noBytes };
   }
 
-  #makeSnapshot(engine: Engine): void {
+  #makeSnapshot(core: Consensus): void {
     const { applied: index, disk } = this;
-    if (engine.isInstalling || index <= disk.base) return;
-    const snapshot = this.snapshotOf(engine);
+    if (core.isInstalling || index <= disk.base) return;
+    const snapshot = this.snapshotOf(core);
     this.#deps.rules.holds(this.id, snapshot, snapshot.configuration);
     this.#isSnapshotWanted = false;
     disk.keepSnapshot(snapshot);
-    engine.snapshotSaved(snapshot, index - this.#deps.random.integer(6));
+    core.snapshotSaved(snapshot);
+    core.compact(index - this.#deps.random.integer(6));
   }
 
-  send(message: Message): void {
-    this.#deps.rules.sent(this, message);
-    this.#deps.transmit(this, message);
+  #apply(core: Consensus): void {
+    for (let count = 0; count < 8; count++) {
+      const entry = core.applyNext();
+      if (entry === undefined) return;
+      this.#deps.rules.applies(this, entry);
+      this.applied = entry.index;
+    }
   }
 
-  write(write: Write): void {
-    assert(this.#write === undefined, 'one write is under way at a time');
-    this.#write = write;
-  }
-
-  apply(entry: Entry): void {
-    this.#deps.rules.applies(this, entry);
-    this.applied = entry.index;
-  }
-
-  serveRead(name: Uint8Array, index: number): void {
-    this.#deps.rules.served(this.id, name, index);
-    this.servedReads++;
-  }
-
-  wantSnapshot(): void {
-    this.#isSnapshotWanted = true;
+  #takeEffects(core: Consensus): void {
+    const { rules, transmit } = this.#deps;
+    for (const effect of core.takeEffects()) {
+      assert(effect.kind !== 'entries-lost', 'no heartbeat commits beyond the log');
+      if (effect.kind === 'send') {
+        const message = encodeMessage(effect.message);
+        rules.sent(this, message);
+        transmit(this, message);
+      } else if (effect.kind === 'write') {
+        assert(this.#write === undefined, 'one write is under way at a time');
+        this.#write = effect.write;
+      } else if (effect.kind === 'read') {
+        rules.served(this.id, effect.name, effect.index);
+        this.servedReads++;
+      } else if (effect.kind === 'make-snapshot') this.#isSnapshotWanted = true;
+    }
   }
 }

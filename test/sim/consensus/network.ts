@@ -1,8 +1,10 @@
 /** Carries messages between simulated members, and loses, doubles, delays and reorders them. */
+import { must } from '#lib/assert';
 import type { Random } from '#lib/random';
-import { Message, MessageType } from '#proto/gen/raft';
+import type { Consensus } from '#manager/raft/consensus/consensus';
+import { decodeMessage } from '#manager/raft/consensus/wire';
+import { type Message, MessageType } from '#proto/gen/raft';
 import type { World } from '../world/world.ts';
-import type { Engine } from './engine.ts';
 import type { Member } from './member.ts';
 import type { Rules } from './rules.ts';
 
@@ -21,7 +23,7 @@ const lateStepsMax = 150;
 interface Packet {
   readonly message: Message;
   /** The process that hears what became of the packet. A copy has none. */
-  readonly sender: Engine | undefined;
+  readonly sender: Consensus | undefined;
 }
 
 export interface NetworkDeps {
@@ -34,22 +36,17 @@ export interface NetworkDeps {
 export class Network {
   weather = calm;
   isCut: (from: number, to: number) => boolean = () => false;
-  readonly #isEncoded: boolean;
   readonly #deps: NetworkDeps;
   /** By the step in which they arrive. */
   readonly #packets = new Map<number, Packet[]>();
   #step = 0;
 
-  constructor(isEncoded: boolean, deps: NetworkDeps) {
-    this.#isEncoded = isEncoded;
+  constructor(deps: NetworkDeps) {
     this.#deps = deps;
   }
 
-  transmit(sender: Member, sent: Message): void {
-    // The transport refuses a message that is passed on for another member.
-    if (sent.from !== sender.id) return;
-    const message = this.#isEncoded ? Message.decode(Message.encode(sent)) : sent;
-    this.#schedule({ message, sender: sender.engine });
+  transmit(sender: Member, message: Message): void {
+    this.#schedule({ message, sender: sender.core });
     if (!this.#happens(this.weather.doubled)) return;
     this.#deps.world.count('messages doubled');
     this.inject(message);
@@ -84,21 +81,21 @@ export class Network {
     const { message, sender } = packet;
     const { from, to, type, term, index } = message;
     const receiver = members.get(to);
-    const engine = receiver?.engine;
+    const core = receiver?.core;
     const isLost = this.isCut(from, to) || this.#happens(this.weather.lost);
-    const isDelivered = !isLost && receiver !== undefined && engine !== undefined;
+    const isDelivered = !isLost && receiver !== undefined && core !== undefined;
     if (isDelivered) {
       if (receiver.stalls.process > 0) {
         this.#schedule(packet);
         return;
       }
       if (world.trace.onLine !== undefined) world.trace.onLine(describe(message));
-      engine.receive(message);
-      rules.observe(receiver, engine);
+      core.receive(must(decodeMessage(message), 'members understand each other'));
+      rules.observe(receiver, core);
     }
     if (type === MessageType.MsgVote) world.trace.count(`${from} ${to} ${term} ${index}`);
-    if (sender === undefined || sender !== members.get(from)?.engine) return;
-    if (type === MessageType.MsgSnap) sender.snapshotSent(to, isDelivered);
+    if (sender === undefined || sender !== members.get(from)?.core) return;
+    if (type === MessageType.MsgSnap) sender.snapshotSent(to);
     else if (!isDelivered && this.#happens(30)) sender.unreachable(to);
   }
 }

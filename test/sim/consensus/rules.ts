@@ -3,11 +3,11 @@
  * entries that they apply and the roles that they claim. A broken rule throws.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { Consensus } from '#manager/raft/consensus/consensus';
 import type { Change, Configuration, Entry, Position, Write } from '#manager/raft/consensus/types';
 import { decodeChange } from '#manager/raft/consensus/wire';
 import { type Message, MessageType } from '#proto/gen/raft';
 import { Violation, type World } from '../world/world.ts';
-import type { Engine } from './engine.ts';
 import type { StoredState } from './stored-state.ts';
 
 /** A member as the rules see it. */
@@ -167,15 +167,16 @@ export class Rules {
   }
 
   /** Called whenever the core may have changed its role or commit index. */
-  observe(member: Judged, engine: Engine): void {
-    const { term, commit } = engine;
+  observe(member: Judged, core: Consensus): void {
+    const { term } = core;
+    const { commit } = core.log;
     this.#highestTerm = Math.max(this.#highestTerm, term);
     this.#highestCommit = Math.max(this.#highestCommit, commit);
-    if (engine.role !== 'leader') return;
+    if (core.role !== 'leader') return;
     const { id } = member;
-    const reign = this.#reigns.get(term) ?? this.#elected(member, engine);
+    const reign = this.#reigns.get(term) ?? this.#elected(member, core);
     if (reign.leader !== id) broken(`${reign.leader} and ${id} both lead term ${term}`);
-    const { configuration } = engine;
+    const { configuration } = core;
     if (!configuration.voters.includes(id)) broken(`${id} leads without having a vote`);
     if (commit > reign.commit) {
       if (commit < reign.firstIndex)
@@ -198,7 +199,8 @@ export class Rules {
     return isMajority(holders.length, configuration);
   }
 
-  #elected({ id, disk, applied }: Judged, { term, commit, configuration }: Engine): Reign {
+  #elected({ id, disk, applied }: Judged, { term, log, configuration }: Consensus): Reign {
+    const { commit } = log;
     this.#world.note(`${id} leads term ${term}, voters ${configuration.voters}`);
     this.#world.count('leaders');
     if (this.#successors.get(term) === id) this.#world.count('transfers done');

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { runConsensus } from './run.ts';
 
 describe('simulation of cores', () => {
-  it('a few seeds, with one kind of core and with both → no rule is broken', async () => {
+  it('a few seeds → no rule is broken', async () => {
     for (const seed of [1, 2, 3, 4]) {
       assert.equal((await runConsensus(seed)).violation, undefined, `seed ${seed}`);
     }

@@ -1,19 +1,17 @@
 /**
  * One run of the profile `consensus`: Raft cores alone, in steps of about a third of a tick. Clients,
- * an operator and faults act on them; then the faults end, and the group must work again. With an
- * even seed, each start of a member picks the core of `consensus/` or that of `core/`.
+ * an operator and faults act on them; then the faults end, and the group must work again.
  */
 import { explain } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { includes, membersOf } from '#manager/raft/consensus/configuration';
+import type { Consensus } from '#manager/raft/consensus/consensus';
 import { type Change, noBytes, type Settings } from '#manager/raft/consensus/types';
 import { encodeMessage, soleChangeAt } from '#manager/raft/consensus/wire';
 import type { RunOptions, RunResult } from '../run.ts';
 import { pick, Violation, World } from '../world/world.ts';
-import { ConsensusEngine, type Engine } from './engine.ts';
 import { Member } from './member.ts';
 import { calm, Network } from './network.ts';
-import { OldEngine } from './old-engine.ts';
 import { Rules } from './rules.ts';
 
 const faultSteps = 1_000;
@@ -37,7 +35,6 @@ export const mustBeSeen = [
   'messages doubled',
   'partitions',
   'reads',
-  'restarts with the other core',
   'snapshots received',
   'transfers done',
   'writes lost',
@@ -51,9 +48,8 @@ class Run {
   readonly #network: Network;
   /** Those that run, or may run again. */
   readonly #members = new Map<number, Member>();
-  readonly #isMixed: boolean;
-  /** By member: whether it ran the old core last. */
-  readonly #wasOld = new Map<number, boolean>();
+  /** The ids of all members so far. */
+  readonly #created = new Set<number>();
   readonly #settings: Omit<Settings, 'id'>;
   /** Each action happens once in so many steps; `topple` once in so many terms. */
   readonly #oneIn: Readonly<
@@ -69,9 +65,7 @@ class Run {
     this.#world = world;
     this.#random = random;
     this.#rules = new Rules(world);
-    this.#isMixed = world.seed % 2 === 0;
-    const deps = { world, random, rules: this.#rules, members: this.#members };
-    this.#network = new Network(this.#isMixed, deps);
+    this.#network = new Network({ world, random, rules: this.#rules, members: this.#members });
     const appendBytesMax = pick(random, [1, 100, 10_000]);
     this.#settings = {
       ...pick(random, [
@@ -137,15 +131,13 @@ class Run {
       },
     );
     this.#members.set(id, member);
+    this.#created.add(id);
     return member;
   }
 
   #start(member: Member): void {
-    const isOld = this.#isMixed && this.#chance(2);
-    if (this.#wasOld.get(member.id) === !isOld) this.#world.count('restarts with the other core');
-    this.#wasOld.set(member.id, isOld);
-    this.#note(`${member.id} starts${isOld ? ' with the old core' : ''}`);
-    member.start((...all) => (isOld ? new OldEngine(...all) : new ConsensusEngine(...all)));
+    this.#note(`${member.id} starts`);
+    member.start();
   }
 
   #step(): void {
@@ -153,10 +145,10 @@ class Run {
     this.#network.step();
     for (const member of this.#members.values()) {
       member.step(this.#oneIn.snapshot);
-      if (member.engine === undefined && this.#chance(25)) this.#start(member);
+      if (member.core === undefined && this.#chance(25)) this.#start(member);
     }
     for (const id of this.#rules.configuration.learners) {
-      if (!this.#wasOld.has(id)) this.#start(this.#create(id));
+      if (!this.#created.has(id)) this.#start(this.#create(id));
     }
   }
 
@@ -166,13 +158,13 @@ class Run {
 
   /** Any member that believes that it leads. */
   #anyLeader(): Member | undefined {
-    const leaders = [...this.#members.values()].filter(({ engine }) => engine?.role === 'leader');
+    const leaders = [...this.#members.values()].filter(({ core }) => core?.role === 'leader');
     return leaders.length === 0 ? undefined : pick(this.#random, leaders);
   }
 
   #work(): void {
-    if (this.#chance(5)) this.#anyMember().engine?.read(this.#rules.beginRead());
-    if (this.#chance(5)) this.#anyLeader()?.engine?.read(this.#rules.beginRead());
+    if (this.#chance(5)) this.#anyMember().core?.read(this.#rules.beginRead());
+    if (this.#chance(5)) this.#anyLeader()?.core?.read(this.#rules.beginRead());
     if (this.#chance(this.#oneIn.proposal)) this.#propose(1 + this.#random.integer(3));
     if (this.#chance(this.#oneIn.change)) this.#changeMembers();
     if (this.#chance(this.#oneIn.snapshot / 4)) this.#offerSnapshot();
@@ -184,51 +176,50 @@ class Run {
   #offerSnapshot(): void {
     const leader = this.#anyLeader();
     const to = this.#anyMember().id;
-    if (leader?.engine === undefined || leader.id === to) return;
-    const { id: from, engine } = leader;
-    const snapshot = leader.snapshotOf(engine);
-    this.#network.inject(
-      encodeMessage({ kind: 'snapshot', from, to, term: engine.term, snapshot }),
-    );
+    if (leader?.core === undefined || leader.id === to) return;
+    const { id: from, core } = leader;
+    const snapshot = leader.snapshotOf(core);
+    this.#network.inject(encodeMessage({ kind: 'snapshot', from, to, term: core.term, snapshot }));
   }
 
   /** A leader may begin an append anywhere. This one ends before entries that may conflict. */
   #appendBehindCommit(): void {
     const leader = this.#anyLeader();
     const receiver = this.#anyMember();
-    const index = receiver.engine?.commit ?? 0;
+    const index = receiver.core?.log.commit ?? 0;
     const previousTerm = leader?.disk.termAt(index);
-    if (leader?.engine === undefined || leader === receiver || previousTerm === undefined) return;
-    const { term, commit } = leader.engine;
+    if (leader?.core === undefined || leader === receiver || previousTerm === undefined) return;
+    const { term } = leader.core;
+    const { commit } = leader.core.log;
     const envelope = { kind: 'append', from: leader.id, to: receiver.id, term } as const;
     const previous = { index, term: previousTerm };
     this.#network.inject(encodeMessage({ ...envelope, previous, entries: [], commit }));
   }
 
   #transfer(): void {
-    const engine = this.#anyLeader()?.engine;
-    if (engine === undefined) return;
-    const to = pick(this.#random, engine.configuration.voters);
-    this.#note(`${engine.leader} hands over to ${to}`);
-    if (to !== engine.leader) engine.transferTo(to);
+    const core = this.#anyLeader()?.core;
+    if (core === undefined) return;
+    const to = pick(this.#random, core.configuration.voters);
+    this.#note(`${core.leader} hands over to ${to}`);
+    core.transferTo(to);
   }
 
   #propose(count: number): void {
-    const { engine, disk } = this.#anyLeader() ?? this.#anyMember();
-    if (engine === undefined || disk.lastIndex - engine.commit > backlogMax) return;
+    const { core, disk } = this.#anyLeader() ?? this.#anyMember();
+    if (core === undefined || disk.lastIndex - core.log.commit > backlogMax) return;
     const proposals = Array.from({ length: count }, () => Buffer.from(`p${++this.#proposals}`));
-    if (engine.role === 'leader') engine.propose(proposals);
+    core.propose(proposals);
   }
 
   #changeMembers(): void {
-    const engine = this.#anyLeader()?.engine;
-    const change = engine && this.#nextChange(engine);
-    if (engine === undefined || change === undefined) return;
-    engine.proposeChange({ ...change, context: noBytes });
+    const core = this.#anyLeader()?.core;
+    const change = core && this.#nextChange(core);
+    if (core === undefined || change === undefined) return;
+    core.proposeChange({ ...change, context: noBytes });
   }
 
   /** As in production, members enter and leave as learners. */
-  #nextChange({ configuration }: Engine): Omit<Change, 'context'> | undefined {
+  #nextChange({ configuration }: Consensus): Omit<Change, 'context'> | undefined {
     const { voters, learners } = configuration;
     const random = this.#random;
     if (learners.length > 0 && !this.#chance(3)) {
@@ -273,19 +264,21 @@ class Run {
 
   /** Leaders that are cut off early leave conflicting logs. */
   #topple(): void {
-    const engine = this.#anyLeader()?.engine;
-    if (engine === undefined || engine.term <= this.#judgedTerm) return;
-    this.#judgedTerm = engine.term;
+    const core = this.#anyLeader()?.core;
+    if (core === undefined || core.term <= this.#judgedTerm) return;
+    this.#judgedTerm = core.term;
     if (!this.#chance(this.#oneIn.topple)) return;
-    this.#cut(engine.leader);
+    this.#cut(core.leader);
     this.#propose(2);
     this.#alarm();
   }
 
   /** Most followers believe that the leader is gone, rightly or not. */
   #alarm(): void {
-    for (const { engine } of this.#members.values()) {
-      if (engine?.role === 'follower' && !this.#chance(4)) engine.loseLeader(this.#chance(2));
+    for (const { core } of this.#members.values()) {
+      if (core?.role !== 'follower' || this.#chance(4)) continue;
+      core.forgetLeader();
+      if (this.#chance(2)) core.campaign();
     }
   }
 
@@ -319,9 +312,9 @@ class Run {
     };
     for (let count = 0; !membersOf(this.#rules.configuration).every(isDone); count++) {
       if (count === stepsMax) throw new Violation(`no progress: ${this.#describe()}`);
-      for (const { id, engine } of this.#members.values()) {
+      for (const { id, core } of this.#members.values()) {
         if (this.#isRemoved(id)) this.#members.delete(id);
-        else if (count % 10 === 0) engine?.read(this.#rules.beginRead());
+        else if (count % 10 === 0) core?.read(this.#rules.beginRead());
       }
       if (count % 20 === 0) this.#propose(1);
       this.#step();
@@ -329,9 +322,9 @@ class Run {
   }
 
   #describe(): string {
-    const lines = [...this.#members.values()].map(({ id, engine, disk, applied }) => {
-      const { role, term, commit, configuration } = engine ?? {};
-      const log = `c${commit} a${applied} l${disk.lastIndex}/${disk.termAt(disk.lastIndex)}`;
+    const lines = [...this.#members.values()].map(({ id, core, disk, applied }) => {
+      const { role, term, configuration } = core ?? {};
+      const log = `c${core?.log.commit} a${applied} l${disk.lastIndex}/${disk.termAt(disk.lastIndex)}`;
       return `${id} ${role} t${term} ${log} of ${configuration?.voters}+${configuration?.learners}`;
     });
     return lines.join('; ');

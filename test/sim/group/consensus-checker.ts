@@ -3,10 +3,9 @@
  * that they acknowledge and the messages that they send.
  */
 import { crc32 } from 'node:zlib';
-import { MessageType } from '#manager/raft/core/types';
 import type { Leadership, LogEntry, Position, RaftStatus } from '#manager/raft/types';
 import type { WalState } from '#manager/raft/wal/wal-state';
-import type { Message } from '#proto/gen/raft';
+import { type Message, MessageType } from '#proto/gen/raft';
 import type { PeerBatch, SnapshotPart } from '#proto/gen/shoal';
 import type { Sent } from '../world/network.ts';
 import type { World } from '../world/world.ts';

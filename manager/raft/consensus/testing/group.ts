@@ -81,7 +81,7 @@ export class TestMember {
   compact(): Snapshot {
     const { log, configuration } = this.core;
     const { applied: index } = log;
-    const snapshot = { index, term: log.termAt(index) ?? 0, configuration, data: noBytes };
+    const snapshot = { ...log.positionAt(index), configuration, data: noBytes };
     const entries = this.disk.entries.filter((entry) => entry.index > index);
     this.disk = { ...this.disk, snapshot, entries };
     this.core.snapshotSaved(snapshot);

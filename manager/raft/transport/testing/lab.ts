@@ -5,8 +5,7 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import type { CallContext, Peer } from '#lib/rpc/types';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import { makeMessage } from '../../core/message.ts';
-import { type Message, MessageType } from '../../core/types.ts';
+import { type Append, EntryType, type Message } from '../../consensus/types.ts';
 import { membershipOf } from '../../membership.ts';
 import { SnapshotStore } from '../../snapshot/snapshot-store.ts';
 import { MemoryNetwork } from '../../testing/memory-network.ts';
@@ -91,9 +90,15 @@ export class Lab {
   }
 }
 
-export function append(from: number, to: number, index: number, bytes = 10): Message {
-  const entries = [{ type: 0 as const, term: 1, index, data: new Uint8Array(bytes) }];
-  return makeMessage(MessageType.MsgApp, { from, to, term: 1, index: index - 1, entries });
+export function append(from: number, to: number, index: number, bytes = 10): Append {
+  const entries = [{ type: EntryType.data, term: 1, index, data: new Uint8Array(bytes) }];
+  const previous = { index: index - 1, term: 1 };
+  return { kind: 'append', from, to, term: 1, previous, entries, commit: 0 };
+}
+
+/** The index of each message's first entry. */
+export function indexesOf(messages: readonly Message[]): (number | undefined)[] {
+  return messages.map((each) => (each.kind === 'append' ? each.entries[0]?.index : undefined));
 }
 
 export function context(peer: Partial<Peer>): CallContext {
