@@ -11,9 +11,7 @@ export declare const EntryType: {
 export type EntryType = (typeof EntryType)[keyof typeof EntryType];
 
 export declare const MessageType: {
-  readonly MsgHup: 0;
-  readonly MsgBeat: 1;
-  readonly MsgProp: 2;
+  readonly MsgNone: 0;
   readonly MsgApp: 3;
   readonly MsgAppResp: 4;
   readonly MsgVote: 5;
@@ -21,29 +19,13 @@ export declare const MessageType: {
   readonly MsgSnap: 7;
   readonly MsgHeartbeat: 8;
   readonly MsgHeartbeatResp: 9;
-  readonly MsgUnreachable: 10;
-  readonly MsgSnapStatus: 11;
-  readonly MsgCheckQuorum: 12;
-  readonly MsgTransferLeader: 13;
   readonly MsgTimeoutNow: 14;
   readonly MsgReadIndex: 15;
   readonly MsgReadIndexResp: 16;
   readonly MsgPreVote: 17;
   readonly MsgPreVoteResp: 18;
-  readonly MsgStorageAppend: 19;
-  readonly MsgStorageAppendResp: 20;
-  readonly MsgStorageApply: 21;
-  readonly MsgStorageApplyResp: 22;
-  readonly MsgForgetLeader: 23;
 };
 export type MessageType = (typeof MessageType)[keyof typeof MessageType];
-
-export declare const ConfChangeTransition: {
-  readonly ConfChangeTransitionAuto: 0;
-  readonly ConfChangeTransitionJointImplicit: 1;
-  readonly ConfChangeTransitionJointExplicit: 2;
-};
-export type ConfChangeTransition = (typeof ConfChangeTransition)[keyof typeof ConfChangeTransition];
 
 export declare const ConfChangeType: {
   readonly ConfChangeAddNode: 0;
@@ -86,12 +68,12 @@ export declare function createSnapshot(init?: Partial<Snapshot>): Snapshot;
 export declare function readSnapshot(reader: Reader, end: number): Snapshot;
 export declare function writeSnapshot(message: Snapshot, writer: Writer): Writer;
 
-/** A single message for all purposes; the type determines which fields are used. */
+/** A single message for all purposes; the type determines which fields are used. Do not use the numbers 13 and 14: versions up to 0.3.0 know them. */
 export interface Message {
   readonly type: MessageType;
   readonly to: number;
   readonly from: number;
-  /** The sender's term; 0 in a forwarded message that counts as local. */
+  /** The sender's term; 0 in a read request. */
   readonly term: number;
   readonly logTerm: number;
   readonly index: number;
@@ -101,9 +83,6 @@ export interface Message {
   readonly reject: boolean;
   readonly rejectHint: number;
   readonly context: Uint8Array;
-  readonly vote: number;
-  /** Only in local messages: send these once the work is done. */
-  readonly responses: readonly Message[];
 }
 export declare const Message: MessageType<Message>;
 export declare function createMessage(init?: Partial<Message>): Message;
@@ -121,12 +100,11 @@ export declare function createHardState(init?: Partial<HardState>): HardState;
 export declare function readHardState(reader: Reader, end: number): HardState;
 export declare function writeHardState(message: HardState, writer: Writer): Writer;
 
-/** The voters and learners. While `voters_outgoing` is not empty, every decision needs a quorum of both lists of voters. */
+/** The voters and learners. The other fields describe a change of several voters at once. Shoal makes none, so they are empty. */
 export interface ConfState {
   readonly voters: readonly number[];
   readonly learners: readonly number[];
   readonly votersOutgoing: readonly number[];
-  /** Outgoing voters that will become learners. */
   readonly learnersNext: readonly number[];
   readonly autoLeave: boolean;
 }
@@ -156,9 +134,9 @@ export declare function createConfChangeSingle(init?: Partial<ConfChangeSingle>)
 export declare function readConfChangeSingle(reader: Reader, end: number): ConfChangeSingle;
 export declare function writeConfChangeSingle(message: ConfChangeSingle, writer: Writer): Writer;
 
-/** Changes several members at once, or ends a joint state if the list is empty. */
+/** The form in which a leader writes a change. The transition is 0, and the list has one element. */
 export interface ConfChangeV2 {
-  readonly transition: ConfChangeTransition;
+  readonly transition: number;
   readonly changes: readonly ConfChangeSingle[];
   readonly context: Uint8Array;
 }

@@ -9,9 +9,7 @@ export const EntryType = globalThis.Object.freeze({
 });
 
 export const MessageType = globalThis.Object.freeze({
-  MsgHup: 0,
-  MsgBeat: 1,
-  MsgProp: 2,
+  MsgNone: 0,
   MsgApp: 3,
   MsgAppResp: 4,
   MsgVote: 5,
@@ -19,26 +17,11 @@ export const MessageType = globalThis.Object.freeze({
   MsgSnap: 7,
   MsgHeartbeat: 8,
   MsgHeartbeatResp: 9,
-  MsgUnreachable: 10,
-  MsgSnapStatus: 11,
-  MsgCheckQuorum: 12,
-  MsgTransferLeader: 13,
   MsgTimeoutNow: 14,
   MsgReadIndex: 15,
   MsgReadIndexResp: 16,
   MsgPreVote: 17,
   MsgPreVoteResp: 18,
-  MsgStorageAppend: 19,
-  MsgStorageAppendResp: 20,
-  MsgStorageApply: 21,
-  MsgStorageApplyResp: 22,
-  MsgForgetLeader: 23,
-});
-
-export const ConfChangeTransition = globalThis.Object.freeze({
-  ConfChangeTransitionAuto: 0,
-  ConfChangeTransitionJointImplicit: 1,
-  ConfChangeTransitionJointExplicit: 2,
 });
 
 export const ConfChangeType = globalThis.Object.freeze({
@@ -151,7 +134,7 @@ export function readSnapshot(r, end) {
 export const Snapshot = messageType('raftpb.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
 
 export function createMessage(init) {
-  return { type: 0, to: 0, from: 0, term: 0, logTerm: 0, index: 0, entries: emptyList, commit: 0, snapshot: undefined, reject: false, rejectHint: 0, context: emptyBytes, vote: 0, responses: emptyList, ...init };
+  return { type: 0, to: 0, from: 0, term: 0, logTerm: 0, index: 0, entries: emptyList, commit: 0, snapshot: undefined, reject: false, rejectHint: 0, context: emptyBytes, ...init };
 }
 export function writeMessage(m, w) {
   w.uint32(8).int32(m.type);
@@ -166,8 +149,6 @@ export function writeMessage(m, w) {
   w.uint32(80).bool(m.reject);
   writeUint64(w.uint32(88), m.rejectHint);
   if (m.context.length > 0) w.uint32(98).bytes(m.context);
-  writeUint64(w.uint32(104), m.vote);
-  if (m.responses !== emptyList) for (const v of m.responses) writeMessage(v, w.uint32(114).fork()).ldelim();
   return w;
 }
 export function readMessage(r, end) {
@@ -221,14 +202,6 @@ export function readMessage(r, end) {
       }
       case 12: {
         m.context = readBytes(r);
-        break;
-      }
-      case 13: {
-        m.vote = readUint64(r);
-        break;
-      }
-      case 14: {
-        m.responses = withElement(m.responses, readMessage(r, readEnd(r)));
         break;
       }
       default:
@@ -401,7 +374,7 @@ export function createConfChangeV2(init) {
   return { transition: 0, changes: emptyList, context: emptyBytes, ...init };
 }
 export function writeConfChangeV2(m, w) {
-  w.uint32(8).int32(m.transition);
+  w.uint32(8).uint32(m.transition);
   if (m.changes !== emptyList) for (const v of m.changes) writeConfChangeSingle(v, w.uint32(18).fork()).ldelim();
   if (m.context.length > 0) w.uint32(26).bytes(m.context);
   return w;
@@ -412,7 +385,7 @@ export function readConfChangeV2(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.transition = r.int32();
+        m.transition = r.uint32();
         break;
       }
       case 2: {

@@ -250,6 +250,15 @@ describe('consensus snapshots', () => {
     assert.equal(core.log.lastIndex, 4);
   });
 
+  it('own snapshot is saved after a newer one has arrived → the newer one stays', () => {
+    const group = behind();
+    const { log, configuration } = group.core(3);
+    const own = { ...log.positionAt(log.applied), configuration, data: noBytes };
+    group.tick(heartbeatTicks, 1);
+    group.core(3).snapshotSaved(own);
+    assert.equal(log.snapshot?.index, 4);
+  });
+
   it('snapshot is older than a new member → a new one is asked for, and sent at once', () => {
     const group = Group.led(1);
     group.add(2);

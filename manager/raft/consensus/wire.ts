@@ -118,8 +118,6 @@ export function encodeMessage(message: Message): WireMessage {
     reject: false,
     rejectHint: 0,
     context: noBytes,
-    vote: 0,
-    responses: none,
   };
   wire.type = fill(wire, message);
   return wire;

@@ -212,7 +212,7 @@ describe('raft transport: admission', () => {
     const snapshot = { index: 1, term: 1, configuration: emptyConfiguration, data: noBytes };
     for (const bad of [
       createMessage({ type: MessageType.MsgApp, from: 3, to: 1 }),
-      createMessage({ type: MessageType.MsgProp, from: 2, to: 1 }),
+      createMessage({ type: MessageType.MsgNone, from: 2, to: 1 }),
       encodeMessage({ kind: 'snapshot', from: 2, to: 1, term: 1, snapshot }),
     ]) {
       const lab = new Lab();
