@@ -1,15 +1,9 @@
 /** Parses `--mount type=volume,source=data,target=/data` into the API's Mount. */
 
+import { own } from '#lib/objects';
 import { parseBytes, parsePairs } from '#lib/text/units';
 import type { MountJson } from '#services/api-types/specs';
-
-/** Splits at commas; fields may be quoted as in CSV. */
-export function splitFields(text: string): string[] {
-  const fields = text.match(/("([^"]|"")*"|[^,])+/g) ?? [];
-  return fields.map((field) =>
-    /^".*"$/s.test(field) ? field.slice(1, -1).replaceAll('""', '"') : field,
-  );
-}
+import { combine, fieldsOf, type Meanings } from './fields.ts';
 
 function flag(value: string, key: string): boolean {
   const word = value.toLowerCase();
@@ -20,35 +14,6 @@ function flag(value: string, key: string): boolean {
 
 const types = ['bind', 'volume', 'tmpfs', 'image'];
 
-type Setter = (mount: MountJson, value: string, key: string) => void;
-
-const bind = (mount: MountJson) => {
-  mount.BindOptions ??= {};
-  return mount.BindOptions;
-};
-const volume = (mount: MountJson) => {
-  mount.VolumeOptions ??= {};
-  return mount.VolumeOptions;
-};
-const driver = (mount: MountJson) => {
-  const options = volume(mount);
-  options.DriverConfig ??= {};
-  return options.DriverConfig;
-};
-const tmpfs = (mount: MountJson) => {
-  mount.TmpfsOptions ??= {};
-  return mount.TmpfsOptions;
-};
-const source: Setter = (mount, value) => {
-  mount.Source = value;
-};
-const target: Setter = (mount, value) => {
-  mount.Target = value;
-};
-const readOnly: Setter = (mount, value, key) => {
-  mount.ReadOnly = flag(value, key);
-};
-
 /** How a bind mount treats the mounts below its source. */
 export const bindRecursions: Readonly<Record<string, NonNullable<MountJson['BindOptions']>>> = {
   enabled: {},
@@ -57,74 +22,50 @@ export const bindRecursions: Readonly<Record<string, NonNullable<MountJson['Bind
   readonly: { ReadOnlyForceRecursive: true },
 };
 
-const setters: Readonly<Record<string, Setter>> = {
-  type: (mount, value) => {
-    mount.Type = value.toLowerCase();
-  },
-  source,
-  src: source,
-  target,
-  dst: target,
-  destination: target,
-  readonly: readOnly,
-  ro: readOnly,
-  consistency: (mount, value) => {
-    mount.Consistency = value;
-  },
-  'bind-propagation': (mount, value) => {
-    bind(mount).Propagation = value;
-  },
-  'bind-nonrecursive': (mount, value, key) => {
-    bind(mount).NonRecursive = flag(value, key);
-  },
-  'bind-recursive': (mount, value) => {
-    const options = bindRecursions[value];
-    if (options === undefined) {
-      const words = Object.keys(bindRecursions).join(', ');
-      throw new Error(`invalid value for bind-recursive: ${value} (want one of ${words})`);
-    }
-    Object.assign(bind(mount), options);
-  },
-  'bind-create-src': (mount, value, key) => {
-    bind(mount).CreateMountpoint = flag(value, key);
-  },
-  'volume-nocopy': (mount, value, key) => {
-    volume(mount).NoCopy = flag(value, key);
-  },
-  'volume-subpath': (mount, value) => {
-    volume(mount).Subpath = value;
-  },
-  'volume-label': (mount, value) => {
-    volume(mount).Labels = { ...volume(mount).Labels, ...parsePairs([value]) };
-  },
-  'volume-driver': (mount, value) => {
-    driver(mount).Name = value;
-  },
-  'volume-opt': (mount, value) => {
-    driver(mount).Options = { ...driver(mount).Options, ...parsePairs([value]) };
-  },
-  'image-subpath': (mount, value) => {
-    mount.ImageOptions = { Subpath: value };
-  },
-  'tmpfs-size': (mount, value) => {
-    tmpfs(mount).SizeBytes = parseBytes(value);
-  },
-  'tmpfs-mode': (mount, value) => {
-    if (!/^[0-7]+$/.test(value)) throw new Error(`invalid tmpfs-mode ${value} (want octal)`);
-    tmpfs(mount).Mode = Number.parseInt(value, 8);
-  },
+function recursionOf(word: string): NonNullable<MountJson['BindOptions']> {
+  const options = own(bindRecursions, word);
+  if (options !== undefined) return { ...options };
+  const words = Object.keys(bindRecursions).join(', ');
+  throw new Error(`invalid value for bind-recursive: ${word} (want one of ${words})`);
+}
+
+function tmpfsMode(text: string): number {
+  if (/^[0-7]+$/.test(text)) return Number.parseInt(text, 8);
+  throw new Error(`invalid tmpfs-mode ${text} (want octal)`);
+}
+
+const meanings: Meanings<MountJson> = {
+  'bind-create-src': (word, key) => ({ BindOptions: { CreateMountpoint: flag(word, key) } }),
+  'bind-nonrecursive': (word, key) => ({ BindOptions: { NonRecursive: flag(word, key) } }),
+  'bind-propagation': (Propagation) => ({ BindOptions: { Propagation } }),
+  'bind-recursive': (word) => ({ BindOptions: recursionOf(word) }),
+  consistency: (Consistency) => ({ Consistency }),
+  destination: (Target) => ({ Target }),
+  dst: (Target) => ({ Target }),
+  'image-subpath': (Subpath) => ({ ImageOptions: { Subpath } }),
+  readonly: (word, key) => ({ ReadOnly: flag(word, key) }),
+  ro: (word, key) => ({ ReadOnly: flag(word, key) }),
+  source: (Source) => ({ Source }),
+  src: (Source) => ({ Source }),
+  target: (Target) => ({ Target }),
+  'tmpfs-mode': (mode) => ({ TmpfsOptions: { Mode: tmpfsMode(mode) } }),
+  'tmpfs-size': (size) => ({ TmpfsOptions: { SizeBytes: parseBytes(size) } }),
+  type: (word) => ({ Type: word.toLowerCase() }),
+  'volume-driver': (Name) => ({ VolumeOptions: { DriverConfig: { Name } } }),
+  'volume-label': (pair) => ({ VolumeOptions: { Labels: parsePairs([pair]) } }),
+  'volume-nocopy': (word, key) => ({ VolumeOptions: { NoCopy: flag(word, key) } }),
+  'volume-opt': (pair) => ({ VolumeOptions: { DriverConfig: { Options: parsePairs([pair]) } } }),
+  'volume-subpath': (Subpath) => ({ VolumeOptions: { Subpath } }),
 };
 
 export function parseMount(text: string): MountJson {
-  const mount: MountJson = { Type: 'volume', Target: '' };
-  for (const field of splitFields(text)) {
-    const at = field.indexOf('=');
-    const key = (at === -1 ? field : field.slice(0, at)).trim().toLowerCase();
-    const value = at === -1 ? '' : field.slice(at + 1);
-    const set = Object.hasOwn(setters, key) ? setters[key] : undefined;
-    if (set === undefined) throw new Error(`unknown option '${key}' in '${text}'`);
-    set(mount, value, key);
-  }
+  const parts = fieldsOf(text).map((field) => {
+    const key = field.key.trim();
+    const meaning = own(meanings, key);
+    if (meaning === undefined) throw new Error(`unknown option '${key}' in '${text}'`);
+    return meaning(field.value ?? '', key);
+  });
+  const mount = combine<MountJson>({ Type: 'volume', Target: '' }, parts);
   check(mount, text);
   return mount;
 }

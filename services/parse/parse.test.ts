@@ -6,7 +6,8 @@ import { durationText, parseBytes, parseCpus, parseInteger, parseRatio } from '#
 import { mergeCapabilities } from './capabilities.ts';
 import { splitCommand } from './command-line.ts';
 import { envEntry, envFileWarnings, parseEnvFile } from './env-file.ts';
-import { parseMount, splitFields } from './mount.ts';
+import { splitFields } from './fields.ts';
+import { parseMount } from './mount.ts';
 import { parseNetwork } from './network.ts';
 import { parsePublish } from './port.ts';
 import { parseTimestamp } from './timestamp.ts';
@@ -160,6 +161,15 @@ describe('parseMount', () => {
         VolumeOptions: { DriverConfig: { Name: 'local', Options: { o: 'a,b' } } },
       },
     ],
+    [
+      'src=a,dst=/v,volume-label=a=1,volume-label=constructor=2,volume-label=a=3,source=b',
+      {
+        Type: 'volume',
+        Source: 'b',
+        Target: '/v',
+        VolumeOptions: { Labels: { a: '3', constructor: '2' } },
+      },
+    ],
   ];
   for (const [text, mount] of cases) {
     test(`${text} → a mount`, () => assert.deepEqual(parseMount(text), mount));
@@ -178,6 +188,7 @@ describe('parseMount', () => {
     ['type=tmpfs,source=x,target=/a', /no source/],
     ['type=bind,source=/x,target=/a,volume-nocopy', /cannot mix 'volume-\*'/],
     ['type=bind,source=/x,target=/a,bind-recursive=x', /bind-recursive/],
+    ['type=bind,source=/x,target=/a,bind-recursive=constructor', /bind-recursive/],
   ];
   for (const [text, error] of bad) {
     test(`${text} → ${error}`, () => assert.throws(() => parseMount(text), error));

@@ -4,9 +4,10 @@
  */
 
 import { formatIp, parseIp } from '#lib/ip/ip-block';
+import { own } from '#lib/objects';
 import { portMax, portsMax } from '#proto/model/limits';
 import type { PortJson } from '#services/api-types/specs';
-import { splitFields } from './mount.ts';
+import { combine, fieldsOf, type Meanings } from './fields.ts';
 
 function portNumber(text: string, where: string): number {
   const port = /^\d+$/.test(text) ? Number(text) : 0;
@@ -46,23 +47,27 @@ export function publishedRange(text: string, where = text, countMax = portsMax):
   return text === '' || text === '0' ? [] : range(text, where, countMax);
 }
 
+const defaults: PortJson = {
+  Protocol: 'tcp',
+  TargetPort: 0,
+  PublishedPort: 0,
+  PublishMode: 'ingress',
+};
+
 function parseLong(text: string): PortJson {
-  const port: PortJson = {
-    Protocol: 'tcp',
-    TargetPort: 0,
-    PublishedPort: 0,
-    PublishMode: 'ingress',
+  const meanings: Meanings<PortJson> = {
+    host_ip: (address) => ({ HostIP: addressOf(address, text) }),
+    mode: (word) => ({ PublishMode: word.toLowerCase() }),
+    protocol: (word) => ({ Protocol: protocolOf(word, text) }),
+    published: (number) => ({ PublishedPort: portNumber(number, text) }),
+    target: (number) => ({ TargetPort: portNumber(number, text) }),
   };
-  for (const field of splitFields(text)) {
-    const [name = '', value = ''] = field.split('=', 2);
-    const key = name.trim().toLowerCase();
-    if (key === 'protocol') port.Protocol = protocolOf(value, text);
-    else if (key === 'mode') port.PublishMode = value.toLowerCase();
-    else if (key === 'target') port.TargetPort = portNumber(value, text);
-    else if (key === 'published') port.PublishedPort = portNumber(value, text);
-    else if (key === 'host_ip') port.HostIP = addressOf(value, text);
-    else throw new Error(`unknown key "${key}" in --publish "${text}"`);
-  }
+  const parts = fieldsOf(text).map(({ key, value = '' }) => {
+    const meaning = own(meanings, key.trim());
+    if (meaning !== undefined) return meaning(value.split('=')[0] ?? '', key);
+    throw new Error(`unknown key "${key.trim()}" in --publish "${text}"`);
+  });
+  const port = combine(defaults, parts);
   if (port.PublishMode !== 'host' && port.PublishMode !== 'ingress') {
     throw new Error(`invalid mode "${port.PublishMode}" in --publish (want host or ingress)`);
   }

@@ -1,6 +1,7 @@
 /** Parses `--secret` and `--config`: a name, or `source=key,target=/etc/key,uid=1,gid=1,mode=0400`. */
+import { own } from '#lib/objects';
 import type { ReferenceFileJson } from '#services/api-types/specs';
-import { splitFields } from './mount.ts';
+import { combine, type Field, fieldsOf, type Meanings } from './fields.ts';
 
 export type ReferenceKind = 'secret' | 'config';
 
@@ -22,27 +23,33 @@ function parseMode(text: string): number {
   return mode;
 }
 
+const defaults = { source: '', Name: '', UID: '0', GID: '0', Mode: modeDefault };
+
+const meanings: Meanings<typeof defaults> = {
+  gid: (GID) => ({ GID }),
+  mode: (mode) => ({ Mode: parseMode(mode) }),
+  source: (source) => ({ source }),
+  src: (source) => ({ source }),
+  target: (Name) => ({ Name }),
+  uid: (UID) => ({ UID }),
+};
+
+function partOf(kind: ReferenceKind, { text, key, value }: Field): Partial<typeof defaults> {
+  const meaning = own(meanings, key);
+  if (meaning !== undefined && value !== undefined) return meaning(value, key);
+  throw new Error(
+    key !== '' && value !== undefined
+      ? `invalid field in ${kind} request: ${key}`
+      : `invalid field '${text}' must be a key=value pair`,
+  );
+}
+
 function parseReference(kind: ReferenceKind, text: string): Reference {
-  const fields = splitFields(text);
-  const file = { Name: '', UID: '0', GID: '0', Mode: modeDefault };
-  if (fields.length === 1 && !text.includes('=')) {
-    const [source = ''] = fields;
-    return { source, file: { ...file, Name: source } };
-  }
-  let source = '';
-  for (const field of fields) {
-    const at = field.indexOf('=');
-    if (at < 1) throw new Error(`invalid field '${field}' must be a key=value pair`);
-    const value = field.slice(at + 1);
-    const key = field.slice(0, at).toLowerCase();
-    if (key === 'source' || key === 'src') source = value;
-    else if (key === 'target') file.Name = value;
-    else if (key === 'uid') file.UID = value;
-    else if (key === 'gid') file.GID = value;
-    else if (key === 'mode') file.Mode = parseMode(value);
-    else throw new Error(`invalid field in ${kind} request: ${key}`);
-  }
-  if (source === '') throw new Error(`source is required in --${kind} "${text}"`);
+  const fields = fieldsOf(text);
+  const isName = fields.length === 1 && !text.includes('=');
+  const parts = fields.map((field) => (isName ? { source: field.text } : partOf(kind, field)));
+  const { source, ...file } = combine(defaults, parts);
+  if (source === '' && !isName) throw new Error(`source is required in --${kind} "${text}"`);
   return { source, file: { ...file, Name: file.Name || source } };
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type { NetworkJson } from '#services/api-types/node';
-import { splitFields } from '../../../parse/mount.ts';
+import { splitFields } from '../../../parse/fields.ts';
 import { parseNetwork } from '../../../parse/network.ts';
 import { type Client, path } from '../../client.ts';
 
