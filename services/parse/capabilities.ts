@@ -17,13 +17,34 @@ function nameOf(text: string): string {
   return `CAP_${name}`;
 }
 
-function namesOf(texts: readonly string[]): Set<string> {
-  return new Set(texts.map(nameOf));
+function without(names: readonly string[], others: readonly string[]): string[] {
+  const excluded = new Set(others);
+  return names.filter((name) => !excluded.has(name));
+}
+
+/** One of the two lists: what it has, and what the update requests for it. */
+interface Side {
+  readonly present: readonly string[];
+  readonly requested: readonly string[];
+}
+
+function sideOf(before: readonly string[], change: readonly string[]): Side {
+  const names = change.map(nameOf);
+  const present = names.includes(reset) ? [] : before.map(nameOf);
+  return { present, requested: without(names, [reset]) };
+}
+
+/** A name on one side and a request on the other cancel each other. */
+function namesAfter(side: Side, opposite: Side): string[] {
+  return [
+    ...without(side.present, opposite.requested),
+    ...without(side.requested, opposite.present),
+  ];
 }
 
 /** ALL includes every other capability. */
-function sorted(names: ReadonlySet<string>): string[] {
-  return names.has(all) ? [all] : [...names].sort();
+function sorted(names: readonly string[]): string[] {
+  return names.includes(all) ? [all] : [...new Set(names)].sort();
 }
 
 /**
@@ -31,13 +52,9 @@ function sorted(names: ReadonlySet<string>): string[] {
  * vice versa. A capability in both lists is added.
  */
 export function mergeCapabilities(before: Capabilities, change: Capabilities): Capabilities {
-  const toAdd = namesOf(change.add);
-  const toDrop = namesOf(change.drop);
-  const add = namesOf(toAdd.delete(reset) ? [] : before.add);
-  const drop = namesOf(toDrop.delete(reset) ? [] : before.drop);
-  for (const name of toDrop) {
-    if (!toAdd.has(name) && !add.delete(name)) drop.add(name);
-  }
-  for (const name of toAdd) if (!drop.delete(name)) add.add(name);
-  return { add: sorted(add), drop: sorted(drop).filter((name) => !add.has(name)) };
+  const adding = sideOf(before.add, change.add);
+  const { present, requested } = sideOf(before.drop, change.drop);
+  const dropping = { present, requested: without(requested, adding.requested) };
+  const added = namesAfter(adding, dropping);
+  return { add: sorted(added), drop: without(sorted(namesAfter(dropping, adding)), added) };
 }
