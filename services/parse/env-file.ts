@@ -20,19 +20,20 @@ export interface EnvLine {
   readonly value: string;
 }
 
+/** A valid line: empty, a comment, `NAME` or `NAME=VALUE`. */
+const linePattern = /^\s*(?:#.*|([^\s=]+)(?:=(.*))?)?$/s;
+
 /** Parses a file with one variable per line; lines that start with `#` are comments. */
 export function envLines(text: string, file: string, lookup: Lookup): EnvLine[] {
   return text.split(/\r\n?|\n/).flatMap((line, index) => {
-    const entry = line.trimStart();
-    if (entry === '' || entry.startsWith('#')) return [];
-    const name = entry.split('=', 1)[0] ?? '';
-    if (name === '' || /\s/.test(name)) {
+    const match = linePattern.exec(line);
+    if (match === null) {
       // The line may be the rest of a value, so the error does not quote it.
       const problem = 'there is no valid variable name: write NAME=VALUE, without spaces in NAME';
       throw new Error(`${file}, line ${index + 1}: ${problem}`);
     }
-    const value = entry.includes('=') ? entry.slice(name.length + 1) : lookup(name);
-    return value === undefined ? [] : [{ name, value }];
+    const [, name, value = name && lookup(name)] = match;
+    return name === undefined || value === undefined ? [] : [{ name, value }];
   });
 }
 
