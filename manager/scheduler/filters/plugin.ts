@@ -7,49 +7,66 @@ import { isFileLogDriver, noLogDriver } from '#proto/model/logging/log-driver';
 import { isLan } from '#proto/model/network';
 import { countNodes, type Filter } from './filter.ts';
 
-interface RequiredPlugin {
-  readonly type: 'Network' | 'Volume' | 'Log';
-  readonly name: string;
+interface DriverKind {
+  /** As in the description of a node. */
+  readonly type: string;
+  /** The drivers of this kind that the task names and that a node may lack. */
+  namesIn(task: Task): readonly (string | undefined)[];
+  /** Whether a node may leave the whole kind out of its description, as Docker before 1.13 does. */
+  readonly mayBeUnlisted?: boolean;
 }
 
-function requiredPlugins(task: Task): RequiredPlugin[] {
-  const wanted: RequiredPlugin[] = [];
-  for (const mount of task.spec?.container?.mounts ?? []) {
-    const driver = mount.type === MountType.VOLUME ? mount.volumeOptions?.driverConfig?.name : '';
-    if (driver !== undefined && driver !== '' && driver !== 'local') {
-      wanted.push({ type: 'Volume', name: driver });
-    }
-  }
-  for (const { network } of task.networks) {
-    const driver = network?.driverState?.name ?? '';
-    // The macvlan filter (abilities.ts) checks these and explains them better.
-    if (driver !== '' && !(network !== undefined && isLan(network)))
-      wanted.push({ type: 'Network', name: driver });
-  }
-  const logDriver = (task.logDriver ?? task.spec?.logDriver)?.name ?? '';
-  const isEverywhere = isFileLogDriver(logDriver) || logDriver === noLogDriver;
-  if (!isEverywhere) wanted.push({ type: 'Log', name: logDriver });
-  return wanted;
+const driverKinds: readonly DriverKind[] = [
+  {
+    type: 'Volume',
+    namesIn: ({ spec }) =>
+      (spec?.container?.mounts ?? [])
+        .filter(({ type }) => type === MountType.VOLUME)
+        .map(({ volumeOptions }) => volumeOptions?.driverConfig?.name)
+        .filter((name) => name !== 'local'),
+  },
+  {
+    type: 'Network',
+    // The macvlan filter (abilities.ts) checks LANs and explains them better.
+    namesIn: ({ networks }) =>
+      networks.map(({ network }) => (network && !isLan(network) ? network.driverState?.name : '')),
+  },
+  {
+    type: 'Log',
+    namesIn: ({ logDriver, spec }) => {
+      const name = (logDriver ?? spec?.logDriver)?.name ?? '';
+      return isFileLogDriver(name) || name === noLogDriver ? [] : [name];
+    },
+    mayBeUnlisted: true,
+  },
+];
+
+interface Need {
+  readonly kind: DriverKind;
+  /** Any of them will do. */
+  readonly spellings: readonly string[];
+  readonly text: string;
 }
 
-function hasPlugin(node: Node, { type, name }: RequiredPlugin): boolean {
-  const plugins = node.description?.engine?.plugins;
-  if (plugins === undefined) return true;
-  // Engines older than 1.13 report no log drivers at all; nothing can be concluded from that.
-  if (type === 'Log' && !plugins.some((plugin) => plugin.type === 'Log')) return true;
-  return plugins.some(
-    (plugin) => plugin.type === type && (plugin.name === name || plugin.name === `${name}:latest`),
-  );
+function needsOf(kind: DriverKind, task: Task): Need[] {
+  return kind.namesIn(task).flatMap((name) => {
+    if (!name) return [];
+    const text = `${kind.type.toLowerCase()} driver ${name}`;
+    return { kind, spellings: [name, `${name}:latest`], text };
+  });
+}
+
+function isUnmet({ kind, spellings }: Need, { description }: Node): boolean {
+  const listed = description?.engine?.plugins.filter(({ type }) => type === kind.type);
+  const isKnown = listed !== undefined && (listed.length > 0 || kind.mayBeUnlisted !== true);
+  return isKnown && !listed.some(({ name }) => spellings.includes(name));
 }
 
 export function pluginFilter(task: Task): Filter | undefined {
-  const wanted = requiredPlugins(task);
-  if (wanted.length === 0) return undefined;
+  const needs = driverKinds.flatMap((kind) => needsOf(kind, task));
+  if (needs.length === 0) return undefined;
   return {
-    lacks: (info) => {
-      const missing = wanted.find((plugin) => !hasPlugin(info.node, plugin));
-      return missing && `${missing.type.toLowerCase()} driver ${missing.name}`;
-    },
+    lacks: ({ node }) => needs.find((need) => isUnmet(need, node))?.text,
     explain: (nodes) => `missing plugin on ${countNodes(nodes)}`,
   };
 }

@@ -98,8 +98,8 @@ export const mutants: readonly Mutant[] = [
     name: 'the scheduler forgets the processors that other tasks have reserved',
     needs: ['services'],
     path: 'manager/scheduler/filters/resource.ts',
-    search: 'info.reservedNanoCpus + wanted.nanoCpus >',
-    replace: 'wanted.nanoCpus >',
+    search: 'capacity.nanoCpus - info.reservedNanoCpus',
+    replace: 'capacity.nanoCpus',
   },
   {
     by,
