@@ -1,9 +1,9 @@
 /**
- * Runs the filters that apply to a task, and counts the nodes that each refused. The counts explain
- * to the user why a task is pending.
+ * Runs the filters that apply to a task, and keeps their refusals. These explain to the user why a
+ * task is pending.
  */
 
-import { sum } from '#lib/collections';
+import { addCount } from '#lib/collections';
 import type { Task } from '#proto/gen/swarm';
 import type { VolumeHolds } from '#proto/model/volumes/holds';
 import {
@@ -56,56 +56,65 @@ export interface PipelineOptions {
   readonly mayStay?: boolean;
 }
 
+/** The first filter that a node fails, and what the node lacks for it. */
+interface Refusal {
+  readonly filter: Filter;
+  readonly lacking: string;
+}
+
 export class Pipeline {
   readonly #filters: readonly Filter[];
-  /** For each filter, the number of refused nodes by what they lack. */
-  readonly #refused: readonly Map<string, number>[];
+  readonly #refusals: Refusal[] = [];
 
   constructor(task: Task, { holds, mayStay = false }: PipelineOptions = {}) {
     this.#filters = [...makers.map((make) => make(task)), volumeHoldFilter(task, holds)]
       .filter((filter) => filter !== undefined)
       .map((filter) => (mayStay && filter === readyFilter ? aliveFilter : filter));
-    this.#refused = this.#filters.map(() => new Map());
   }
 
   /** Whether the node may run the task. A refused node counts for the first filter that refuses. */
   passes(info: NodeInfo): boolean {
-    for (const [index, filter] of this.#filters.entries()) {
-      const lacking = filter.lacks(info);
-      if (lacking === undefined) continue;
-      const refused = this.#refused[index];
-      refused?.set(lacking, (refused.get(lacking) ?? 0) + 1);
-      return false;
-    }
-    return true;
+    const refusal = this.#refusalOf(info);
+    if (refusal !== undefined) this.#refusals.push(refusal);
+    return refusal === undefined;
   }
 
   /** Like `passes`, but a refused node does not count for the explanation. */
   allows(info: NodeInfo): boolean {
-    return this.#filters.every((filter) => filter.lacks(info) === undefined);
+    return this.#refusalOf(info) === undefined;
   }
 
   /** Why the task must wait for this node, which has its volumes; undefined if it can run there. */
   awaited(info: NodeInfo, task: Task): string | undefined {
-    for (const filter of this.#filters) {
-      const lacking = filter.lacks(info);
-      if (lacking === undefined) continue;
-      const general = `which cannot run the task: ${filter.explain(1)}${detail([[lacking, 1]])}`;
-      return filter.awaited?.(lacking, info, task) ?? general;
-    }
-    return undefined;
+    const refusal = this.#refusalOf(info);
+    if (refusal === undefined) return undefined;
+    const { filter, lacking } = refusal;
+    const general = `which cannot run the task: ${summary(filter, [refusal])}`;
+    return filter.awaited?.(lacking, info, task) ?? general;
   }
 
   /** `no suitable node (…)`, with the reasons that refused most nodes first. */
   explain(): string {
     const reasons = this.#filters
-      .map((filter, index) => ({ filter, lacking: [...(this.#refused[index] ?? [])] }))
-      .map((refusal) => ({ ...refusal, nodes: sum(refusal.lacking.map(([, nodes]) => nodes)) }))
-      .filter(({ nodes }) => nodes > 0)
-      .sort((a, b) => b.nodes - a.nodes)
-      .map(({ filter, nodes, lacking }) => filter.explain(nodes) + detail(lacking));
+      .map((filter) => this.#refusals.filter((refusal) => refusal.filter === filter))
+      .sort((a, b) => b.length - a.length)
+      .flatMap((group) => (group[0] === undefined ? [] : summary(group[0].filter, group)));
     return reasons.length === 0 ? 'no suitable node' : `no suitable node (${reasons.join('; ')})`;
   }
+
+  #refusalOf(info: NodeInfo): Refusal | undefined {
+    for (const filter of this.#filters) {
+      const lacking = filter.lacks(info);
+      if (lacking !== undefined) return { filter, lacking };
+    }
+    return undefined;
+  }
+}
+
+function summary(filter: Filter, refusals: readonly Refusal[]): string {
+  const nodes = new Map<string, number>();
+  for (const { lacking } of refusals) addCount(nodes, lacking, 1);
+  return filter.explain(refusals.length) + detail([...nodes]);
 }
 
 /** Details shown per filter: enough to act on, short enough for a line of a table. */
