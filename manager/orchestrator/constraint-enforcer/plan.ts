@@ -2,11 +2,12 @@
  * Finds the tasks that a node can no longer run, because constraints or reserved resources do not
  * match. Resources are assigned from the oldest task on, so the youngest tasks must leave.
  */
-import { addCount, SetMap } from '#lib/collections';
+import { addCount } from '#lib/collections';
 import {
   type GenericResource,
   type Node,
   type Placement,
+  type Resources,
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
@@ -29,16 +30,24 @@ export function planEviction(
   tasks: readonly Task[],
   placementOf: (task: Task) => Placement | undefined,
 ): Violation[] {
-  const free = new FreeResources(node);
-  const violations: Violation[] = [];
-  for (const task of [...tasks].sort(compareAge)) {
-    if (!isActive(task) || isTerminal(observedState(task)) || task.eviction !== '') continue;
-    // The scheduler decides whether a task that is not assigned yet can run here.
-    if (observedState(task) < TaskState.ASSIGNED) continue;
-    const reason = unmetConstraint(placementOf(task), node) ?? free.take(task);
-    if (reason !== undefined) violations.push({ task, reason });
-  }
-  return violations;
+  const capacity = node.description?.resources;
+  // A node reports its resources with its first session. Until then, keep its tasks.
+  const stock = capacity && stockOf(capacity);
+  return tasks
+    .filter(isJudged)
+    .sort(compareAge)
+    .flatMap((task) => {
+      const reason = unmetConstraint(placementOf(task), node) ?? (stock && draw(stock, task));
+      return reason === undefined ? [] : { task, reason };
+    });
+}
+
+/** The scheduler decides whether a task that is not assigned yet can run here. */
+function isJudged(task: Task): boolean {
+  const state = observedState(task);
+  return (
+    task.eviction === '' && state >= TaskState.ASSIGNED && !isTerminal(state) && isActive(task)
+  );
 }
 
 function unmetConstraint(placement: Placement | undefined, node: Node): string | undefined {
@@ -48,57 +57,43 @@ function unmetConstraint(placement: Placement | undefined, node: Node): string |
   return unmet && `it does not satisfy ${unmet}`;
 }
 
-/** The resources of a node that are still free. */
-class FreeResources {
-  #nanoCpus: number;
-  #memoryBytes: number;
-  /** Generic resources by kind: the number of discrete ones, the values of named ones. */
-  readonly #counts = new Map<string, number>();
-  readonly #named = new SetMap<string, string>();
-  readonly #isKnown: boolean;
-
-  constructor({ description }: Node) {
-    const resources = description?.resources;
-    this.#isKnown = resources !== undefined;
-    this.#nanoCpus = resources?.nanoCpus ?? 0;
-    this.#memoryBytes = resources?.memoryBytes ?? 0;
-    for (const resource of resources?.generic ?? []) this.#add(resource);
-  }
-
-  /** Reserves the task's resources. If some are missing, reserves none and returns the reason. */
-  take(task: Task): string | undefined {
-    // A node reports its resources with its first session. Until then, keep its tasks.
-    if (!this.#isKnown) return undefined;
-    const wanted = task.spec?.resources?.reservations;
-    const nanoCpus = wanted?.nanoCpus ?? 0;
-    const memoryBytes = wanted?.memoryBytes ?? 0;
-    if (nanoCpus > this.#nanoCpus) return 'it does not have the reserved CPUs';
-    if (memoryBytes > this.#memoryBytes) return 'it does not have the reserved memory';
-    const missing = task.assignedGenericResources.find((resource) => !this.#has(resource));
-    if (missing !== undefined) return `it does not have the generic resource ${kindOf(missing)}`;
-    this.#nanoCpus -= nanoCpus;
-    this.#memoryBytes -= memoryBytes;
-    for (const resource of task.assignedGenericResources) this.#subtract(resource);
-    return undefined;
-  }
-
-  #add({ namedResourceSpec: named, discreteResourceSpec: discrete }: GenericResource): void {
-    if (named !== undefined) this.#named.add(named.kind, named.value);
-    if (discrete !== undefined) addCount(this.#counts, discrete.kind, discrete.value);
-  }
-
-  #has({ namedResourceSpec: named, discreteResourceSpec: discrete }: GenericResource): boolean {
-    if (named !== undefined) return this.#named.get(named.kind).has(named.value);
-    if (discrete !== undefined) return (this.#counts.get(discrete.kind) ?? 0) >= discrete.value;
-    return true;
-  }
-
-  #subtract({ namedResourceSpec: named, discreteResourceSpec: discrete }: GenericResource): void {
-    if (named !== undefined) this.#named.delete(named.kind, named.value);
-    if (discrete !== undefined) addCount(this.#counts, discrete.kind, -discrete.value);
-  }
+/** An amount of any resource. Each named resource is an item of its own, with the amount 1. */
+interface Share {
+  readonly item: string;
+  readonly amount: number;
+  /** Completes "it does not have …". */
+  readonly text: string;
+  readonly isNamed?: boolean;
 }
 
-function kindOf(resource: GenericResource): string {
-  return resource.namedResourceSpec?.kind ?? resource.discreteResourceSpec?.kind ?? '';
+function sharesOf(basic: Resources | undefined, generic: readonly GenericResource[]): Share[] {
+  return [
+    { item: 'cpus', amount: basic?.nanoCpus ?? 0, text: 'the reserved CPUs' },
+    { item: 'memory', amount: basic?.memoryBytes ?? 0, text: 'the reserved memory' },
+    ...generic.flatMap(({ namedResourceSpec: named, discreteResourceSpec: discrete }) => {
+      const kind = (named ?? discrete)?.kind;
+      if (kind === undefined) return [];
+      const item = JSON.stringify([kind, named?.value]);
+      const text = `the generic resource ${kind}`;
+      return { item, amount: discrete?.value ?? 1, text, isNamed: named !== undefined };
+    }),
+  ];
+}
+
+/** Amounts by item. A name that the node lists twice is still one resource. */
+function stockOf(capacity: Resources): Map<string, number> {
+  const stock = new Map<string, number>();
+  for (const { item, amount, isNamed } of sharesOf(capacity, capacity.generic)) {
+    if (!(isNamed && stock.has(item))) addCount(stock, item, amount);
+  }
+  return stock;
+}
+
+/** Takes the task's shares from the stock. If one is missing, takes none and returns the reason. */
+function draw(stock: Map<string, number>, task: Task): string | undefined {
+  const shares = sharesOf(task.spec?.resources?.reservations, task.assignedGenericResources);
+  const missing = shares.find(({ item, amount }) => amount > (stock.get(item) ?? 0));
+  if (missing !== undefined) return `it does not have ${missing.text}`;
+  for (const { item, amount } of shares) addCount(stock, item, -amount);
+  return undefined;
 }
