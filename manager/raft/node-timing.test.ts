@@ -11,8 +11,8 @@ interface Formed {
 }
 
 /** The seed also decides how long ago the last heartbeat was sent. */
-async function formed(size: number, seed: number): Promise<Formed> {
-  const cluster = new TestCluster({ seed });
+async function formed(size: number, seed: number, latencyMs = 0): Promise<Formed> {
+  const cluster = new TestCluster({ seed, latencyMs: () => latencyMs });
   await cluster.form(size);
   await cluster.run(300 + cluster.random.integer(300));
   const { name, node } = must(cluster.leader(), 'there is a leader');
@@ -78,6 +78,22 @@ describe('raft node: timing', () => {
     await cluster.until(() => node.status().commit === before + 5, 'all are committed', 10);
     own.resolve();
     await cluster.converge();
+    await cluster.stopAll();
+  });
+
+  it('read arrives while another is being confirmed → it waits for no tick', async () => {
+    const { cluster, leader } = await formed(3, 1, 1);
+    const { node } = must(
+      cluster.up().find(({ name }) => name !== leader),
+      'there is a follower',
+    );
+    const never = new AbortController().signal;
+    let served = 0;
+    const read = (): Promise<number> => node.readIndex(never).then(() => served++);
+    void read();
+    await cluster.quiet();
+    void read();
+    await cluster.until(() => served === 2, 'both are served', 20);
     await cluster.stopAll();
   });
 

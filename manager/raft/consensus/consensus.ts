@@ -226,7 +226,7 @@ export class Consensus {
 
   /**
    * Returns the next entry that is committed and on this disk. It counts as applied at once, and a
-   * membership change has taken effect. That can end the leadership, so take the effects after one.
+   * membership change has taken effect. That can end the leadership, so look at `role` after one.
    */
   applyNext(): Entry | undefined {
     const entry = this.#log.takeNextToApply();

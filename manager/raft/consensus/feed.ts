@@ -93,12 +93,12 @@ export class Feed implements Peer {
     this.#isQuestionDue = false;
   }
 
-  /** The appends behind a lost one are refused, too. The cursor has left those behind by then. */
+  /** The appends behind a lost one are refused, too. Once in doubt, only the question counts. */
   mismatched({ index, hint }: Mismatch): void {
     this.#silentTicks = 0;
-    if (index <= this.#match || index > this.#cursor || this.#doubt === 'snapshot-travels') return;
-    const bound = hint.term === 0 ? hint.index : this.#office.log.agreementBound(hint);
-    this.#hold('unconfirmed', Math.max(this.#match, Math.min(index - 1, bound)));
+    const answersQuestion = this.#doubt === 'unconfirmed' && index === this.#cursor;
+    if (index <= this.#match || !(this.#doubt === undefined || answersQuestion)) return;
+    this.#hold('unconfirmed', Math.max(this.#match, this.#office.log.agreementBound(hint)));
     this.#isQuestionDue = true;
   }
 
@@ -133,7 +133,8 @@ export class Feed implements Peer {
     const isSure = this.#doubt === undefined;
     if (this.#doubt === 'snapshot-travels' || !(isSure || this.#isQuestionDue)) return;
     if (this.#cursor < log.base.index) {
-      this.#sendSnapshot(configuration);
+      if (this.isHeard) this.#sendSnapshot(configuration);
+      else this.#hold('unconfirmed', this.#cursor);
       return;
     }
     while (isSure && this.#cursor < log.lastIndex && this.#hasRoom) {

@@ -144,7 +144,8 @@ export class Leader {
     const feed = this.feedOf(from);
     if (feed === undefined) return;
     feed.heartbeatAnswered();
-    feed.confirmedRound = Math.max(feed.confirmedRound, decodeRound(context));
+    const round = decodeRound(context);
+    if (round > feed.confirmedRound && round <= this.#round) feed.confirmedRound = round;
   }
 
   /** Returns false unless `to` is another voter. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { bytes, Group, heartbeatTicks } from './testing/group.ts';
+import { bytes, electionTicks, Group, heartbeatTicks } from './testing/group.ts';
 import { type Append, EntryType, noBytes, type Position } from './types.ts';
 
 /** An append to member 3, with one entry for each of `terms`. */
@@ -238,6 +238,30 @@ describe('consensus snapshots', () => {
     assert.equal(group.sentOf('snapshot').length, 1);
   });
 
+  it('refusal of an earlier append arrives behind the snapshot → no second snapshot', () => {
+    const group = behind();
+    group.at(3).isDiskHeld = true;
+    group.tick(heartbeatTicks, 1);
+    group.core(1).snapshotSent(3);
+    const hint = { index: 2, term: 2 };
+    group.core(1).receive({ kind: 'mismatch', from: 3, to: 1, term: 2, index: 3, hint });
+    group.settle();
+    assert.equal(group.sentOf('snapshot').length, 1);
+  });
+
+  it('member is silent while its entries are compacted → gets the snapshot when it answers', () => {
+    const group = Group.led(3, { unansweredAppendsMax: 1 });
+    group.cutOff(3);
+    for (const text of 'ab') group.propose(1, text);
+    group.tick(electionTicks, 1);
+    group.at(1).compact();
+    group.settle();
+    assert.deepEqual(group.sentOf('snapshot'), []);
+    group.cutOff();
+    group.tick(heartbeatTicks, 1);
+    assert.equal(group.core(3).log.applied, 4);
+  });
+
   it('log reaches the snapshot → only commits; a snapshot without the member → ignored', () => {
     const { core } = new Group([[], [], [2, 2, 2]]).at(3);
     const offer = (index: number, voters: readonly number[]): void => {
@@ -304,6 +328,15 @@ describe('consensus reads', () => {
     for (const answer of answers) group.core(1).receive(answer);
     group.settle();
     assert.deepEqual(group.at(1).reads, [2]);
+  });
+
+  it('answer names a round that has not begun → confirms no read', () => {
+    const group = Group.led(3);
+    const context = Uint8Array.of(9);
+    group.core(1).receive({ kind: 'heartbeat-answer', from: 2, to: 1, term: 2, context });
+    group.cutOff(1);
+    group.read(1);
+    assert.deepEqual(group.at(1).reads, []);
   });
 
   it('first entry of the term is not committed → the read waits for it', () => {

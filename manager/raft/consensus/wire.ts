@@ -26,7 +26,6 @@ import {
 /** In the order of their stored numbers. */
 const changeKinds = ['make-voter', 'remove', 'update', 'make-learner'] as const;
 const transferMark = new TextEncoder().encode('CampaignTransfer');
-const roundBytes = 8;
 const none: readonly never[] = [];
 
 /** The data of an entry of the type `change`. */
@@ -50,26 +49,12 @@ export function decodeChange({ type, data }: Entry): Change {
   return { kind, member: single.nodeId, context: whole.context };
 }
 
-export function encodeRound(round: number): Uint8Array {
-  const bytes = new Uint8Array(roundBytes);
-  for (let at = 0; at < roundBytes; at++) bytes[at] = Math.floor(round / 256 ** at) % 256;
-  return bytes;
-}
-
-/** The empty context of a regular heartbeat gives 0. */
-export function decodeRound(context: Uint8Array): number {
-  return context.reduceRight((sum, byte) => sum * 256 + byte, 0);
-}
-
 function varint(value: number): number[] {
   return value < 128 ? [value] : [128 + (value % 128), ...varint(Math.floor(value / 128))];
 }
 
-function encodeHint(hint: Position | undefined): Uint8Array {
-  return hint === undefined ? noBytes : Uint8Array.of(...varint(hint.index), ...varint(hint.term));
-}
-
-function decodeHint(context: Uint8Array): Position | undefined {
+/** The complete numbers in a row of varints. */
+function numbersOf(context: Uint8Array): number[] {
   const numbers: number[] = [];
   let value = 0;
   let weight = 1;
@@ -81,7 +66,24 @@ function decodeHint(context: Uint8Array): Position | undefined {
     value = 0;
     weight = 1;
   }
-  const [index, term] = numbers;
+  return numbers;
+}
+
+export function encodeRound(round: number): Uint8Array {
+  return Uint8Array.from(varint(round));
+}
+
+/** The empty context of a regular heartbeat gives 0. */
+export function decodeRound(context: Uint8Array): number {
+  return numbersOf(context)[0] ?? 0;
+}
+
+function encodeHint(hint: Position | undefined): Uint8Array {
+  return hint === undefined ? noBytes : Uint8Array.of(...varint(hint.index), ...varint(hint.term));
+}
+
+function decodeHint(context: Uint8Array): Position | undefined {
+  const [index, term] = numbersOf(context);
   return index === undefined || term === undefined ? undefined : { index, term };
 }
 

@@ -9,8 +9,9 @@ import type { RaftDeps } from '../types.ts';
 
 /** Longest time to apply entries before messages and heartbeats get their turn. */
 const sliceMs = 5;
-/** Entries applied between two readings of the clock. */
+/** The clock is read again after so many entries, or after one that is so large. */
 const entriesPerClockCheck = 32;
+const largeEntryBytes = 32 * 1024;
 
 export interface ApplierOwner {
   /** The core has applied this change. */
@@ -37,10 +38,12 @@ export class Applier {
   run(): void {
     const { clock } = this.#deps;
     const endMs = clock.monotonic() + sliceMs;
-    for (let count = 1; count % entriesPerClockCheck !== 0 || clock.monotonic() < endMs; count++) {
+    for (let count = 1; ; count++) {
       const entry = this.#core.applyNext();
       if (entry === undefined) return;
       this.#apply(entry);
+      const isCheckDue = count % entriesPerClockCheck === 0 || entry.data.length > largeEntryBytes;
+      if (isCheckDue && clock.monotonic() >= endMs) return;
     }
   }
 

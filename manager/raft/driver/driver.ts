@@ -166,10 +166,6 @@ export class Driver {
     return this.#membership;
   }
 
-  get isDegraded(): boolean {
-    return this.#isDegraded;
-  }
-
   /** The address at which a member is called. */
   addressOf(raftId: number): string | undefined {
     return this.transport.claimedAddress(raftId) ?? memberOf(this.#membership, raftId)?.address;
@@ -196,7 +192,7 @@ export class Driver {
     }
     if (this.#isHalted) return;
     this.#ticker.plan(this.core.ticksToDeadline);
-    if (this.core.canApply && !this.#isDegraded) this.wake();
+    if ((this.core.canApply || this.reads.needsRound) && !this.#isDegraded) this.wake();
   }
 
   /**
@@ -264,7 +260,8 @@ export class Driver {
         break;
       case 'role': {
         const { kind: _, ...fields } = effect;
-        this.#log.debug('raft role changed', fields);
+        if (fields.cause !== 'quorum-lost') this.#log.debug('raft role changed', fields);
+        else this.#log.warn('raft leader stepped down, because no majority answers', fields);
         this.#observeRole();
         this.reads.abandonRound();
         this.#owner.onRoleChange();

@@ -184,6 +184,8 @@ export class Snapshotter {
       await snapshots.save(meta, stateMachine.snapshot());
       if (this.#isStopped) return;
       const data = Membership.encode(membership);
+      // A member that needs a still newer one makes the core ask again.
+      this.#isForced = false;
       core.snapshotSaved({ index, term, configuration, data });
       wake();
       // A snapshot that was received meanwhile is newer.

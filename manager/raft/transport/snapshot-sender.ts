@@ -20,10 +20,7 @@ import type { SnapshotOffer } from '../consensus/types.ts';
 import { encodeMessage } from '../consensus/wire.ts';
 import type { SnapshotReader } from '../snapshot/snapshot-reader.ts';
 
-/**
- * Failed attempts without progress after which the core is told that the transfer failed. The core
- * then starts over.
- */
+/** Failed attempts without progress after which the transfer ends. The core then starts over. */
 const failuresMax = 5;
 const retry = { firstMs: 100, capMs: 2_000 } as const;
 /** Time for one chunk of 256 KiB. A peer that needs longer is treated as gone. */

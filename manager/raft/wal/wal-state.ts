@@ -5,7 +5,7 @@
 import type { Entry, HardState } from '#proto/gen/raft';
 import type { WalIdentity, WalSnapshotMark } from '#proto/gen/shoal';
 
-/** The content of one batch. Each part is present only if it changed. */
+/** The content of one batch. A part that is missing has not changed. */
 export interface WalRecord {
   readonly identity?: WalIdentity | undefined;
   readonly hardState?: HardState | undefined;
