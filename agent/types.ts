@@ -3,13 +3,13 @@
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import type { Logger } from '#lib/log';
+import type { RunCommand } from '#lib/process/command';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
 import type { DefaultsDeps } from '#machine/containers/defaults';
 import type { MachineCore } from '#machine/core';
-import type { RunCommand } from '#machine/network/command';
 import type { NetworkAttachments } from '#machine/network/table-source';
 import type { AgentService } from '#proto/gen/shoal';
 import type { Node, NodeTLSInfo } from '#proto/gen/swarm';

@@ -3,13 +3,13 @@
 import { sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { RunCommand } from '#lib/process/command';
 import type { Handlers } from '#lib/rpc/types';
 import { type ExecOrigin, recordExec } from '#machine/containers/exec-record';
 import { usageRate } from '#machine/containers/stats/usage-rate';
 import { type UsageDeps, watchUsage } from '#machine/containers/stats/watch-usage';
 import { listProcesses } from '#machine/containers/top';
 import type { ContainerUsage } from '#machine/containers/usage';
-import type { RunCommand } from '#machine/network/command';
 import type { ContainerProcess, ProcessRequest } from '#machine/runtime/process';
 import {
   type AgentService,

@@ -3,7 +3,7 @@
  * `docker run` made it.
  */
 import { ShoalError } from '#lib/errors';
-import type { RunCommand } from '../network/command.ts';
+import type { RunCommand } from '#lib/process/command';
 import type { ProcessStreams } from '../runtime/process.ts';
 import type { AttachOptions, ContainerInfo, Containers, Runtime } from '../runtime/types.ts';
 import { ContainerFiles, type ContainerFilesDeps } from './container-files.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { systemDisk } from '#lib/disk/system-disk';
-import type { RunCommand } from '../network/command.ts';
+import type { RunCommand } from '#lib/process/command';
 import { SecretFiles } from './secret-files.ts';
 
 /** Its number in statfs(2). */

@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { type Disk, ownerOnly } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
-import type { RunCommand } from '../network/command.ts';
+import type { RunCommand } from '#lib/process/command';
 import type { MountRequest } from '../runtime/types.ts';
 
 /** A secret or config as a file of a container. */

@@ -1,6 +1,6 @@
 /** Lists the processes of a container with ps(1) of the node, as Docker does. */
 import { ShoalError } from '#lib/errors';
-import type { RunCommand } from '../network/command.ts';
+import type { RunCommand } from '#lib/process/command';
 
 export interface ProcessTable {
   readonly titles: readonly string[];

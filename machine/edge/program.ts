@@ -1,10 +1,12 @@
 /** Finds the installed HAProxy, and what it needs to know of the machine. */
+
 import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { ShoalError, unlessMissing } from '#lib/errors';
+import { type RunCommand, requireFinished } from '#lib/process/command';
+import { programAt } from '#lib/process/programs';
 import { isAtLeast, ProgramFinder } from '#lib/program-finder';
-import { type RunCommand, requireFinished } from '#machine/network/command';
 import type { Features, Listen, Settings } from './config.ts';
 
 /** The first version that adds servers while it runs. */
@@ -75,7 +77,10 @@ export class Program {
   }
 
   async #examine(path: string): Promise<Omit<Installed, keyof Features> | undefined> {
-    const { stdout } = requireFinished('haproxy', await this.#run(path, ['-vv'], ''));
+    const { stdout } = requireFinished(
+      'haproxy',
+      await this.#run(programAt('haproxy', path), ['-vv'], ''),
+    );
     const version = /^HA-?Proxy version (\d+\.\d+(\.\d+)?)/.exec(stdout)?.[1];
     if (version === undefined) return undefined;
     // The new program may have other features.
@@ -86,7 +91,7 @@ export class Program {
   /** A check of a configuration opens no socket. */
   async #accepts(path: string, line: string): Promise<boolean> {
     const config = `listen probe\n  mode http\n  bind unix@/probe\n  ${line}\n`;
-    const result = await this.#run(path, ['-c', '-f', '/dev/stdin'], config);
+    const result = await this.#run(programAt('haproxy', path), ['-c', '-f', '/dev/stdin'], config);
     return requireFinished('haproxy', result).code === 0;
   }
 }

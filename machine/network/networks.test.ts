@@ -6,6 +6,7 @@ import { describe, test } from 'node:test';
 import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { type Logger, nullLogger } from '#lib/log';
+import type { RunCommand } from '#lib/process/command';
 import { seededRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
@@ -14,7 +15,6 @@ import { onNetworks, plainRecord } from '../containers/standalone/testing/record
 import type { StandaloneRecord } from '../containers/standalone/types.ts';
 import { FakeRuntime } from '../runtime/testing/fake.ts';
 import { requestOf } from '../runtime/testing/runtime-suite.ts';
-import type { RunCommand } from './command.ts';
 import type { ContainerNetworks } from './container-networks.ts';
 import { ModelKernel } from './kernel/testing/model-kernel.ts';
 import { linkName } from './names.ts';

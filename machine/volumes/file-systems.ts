@@ -6,8 +6,8 @@ import { lookup } from 'node:dns/promises';
 import { join, relative } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
+import type { RunCommand } from '#lib/process/command';
 import type { VolumeOptions } from '#proto/model/validate/volume-options';
-import type { RunCommand } from '../network/command.ts';
 import {
   type ContainingMount,
   type FileSystem,

@@ -35,7 +35,7 @@ const bans: readonly Ban[] = [
   {
     pattern: /\bprocess\.env\b/,
     instead: 'only programs read the environment',
-    except: /^(services|test)\//,
+    except: /^(services\/|test\/|lib\/process\/start\.ts$)/,
   },
   { pattern: /\bas any\b/, instead: 'name the type', except: nowhere },
   { pattern: /@ts-(ignore|expect-error|nocheck)/, instead: 'fix the type', except: nowhere },

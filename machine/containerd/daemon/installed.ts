@@ -1,14 +1,16 @@
 /** Decides whether the installed containerd can take over the containers that run. */
+
 import { isShoalError, ShoalError } from '#lib/errors';
+import { runCommand } from '#lib/process/command';
+import { programAt } from '#lib/process/programs';
 import { isAtLeast } from '#lib/program-finder';
 import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
-import { runCommand } from '../../network/command.ts';
 import type { Shim } from '../shims/find-shims.ts';
 
 /** Undefined if the program does not work, as while its package is being installed. */
 export async function installedVersion(binary: string): Promise<string | undefined> {
   try {
-    const { code, stdout } = await runCommand(binary, ['--version'], '');
+    const { code, stdout } = await runCommand(programAt('containerd', binary), ['--version'], '');
     return code === 0 ? /\sv?(\d+\.\d+\.\d+)/.exec(stdout)?.[1] : undefined;
   } catch (error) {
     if (isShoalError(error)) return undefined;

@@ -3,10 +3,10 @@
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import type { Logger } from '#lib/log';
+import type { RunCommand, StartDetached } from '#lib/process/command';
 import type { Random } from '#lib/random';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { Runtime } from '../../runtime/types.ts';
-import type { RunCommand, StartDetached } from '../command.ts';
 import type { NetworkDefaultsDeps } from '../defaults.ts';
 import type { DockerFirewall } from '../firewall/docker-firewall.ts';
 import type { NodeNetworkOptions } from '../gateway/node-network.ts';

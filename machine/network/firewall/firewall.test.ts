@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CommandResult, RunCommand } from '../command.ts';
+import type { CommandResult, RunCommand } from '#lib/process/command';
 import { findFirewalls } from './firewall.ts';
 import { parseIptables } from './parse-iptables.ts';
 import { parseNftRuleset } from './parse-nft.ts';

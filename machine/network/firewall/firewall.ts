@@ -2,7 +2,9 @@
  * Finds firewalls on the node that drop packets of containers: nftables chains, and chains of the
  * legacy ip_tables, which nftables does not show.
  */
-import type { RunCommand } from '../command.ts';
+
+import type { RunCommand } from '#lib/process/command';
+import type { ProgramName } from '#lib/process/programs';
 import type { ReadProcNet } from '../listeners.ts';
 import { hostLink } from '../names.ts';
 import { parseIptables } from './parse-iptables.ts';
@@ -13,9 +15,9 @@ import { droppingChains } from './verdict.ts';
 interface LegacyTables {
   /** A file in /proc/net with the names of the tables that exist in the reader's namespace. */
   readonly names: string;
-  readonly program: string;
+  readonly program: ProgramName;
   /** The legacy program under its usual name, or a version for nftables. */
-  readonly plainProgram: string;
+  readonly plainProgram: ProgramName;
 }
 
 const legacyTables: readonly LegacyTables[] = [

@@ -1,6 +1,6 @@
 /** Reads and changes the rules of iptables, in its variant for nftables and in the legacy one. */
 import { hasCode, isShoalError, ShoalError } from '#lib/errors';
-import type { RunCommand } from '../command.ts';
+import type { RunCommand } from '#lib/process/command';
 import type { ReadProcNet } from '../listeners.ts';
 import { wordsOf } from './parse-iptables.ts';
 
@@ -94,13 +94,14 @@ export async function changeTable(
 
 async function runIptables(
   { family, variant }: Iptables,
-  suffix: string,
+  suffix: '' | '-restore',
   args: readonly string[],
   input: string,
   run: RunCommand,
 ): Promise<string> {
-  const plain = `${family}tables`;
-  const runAs = (name: string) => run(`${name}${suffix}`, [...waitForLock, ...args], input);
+  const plain = `${family}tables` as const;
+  const runAs = (name: typeof plain | `${typeof plain}-${typeof variant}`) =>
+    run(`${name}${suffix}`, [...waitForLock, ...args], input);
   const result = await runAs(`${plain}-${variant}`).catch(async (error: unknown) => {
     // Some distributions have only one variant, under the plain name.
     if (!isShoalError(error, 'failed_precondition')) throw error;

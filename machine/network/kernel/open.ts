@@ -14,7 +14,7 @@ import {
 import { type ErrnoName, isErrno, SystemError } from '#lib/linux/native';
 import { withNetlink } from '#lib/linux/netlink';
 import { openSocket, type SocketAddress } from '#lib/linux/sockets';
-import { type CommandResult, type RunCommand, requireFinished } from '../command.ts';
+import { type CommandResult, type RunCommand, requireFinished } from '#lib/process/command';
 import { Batches } from './batches.ts';
 import { changeConnections } from './connections.ts';
 import { describeOperation } from './describe.ts';

@@ -3,10 +3,9 @@
  * that the node's status shows what is missing before a task needs it.
  */
 import type { Disk } from '#lib/disk/disk';
-import { explain, isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { isErrno } from '#lib/linux/native';
-import { killedCode, type RunCommand } from '../command.ts';
+import { killedCode, neverRejecting, type RunCommand } from '#lib/process/command';
 import { findFirewalls } from '../firewall/firewall.ts';
 import { describeOperation } from '../kernel/describe.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -236,15 +235,4 @@ class ScratchNamespace {
     const operations = kinds.map((kind) => ({ kind, name: this.#name }));
     return answerOf(() => this.#kernel.apply(undefined, operations));
   }
-}
-
-/** A program that cannot be run becomes a failed result. */
-function neverRejecting(run: RunCommand): RunCommand {
-  return (...call) =>
-    run(...call).catch((error: unknown) => ({
-      // A lack of memory or file descriptors says as little about the feature as a timeout.
-      code: isShoalError(error, 'unavailable') ? killedCode : 127,
-      stdout: '',
-      stderr: isShoalError(error) ? error.message : explain(error),
-    }));
 }

@@ -1,7 +1,7 @@
 /** Gives `wg` the configuration of an interface. No argument contains the private key. */
 import { type Disk, ownerOnly } from '#lib/disk/disk';
 import { explain, ShoalError } from '#lib/errors';
-import type { CommandResult, RunCommand } from '../command.ts';
+import type { CommandResult, RunCommand } from '#lib/process/command';
 
 /** Since 25.04, Ubuntu confines `wg` with this profile, which lets it read only one directory. */
 const profile = '/etc/apparmor.d/wg';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { killedCode } from '../command.ts';
+import { killedCode } from '#lib/process/command';
 import { answerOf } from '../probe/answer.ts';
 import { ProbedNode } from '../probe/testing/probed-node.ts';
 import { probeWireguard } from './probe.ts';

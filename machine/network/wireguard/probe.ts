@@ -1,6 +1,8 @@
 /** Finds out how this node can encrypt: in the kernel, with a program, or not at all and why. */
+
 import type { Disk } from '#lib/disk/disk';
-import { type RunCommand, requireFinished } from '../command.ts';
+import { type RunCommand, requireFinished } from '#lib/process/command';
+import type { ProgramName } from '#lib/process/programs';
 import type { Operation } from '../kernel/operations.ts';
 import { type Answer, answerOf } from '../probe/answer.ts';
 
@@ -21,7 +23,7 @@ const tunDevice = '/dev/net/tun';
 
 /** Undefined if a step that decides the mode has timed out. */
 export async function probeWireguard(deps: WireguardProbeDeps): Promise<WireguardMode | undefined> {
-  const findProgram = (program: string): Promise<Answer> =>
+  const findProgram = (program: ProgramName): Promise<Answer> =>
     answerOf(async () => {
       const { code, stderr } = requireFinished(program, await deps.run(program, ['--version'], ''));
       return code === 0 ? undefined : stderr.trim().split('\n')[0] || `exit code ${code}`;

@@ -6,9 +6,10 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
+import { startDetached } from '#lib/process/command';
+import { anyProgram } from '#lib/process/testing/any-program';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import { startDetached } from '../command.ts';
 import { WireguardProgram } from './program.ts';
 
 /** Time for signals and files on a busy machine. */
@@ -36,7 +37,7 @@ class Bench {
         startDetached: (name, args) => {
           this.started.push([name, ...args].join(' '));
           const [program, ...others] = this.stand;
-          return startDetached(program, others);
+          return startDetached(anyProgram(program), others);
         },
         clock: this.clock,
         random: seededRandom(1),

@@ -10,9 +10,9 @@ import type { Disk } from '#lib/disk/disk';
 import { removeDurable } from '#lib/disk/durable';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { RunCommand, StartDetached } from '#lib/process/command';
 import { identify, isAlive, readIdentity, writeIdentity } from '#lib/process-identity';
 import type { Random } from '#lib/random';
-import type { RunCommand, StartDetached } from '../command.ts';
 
 /** The process is ready after some 50 ms on an idle machine. */
 const readyWaitMsMax = 10_000;

@@ -2,8 +2,9 @@
  * Reads the WireGuard interface with `wg`, and describes the faults of its keys and peers, which
  * `wg syncconf` repairs.
  */
+
+import type { RunCommand } from '#lib/process/command';
 import { wireguardPort } from '#proto/model/mesh/tunnel-ports';
-import type { RunCommand } from '../command.ts';
 import { isSameList } from '../sandbox/nft-table.ts';
 import { allowedIps, type DesiredWireguard, type WireguardPeer } from './desired.ts';
 

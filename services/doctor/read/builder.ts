@@ -1,6 +1,6 @@
 /** Reads what the machine has for builds. */
 import { existsSync } from 'node:fs';
-import type { RunCommand } from '#machine/network/command';
+import type { RunCommand } from '#lib/process/command';
 import type { Machine } from '../types.ts';
 
 /** Where buildah looks for its helpers. */

@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { unlessMissing } from '#lib/errors';
+import type { RunCommand } from '#lib/process/command';
 import { masterSocket } from '#machine/edge/master';
 import { Program, programPaths } from '#machine/edge/program';
 import { portOwner } from '#machine/edge/taken-ports';
-import type { RunCommand } from '#machine/network/command';
 import { edgePorts } from '../ports.ts';
 import type { Edge } from '../types.ts';
 

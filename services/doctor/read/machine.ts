@@ -6,9 +6,16 @@ import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
 import { readProcNet } from '#lib/linux/kernel-files';
+import {
+  commandOptions,
+  commandRunner,
+  killedCode,
+  neverRejecting,
+  type RunCommand,
+} from '#lib/process/command';
+import type { ProgramName } from '#lib/process/programs';
 import { probeNode } from '#machine/containerd/probe';
 import { maskPassword } from '#machine/images/registry-client/transport/proxy';
-import { killedCode, type RunCommand } from '#machine/network/command';
 import { readFirewalls } from '#machine/network/firewall/firewall';
 import { openKernel } from '#machine/network/kernel/open';
 import { hostLink } from '#machine/network/names';
@@ -21,14 +28,13 @@ import { readBuilder } from './builder.ts';
 import { readEdge } from './edge.ts';
 import { parseListeners } from './listeners.ts';
 import { type Reach, reach } from './reach.ts';
-import { runProgram } from './run-program.ts';
 
-const basicPrograms = ['containerd', 'runc', 'ip', 'nft'];
+const basicPrograms: readonly ProgramName[] = ['containerd', 'runc', 'ip', 'nft'];
 /** Interfaces that programs create for containers: other machines do not reach them. */
 const inner = /^(?:lo|docker|br-|veth|virbr|cni|flannel|shoal)/;
 const dockerPidFile = '/run/docker.pid';
 
-async function missingOf<Name extends string>(
+async function missingOf<Name extends ProgramName>(
   programs: readonly Name[],
   run: RunCommand,
 ): Promise<readonly Name[]> {
@@ -148,10 +154,19 @@ export interface MachineReader {
   readonly reach: Reach;
 }
 
+/** Never rejects: a program that cannot be run is a failed result. */
+function localRunner(): RunCommand {
+  // The network programs are in sbin, which `su` does not put on the PATH.
+  const env = { ...process.env, PATH: `${process.env.PATH ?? ''}:/usr/sbin:/sbin` };
+  // A ruleset may have long lists of blocked addresses.
+  const own = { env, isEnglish: true, outputBytesMax: 64 * 1024 * 1024 };
+  return neverRejecting(commandRunner({ ...commandOptions, ...own, lifetime: 'unbound' }));
+}
+
 export const localMachine: MachineReader = {
   hostname,
   isRoot: () => process.getuid?.() === 0,
-  readAll: (dataRoot) => readMachine(dataRoot, process.env, runProgram),
-  readEntrance: () => readEntrance(runProgram),
+  readAll: (dataRoot) => readMachine(dataRoot, process.env, localRunner()),
+  readEntrance: () => readEntrance(localRunner()),
   reach,
 };

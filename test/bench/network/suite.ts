@@ -4,7 +4,7 @@
  */
 
 import { isShoalError } from '#lib/errors';
-import { runCommand } from '#machine/network/command';
+import { runAny } from '#lib/process/testing/any-program';
 import { type BenchOptions, isChosen } from '../../measure/options.ts';
 import { renderReport } from '../../measure/report.ts';
 import { sameRoundRatios } from '../../measure/same-round.ts';
@@ -40,7 +40,7 @@ function say(text: string): void {
 /** Checks for an optional program. If it is missing, prints `loss`: what cannot be measured. */
 async function hasProgram(program: string, packageName: string, loss: string): Promise<boolean> {
   try {
-    if ((await runCommand(program, ['--version'], '')).code === 0) return true;
+    if ((await runAny(program, ['--version'], '')).code === 0) return true;
   } catch (error) {
     if (!isShoalError(error, 'failed_precondition')) throw error;
   }

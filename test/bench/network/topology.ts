@@ -3,10 +3,11 @@
  * nodes, another one connects the first node with the client. `downNow` deletes the namespaces with
  * everything in them.
  */
+
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { runCommand } from '#machine/network/command';
+import { runAny } from '#lib/process/testing/any-program';
 import { sandboxName } from '#machine/network/names';
 
 export const netnsDirectory = '/run/netns';
@@ -27,7 +28,7 @@ const clientPorts = '10240 65535';
 export type HostName = 'node1' | 'node2' | 'outside';
 
 async function must(program: string, args: readonly string[], input = ''): Promise<void> {
-  const { code, stderr } = await runCommand(program, args, input);
+  const { code, stderr } = await runAny(program, args, input);
   if (code !== 0) throw new Error(`${program} ${args.join(' ')}: ${stderr.trim()}`);
 }
 

@@ -15,12 +15,13 @@ import { FakeTables } from '#agent/tables/testing/fake-tables';
 import { systemClock } from '#lib/clock';
 import { systemDisk } from '#lib/disk/system-disk';
 import { stderrLogger } from '#lib/log';
+import type { RunCommand } from '#lib/process/command';
+import { runCommand, startDetached } from '#lib/process/command';
+import { anyProgram } from '#lib/process/testing/any-program';
 import { systemRandom } from '#lib/random';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import { type MachineCore, openMachineCore } from '#machine/core';
 import { ModelProxy } from '#machine/edge/testing/model-proxy';
-import type { RunCommand } from '#machine/network/command';
-import { runCommand, startDetached } from '#machine/network/command';
 import { openProbe } from '#machine/network/mesh/probe-socket';
 import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import type { Task } from '#proto/gen/swarm';
@@ -96,7 +97,8 @@ async function newAgent(managers: readonly string[]): Promise<Agent> {
       readResolvConf: () => '',
       startDetached: (program, args) =>
         startDetached('nsenter', [`--net=/run/netns/${host}`, program, ...args]),
-      readProcNet: async (name) => (await onHost('cat', [`/proc/net/${name}`], '')).stdout,
+      readProcNet: async (name) =>
+        (await onHost(anyProgram('cat'), [`/proc/net/${name}`], '')).stdout,
     },
   );
   return new Agent(

@@ -2,14 +2,16 @@
  * Up to three nodes and an outside client on one kernel. Each is a network namespace, connected by
  * a bridge in another namespace. The nodes share one set of network tables, which the test writes.
  */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { systemClock } from '#lib/clock';
 import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
+import type { RunCommand } from '#lib/process/command';
+import { runCommand, startDetached } from '#lib/process/command';
+import { anyProgram, runAny } from '#lib/process/testing/any-program';
 import { systemRandom } from '#lib/random';
-import type { RunCommand } from '#machine/network/command';
-import { runCommand, startDetached } from '#machine/network/command';
 import { ContainerNetworks } from '#machine/network/container-networks';
 import type { Kernel } from '#machine/network/kernel/kernel';
 import { openKernel } from '#machine/network/kernel/open';
@@ -26,7 +28,7 @@ const bridge = `${prefix}-switch`;
 export const client = `${prefix}-client`;
 
 export async function must(program: string, args: readonly string[], input = ''): Promise<string> {
-  const result = await runCommand(program, args, input);
+  const result = await runAny(program, args, input);
   assert.equal(result.code, 0, `${program} ${args.join(' ')}: ${result.stderr}`);
   return result.stdout;
 }
@@ -63,7 +65,8 @@ export function probeDepsIn(netns: string): ProbeDeps {
     kernel: kernelIn(netns),
     disk: systemDisk,
     runCommand: runIn(netns),
-    readProcNet: async (name) => (await runIn(netns)('cat', [`/proc/net/${name}`], '')).stdout,
+    readProcNet: async (name) =>
+      (await runIn(netns)(anyProgram('cat'), [`/proc/net/${name}`], '')).stdout,
   };
 }
 
@@ -189,7 +192,8 @@ export class Host {
         kernel: { ...kernelIn(this.netns), watch: () => () => undefined },
         startDetached: (program, args) =>
           startDetached('nsenter', [`--net=${netnsDirectory}/${this.netns}`, program, ...args]),
-        readProcNet: async (name) => (await this.run('cat', [`/proc/net/${name}`], '')).stdout,
+        readProcNet: async (name) =>
+          (await this.run(anyProgram('cat'), [`/proc/net/${name}`], '')).stdout,
         clock: systemClock,
         random: systemRandom,
         log: {

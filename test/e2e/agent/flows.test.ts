@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { runCommand } from '#machine/network/command';
+import { runCommand } from '#lib/process/command';
 import { openKernel } from '#machine/network/kernel/open';
 import { must, netnsDirectory, prefix } from './fake-hosts.ts';
 

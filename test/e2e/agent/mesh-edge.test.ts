@@ -1,10 +1,12 @@
 /** The paths from a node to routed tasks on a real kernel, with and without WireGuard. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
+import { runCommand } from '#lib/process/command';
+import { anyProgram } from '#lib/process/testing/any-program';
 import { systemRandom } from '#lib/random';
-import { runCommand } from '#machine/network/command';
 import { WireguardKey } from '#machine/network/wireguard/key';
 import { createNetworkTable, createTableEndpoint, createTableNode } from '#proto/gen/shoal';
 import { waitFor } from '../support/wait.ts';
@@ -105,7 +107,7 @@ before(async () => {
   if (!canRun) return;
   await createHosts(hosts);
   for (const host of hosts) {
-    await host.run('sysctl', ['-w', 'net.ipv4.conf.all.rp_filter=1'], '');
+    await host.run(anyProgram('sysctl'), ['-w', 'net.ipv4.conf.all.rp_filter=1'], '');
     await ipIn(host.netns, 'route add default via 192.0.2.77');
     await host.networks.start();
   }

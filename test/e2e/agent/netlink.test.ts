@@ -7,7 +7,7 @@ import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
 import { tryLock } from '#lib/linux/files';
-import { killedCode, runCommand } from '#machine/network/command';
+import { killedCode, runCommand } from '#lib/process/command';
 import type { Kernel } from '#machine/network/kernel/kernel';
 import { localTable, type Route, type Rule } from '#machine/network/kernel/objects';
 import { openKernel } from '#machine/network/kernel/open';

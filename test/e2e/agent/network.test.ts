@@ -2,14 +2,15 @@
  * The gateway network against the real kernel, with a node and an outside client in two namespaces.
  * Needs root and the programs ip and nft. The test removes everything that it creates.
  */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { after, before, test } from 'node:test';
 import { systemClock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
+import { anyProgram, runAny } from '#lib/process/testing/any-program';
 import { systemRandom } from '#lib/random';
-import { runCommand } from '#machine/network/command';
 import { NodeNetwork } from '#machine/network/gateway/node-network';
 import { probeNetwork } from '#machine/network/probe/probe';
 import { NodeResolver } from '#machine/network/resolver/node-resolver';
@@ -46,14 +47,15 @@ const networkOptions = {
 };
 const networkDeps = {
   kernel: kernelIn(host),
-  readProcNet: async (name: string) => (await onHost('cat', [`/proc/net/${name}`], '')).stdout,
+  readProcNet: async (name: string) =>
+    (await onHost(anyProgram('cat'), [`/proc/net/${name}`], '')).stdout,
   clock: systemClock,
   random: systemRandom,
   log: nullLogger,
 };
 
 async function must(program: string, args: readonly string[], input = ''): Promise<string> {
-  const result = await runCommand(program, args, input);
+  const result = await runAny(program, args, input);
   assert.equal(result.code, 0, `${program} ${args.join(' ')}: ${result.stderr}`);
   return result.stdout;
 }
@@ -384,7 +386,7 @@ test('probe: this kernel → readable report, no leftovers', options, async (t) 
   for (const warning of report.warnings) assert.match(warning, /: ./);
   assert.ok(report.hasConntrack);
   const settings = '/proc/sys/net/ipv6/conf/default/disable_ipv6';
-  const hasIpv6 = await onHost('grep', ['-qx', '0', settings], '');
+  const hasIpv6 = await onHost(anyProgram('grep'), ['-qx', '0', settings], '');
   assert.equal(report.hasIpv6, hasIpv6.code === 0);
   await onHost('sh', ['-c', `echo 1 >${settings}`], '');
   const off = await probeNetwork({ namespacePrefix: prefix }, probeDepsIn(host));

@@ -7,7 +7,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { runCommand } from '#machine/network/command';
+import { runCommand } from '#lib/process/command';
 import { NetworkExecutor } from '#machine/network/executor';
 import { openKernel } from '#machine/network/kernel/open';
 import { planDns } from '#machine/network/resolver/render-dns';

@@ -2,15 +2,18 @@
  * A kernel that runs each operation as a command of `ip`, `bridge` or `nft`. With the real programs,
  * it is the reference for our netlink messages.
  */
+
 import { ShoalError } from '#lib/errors';
-import type { RunCommand } from '../../command.ts';
+import type { RunCommand } from '#lib/process/command';
+import { anyProgram } from '#lib/process/testing/any-program';
 import { describeOperation } from '../describe.ts';
 import type { Kernel } from '../kernel.ts';
 import type { NamespaceName } from '../objects.ts';
 import type { Operation, TableChange } from '../operations.ts';
 
 export function commandKernel(run: RunCommand, netnsDirectory: string): Pick<Kernel, 'apply'> {
-  const runIn = (namespace: NamespaceName, [program = '', ...args]: string[], input: string) => {
+  const runIn = (namespace: NamespaceName, [name = '', ...args]: string[], input: string) => {
+    const program = anyProgram(name);
     if (namespace === undefined) return run(program, args, input);
     if (args.includes('-batch')) return run(program, ['-netns', namespace, ...args], input);
     return run('nsenter', [`--net=${netnsDirectory}/${namespace}`, program, ...args], input);

@@ -1,7 +1,7 @@
 /** A node in memory for the network probe. It has every feature until a test takes one away. */
 import type { Disk } from '#lib/disk/disk';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
-import type { RunCommand } from '../../command.ts';
+import type { RunCommand } from '#lib/process/command';
 import { describeOperation } from '../../kernel/describe.ts';
 import { ModelKernel } from '../../kernel/testing/model-kernel.ts';
 import type { ReadProcNet } from '../../listeners.ts';

@@ -1,5 +1,5 @@
 /** A node for tests: the model of the kernel, and a WireGuard interface as `wg` shows it. */
-import type { RunCommand } from '../../command.ts';
+import type { RunCommand } from '#lib/process/command';
 import { describeOperation } from '../../kernel/describe.ts';
 import type { Operation } from '../../kernel/operations.ts';
 import { ModelKernel } from '../../kernel/testing/model-kernel.ts';

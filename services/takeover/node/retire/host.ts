@@ -1,6 +1,8 @@
 /** What it takes of a machine to retire its Docker Engine. */
+
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
+import type { ProgramName } from '#lib/process/programs';
 import type { IptablesDeps } from '#machine/network/firewall/iptables';
 
 /** A process named dockerd in the node's own network namespace. */
@@ -31,7 +33,7 @@ export interface Host extends IptablesDeps {
 /** Returns the output of a program. Throws `failed_precondition` with its complaint if it fails. */
 export async function mustRun(
   host: Pick<Host, 'runCommand'>,
-  program: string,
+  program: ProgramName,
   ...args: readonly string[]
 ): Promise<string> {
   const { code, stdout, stderr } = await host.runCommand(program, args, '');

@@ -1,4 +1,5 @@
 /** The real machine behind `Host`. */
+
 import { once } from 'node:events';
 import { readdir, readlink, realpath, rename, rm, stat, symlink } from 'node:fs/promises';
 import { get, type IncomingMessage } from 'node:http';
@@ -7,7 +8,8 @@ import type { Clock } from '#lib/clock';
 import { hasCode, unlessMissing } from '#lib/errors';
 import { readKernelFile, readProcNet } from '#lib/linux/kernel-files';
 import { deleteNamespace } from '#lib/linux/namespaces';
-import { runCommandWithin } from '#machine/network/command';
+import { commandOptions, commandRunner } from '#lib/process/command';
+import { signalProcess } from '#lib/process/start';
 import { hasChain } from '#machine/network/kernel/open';
 import { listeningSockets, plainSocketPath } from '#services/api/http/unix-table';
 import type { EngineProcess, Host } from './host.ts';
@@ -20,14 +22,8 @@ const executableBits = 0o111;
 export function systemHost(clock: Clock, keepAddresses: Host['keepAddresses']): Host {
   return {
     ...{ clock, readProcNet, hasChain, engines, serverAt, keepAddresses },
-    runCommand: runCommandWithin(programDeadlineMs),
-    signal: (pid, signal) => {
-      try {
-        process.kill(pid, signal);
-      } catch (error) {
-        if (!hasCode(error, 'ESRCH')) throw error;
-      }
-    },
+    runCommand: commandRunner({ ...commandOptions, deadlineMs: programDeadlineMs }),
+    signal: signalProcess,
     realPath: (path) => unlessMissing(realpath(path)),
     isExecutable: async (path) =>
       (((await unlessMissing(stat(path)))?.mode ?? 0) & executableBits) !== 0,

@@ -1,7 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock, within } from '#lib/clock';
-import { runCommand, startDetached } from './command.ts';
+import { systemClock, within } from '../clock.ts';
+import {
+  commandOptions,
+  commandRunner,
+  killedCode,
+  neverRejecting,
+  runCommand,
+  startDetached,
+} from './command.ts';
+import { programAt } from './programs.ts';
+import { runAny } from './testing/any-program.ts';
 
 test('command: exits with an error → result has exit code, output and errors', async () => {
   const result = await runCommand('sh', ['-c', 'cat; echo no >&2; exit 3'], 'text');
@@ -10,23 +19,37 @@ test('command: exits with an error → result has exit code, output and errors',
 
 test('command: arguments with spaces, quotes and line feeds → passed unchanged', async () => {
   const words = ['a b', "it's", '$HOME `x` "y"', 'two\nlines', ''];
-  const { stdout } = await runCommand('printf', ['%s|', ...words], '');
+  const { stdout } = await runAny('printf', ['%s|', ...words], '');
   assert.equal(stdout, words.map((word) => `${word}|`).join(''));
 });
 
 test('command: many in parallel with large inputs → each gets its own input', async () => {
   const texts = Array.from({ length: 40 }, (_, index) => `${index}`.repeat(index * 5_000));
-  const results = await Promise.all(texts.map((text) => runCommand('cat', [], text)));
+  const results = await Promise.all(texts.map((text) => runAny('cat', [], text)));
   assert.deepEqual(
     results.map(({ stdout }) => stdout),
     texts,
   );
 });
 
-test('command: program not installed → error with its name', async () => {
-  const refusal = { code: 'failed_precondition', message: /^no-such-program cannot be run: is it/ };
-  await assert.rejects(runCommand('no-such-program', [], ''), refusal);
-  await assert.rejects(startDetached('no-such-program', []), refusal);
+test('command: program not installed → error with its package, or a failed result', async () => {
+  const nft = programAt('nft', '/no-such-directory/nft');
+  const message = 'nft is not installed: run "apt-get install nftables" on this node';
+  const refusal = { code: 'failed_precondition', message };
+  await assert.rejects(runCommand(nft, [], 'text'), refusal);
+  await assert.rejects(startDetached(nft, []), refusal);
+  const result = await neverRejecting(runCommand)(nft, [], '');
+  assert.deepEqual(result, { code: 127, stdout: '', stderr: message });
+});
+
+test('command: deadline passes → the code and the words of a kill', async () => {
+  const run = commandRunner({ ...commandOptions, deadlineMs: 1 });
+  const stderr = 'sh was killed by signal 9: it timed out\n';
+  assert.deepEqual(await run('sh', ['-c', 'sleep 60'], ''), {
+    code: killedCode,
+    stdout: '',
+    stderr,
+  });
 });
 
 test('command: too much output while a child keeps running → killed without waiting for the child', async () => {

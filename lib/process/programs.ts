@@ -1,0 +1,131 @@
+/** The programs that Shoal runs on a node. Only these can be started. */
+import { explain, hasCode, ShoalError } from '../errors.ts';
+
+export interface ProgramRow {
+  /** In Debian and Ubuntu. */
+  readonly package: string;
+  /**
+   * - `base`: every system has it.
+   * - `required`: Shoal's package depends on it, and `shoal doctor` reports a problem without it.
+   * - `recommended`: Shoal's package recommends it.
+   * - `optional`: the operator installs it, or the node does without.
+   */
+  readonly need: 'base' | 'required' | 'recommended' | 'optional';
+  /** Completes "a node needs it to …". */
+  readonly use: string;
+}
+
+const row =
+  (need: ProgramRow['need']) =>
+  (name: string, use: string): ProgramRow => ({ package: name, need, use });
+const base = row('base');
+const required = row('required');
+const recommended = row('recommended');
+const optional = row('optional');
+
+const iptables = optional('iptables', "read other firewalls, and change Docker's in a takeover");
+
+export const programs = {
+  containerd: required('containerd', 'run containers'),
+  runc: required('runc', 'run containers'),
+  ip: required('iproute2', "remove Docker's interfaces"),
+  nft: required('nftables', 'set up networks'),
+  nsenter: required('util-linux', 'run programs in other namespaces'),
+  mount: required('mount', 'mount secrets, volumes and images'),
+  umount: required('mount', 'unmount secrets, volumes and images'),
+  ps: required('procps', 'list the processes of a container'),
+
+  buildah: recommended('buildah', 'build images'),
+  netavark: recommended('netavark', 'run buildah 1.35 or newer'),
+  haproxy: recommended('haproxy', 'serve routes'),
+  restic: recommended('restic', 'back up or restore volumes'),
+  rsync: recommended('rsync', 'move volumes, or copy them for a backup'),
+  wg: recommended('wireguard-tools', 'encrypt networks'),
+
+  apparmor_parser: optional('apparmor', 'confine containers with AppArmor'),
+  bzip2: optional('bzip2', 'unpack archives'),
+  xz: optional('xz-utils', 'unpack archives'),
+  zstd: optional('zstd', 'unpack archives'),
+  'dpkg-statoverride': optional('dpkg', "protect volumes from a purge of Docker's package"),
+  git: optional('git', 'build from a repository'),
+  snap: optional('snapd', "stop Docker's snap"),
+  ssh: optional('openssh-client', 'back up over SFTP'),
+  systemctl: optional('systemd', 'notice a shutdown, and stop Docker'),
+  timedatectl: optional('systemd', 'check the clock'),
+  'wireguard-go': optional('wireguard-go', 'encrypt networks where the kernel cannot'),
+  iptables,
+  'iptables-restore': iptables,
+  'iptables-nft': iptables,
+  'iptables-nft-restore': iptables,
+  'iptables-legacy': iptables,
+  'iptables-legacy-restore': iptables,
+  ip6tables: iptables,
+  'ip6tables-restore': iptables,
+  'ip6tables-nft': iptables,
+  'ip6tables-nft-restore': iptables,
+  'ip6tables-legacy': iptables,
+  'ip6tables-legacy-restore': iptables,
+
+  bash: base('bash', 'supervise restic'),
+  chmod: base('coreutils', "disable Docker's purge script"),
+  cp: base('coreutils', 'fill volumes from images'),
+  du: base('coreutils', 'measure volumes'),
+  env: base('coreutils', 'set variables for mount'),
+  fallocate: base('util-linux', 'free the space of copied logs'),
+  find: base('findutils', 'search deep directory trees'),
+  mountpoint: base('util-linux', 'find mounts that a crash has left'),
+  nice: base('coreutils', 'copy volumes at a low priority'),
+  node: base('nodejs', "run Shoal's own programs"),
+  rm: base('coreutils', 'remove deep directory trees'),
+  setpriv: base('util-linux', 'end programs with the daemon'),
+  sh: base('dash', 'run scripts'),
+  stat: base('coreutils', 'probe the mounts of plugins'),
+  sync: base('coreutils', 'sync file systems'),
+  tar: base('tar', 'pack and unpack files'),
+  unshare: base('util-linux', 'run programs in namespaces of their own'),
+  which: base('debianutils', 'look for programs'),
+  xargs: base('findutils', 'pass file names that are not UTF-8'),
+} as const satisfies Record<string, ProgramRow>;
+
+export type ProgramName = keyof typeof programs;
+
+/** The name of a program, which is looked up in the PATH, or a result of `programAt`. */
+export type Executable = ProgramName | (string & { readonly isPathOfProgram: true });
+
+export type Command = readonly [Executable, ...string[]];
+
+/** A program of the table at a path that was found or configured. */
+export function programAt(_name: ProgramName, path: string): Executable {
+  return path as Executable;
+}
+
+export const requiredPrograms: readonly ProgramName[] = (
+  Object.keys(programs) as ProgramName[]
+).filter((name) => programs[name].need === 'required');
+
+/** The command that installs the programs. */
+export function installCommand(...names: readonly ProgramName[]): string {
+  const packages = new Set(names.map((name) => programs[name].package));
+  return `apt-get install ${[...packages].join(' ')}`;
+}
+
+export function notInstalled(name: ProgramName): ShoalError {
+  const message = `${name} is not installed: run "${installCommand(name)}" on this node`;
+  return new ShoalError('failed_precondition', message);
+}
+
+/**
+ * The error for a failed start: `failed_precondition` if an installation helps, else `unavailable`,
+ * as when memory or file descriptors have run out.
+ */
+export function cannotRun(program: Executable, cause: unknown): ShoalError {
+  const name = program.slice(program.lastIndexOf('/') + 1);
+  if (hasCode(cause, 'ENOENT') && isProgramName(name) && programs[name].need !== 'base') {
+    return notInstalled(name);
+  }
+  return new ShoalError('unavailable', `${program} cannot be run now: ${explain(cause)}`);
+}
+
+function isProgramName(name: string): name is ProgramName {
+  return Object.hasOwn(programs, name);
+}
