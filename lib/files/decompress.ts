@@ -1,9 +1,13 @@
 /** Recognizes compressed data by their first bytes, and decompresses them. */
-import { spawn } from 'node:child_process';
 import { PassThrough, pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { smallJob, startProgram } from '../process/start.ts';
 
-const magics: readonly (readonly [name: string, start: readonly number[]])[] = [
+/** Node.js has only gzip. The other formats are unpacked by the program of the same name. */
+type ProgramFormat = 'zstd' | 'xz' | 'bzip2';
+type Compression = 'gzip' | ProgramFormat;
+
+const magics: readonly (readonly [name: Compression, start: readonly number[]])[] = [
   ['gzip', [0x1f, 0x8b]],
   ['zstd', [0x28, 0xb5, 0x2f, 0xfd]],
   ['xz', [0xfd, 0x37, 0x7a, 0x58, 0x5a]],
@@ -19,14 +23,16 @@ export function isArchive(start: Buffer): boolean {
 }
 
 /** The name of the compression; `none` if the data are not compressed. */
-export function compressionOf(start: Uint8Array): string {
+export function compressionOf(start: Uint8Array): Compression | 'none' {
   const found = magics.find(([, magic]) => magic.every((byte, index) => start[index] === byte));
   return found?.[0] ?? 'none';
 }
 
-/** Node.js has only gzip. For the other formats, this runs the program of the same name. */
-function decompressWith(program: string, data: Readable): Readable {
-  const child = spawn(program, ['-d', '-c', '-q'], { stdio: ['pipe', 'pipe', 'ignore'] });
+function decompressWith(program: ProgramFormat, data: Readable): Readable {
+  const child = startProgram([program, '-d', '-c', '-q'], {
+    ...smallJob,
+    stdio: ['pipe', 'pipe', 'ignore'],
+  });
   const output = new PassThrough();
   data.on('error', (error) => {
     // The program closes its input early if it gives up; its exit code tells.
@@ -34,17 +40,19 @@ function decompressWith(program: string, data: Readable): Readable {
   });
   pipeline(data, child.stdin, () => {});
   child.stdout.pipe(output, { end: false });
-  child.on('error', (cause) => {
-    const advice = `install ${program} on this node, or unpack it first`;
-    output.destroy(new Error(`it is compressed with ${program}: ${advice}`, { cause }));
-  });
-  child.on('close', (code) => {
-    if (code === 0) output.end();
-    else output.destroy(new Error(`its ${program} data are damaged`));
-  });
+  child.ended.then(
+    ({ code }) => {
+      if (code === 0) output.end();
+      else output.destroy(new Error(`its ${program} data are damaged`));
+    },
+    (cause: unknown) => {
+      const advice = `install ${program} on this node, or unpack it first`;
+      output.destroy(new Error(`it is compressed with ${program}: ${advice}`, { cause }));
+    },
+  );
   output.on('close', () => {
     child.stdout.destroy();
-    if (child.pid !== undefined) child.kill('SIGKILL');
+    child.kill();
   });
   return output;
 }

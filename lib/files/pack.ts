@@ -62,7 +62,6 @@ async function* packWith(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   const tar = runTar([...more, ...options], signal, directory);
-  tar.stdin.on('error', () => undefined);
   const members = paths.map((each) => `${each}\0`);
   tar.stdin.end(Buffer.from(members.join(''), 'latin1'));
   yield* drainTar(tar, 'the files', signal);

@@ -1,9 +1,9 @@
 /** Runs tar(1), and collects what it says about single files. */
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { FileHandle } from 'node:fs/promises';
 import type { Readable, Writable } from 'node:stream';
 import { ShoalError } from '../errors.ts';
+import { smallJob, startProgram } from '../process/start.ts';
 import { ignoreRejection } from '../signal.ts';
 
 /** The rest is cut off. */
@@ -39,11 +39,10 @@ export function runTar(
   signal: AbortSignal,
   directory?: FileHandle,
 ): TarProcess {
-  signal.throwIfAborted();
-  // Its messages must be in English, because some are recognized by callers.
-  const child = spawn('env', ['LC_ALL=C', 'tar', ...args], {
+  const child = startProgram(['tar', ...args], {
+    ...{ ...smallJob, signal, isEnglish: true },
     stdio: ['pipe', 'pipe', 'pipe', directory?.fd ?? 'ignore'],
-  }) as ChildProcessWithoutNullStreams;
+  });
   const notes: string[] = [];
   let rest = '';
   child.stderr.setEncoding('utf8');
@@ -55,19 +54,9 @@ export function runTar(
       notes.push(line.replace(/^tar: /, '').slice(0, noteLengthMax));
     }
   });
-  const kill = (): void => {
-    child.kill('SIGKILL');
-  };
-  signal.addEventListener('abort', kill, { once: true });
-  const exit = new Promise<number | undefined>((resolve, reject) => {
-    child.on('error', (cause) =>
-      reject(new ShoalError('unavailable', 'tar cannot be run: is it installed?', { cause })),
-    );
-    child.on('close', (code) => resolve(code ?? undefined));
-  });
   // Callers await it only after the data.
-  const ended = ignoreRejection(exit.finally(() => signal.removeEventListener('abort', kill)));
-  return { notes, ended, stdin: child.stdin, stdout: child.stdout, kill };
+  const ended = ignoreRejection(child.ended.then(({ code }) => code));
+  return { notes, ended, stdin: child.stdin, stdout: child.stdout, kill: child.kill };
 }
 
 /** Writes an archive to tar(1), which may give up before its end. Returns the exit code. */

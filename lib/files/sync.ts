@@ -1,9 +1,8 @@
 /** Makes everything on a file system durable, with sync(1). Node.js can only sync single files. */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { explain, ShoalError } from '../errors.ts';
-
-const run = promisify(execFile);
+import { mustRun } from '../process/run.ts';
+import { smallJob } from '../process/start.ts';
+import { abortable } from '../signal.ts';
 
 /**
  * Syncs the file system that has `path`. `what` names the new files in the error. There is no
@@ -16,10 +15,12 @@ export async function syncFileSystem(
   signal?: AbortSignal,
 ): Promise<void> {
   try {
-    await run('sync', ['--file-system', '--', path], { signal });
+    const syncing = mustRun(['sync', '--file-system', '--', path], { ...smallJob, signal });
+    // A kill does not interrupt the system call.
+    await (signal === undefined ? syncing : abortable(syncing, signal));
   } catch (cause) {
     signal?.throwIfAborted();
-    const reason = (cause as { stderr?: string }).stderr?.trim() || explain(cause);
+    const reason = explain(cause);
     throw new ShoalError('unavailable', `${what} cannot be written to disk: ${reason}`, { cause });
   }
 }

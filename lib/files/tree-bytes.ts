@@ -2,9 +2,8 @@
  * Measures a directory tree with find(1), which descends step by step: a tree may be deeper than the
  * kernel accepts in one path.
  */
-import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { ShoalError } from '../errors.ts';
+import { smallJob, startProgram } from '../process/start.ts';
 
 /**
  * The bytes of all files below the directory, without directories and other mounts. Hard links count
@@ -13,16 +12,11 @@ import { ShoalError } from '../errors.ts';
 export async function treeBytes(directory: string): Promise<number> {
   // Each line has the number of links, the inode and the size.
   const format = ['-printf', '%n %i %s\\n'];
-  const child = spawn('find', [directory, '-xdev', '!', '-type', 'd', ...format], {
+  const child = startProgram(['find', directory, '-xdev', '!', '-type', 'd', ...format], {
+    ...smallJob,
     stdio: ['ignore', 'pipe', 'ignore'],
   });
-  const started = new Promise<void>((resolve, reject) => {
-    child.once('spawn', resolve);
-    child.once('error', (cause) =>
-      reject(new ShoalError('unavailable', 'find cannot be run: is it installed?', { cause })),
-    );
-  });
-  await started;
+  await child.started();
   let total = 0;
   const seen = new Set<string>();
   for await (const line of createInterface({ input: child.stdout })) {

@@ -117,7 +117,7 @@ function watch(child: ChildProcess, launch: Launch, startError: (cause: unknown)
     ((pipes[index] as Duplex | null) ?? new PassThrough().end()).on('error', () => undefined);
   const kill = (): void => {
     if (pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    if (lifetime === 'own session') signalProcess(-pid, 'SIGKILL');
+    if (lifetime === 'own session') killGroup(pid);
     else child.kill('SIGKILL');
   };
   const abandon = (): void => {
@@ -149,6 +149,15 @@ function watch(child: ChildProcess, launch: Launch, startError: (cause: unknown)
       return pid;
     },
   };
+}
+
+/** Never throws, so that event handlers can call it. */
+export function killGroup(leader: number): void {
+  try {
+    process.kill(-leader, 'SIGKILL');
+  } catch {
+    // The group is empty.
+  }
 }
 
 /** A negative `pid` names a process group. Does nothing if no such process is left. */

@@ -1,10 +1,8 @@
 /** Runs one process of restic, which ends with its caller, with the daemon, or when it stalls. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import type { Readable, Writable } from 'node:stream';
-import { must } from '../assert.ts';
+import type { Readable } from 'node:stream';
 import { type Clock, pause, within } from '../clock.ts';
-import { ShoalError } from '../errors.ts';
+import { type Child, killGroup, startProgram } from '../process/start.ts';
 import { abortable, deferred } from '../signal.ts';
 import { type Activity, StallWatch } from './stall.ts';
 
@@ -25,10 +23,8 @@ const clockTickMs = 10;
 /**
  * Becomes the program, beside a watcher that interrupts it once the heartbeats on descriptor 3
  * stop. The watcher is in the program's process group, which keeps that id from being reused.
- * The daemon is protected when memory runs out; restic must not inherit that.
  */
-const supervisor = `echo 0 2>/dev/null >/proc/self/oom_score_adj
-(
+const supervisor = `(
   while read -r -t ${heartbeatSecondsMax} -u 3; do :; done
   kill -INT $$; sleep ${interruptSeconds}; kill -KILL 0
 ) </dev/null &>/dev/null &
@@ -91,10 +87,10 @@ async function activityOf(pid: number): Promise<(Activity & { written: number })
   };
 }
 
-class Child {
+class Supervised {
   readonly #options: ChildOptions;
   readonly #clock: Clock;
-  readonly #process: ChildProcess;
+  readonly #child: Child;
   readonly #watch: StallWatch;
   readonly #stopped = deferred<void>();
   readonly #output: Buffer[] = [];
@@ -109,22 +105,20 @@ class Child {
     this.#watch = new StallWatch(options.patienceMs, clock.monotonic());
     const command = [...(options.isUrgent === true ? [] : lowPriority), ...options.command];
     // bash reads the user's files if its input is a socket.
-    this.#process = spawn('bash', ['--norc', '-c', supervisor, 'restic', ...command], {
+    this.#child = startProgram(['bash', '--norc', '-c', supervisor, 'restic', ...command], {
+      // The watcher ends it, so that it gets SIGINT first.
+      lifetime: 'own session',
+      memory: 'ordinary',
       cwd: options.cwd,
       env: options.environment,
-      detached: true,
       stdio: [options.input ?? 'ignore', 'pipe', 'pipe', 'pipe'],
     });
   }
 
   async run(signal: AbortSignal): Promise<Exit> {
-    const child = this.#process;
-    const { pid } = child;
-    if (pid === undefined) {
-      const cause = await new Promise<Error>((resolve) => child.once('error', resolve));
-      throw new ShoalError('unavailable', `restic cannot be started: ${cause.message}`, { cause });
-    }
-    const closed = new Promise<true>((resolve) => child.once('close', () => resolve(true)));
+    const child = this.#child.process;
+    const pid = await this.#child.started();
+    const closed = this.#child.ended;
     // This ends the watcher, and an ssh that restic has left behind.
     child.once('exit', () => killGroup(pid));
     this.#listen();
@@ -137,7 +131,7 @@ class Child {
       child.kill(name);
       if (await within(this.#clock, interruptSeconds * 1000, closed)) break;
     }
-    for (const stream of child.stdio) stream?.destroy();
+    this.#child.abandon();
     await ticking;
     signal.throwIfAborted();
     return {
@@ -155,7 +149,7 @@ class Child {
 
   #listen(): void {
     const { onLine, isEnough, isFatal, outputBytesMax } = this.#options;
-    const stdout = must(this.#process.stdout, 'it is a pipe');
+    const { stdout, stderr } = this.#child;
     if (onLine === undefined) {
       stdout.on('data', (chunk: Buffer) => {
         this.#outputBytes += chunk.length;
@@ -169,7 +163,7 @@ class Child {
         if (isEnough?.(line)) this.#stopped.resolve();
       });
     }
-    eachLine(must(this.#process.stderr, 'it is a pipe'), (line) => {
+    eachLine(stderr, (line) => {
       this.#messageBytes += Buffer.byteLength(line) + 1;
       // What follows an interruption is only its effect.
       if (this.#stop !== undefined) return;
@@ -180,8 +174,7 @@ class Child {
   }
 
   async #tick(pid: number, signal: AbortSignal): Promise<void> {
-    const heartbeats = this.#process.stdio[3] as Writable;
-    heartbeats.on('error', () => undefined);
+    const heartbeats = this.#child.extra;
     for (;;) {
       await pause(this.#clock, tickMs, signal);
       if (signal.aborted) return;
@@ -195,16 +188,12 @@ class Child {
   }
 }
 
-function killGroup(pid: number): void {
-  try {
-    process.kill(-pid, 'SIGKILL');
-  } catch {
-    // The group is empty.
-  }
-}
-
 /** Rejects only if the program cannot be started, or with the signal's reason once it has ended. */
-export function runChild(options: ChildOptions, clock: Clock, signal: AbortSignal): Promise<Exit> {
-  if (signal.aborted) return Promise.reject(signal.reason);
-  return new Child(options, clock).run(signal);
+export async function runChild(
+  options: ChildOptions,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<Exit> {
+  signal.throwIfAborted();
+  return new Supervised(options, clock).run(signal);
 }

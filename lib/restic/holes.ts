@@ -1,5 +1,6 @@
 /** Finds files with holes, and makes the holes again where an old restic has written zeros. */
-import { runProgram } from '../run-program.ts';
+import { mustRun } from '../process/run.ts';
+import { smallJob } from '../process/start.ts';
 
 /** Holes in smaller files save too little. */
 const largeFiles = ['-xdev', '-type', 'f', '-size', '+1024k'];
@@ -7,7 +8,10 @@ const largeFiles = ['-xdev', '-type', 'f', '-size', '+1024k'];
 /** Whether a large file below the directory takes less space than its length. */
 export function hasHoles(directory: string, signal: AbortSignal): Promise<boolean> {
   const script = `find "$@" -printf '%b %s\\n' | awk '$1 * 512 < $2 { found = 1 } END { exit !found }'`;
-  return runProgram(['sh', '-c', script, 'sh', directory, ...largeFiles], { signal }).then(
+  return mustRun(['sh', '-c', script, 'sh', directory, ...largeFiles], {
+    ...smallJob,
+    signal,
+  }).then(
     () => true,
     () => false,
   );
@@ -27,7 +31,7 @@ export async function digHoles(
     touch -r "$file" "$0" && { fallocate --dig-holes "$file"; touch -r "$0" "$file"; }
   done`;
   const action = ['!', '-perm', '/7111', '-exec', 'sh', '-c', script, scratchFile, '{}', '+'];
-  await runProgram(['find', directory, ...largeFiles, ...action], { signal }).catch(() =>
+  await mustRun(['find', directory, ...largeFiles, ...action], { ...smallJob, signal }).catch(() =>
     signal.throwIfAborted(),
   );
 }

@@ -4,6 +4,7 @@
  * its own, which marks its lock, and `restic unlock` under that name removes just that lock.
  */
 import { type Clock, sleep } from '../clock.ts';
+import type { Command } from '../process/programs.ts';
 import { sha256Hex } from '../sha256.ts';
 import { type Exit, heartbeatSecondsMax } from './child.ts';
 import { conflictIn } from './failure.ts';
@@ -33,7 +34,7 @@ export function underHostname(hostname: string): string[] {
 }
 
 /** restic probes the process id in a lock with SIGHUP, which must not reach a process here. */
-export const withoutOtherProcesses: readonly string[] = ['unshare', '--pid', '--kill-child'];
+export const withoutOtherProcesses: Command = ['unshare', '--pid', '--kill-child'];
 
 export interface LockDeps {
   readonly clock: Clock;

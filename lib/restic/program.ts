@@ -1,7 +1,8 @@
 /** Finds the installed restic. */
-import { execFile } from 'node:child_process';
 import { isAbsolute, join } from 'node:path';
-import { promisify } from 'node:util';
+import { programAt } from '../process/programs.ts';
+import { mustRun } from '../process/run.ts';
+import { smallJob } from '../process/start.ts';
 import { ProgramFinder } from '../program-finder.ts';
 
 /** Ubuntu 22.04 has 0.12.1. */
@@ -25,8 +26,8 @@ export function resticFinder(searchPath: string): ProgramFinder<Program> {
 }
 
 async function examine(path: string): Promise<Program | undefined> {
-  const options = { env: {}, timeout: versionDeadlineMs };
-  const answer = await promisify(execFile)(path, ['version'], options).catch(() => undefined);
-  const version = /^restic (\d+\.\d+\.\d+)/.exec(answer?.stdout ?? '')?.[1];
+  const options = { ...smallJob, env: {}, deadlineMs: versionDeadlineMs };
+  const answer = await mustRun([programAt('restic', path), 'version'], options).catch(() => '');
+  const version = /^restic (\d+\.\d+\.\d+)/.exec(answer)?.[1];
   return version === undefined ? undefined : { path, version };
 }

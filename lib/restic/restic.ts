@@ -6,9 +6,10 @@ import type { Clock } from '../clock.ts';
 import { type Disk, ownerOnly } from '../disk/disk.ts';
 import { hasCode, isShoalError, messageOf, ShoalError } from '../errors.ts';
 import { treeBytes } from '../files/tree-bytes.ts';
+import { mustRun } from '../process/run.ts';
+import { smallJob } from '../process/start.ts';
 import { isAtLeast, type ProgramFinder } from '../program-finder.ts';
 import type { Random } from '../random.ts';
-import { runProgram } from '../run-program.ts';
 import { sha256Hex } from '../sha256.ts';
 import { connect, type Environment, NamelessFiles } from './connection.ts';
 import { checkRepository } from './credentials.ts';
@@ -350,8 +351,8 @@ export class Restic implements Repositories {
 
   /** Without the right to create namespaces, locks have no mark and count as a stranger's. */
   async #probeNamespaces(): Promise<boolean> {
-    const [program = '', ...args] = [...withoutOtherProcesses, ...underHostname('shoal'), 'true'];
-    this.#canMarkLocks ||= await runProgram([program, ...args]).then(
+    const command = [...withoutOtherProcesses, ...underHostname('shoal'), 'true'] as const;
+    this.#canMarkLocks ||= await mustRun(command, smallJob).then(
       () => true,
       () => false,
     );

@@ -2,9 +2,10 @@
  * Runs the programs of a build in PID and mount namespaces of their own. When such a program is
  * killed, or the daemon dies, the kernel ends all its processes and drops all its mounts.
  */
-import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { ShoalError } from '#lib/errors';
+import { installCommand, type ProgramName } from '#lib/process/programs';
+import { type Environment, startProgram } from '#lib/process/start';
 import { ignoreRejection } from '#lib/signal';
 
 export interface Program {
@@ -19,47 +20,37 @@ export interface Program {
 
 /** `env` is added to the daemon's environment. */
 export type StartProgram = (
-  command: readonly string[],
+  command: readonly [ProgramName, ...string[]],
   env: Readonly<Record<string, string>>,
   signal: AbortSignal,
 ) => Program;
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+export type { Environment };
 
 const notInstalled = 127;
 const killed = 137;
 
-/** All three programs are part of util-linux. */
-const wrappers = [
-  ['setpriv', '--pdeathsig=KILL'],
-  // The daemon is protected when memory runs out; a build must not inherit that.
-  ['choom', '--adjust=0', '--'],
-  ['unshare', '--pid', '--kill-child', '--mount-proc', '--propagation=slave'],
-].flat();
+const namespaces = ['--pid', '--kill-child', '--mount-proc', '--propagation=slave'];
 
 /** Returns a function that starts programs with the daemon's `environment`. */
 export function programStarter(environment: Environment): StartProgram {
-  return (command, env, signal) => start(command, { ...environment, ...env }, signal);
-}
-
-function start(command: readonly string[], env: Environment, signal: AbortSignal): Program {
-  signal.throwIfAborted();
-  const [file = '', ...args] = [...wrappers, ...command];
-  const child = spawn(file, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
-  const kill = (): void => void child.kill('SIGKILL');
-  signal.addEventListener('abort', kill, { once: true });
-  const exit = new Promise<number>((resolve, reject) => {
-    child.on('error', (cause) =>
-      reject(new ShoalError('unavailable', `${file} cannot be run: ${cause.message}`)),
-    );
-    child.on('close', (code) => (signal.aborted ? reject(signal.reason) : resolve(code ?? killed)));
-  });
-  return {
-    name: command[0] ?? '',
-    pid: child.pid,
-    stdout: child.stdout.setEncoding('utf8'),
-    stderr: child.stderr.setEncoding('utf8'),
-    ended: ignoreRejection(exit.finally(() => signal.removeEventListener('abort', kill))),
+  return (command, env, signal) => {
+    const child = startProgram(['unshare', ...namespaces, ...command], {
+      ...{ lifetime: 'with daemon', memory: 'ordinary', signal },
+      env: { ...environment, ...env },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    const ended = child.ended.then(({ code }) => {
+      signal.throwIfAborted();
+      return code ?? killed;
+    });
+    return {
+      name: command[0],
+      pid: child.process.pid,
+      stdout: child.stdout.setEncoding('utf8'),
+      stderr: child.stderr.setEncoding('utf8'),
+      ended: ignoreRejection(ended),
+    };
   };
 }
 
@@ -73,7 +64,7 @@ export async function outputOf({ name, stdout, stderr, ended }: Program): Promis
     throw new ShoalError('unimplemented', `this node needs ${name} for the build: ${advice}`);
   }
   if (errors.includes('could not find "netavark"')) {
-    const advice = 'install it with "apt-get install netavark" and build again';
+    const advice = `install it with "${installCommand('netavark')}" and build again`;
     throw new ShoalError('unimplemented', `this node's ${name} needs netavark: ${advice}`);
   }
   throw new ShoalError('failed_precondition', `${name}: ${errors.trim() || `exit code ${code}`}`);

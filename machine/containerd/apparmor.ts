@@ -1,10 +1,9 @@
 /** Loads the AppArmor profile of containers into the kernel, if AppArmor is enabled. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { ProgramFailure, runProgram } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 import { appArmorProfileName, renderAppArmorProfile } from './apparmor-profile.ts';
 
 /** Loads a profile into the kernel. Rejects with the reason, or `deadline_exceeded`. */
@@ -24,22 +23,13 @@ const loadAttemptsMax = 4;
 
 /** Uses the parser from AppArmor's package. */
 export const loadWithParser: LoadProfile = async (profile) => {
+  const options = { ...smallJob, input: profile, deadlineMs: loadDeadlineMs };
   // The cache may be on a read-only file system.
-  const child = spawn('apparmor_parser', ['--skip-cache', '--replace'], {
-    stdio: ['pipe', 'ignore', 'pipe'],
-    timeout: loadDeadlineMs,
-    killSignal: 'SIGKILL',
-  });
-  const ended = once(child, 'close');
-  // The parser may exit before it has read everything.
-  child.stdin.on('error', () => {});
-  child.stdin.end(profile);
-  const [message] = await Promise.all([text(child.stderr), ended]);
-  if (child.killed) {
+  const result = await runProgram(['apparmor_parser', '--skip-cache', '--replace'], options);
+  if (result.isLate) {
     throw new ShoalError('deadline_exceeded', `apparmor_parser took over ${loadDeadlineMs} ms`);
   }
-  const end = child.signalCode ?? `exit code ${child.exitCode}`;
-  if (child.exitCode !== 0) throw new Error(message.trim() || `apparmor_parser ended: ${end}`);
+  if (result.code !== 0) throw new ProgramFailure('apparmor_parser', result);
 };
 
 async function loadPatiently(load: LoadProfile, profile: string): Promise<void> {

@@ -3,15 +3,15 @@
  * one. Containers do not depend on this process: they keep running when it exits or is killed, and
  * the next process finds them.
  */
-import { execFile } from 'node:child_process';
 import { setMaxListeners } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { arch, hostname } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { mustRun } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 import type { Random } from '#lib/random';
 import { createNamespace } from '#proto/gen/containerd/namespaces';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
@@ -53,7 +53,6 @@ import { ShimExits } from './shims/shim-exits.ts';
 /** Enough for the exit and the restart of every container of a node. */
 const earlyEventsMax = 10_000;
 
-const run = promisify(execFile);
 const versionWaitMsMax = 5_000;
 /** containerd's namespace for our images and containers. */
 export const namespace = 'shoal';
@@ -360,6 +359,9 @@ async function chooseSnapshotter(connection: Connection): Promise<string> {
 }
 
 async function runcVersion(): Promise<string> {
-  const { stdout } = await run('runc', ['--version'], { timeout: versionWaitMsMax });
+  const stdout = await mustRun(['runc', '--version'], {
+    ...smallJob,
+    deadlineMs: versionWaitMsMax,
+  });
   return /runc version (\S+)/.exec(stdout)?.[1] ?? 'unknown';
 }

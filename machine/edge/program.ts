@@ -1,5 +1,4 @@
 /** Finds the installed HAProxy, and what it needs to know of the machine. */
-
 import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';

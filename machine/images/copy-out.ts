@@ -4,7 +4,8 @@
  */
 import { lstat } from 'node:fs/promises';
 import { explain, ShoalError } from '#lib/errors';
-import { runProgram } from '#lib/run-program';
+import { mustRun } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 import { resolveInside } from './inside.ts';
 
 /** Enough for a database of several gigabytes on a slow disk. */
@@ -26,9 +27,8 @@ export async function copyOut(
   try {
     // `/.` also copies the owner and mode of the directory itself. The image cannot be unmounted
     // before `cp` has exited.
-    await runProgram(['cp', '-a', '-x', '--', `${source}/.`, target], {
-      signal: AbortSignal.any([signal, AbortSignal.timeout(copyWaitMsMax)]),
-    });
+    const options = { ...smallJob, signal, deadlineMs: copyWaitMsMax };
+    await mustRun(['cp', '-a', '-x', '--', `${source}/.`, target], options);
     return true;
   } catch (error) {
     signal.throwIfAborted();

@@ -2,17 +2,16 @@
  * Gives read-only access to the unpacked file system of an image, through a temporary view snapshot
  * and, if the image has several layers, a temporary mount.
  */
-import { execFile } from 'node:child_process';
 import { mkdir, rmdir } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { promisify } from 'node:util';
 import { assert } from '#lib/assert';
+import { mustRun } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 import type { Mount } from '#proto/gen/containerd/types';
 import { callOptions } from '../containerd-client/connection.ts';
 import { type LeaseDeps, withLease } from './lease.ts';
 
-const run = promisify(execFile);
-const mountWaitMsMax = 10_000;
+const mountJob = { ...smallJob, deadlineMs: 10_000 };
 
 /** Returns the directory behind a single bind mount, which can be read without mounting. */
 function plainFolder(mounts: readonly Mount[]): string | undefined {
@@ -48,15 +47,17 @@ async function withMount<T>(
   work: () => Promise<T>,
 ): Promise<T> {
   const { folder, options } = shortenLowerdirs(mount.options);
-  const limits = { cwd: folder, timeout: mountWaitMsMax };
   const type = mount.type === 'bind' ? 'none' : mount.type;
   const text = [...new Set([...options, ...more])].join(',');
   await mkdir(target, { recursive: true, mode: 0o700 });
-  await run('mount', ['-t', type, '-o', text, mount.source, target], limits);
+  await mustRun(['mount', '-t', type, '-o', text, mount.source, target], {
+    ...mountJob,
+    cwd: folder,
+  });
   try {
     return await work();
   } finally {
-    await run('umount', [target], { timeout: mountWaitMsMax });
+    await mustRun(['umount', target], mountJob);
     await rmdir(target);
   }
 }
@@ -122,11 +123,11 @@ export class ImageViews {
 
   /** Unmounts what a crash during `whileMounted` has left. */
   async unmountLeftover(point: string): Promise<void> {
-    const isMounted = await run('mountpoint', ['-q', point], { timeout: mountWaitMsMax }).then(
+    const isMounted = await mustRun(['mountpoint', '-q', point], mountJob).then(
       () => true,
       () => false,
     );
-    if (isMounted) await run('umount', [point], { timeout: mountWaitMsMax });
+    if (isMounted) await mustRun(['umount', point], mountJob);
     await rmdir(point).catch(() => {});
   }
 }

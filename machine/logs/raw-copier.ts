@@ -3,22 +3,21 @@
  * adds timestamps and frees the disk space of what it has copied.
  */
 
-import { execFile } from 'node:child_process';
 import { fstatSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { promisify } from 'node:util';
 import type { Clock } from '#lib/clock';
 import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { mustRun } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 import { type FrameStream, frameHeadBytes, writeFrameHead } from './frame.ts';
 import { backlogBytesMax, type LogLimits } from './limits.ts';
 import { lineBytesMax, lineFeed, pieceEnds } from './line-splitter.ts';
 import type { SegmentWriter } from './segments.ts';
 
-const run = promisify(execFile);
 /** File systems free only whole blocks. */
 const blockBytes = 4096;
-const punchWaitMsMax = 10_000;
+const punchJob = { ...smallJob, deadlineMs: 10_000 };
 const nsPerMs = 1_000_000;
 
 export interface RawCopierDeps {
@@ -179,7 +178,7 @@ export class RawCopier {
     const length = end - this.#punchedTo;
     const range = ['--offset', String(this.#punchedTo), '--length', String(length)];
     try {
-      await run('fallocate', ['--punch-hole', ...range, this.#path], { timeout: punchWaitMsMax });
+      await mustRun(['fallocate', '--punch-hole', ...range, this.#path], punchJob);
       this.#punchedTo = end;
     } catch (error) {
       this.#canPunch = false;

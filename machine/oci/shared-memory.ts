@@ -2,17 +2,16 @@
  * The /dev/shm of containers whose IPC namespace is shareable. It is a tmpfs on the node, because
  * the kernel cannot bind a mount from one container into another.
  */
-import { execFile } from 'node:child_process';
 import { mkdir, rmdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { KeyedMutex } from '#lib/keyed-mutex';
+import { mustRun } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 import { unlessAbsent } from './device-nodes.ts';
 import { shmOptions } from './mounts.ts';
 
-const run = promisify(execFile);
 /** A tmpfs needs no disk, so only an overloaded node takes this long. */
-const mountWaitMsMax = 30_000;
+const mountJob = { ...smallJob, deadlineMs: 30_000 };
 
 export class SharedMemory {
   readonly #folder: string;
@@ -33,7 +32,7 @@ export class SharedMemory {
       await this.#remove(path);
       await mkdir(path, { recursive: true, mode: 0o700 });
       const args = ['-t', 'tmpfs', '-o', shmOptions(bytes).join(','), 'shm', path];
-      await run('mount', args, { timeout: mountWaitMsMax });
+      await mustRun(['mount', ...args], mountJob);
     });
   }
 
@@ -46,7 +45,7 @@ export class SharedMemory {
     const stats = await unlessAbsent(stat(path));
     if (stats === undefined) return;
     const isMounted = stats.dev !== (await stat(this.#folder)).dev;
-    if (isMounted) await run('umount', ['--lazy', path], { timeout: mountWaitMsMax });
+    if (isMounted) await mustRun(['umount', '--lazy', path], mountJob);
     await rmdir(path);
   }
 }

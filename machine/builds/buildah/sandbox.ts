@@ -91,7 +91,7 @@ export function sandboxed(
   command: readonly string[],
   mountPoint: string,
   shared: readonly SharedPath[],
-): readonly string[] {
+): readonly ['sh', ...string[]] {
   const mounts = [...systemPaths, ...kernelPaths, ...shared].flatMap(
     ({ path, access, target = path }) => {
       const places = [path, `${mountPoint}${target}`].map(fstabField).join(' ');

@@ -1,5 +1,4 @@
 /** Decides whether the installed containerd can take over the containers that run. */
-
 import { isShoalError, ShoalError } from '#lib/errors';
 import { runCommand } from '#lib/process/command';
 import { programAt } from '#lib/process/programs';

@@ -2,16 +2,15 @@
  * Mounts in a mount namespace of their own. No other program sees them, and the kernel removes them
  * with the last descriptor, even after a crash of this process.
  */
-import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { promisify } from 'node:util';
 import { ShoalError } from '#lib/errors';
+import { mustRun, ProgramFailure } from '#lib/process/run';
+import { type Child, smallJob, startProgram } from '#lib/process/start';
 
-const run = promisify(execFile);
 /** A mount takes milliseconds, unless the server of a remote file system is silent. */
-const mountWaitMsMax = 10_000;
+const mountJob = { ...smallJob, deadlineMs: 10_000 };
 /** O_PATH: neither reads the directory nor needs rights for that. */
 const pathOnly = 0o10000000;
 
@@ -46,15 +45,14 @@ export class PrivateMounts {
   static async open({ folder, args }: FirstMount, point: string): Promise<PrivateMounts> {
     // Mounts that the node removes meanwhile disappear here, too, but not the other way round.
     // cat keeps the namespace until its descriptors are open.
-    const child = spawn('unshare', ['--mount', '--propagation', 'slave', '--', 'cat'], {
+    const child = startProgram(['unshare', '--mount', '--propagation', 'slave', '--', 'cat'], {
+      ...mountJob,
       cwd: folder,
-      timeout: mountWaitMsMax,
-      killSignal: 'SIGKILL',
+      stdio: ['pipe', 'pipe', 'pipe'],
     });
-    const ended = new Promise((resolve) => child.once('close', resolve));
     try {
       await echoed(child);
-      const process = `/proc/${child.pid}`;
+      const process = `/proc/${child.process.pid}`;
       await mount([`--mount=${process}/ns/mnt`, `--wd=${process}/cwd`], [...args, point]);
       const namespace = await open(`${process}/ns/mnt`, 'r');
       try {
@@ -66,7 +64,8 @@ export class PrivateMounts {
       }
     } finally {
       child.stdin.end();
-      await ended;
+      // A failed start was thrown above.
+      await child.ended.catch(() => undefined);
     }
   }
 
@@ -93,24 +92,23 @@ export function bindIn(
 /** Runs mount(8) in another namespace. `place` has the options for nsenter(1). */
 async function mount(place: readonly string[], args: readonly string[]): Promise<void> {
   try {
-    const limits = { timeout: mountWaitMsMax, killSignal: 'SIGKILL' } as const;
-    await run('nsenter', [...place, '--', 'mount', ...args], limits);
+    await mustRun(['nsenter', ...place, '--', 'mount', ...args], mountJob);
   } catch (cause) {
-    throw cannotMount((cause as { stderr?: string }).stderr ?? '', cause);
+    throw cannotMount(cause instanceof ProgramFailure ? cause.result.stderr : '', cause);
   }
 }
 
 /** Resolves once cat answers. Before that, the process may still be in the node's namespace. */
-async function echoed(child: ChildProcessWithoutNullStreams): Promise<void> {
+async function echoed(child: Child): Promise<void> {
   let reason = '';
   child.stderr.on('data', (chunk: Buffer) => {
     reason += chunk.toString();
   });
-  child.stdin.on('error', () => undefined).write('\n');
-  const failed = new Promise<never>((_, reject) => {
-    child.once('error', (cause) => reject(cannotMount('', cause)));
-    child.once('close', () => reject(cannotMount(reason, undefined)));
-  });
+  child.stdin.write('\n');
+  const failed = child.ended.then(
+    () => Promise.reject(cannotMount(reason, undefined)),
+    (cause: unknown) => Promise.reject(cannotMount('', cause)),
+  );
   await Promise.race([once(child.stdout, 'data'), failed]);
 }
 

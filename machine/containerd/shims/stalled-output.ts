@@ -3,7 +3,6 @@
  * copying a stream for good at its first failed write, but keeps the pipe open, so the container
  * would hang once the pipe is full. The process `shoal-output` then takes the shim's place.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
@@ -12,6 +11,8 @@ import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import { isErrno } from '#lib/linux/native';
 import type { Logger } from '#lib/log';
+import { programAt } from '#lib/process/programs';
+import { type Child, startProgram } from '#lib/process/start';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type StalledStream, sourceOf, terminalSource } from '../../logs/copy-output.ts';
 
@@ -41,7 +42,7 @@ export class StalledOutput {
   readonly #loop: ReconcileLoop;
   /** By process id and file. */
   #streams = new Map<string, Stream>();
-  #copier: ChildProcess | undefined;
+  #copier: Child | undefined;
 
   constructor(deps: StalledOutputDeps) {
     this.#deps = deps;
@@ -111,15 +112,15 @@ export class StalledOutput {
 
   #takeOver(stream: StalledStream): void {
     this.#copier ??= this.#startCopier();
-    this.#copier.stdin?.write(`${JSON.stringify(stream)}\n`);
+    this.#copier.stdin.write(`${JSON.stringify(stream)}\n`);
     const { path } = stream;
     this.#deps.logger.warn('the disk refused output of a container; copying continues', { path });
   }
 
   /** One process copies all streams, because each process takes about 10 MB. */
-  #startCopier(): ChildProcess {
-    const child = spawn(process.execPath, copierArguments(), {
-      detached: true,
+  #startCopier(): Child {
+    const child = startProgram([programAt('node', process.execPath), ...copierArguments()], {
+      ...{ lifetime: 'own session', memory: 'protected' },
       stdio: ['pipe', 'pipe', 'ignore'],
       cwd: '/',
     });
@@ -132,19 +133,19 @@ export class StalledOutput {
       // The next look tries again.
       this.#streams.clear();
     };
-    child.on('error', (error) => onEnd(explain(error)));
-    child.on('exit', (code, signal) => onEnd(`shoal-output ended with ${signal ?? code}`));
-    // When no file descriptor is free, `spawn` creates no streams.
-    child.stdin?.on('error', () => undefined);
-    child.stdout?.on('data', (text: Buffer) => report(text.toString().trim()));
+    child.ended.then(
+      ({ code, signal }) => onEnd(`shoal-output ended with ${signal ?? code}`),
+      (error: unknown) => onEnd(explain(error)),
+    );
+    child.stdout.on('data', (text: Buffer) => report(text.toString().trim()));
     for (const stream of [child.stdin, child.stdout]) if (stream instanceof Socket) stream.unref();
-    child.unref();
+    child.process.unref();
     return child;
   }
 
   /** The process ends after its last stream. */
   #releaseCopier(): void {
-    this.#copier?.stdin?.end();
+    this.#copier?.stdin.end();
     this.#copier = undefined;
   }
 }

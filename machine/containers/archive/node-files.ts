@@ -1,8 +1,8 @@
 /** What Node.js cannot do with files itself, through programs that follow no links. */
 import type { FileHandle } from 'node:fs/promises';
-import { isSystemError } from '#lib/disk/problem';
-import { messageOf, ShoalError } from '#lib/errors';
-import { runProgram } from '#lib/run-program';
+import { ShoalError } from '#lib/errors';
+import { mustRun, ProgramFailure } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 
 export type NodeType = 'fifo' | 'character-device' | 'block-device';
 
@@ -24,11 +24,11 @@ async function runIn(
   const cwd = `/proc/${process.pid}/fd/${directory.fd}`;
   const input = Buffer.from(args.map((arg) => `${arg}\0`).join(''), 'latin1');
   try {
-    await runProgram(['env', 'LC_ALL=C', 'xargs', '--null', program], { cwd, input });
+    await mustRun(['xargs', '--null', program], { ...smallJob, cwd, input, isEnglish: true });
   } catch (cause) {
-    if (isSystemError(cause))
+    if (!(cause instanceof ProgramFailure))
       throw new ShoalError('internal', `${program} cannot be run`, { cause });
-    throw new ShoalError('internal', messageOf(cause).split('\n')[0] || `${program} failed`);
+    throw new ShoalError('internal', cause.message.split('\n')[0] ?? '');
   }
 }
 

@@ -2,7 +2,6 @@
  * Finds firewalls on the node that drop packets of containers: nftables chains, and chains of the
  * legacy ip_tables, which nftables does not show.
  */
-
 import type { RunCommand } from '#lib/process/command';
 import type { ProgramName } from '#lib/process/programs';
 import type { ReadProcNet } from '../listeners.ts';

@@ -1,5 +1,4 @@
 /** Finds out how this node can encrypt: in the kernel, with a program, or not at all and why. */
-
 import type { Disk } from '#lib/disk/disk';
 import { type RunCommand, requireFinished } from '#lib/process/command';
 import type { ProgramName } from '#lib/process/programs';

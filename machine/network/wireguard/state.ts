@@ -2,7 +2,6 @@
  * Reads the WireGuard interface with `wg`, and describes the faults of its keys and peers, which
  * `wg syncconf` repairs.
  */
-
 import type { RunCommand } from '#lib/process/command';
 import { wireguardPort } from '#proto/model/mesh/tunnel-ports';
 import { isSameList } from '../sandbox/nft-table.ts';

@@ -2,13 +2,12 @@
  * The files of plugins on this node. Each version has a root directory and a lease of the same name.
  * The directory is created first and removed last, so that no lease can be forgotten.
  */
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
-import { runProgram } from '#lib/run-program';
+import { mustRun } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 import { type Connection, callOptions } from '../../containerd-client/connection.ts';
 import type {
   DockerPlugin,
@@ -26,7 +25,6 @@ import type { PluginMounts } from './mounts.ts';
 import { idPattern, type PluginPaths, propagatedName } from './paths.ts';
 import { configMediaType, findRemote, pushPlugin, type RegistryAccess } from './registry.ts';
 
-const run = promisify(execFile);
 const searchMsMax = 60_000;
 
 /**
@@ -99,7 +97,7 @@ export class NodePluginFiles implements PluginFiles {
     const copyTree = async (from: string, to: string): Promise<void> => {
       await disk.makeDirectory(to, 0o755);
       const args = withoutMounts('cp -a -- . "$2"', from, to);
-      await runProgram(['unshare', ...args], { signal }).catch((cause: unknown) => {
+      await mustRun(['unshare', ...args], { ...smallJob, signal }).catch((cause: unknown) => {
         throw new ShoalError('unavailable', `${from} cannot be copied: ${explain(cause)}`);
       });
     };
@@ -127,7 +125,7 @@ export class NodePluginFiles implements PluginFiles {
     const propagated = this.#deps.paths.propagated(id);
     if (!(await this.#deps.disk.hasEntries(propagated))) return false;
     const args = withoutMounts('find . -type f -printf x -quit', propagated);
-    return (await run('unshare', args, { timeout: searchMsMax })).stdout !== '';
+    return (await mustRun(['unshare', ...args], { ...smallJob, deadlineMs: searchMsMax })) !== '';
   }
 
   async keepOnly({ id, tree }: Tree): Promise<void> {

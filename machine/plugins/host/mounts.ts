@@ -5,7 +5,9 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { type Clock, within } from '#lib/clock';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
-import { runProgram } from '#lib/run-program';
+import type { Command } from '#lib/process/programs';
+import { mustRun } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 import { ignoreRejection } from '#lib/signal';
 import { mountPointsIn } from '../../volumes/file-system.ts';
 
@@ -13,8 +15,6 @@ import { mountPointsIn } from '../../volumes/file-system.ts';
 const programMsMax = 20_000;
 /** The mount of a FUSE server that has died fails at once. */
 const probeMsMax = 2_000;
-
-type Command = readonly [string, ...string[]];
 
 const mountTable = (): Promise<string> => readFile('/proc/self/mountinfo', 'utf8');
 
@@ -49,7 +49,7 @@ export class PluginMounts {
   async detachDead(directory: string): Promise<void> {
     const path = await realpath(directory);
     for (const point of mountPointsIn(fuseLines(await mountTable()), path)) {
-      const probe = this.#run(['env', 'LC_ALL=C', 'stat', '--file-system', point], probeMsMax);
+      const probe = this.#run(['stat', '--file-system', point], probeMsMax);
       const reason = await probe.then(() => '', explain);
       if (/not connected|connection abort/.test(reason)) await this.#detach(point);
     }
@@ -84,7 +84,8 @@ export class PluginMounts {
 
   async #run(command: Command, limitMs = programMsMax): Promise<void> {
     const late = new AbortController();
-    const running = ignoreRejection(runProgram(command, { signal: late.signal }).then(() => true));
+    const options = { ...smallJob, signal: late.signal, isEnglish: true };
+    const running = ignoreRejection(mustRun(command, options).then(() => true));
     const failure = await within(this.#clock, limitMs, running).then(
       (isDone) => (isDone ? undefined : `no answer within ${limitMs} ms`),
       explain,

@@ -3,11 +3,10 @@
  * devices. On the node's own disk, a restored device file would give every user of the machine
  * access to the device. find(1) descends step by step, into trees of any depth.
  */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { explain, ShoalError } from '#lib/errors';
-
-const run = promisify(execFile);
+import { mustRun } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
+import { abortable } from '#lib/signal';
 
 /** Names shown to the user. */
 const namesMax = 10;
@@ -31,8 +30,9 @@ async function noteFiles(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   try {
-    const options = { maxBuffer: outputBytesMax, signal };
-    const { stdout } = await run('find', [directory, '-xdev', ...expression], options);
+    const options = { ...smallJob, outputBytesMax, signal };
+    const finding = mustRun(['find', directory, '-xdev', ...expression], options);
+    const stdout = await abortable(finding, signal);
     const names = stdout.split('\n').filter((name) => name !== '');
     const notes = names.slice(0, namesMax).map((name) => `${name}: ${kind} left out`);
     const more = names.length - notes.length;

@@ -46,7 +46,6 @@ export async function* pack(
     ],
     signal,
   );
-  tar.stdin.on('error', () => undefined);
   tar.stdin.end();
   yield* drainTar(tar, 'the volume', signal);
   return tar.notes;

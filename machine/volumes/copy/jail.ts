@@ -3,12 +3,13 @@
  * symbolic link that a container plants during the copy, or that another node sends, then leads
  * nowhere. The kernel ends all of its processes and mounts when it is killed or the daemon dies.
  */
-import { spawn } from 'node:child_process';
 import { lstat, mkdir, readlink, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Duplex, Readable, Writable } from 'node:stream';
 import { ownerOnly } from '#lib/disk/disk';
-import { ShoalError, unlessMissing } from '#lib/errors';
+import { unlessMissing } from '#lib/errors';
+import type { Command } from '#lib/process/programs';
+import { startProgram } from '#lib/process/start';
 import { ignoreRejection } from '#lib/signal';
 
 /** The programs of a pass must lie in these directories. */
@@ -19,6 +20,7 @@ const environment = {
   LC_ALL: 'C',
 };
 const killedCode = 137;
+const lowPriority: Command = ['nice', '-n', '10', 'ionice', '--ignore', '-c', '2', '-n', '7'];
 
 /** The directories of the host that the program sees, by their names in its root. */
 export interface JailMounts {
@@ -87,46 +89,32 @@ export class Jail {
 
   /** `ended` rejects with the reason of the signal, which kills the program. */
   start({ command, mounts, isUrgent }: JailRequest, signal: AbortSignal): Jailed {
-    signal.throwIfAborted();
     const binds = Object.entries(mounts).flatMap(([name, path]) => [
       name === 'from' ? 'noexec,ro' : 'noexec',
       path,
       name,
     ]);
-    const args = [
-      ['--pdeathsig=KILL'],
-      // The daemon is protected when memory runs out; a copy must not inherit that.
-      ['choom', '--adjust=0', '--'],
-      isUrgent ? [] : ['nice', '-n', '10', 'ionice', '--ignore', '-c', '2', '-n', '7'],
-      ['unshare', '--pid', '--kill-child', '--mount', '--propagation=slave'],
-      ['sh', '-ec', enter, 'sh', this.#root, ...this.#system, ...binds, '--', ...command],
-    ].flat();
-    const child = spawn('setpriv', args, {
+    const namespaces = ['--pid', '--kill-child', '--mount', '--propagation=slave'];
+    const script = ['sh', '-ec', enter, 'sh', this.#root, ...this.#system, ...binds, '--'];
+    const jailed: Command = ['unshare', ...namespaces, ...script, ...command];
+    const child = startProgram(isUrgent ? jailed : [...lowPriority, ...jailed], {
+      ...{ lifetime: 'with daemon', memory: 'ordinary', signal },
       cwd: '/',
       env: environment,
       stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
     });
-    const ended = new Promise<number>((resolve, reject) => {
-      const kill = (): void => {
-        child.kill('SIGKILL');
-        // Only standard error stays open, which tells when the last process has ended.
-        for (const index of [0, 1, 3]) child.stdio[index]?.destroy();
-      };
-      signal.addEventListener('abort', kill, { once: true });
-      child.on('error', (cause) => {
-        const message = `setpriv of util-linux cannot be run: ${cause.message}`;
-        reject(new ShoalError('unavailable', message));
+    const { stdin, stdout, stderr, extra: socket } = child;
+    // Only standard error stays open, which tells when the last process has ended.
+    const close = (): void => {
+      for (const stream of [stdin, stdout, socket]) stream.destroy();
+    };
+    signal.addEventListener('abort', close, { once: true });
+    const ended = child.ended
+      .finally(() => signal.removeEventListener('abort', close))
+      .then(({ code }) => {
+        signal.throwIfAborted();
+        return code ?? killedCode;
       });
-      child.on('close', (code) => {
-        signal.removeEventListener('abort', kill);
-        if (signal.aborted) reject(signal.reason);
-        else resolve(code ?? killedCode);
-      });
-    });
-    const { stdin, stdout, stderr } = child;
-    const socket = child.stdio[3] as Duplex;
-    // A program that ends early closes them, and its exit code tells why.
-    for (const stream of [stdin, socket]) stream.on('error', () => undefined);
     return { stdin, stdout, stderr, socket, ended: ignoreRejection(ended) };
   }
 }

@@ -1,8 +1,9 @@
 /** The installed rsync, and its command lines. No argument comes from another node. */
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { ShoalError } from '#lib/errors';
+import { notInstalled, programAt } from '#lib/process/programs';
+import { mustRun } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 import { isAtLeast, ProgramFinder } from '#lib/program-finder';
 import { programDirectories } from './jail.ts';
 import type { Pass } from './types.ts';
@@ -42,19 +43,16 @@ export class RsyncFinder {
 
   async require(): Promise<Rsync> {
     const rsync = await this.#finder.find();
-    if (rsync !== undefined && isAtLeast(rsync.version, versionMin)) return rsync;
-    const message =
-      rsync === undefined
-        ? 'rsync is not installed: run "apt-get install rsync" on this node'
-        : `rsync ${rsync.version} is too old: install ${versionMin} or newer on this node`;
+    if (rsync === undefined) throw notInstalled('rsync');
+    if (isAtLeast(rsync.version, versionMin)) return rsync;
+    const message = `rsync ${rsync.version} is too old: install ${versionMin} or newer on this node`;
     throw new ShoalError('failed_precondition', message);
   }
 }
 
 async function examine(path: string): Promise<Rsync | undefined> {
-  const { stdout } = await promisify(execFile)(path, ['--version'], {
-    timeout: versionDeadlineMs,
-  }).catch(() => ({ stdout: '' }));
+  const options = { ...smallJob, deadlineMs: versionDeadlineMs };
+  const stdout = await mustRun([programAt('rsync', path), '--version'], options).catch(() => '');
   const version = /^rsync +version v?(\d+\.\d+\.\d+)/.exec(stdout)?.[1];
   return version === undefined ? undefined : { path, version, hasZstd: /\bzstd\b/.test(stdout) };
 }

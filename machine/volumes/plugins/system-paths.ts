@@ -1,13 +1,13 @@
 /** Works on the paths of plugins through child processes. */
-import { spawn } from 'node:child_process';
 import { readFile, rmdir } from 'node:fs/promises';
-import { explain, ShoalError, unlessMissing } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
+import { runProgram } from '#lib/process/run';
 import { printable } from '#lib/text/printable';
 import { mountPointsIn } from '../file-system.ts';
 import type { PathState, PluginPaths } from './host.ts';
 
 /** A path and an error are much shorter. */
-const outputLengthMax = 8_192;
+const outputBytesMax = 8_192;
 /** A lazy unmount waits for nothing. */
 const detachMs = 20_000;
 /** Begins the name of the directory in which the first content of a volume is collected. */
@@ -41,34 +41,17 @@ interface Outcome {
 }
 
 /** Settles when the script has ended, which a blocked file system can delay beyond its kill. */
-function runScript(script: string, args: readonly string[], signal: AbortSignal): Promise<Outcome> {
-  return new Promise((resolve, reject) => {
-    const child = spawn('env', ['LC_ALL=C', 'sh', '-ec', script, 'sh', ...args], {
-      cwd: '/',
-      detached: true,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    const kill = (): void => {
-      if (child.pid !== undefined && child.exitCode === null && child.signalCode === null) {
-        process.kill(-child.pid, 'SIGKILL');
-      }
-    };
-    signal.addEventListener('abort', kill, { once: true });
-    const output = { stdout: '', stderr: '' };
-    for (const name of ['stdout', 'stderr'] as const) {
-      child[name]?.setEncoding('utf8').on('data', (text: string) => {
-        if (output[name].length < outputLengthMax) output[name] += text;
-      });
-    }
-    child.on('error', (cause) =>
-      reject(new ShoalError('unavailable', `sh cannot be run: ${explain(cause)}`, { cause })),
-    );
-    child.on('close', (code) => {
-      signal.removeEventListener('abort', kill);
-      const reason = printable(output.stderr.split('\n')[0] || 'the program was killed');
-      resolve({ isOk: code === 0, stdout: output.stdout.replace(/\n$/, ''), reason });
-    });
+async function runScript(
+  script: string,
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<Outcome> {
+  const { code, stdout, stderr } = await runProgram(['sh', '-ec', script, 'sh', ...args], {
+    ...{ lifetime: 'own session', memory: 'protected' },
+    ...{ cwd: '/', isEnglish: true, signal, outputBytesMax },
   });
+  const reason = printable(stderr.split('\n')[0] || 'the program was killed');
+  return { isOk: code === 0, stdout: stdout.replace(/\n$/, ''), reason };
 }
 
 async function requireSuccess(outcome: Promise<Outcome>): Promise<string> {

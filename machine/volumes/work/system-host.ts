@@ -1,7 +1,9 @@
 /** The programs of a real host that moves and backups need besides rsync and restic. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { explain, hasCode, ShoalError } from '#lib/errors';
+import { hasCode, ShoalError } from '#lib/errors';
+import { programAt } from '#lib/process/programs';
+import { runProgram } from '#lib/process/run';
+import { smallJob, startProgram } from '#lib/process/start';
+import { abortable } from '#lib/signal';
 import type { VolumeHost } from './types.ts';
 
 /**
@@ -33,15 +35,14 @@ export function systemVolumeHost({
     measure,
     async guardFreeze(containerIds, limitMs) {
       const args = [String(Math.ceil(limitMs / 1000)), socketPath, namespace, ctr, ...containerIds];
-      const guard = spawn('/bin/sh', ['-c', guardScript, 'shoal-thaw', ...args], {
-        detached: true,
+      const shell = programAt('sh', '/bin/sh');
+      const guard = startProgram([shell, '-c', guardScript, 'shoal-thaw', ...args], {
+        ...{ lifetime: 'own session', memory: 'protected' },
         cwd: '/',
         stdio: ['pipe', 'ignore', 'ignore'],
       });
-      await once(guard, 'spawn').catch(cannotRun('sh'));
-      guard.unref();
-      // The guard may have ended by itself.
-      guard.stdin.on('error', () => undefined);
+      await guard.started();
+      guard.process.unref();
       return () => void guard.stdin.end('thawed\n');
     },
     killProcess(pid) {
@@ -61,26 +62,9 @@ export function systemVolumeHost({
 /** Holes take no room, and hard links count once. Files that vanish meanwhile are left out. */
 async function measure(directory: string, signal: AbortSignal): Promise<number> {
   const args = ['--summarize', '--one-file-system', '--block-size=1', '--', `${directory}/.`];
-  const du = spawn('du', args, {
-    stdio: ['ignore', 'pipe', 'ignore'],
-    signal,
-    killSignal: 'SIGKILL',
-  });
-  let output = '';
-  du.stdout.setEncoding('utf8').on('data', (text: string) => {
-    output += text;
-  });
-  await once(du, 'close').catch((error: unknown) => {
-    signal.throwIfAborted();
-    cannotRun('du')(error);
-  });
-  const bytes = Number.parseInt(output, 10);
+  const measuring = runProgram(['du', ...args], { ...smallJob, signal });
+  const { stdout } = await abortable(measuring, signal);
+  const bytes = Number.parseInt(stdout, 10);
   if (Number.isSafeInteger(bytes)) return bytes;
   throw new ShoalError('failed_precondition', `${directory} is missing or cannot be read`);
-}
-
-function cannotRun(program: string): (cause: unknown) => never {
-  return (cause) => {
-    throw new ShoalError('unavailable', `${program} cannot be run: ${explain(cause)}`, { cause });
-  };
 }

@@ -2,7 +2,8 @@
  * What systemd provides: listening sockets, and whether the machine shuts down. Without systemd
  * there are no inherited sockets, and every stop concerns the daemon alone.
  */
-import { execFile } from 'node:child_process';
+import { runProgram } from '#lib/process/run';
+import { smallJob } from '#lib/process/start';
 
 type Environment = Record<string, string | undefined>;
 
@@ -29,9 +30,10 @@ export function takeSockets(environment: Environment, pid: number): number[] {
 export type AskSystemd = (args: readonly string[]) => Promise<string>;
 
 export const askSystemd: AskSystemd = (args) =>
-  new Promise((resolve) => {
-    execFile('systemctl', args, { timeout: answerDeadlineMs }, (_error, output) => resolve(output));
-  });
+  runProgram(['systemctl', ...args], { ...smallJob, deadlineMs: answerDeadlineMs }).then(
+    ({ stdout }) => stdout,
+    () => '',
+  );
 
 export class ServiceManager {
   readonly #ask: AskSystemd;

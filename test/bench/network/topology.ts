@@ -3,7 +3,6 @@
  * nodes, another one connects the first node with the client. `downNow` deletes the namespaces with
  * everything in them.
  */
-
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

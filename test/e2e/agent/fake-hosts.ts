@@ -2,7 +2,6 @@
  * Up to three nodes and an outside client on one kernel. Each is a network namespace, connected by
  * a bridge in another namespace. The nodes share one set of network tables, which the test writes.
  */
-
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { systemClock } from '#lib/clock';

@@ -1,5 +1,4 @@
 /** The paths from a node to routed tasks on a real kernel, with and without WireGuard. */
-
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -2,7 +2,6 @@
  * The gateway network against the real kernel, with a node and an outside client in two namespaces.
  * Needs root and the programs ip and nft. The test removes everything that it creates.
  */
-
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { after, before, test } from 'node:test';

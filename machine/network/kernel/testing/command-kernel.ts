@@ -2,7 +2,6 @@
  * A kernel that runs each operation as a command of `ip`, `bridge` or `nft`. With the real programs,
  * it is the reference for our netlink messages.
  */
-
 import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
 import { anyProgram } from '#lib/process/testing/any-program';

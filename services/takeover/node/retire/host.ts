@@ -1,5 +1,4 @@
 /** What it takes of a machine to retire its Docker Engine. */
-
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { ProgramName } from '#lib/process/programs';

@@ -1,5 +1,4 @@
 /** The real machine behind `Host`. */
-
 import { once } from 'node:events';
 import { readdir, readlink, realpath, rename, rm, stat, symlink } from 'node:fs/promises';
 import { get, type IncomingMessage } from 'node:http';
