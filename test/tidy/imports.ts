@@ -290,9 +290,25 @@ function checkTypesOnly({ path, lines, isTest }: Source): Finding[] {
   return line === 0 ? [] : [{ path, line, message: 'services/api-types has only types' }];
 }
 
+/** The command line starts the user's programs. The other two files need an IPC channel. */
+const startsProcesses: readonly string[] = [
+  'lib/process/start.ts',
+  'services/cli/',
+  'machine/runtime/file-program.ts',
+  'machine/network/resolver/process/successor.ts',
+];
+
+function checkChildProcesses(source: Source): Finding[] {
+  const { path, isTest } = source;
+  if (isTest || startsProcesses.some((prefix) => path.startsWith(prefix))) return [];
+  return importsOf(source)
+    .filter(({ target, isType }) => !isType && /^(node:)?child_process$/.test(target))
+    .map(({ line }) => ({ path, line, message: 'start programs with lib/process' }));
+}
+
 export function checkImports(source: Source): Finding[] {
   const findings = importsOf(source).flatMap((entry) => checkOne(source, entry) ?? []);
-  return [...findings, ...checkTypesOnly(source)];
+  return [...findings, ...checkTypesOnly(source), ...checkChildProcesses(source)];
 }
 
 /** The code that is given its disk and its programs, so that it can run on simulated ones. */

@@ -152,9 +152,21 @@ test('tidy: the agent loads node:fs, directly or through other files → a findi
     tidy([makeSource('agent/agent.ts', head + text), ...helpers])
       .map(({ message }) => message)
       .join();
-  assert.match(found("import { spawn } from 'node:child_process';"), /^loads node:child_process:/);
+  assert.match(found("import { spawn } from 'node:child_process';"), /loads node:child_process:/);
   assert.match(found("import { a } from '#lib/a';"), /^loads lib.a.ts → lib.b.ts → node:fs/);
   assert.equal(found("import type { A } from '#lib/a';"), '');
+});
+
+test('tidy: daemon code imports node:child_process → a finding; lib/process or only types → none', () => {
+  const found = (path: string, what = '{ spawn }'): string =>
+    tidy([makeSource(path, `${head}import ${what} from 'node:child_process';`)])
+      .map(({ message }) => message)
+      .join();
+  for (const path of ['lib/files/a.ts', 'machine/edge/a.ts', 'services/daemon/a.ts']) {
+    assert.equal(found(path), 'start programs with lib/process');
+  }
+  assert.equal(found('lib/process/start.ts'), '');
+  assert.equal(found('machine/edge/a.ts', 'type { ChildProcess }'), '');
 });
 
 test('tidy: files import each other, if only for a type → a finding; a diamond → none', () => {
