@@ -1,5 +1,6 @@
 /** Turns the messages of a failed restic, from 0.12 on, into an error in plain words. */
 import type { ErrorCode, ShoalError } from '../errors.ts';
+import { installCommand } from '../process/programs.ts';
 import { printable } from '../text/printable.ts';
 import type { Exit } from './child.ts';
 import { noRepository, problem, wrongPassword } from './problems.ts';
@@ -17,7 +18,7 @@ const rules: readonly (readonly [RegExp, ErrorCode, string])[] = [
   [
     /"ssh": executable file not found/,
     'failed_precondition',
-    'ssh is not installed: run "apt-get install openssh-client"',
+    `ssh is not installed: run "${installCommand('ssh')}"`,
   ],
   [
     /Host key verification failed/,

@@ -1,8 +1,7 @@
 /** The errors of repositories, in plain words. */
 import { type ErrorCode, ShoalError } from '../errors.ts';
+import { installCommand } from '../process/programs.ts';
 import type { Repository } from './types.ts';
-
-export const installRestic = 'apt-get install restic';
 
 /** As restic shows the ids of repositories and snapshots. */
 export function shortId(id: string): string {
@@ -26,7 +25,10 @@ export function withoutStorageDetail(message: string): string {
 }
 
 export function missingRestic(): ShoalError {
-  return new ShoalError('failed_precondition', `restic is not installed: run "${installRestic}"`);
+  return new ShoalError(
+    'failed_precondition',
+    `restic is not installed: run "${installCommand('restic')}"`,
+  );
 }
 
 export function wrongPassword(repository: Repository): ShoalError {

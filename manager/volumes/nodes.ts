@@ -1,5 +1,6 @@
 /** What operations on volumes need from nodes, and how their messages name nodes and volumes. */
 import { ShoalError } from '#lib/errors';
+import { installCommand } from '#lib/process/programs';
 import { printable } from '#lib/text/printable';
 import type { ReadTx } from '#manager/store/types';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
@@ -48,7 +49,7 @@ export function lackOf({ description }: Node, programs: readonly Program[]): str
   if (support === undefined) return 'does not run Shoal 0.3.0 or later: upgrade it';
   const missing = programs.filter((program) => support[`${program}Version`] === '');
   if (missing.length === 0) return undefined;
-  return `does not have ${missing.join(' and ')}: run "apt-get install ${missing.join(' ')}" there`;
+  return `does not have ${missing.join(' and ')}: run "${installCommand(...missing)}" there`;
 }
 
 /** Finds a node by its id, its name, its hostname or a prefix of its id, as the API does. */

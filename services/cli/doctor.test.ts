@@ -11,7 +11,7 @@ test('doctor: a healthy machine → exit code 0; a problem → 1, also as JSON',
   const good = await shoal(['doctor'], { answers, machine: healthyMachine });
   assert.deepEqual([good.code, good.err], [0, '']);
   assert.match(good.out, /^Kernel: ok\n/);
-  const machine = { ...healthyMachine, missingPrograms: ['runc'] };
+  const machine = { ...healthyMachine, missingPrograms: ['runc'] as const };
   const bad = await shoal(['doctor', '--json'], { answers, machine });
   assert.equal(bad.code, 1);
   assert.deepEqual(JSON.parse(bad.out), {

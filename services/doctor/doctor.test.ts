@@ -141,7 +141,7 @@ test('doctor: before joining → what would fail is a problem', () => {
 });
 
 test('doctor: report → grouped by topic, with commands', () => {
-  const facts = { ...healthy, machine: { ...healthyMachine, missingPrograms: ['nft'] } };
+  const facts = { ...healthy, machine: { ...healthyMachine, missingPrograms: ['nft'] as const } };
   const text = renderReport(findingsOf(facts), facts);
   assert.equal(
     text.split('\n').slice(0, 4).join('\n'),

@@ -1,4 +1,5 @@
 /** What `shoal doctor` reads of a machine, and what it reports. */
+import type { ProgramName } from '#lib/process/programs';
 import type { FirewallTable } from '#machine/network/firewall/verdict';
 import type { IpFamily } from '#machine/network/types';
 import type { RoutesJson } from '#services/api-types/edge';
@@ -87,7 +88,7 @@ export type CopyProgram = (typeof copyPrograms)[number];
 
 /** Facts that need no daemon. */
 export interface Machine extends Entrance {
-  readonly missingPrograms: readonly string[];
+  readonly missingPrograms: readonly ProgramName[];
   /** Only backups and moves need these. */
   readonly missingCopyPrograms: readonly CopyProgram[];
   /** Cgroup controllers that containers can use. */

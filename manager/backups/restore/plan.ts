@@ -1,5 +1,6 @@
 /** Turns a request for a restore or a recovery into volumes, their backups and nodes. Pure. */
 import { ShoalError } from '#lib/errors';
+import { installCommand } from '#lib/process/programs';
 import { chooseDestination } from '#manager/scheduler/volumes/destination';
 import { matesElsewhere, serviceVolumes, volumeGroup } from '#manager/scheduler/volumes/inventory';
 import { type RestoredVolume, type RestoreRequest, refuseHeir } from '#manager/volumes/begin';
@@ -56,7 +57,7 @@ function madeWith({ view, found }: RestoreFacts, backup: Found): readonly Found[
 
 function lacksRestic({ description }: Node): string | undefined {
   const isMissing = description?.volumeSupport?.resticVersion === '';
-  return isMissing ? 'it does not have restic: run "apt-get install restic" there' : undefined;
+  return isMissing ? `it does not have restic: run "${installCommand('restic')}" there` : undefined;
 }
 
 function wantedNode({ view, request }: RestoreFacts): string | undefined {

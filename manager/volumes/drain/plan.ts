@@ -1,6 +1,7 @@
 /** Decides which volumes leave a drained node, where they go, and why some stay. Pure. */
 
 import { isShoalError } from '#lib/errors';
+import { installCommand } from '#lib/process/programs';
 import { Destinations, imageTasks } from '#manager/scheduler/volumes/destination';
 import {
   type ServiceVolume,
@@ -128,5 +129,5 @@ function nextMove(
 
 function lacksRsync({ description }: Node): string | undefined {
   if (description?.volumeSupport?.rsyncVersion !== '') return undefined;
-  return 'it does not have rsync: run "apt-get install rsync" there';
+  return `it does not have rsync: run "${installCommand('rsync')}" there`;
 }

@@ -1,10 +1,8 @@
 /** Checks what the machine offers containers: kernel, cgroups, disk, clock and links. Pure. */
+import { installCommand } from '#lib/process/programs';
 import { needsNetavark, versionProblem } from '#machine/builds/buildah/version';
 import { swarmLink } from '../ports.ts';
 import type { Facts, Finding } from '../types.ts';
-
-/** Packages of Debian and Ubuntu by program, if the names differ. */
-const packages: Readonly<Record<string, string>> = { ip: 'iproute2', nft: 'nftables' };
 
 const kernelArguments =
   'add cgroup_enable=memory to the kernel command line (on a Raspberry Pi in ' +
@@ -19,7 +17,7 @@ const controllers: readonly (readonly [string, string, string | undefined])[] = 
 export function fixFor(lack: string): string | undefined {
   const modules = /\(modules? ([^)]+)\)/.exec(lack)?.[1];
   if (modules !== undefined) return `modprobe -a ${modules.replaceAll(',', '')}`;
-  if (lack.startsWith('Without WireGuard')) return 'apt-get install wireguard-tools wireguard-go';
+  if (lack.startsWith('Without WireGuard')) return installCommand('wg', 'wireguard-go');
   if (lack.startsWith('Without IPv6')) return 'sysctl -w net.ipv6.conf.default.disable_ipv6=0';
   return undefined;
 }
@@ -35,7 +33,6 @@ export function describeLack(lack: string): Finding {
 export function checkKernel({ machine }: Facts): Finding[] {
   const topic = 'Kernel';
   const { missingPrograms: missing } = machine;
-  const names = missing.map((program) => packages[program] ?? program).join(' ');
   return [
     ...(missing.length === 0
       ? []
@@ -44,7 +41,7 @@ export function checkKernel({ machine }: Facts): Finding[] {
             topic,
             level: 'problem',
             message: `programs are missing: ${missing.join(', ')}`,
-            fix: `apt-get install ${names}`,
+            fix: installCommand(...missing),
           } as const,
         ]),
     ...machine.networkLacks.map(describeLack),
@@ -111,14 +108,14 @@ export function checkBuilds({ machine }: Facts): Finding[] {
     { topic: 'Builds', level: 'advice', message, fix },
   ];
   if (version === undefined) {
-    return advice('this node cannot build images without buildah', 'apt-get install buildah');
+    return advice('this node cannot build images without buildah', installCommand('buildah'));
   }
   const problem = versionProblem(version);
   if (problem !== undefined) return advice(problem);
   if (hasNetavark || !needsNetavark(version)) return [];
   return advice(
     'this version of buildah does not start without netavark',
-    'apt-get install netavark',
+    installCommand('netavark'),
   );
 }
 

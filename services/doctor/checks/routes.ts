@@ -1,4 +1,5 @@
 /** Checks whether the node can serve routes and, on managers, the routes' certificates. Pure. */
+import { installCommand } from '#lib/process/programs';
 import { noFilterWarning } from '#machine/edge/answer-filter';
 import type { RouteJson } from '#services/api-types/edge';
 import { edgePorts } from '../ports.ts';
@@ -27,7 +28,7 @@ function checkNode(facts: Facts): Finding[] {
   const level = isRequired ? 'problem' : 'advice';
   const use = isRequired ? 'this node does not serve routes' : 'this node could not serve routes';
   const unreached = `clients ${isRequired ? 'do' : 'would'} not reach routes at this node`;
-  const missing = { message: `HAProxy is not installed: ${use}`, fix: 'apt-get install haproxy' };
+  const missing = { message: `HAProxy is not installed: ${use}`, fix: installCommand('haproxy') };
   return [
     ...(hasHaproxy ? [] : [{ topic, level, ...missing } as const]),
     ...(lacksFilters ? [{ topic, level: 'advice', message: noFilterWarning } as const] : []),

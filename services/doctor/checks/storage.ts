@@ -1,4 +1,5 @@
 /** Checks the programs for backups and moves and, on managers, the backups of the swarm. Pure. */
+import { installCommand, programs } from '#lib/process/programs';
 import { humanDuration } from '#lib/text/human-duration';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { VolumeBackupJson } from '#services/api-types/storage';
@@ -54,14 +55,9 @@ function checkNode(storage: Storage, node: NodeSupport, isOwn: boolean): Finding
   if (missing.length === 0) return [];
   const reason = hasBackups ? 'its volumes have backup settings' : 'a leader needs it for backups';
   const message = `node ${Hostname} lacks ${missing.join(' and ')}: ${reason}`;
-  const fix = `apt-get install ${missing.join(' ')}${isOwn ? '' : `   # on ${Hostname}`}`;
+  const fix = `${installCommand(...missing)}${isOwn ? '' : `   # on ${Hostname}`}`;
   return [{ topic, level: 'problem', message, fix }];
 }
-
-const uses: Readonly<Record<CopyProgram, string>> = {
-  restic: 'back up or restore volumes',
-  rsync: 'move volumes, or copy them for a backup',
-};
 
 /** Leaves out the programs whose lack is `reported` as a problem. */
 function checkMachine({ machine }: Facts, reported: readonly CopyProgram[]): Finding[] {
@@ -70,8 +66,8 @@ function checkMachine({ machine }: Facts, reported: readonly CopyProgram[]): Fin
     .map((program) => ({
       topic,
       level: 'advice',
-      message: `${program} is not installed: this node could not ${uses[program]}`,
-      fix: `apt-get install ${program}`,
+      message: `${program} is not installed: this node could not ${programs[program].use}`,
+      fix: installCommand(program),
     }));
 }
 

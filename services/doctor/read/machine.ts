@@ -13,7 +13,7 @@ import {
   neverRejecting,
   type RunCommand,
 } from '#lib/process/command';
-import type { ProgramName } from '#lib/process/programs';
+import { type ProgramName, requiredPrograms } from '#lib/process/programs';
 import { probeNode } from '#machine/containerd/probe';
 import { maskPassword } from '#machine/images/registry-client/transport/proxy';
 import { readFirewalls } from '#machine/network/firewall/firewall';
@@ -29,7 +29,6 @@ import { readEdge } from './edge.ts';
 import { parseListeners } from './listeners.ts';
 import { type Reach, reach } from './reach.ts';
 
-const basicPrograms: readonly ProgramName[] = ['containerd', 'runc', 'ip', 'nft'];
 /** Interfaces that programs create for containers: other machines do not reach them. */
 const inner = /^(?:lo|docker|br-|veth|virbr|cni|flannel|shoal)/;
 const dockerPidFile = '/run/docker.pid';
@@ -129,7 +128,7 @@ export async function readMachine(
   return {
     ...entrance,
     isInTakeover: existsSync(takeoverFilePath(dataRoot)),
-    missingPrograms: await missingOf(basicPrograms, run),
+    missingPrograms: await missingOf(requiredPrograms, run),
     missingCopyPrograms: await missingOf(copyPrograms, run),
     controllers: node.info.controllers,
     hasSeccomp: node.info.hasSeccomp,
