@@ -9,6 +9,21 @@ export interface BackoffOptions {
   readonly capMs: number;
 }
 
+export interface Growth {
+  readonly firstMs: number;
+  /** Leave it out only if the attempts are limited. */
+  readonly capMs?: number;
+  readonly factor?: number;
+}
+
+/** The delay without jitter, after `earlier` delays. */
+export function backoffMs(
+  { firstMs, capMs = Infinity, factor = 2 }: Growth,
+  earlier: number,
+): number {
+  return Math.min(capMs, firstMs * factor ** Math.min(earlier, 30));
+}
+
 export class Backoff {
   readonly #options: BackoffOptions;
   readonly #random: Pick<Random, 'fraction'>;
@@ -21,9 +36,7 @@ export class Backoff {
 
   /** The next delay: uniform in the upper half of the doubled range. */
   nextMs(): number {
-    const { firstMs, capMs } = this.#options;
-    const rangeMs = Math.min(capMs, firstMs * 2 ** Math.min(this.#failures, 30));
-    this.#failures++;
+    const rangeMs = backoffMs(this.#options, this.#failures++);
     return rangeMs / 2 + (this.#random.fraction() * rangeMs) / 2;
   }
 

@@ -3,6 +3,7 @@
  * the same byte from another one.
  */
 
+import { backoffMs } from '#lib/backoff';
 import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { sha256Hex } from '#lib/sha256';
@@ -103,7 +104,7 @@ export class NodeSource implements ImageSource {
     if (!isShoalError(cause)) throw cause;
     // Not `unavailable`, with which the pull would repeat all these attempts.
     if (attempt === attemptsMax) throw new ShoalError('aborted', cause.message, { cause });
-    await sleep(this.#deps.clock, retryFirstMs * 2 ** (attempt - 1), signal);
+    await sleep(this.#deps.clock, backoffMs({ firstMs: retryFirstMs }, attempt - 1), signal);
     // Another blob may have found a new source already.
     if (this.#location !== failed) return;
     const next = await this.#deps.relocate(failed);

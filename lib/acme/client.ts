@@ -8,6 +8,7 @@ import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { renewalIdOf } from '#lib/tls/certificate';
 import { createHostCsr } from '#lib/tls/csr';
+import { backoffMs } from '../backoff.ts';
 import {
   AcmeRefusal,
   httpsUrlOf,
@@ -135,10 +136,11 @@ export class AcmeClient {
   ): Promise<Json> {
     const { clock } = this.#deps;
     const endMs = clock.monotonic() + pollingMsMax;
-    for (let pauseMs = pollFirstMs; ; pauseMs = Math.min(pollCapMs, pauseMs * 2)) {
+    for (let round = 0; ; round++) {
       const response = await this.post(account, url, undefined, signal);
       const json = parseJson(response.body);
       if (json.status !== status) return json;
+      const pauseMs = backoffMs({ firstMs: pollFirstMs, capMs: pollCapMs }, round);
       const delayMs = Math.max(pauseMs, retryAfterOf(response, clock.now()) ?? 0);
       if (clock.monotonic() + delayMs > endMs) {
         throw unavailable(`the order is still ${status} at ${this.name}`);

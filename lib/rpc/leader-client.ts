@@ -2,7 +2,7 @@
  * Calls the leader through any manager: tries each address in turn, follows redirects, and decides
  * which failed calls may be sent again.
  */
-import { Backoff } from '#lib/backoff';
+import { Backoff, backoffMs } from '#lib/backoff';
 import { type Clock, sleep } from '#lib/clock';
 import { type ErrorCode, isShoalError, ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
@@ -68,7 +68,7 @@ export async function callKnownLeader<R>(
       const isTransient = isShoalError(error, 'unavailable') || isShoalError(error, 'unknown');
       const mayRepeat = hadNoEffect(error) || (isReadOnly === true && isTransient);
       if (!mayRepeat || attempt >= attemptsMax) throw error;
-      await sleep(clock, lostLeaderPauseMs * 2 ** (attempt - 1));
+      await sleep(clock, backoffMs({ firstMs: lostLeaderPauseMs }, attempt - 1));
     }
   }
 }

@@ -4,6 +4,7 @@
  * absent.
  */
 
+import { backoffMs } from '#lib/backoff';
 import { sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { KeyedMutex } from '#lib/keyed-mutex';
@@ -193,7 +194,7 @@ class Pull {
         signal.throwIfAborted();
         if (!isShoalError(error, 'unavailable') || attempt === attemptsMax) throw error;
         onProgress({ id, status: `Retrying after: ${error.message}` });
-        await sleep(clock, retryFirstMs * 2 ** (attempt - 1), signal);
+        await sleep(clock, backoffMs({ firstMs: retryFirstMs }, attempt - 1), signal);
       }
     }
   }

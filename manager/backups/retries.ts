@@ -1,4 +1,5 @@
 /** Spaces out the attempts of a job on a target that fails. */
+import { backoffMs } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
 
 const retry = { firstMs: 60_000, factor: 4, capMs: 3_600_000 } as const;
@@ -13,9 +14,7 @@ export class Retries {
   }
 
   failed(): void {
-    const delayMs = Math.min(retry.firstMs * retry.factor ** this.#failures, retry.capMs);
-    this.#failures += 1;
-    this.#untilMs = this.#clock.monotonic() + delayMs;
+    this.#untilMs = this.#clock.monotonic() + backoffMs(retry, this.#failures++);
   }
 
   reset(): void {

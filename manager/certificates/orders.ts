@@ -3,6 +3,7 @@
  * renewal advice, and the removal of DNS records. A few hosts are dealt with at a time.
  */
 import type { AcmeNetwork } from '#lib/acme/network';
+import { backoffMs } from '#lib/backoff';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -149,7 +150,7 @@ export class Orders {
         return abort.signal.aborted;
       });
       const count = pauses.get(host)?.count ?? 0;
-      const delayMs = Math.min(recheck.capMs, recheck.firstMs * 2 ** count);
+      const delayMs = backoffMs(recheck, count);
       if (isScheduled) pauses.delete(host);
       else pauses.set(host, { count: count + 1, untilMs: clock.monotonic() + delayMs });
       this.#jobs.delete(jobKey(host));

@@ -1,6 +1,7 @@
 /** Decides when the leader deals with the authority for a host: orders, retries and advice. */
 import { isRefusal, retryAfterMsMax } from '#lib/acme/answers';
 import type { RenewalAdvice } from '#lib/acme/client';
+import { backoffMs } from '#lib/backoff';
 import type { ShoalError } from '#lib/errors';
 import type { Bundle } from '#lib/tls/bundle';
 import { AcmeProgress, type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
@@ -89,13 +90,13 @@ export function afterFailure(
   nowMs: number,
 ): HostCertificate {
   const failures = (record.acme?.failures ?? 0) + 1;
-  const { firstMs, capMs } = error.code === 'unavailable' ? outageBackoff : refusedBackoff;
-  const backoffMs = Math.min(capMs, firstMs * 2 ** Math.min(failures - 1, 30));
+  const backoff = error.code === 'unavailable' ? outageBackoff : refusedBackoff;
+  const usualMs = backoffMs(backoff, failures - 1);
   const isLimit = isRefusal(error) && error.code === 'resource_exhausted';
   const askedMs = isRefusal(error) ? error.retryAfterMs : undefined;
   const delayMs = isLimit
-    ? Math.max(outageBackoff.firstMs, askedMs ?? Math.max(limitDefaultMs, backoffMs))
-    : Math.max(backoffMs, askedMs ?? 0);
+    ? Math.max(outageBackoff.firstMs, askedMs ?? Math.max(limitDefaultMs, usualMs))
+    : Math.max(usualMs, askedMs ?? 0);
   const retryAt = timestampOfMs(Math.ceil((nowMs + delayMs) / 1000) * 1000);
   return {
     ...withProgress(record, { failures, retryAt, limitedBy: isLimit ? directory : '' }),

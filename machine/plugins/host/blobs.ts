@@ -1,5 +1,6 @@
 /** The blobs of one version of a plugin. They are in containerd's store for as long as its lease. */
 import { createHash } from 'node:crypto';
+import { backoffMs } from '#lib/backoff';
 import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { createDescriptor, createMount } from '#proto/gen/containerd/types';
@@ -90,7 +91,7 @@ export class LeasedBlobs {
         signal.throwIfAborted();
         if (!isShoalError(error, 'unavailable') || attempt === attemptsMax) throw error;
         onProgress({ id, status: `Retrying after: ${error.message}` });
-        await sleep(this.#clock, retryFirstMs * 2 ** (attempt - 1), signal);
+        await sleep(this.#clock, backoffMs({ firstMs: retryFirstMs }, attempt - 1), signal);
       }
     }
   }

@@ -2,6 +2,7 @@
  * The leader's loop for what is left after operations: it has outdated copies set aside and expired
  * ones removed, lifts forgotten fences, and corrects the records. It does not poll.
  */
+import { backoffMs } from '#lib/backoff';
 import { isShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { printable } from '#lib/text/printable';
@@ -119,7 +120,8 @@ export class VolumeChores {
       this.#attempts.set(key, { failures: 0, nextAtMs: clock.monotonic() + limits.chorePauseMs });
     } catch (error) {
       if (!isShoalError(error)) throw error;
-      const delayMs = Math.min(limits.choreRetryMsMax, limits.urgentRetryDelayMs * 2 ** before);
+      const retry = { firstMs: limits.urgentRetryDelayMs, capMs: limits.choreRetryMsMax };
+      const delayMs = backoffMs(retry, before);
       this.#attempts.set(key, { failures: before + 1, nextAtMs: clock.monotonic() + delayMs });
       // The first attempts often fail, because a node that returns has yet to stop its tasks.
       const level = before === failuresBeforeWarning ? 'warn' : 'debug';
