@@ -2,8 +2,9 @@
 import { type DnsPublisher, hookPublisher, updatePublisher } from '#lib/acme/dns-publishers';
 import type { AcmeNetwork } from '#lib/acme/network';
 import { parseTsigKey } from '#lib/acme/tsig';
-import { type Clock, sleep } from '#lib/clock';
+import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { poll } from '#lib/poll';
 import type { Random } from '#lib/random';
 import { abortable } from '#lib/signal';
 import { decodeLoosely } from '#lib/text/text-file';
@@ -68,12 +69,9 @@ export async function waitForRecord(
   signal: AbortSignal,
 ): Promise<boolean> {
   const startMs = clock.monotonic();
-  for (;;) {
+  return poll(clock, { limitMs: spreadMsMax, pauseMs: pollMs, signal }, async () => {
     const servers = await abortable(network.textsOf(name, signal), signal);
-    const waitedMs = clock.monotonic() - startMs;
-    const isLacking = servers.some((texts) => !texts.includes(value));
-    if (!isLacking && (servers.length > 0 || waitedMs >= blindWaitMs)) return true;
-    if (waitedMs >= spreadMsMax) return false;
-    await sleep(clock, pollMs, signal);
-  }
+    if (servers.length === 0) return clock.monotonic() - startMs >= blindWaitMs;
+    return servers.every((texts) => texts.includes(value));
+  });
 }

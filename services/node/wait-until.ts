@@ -1,6 +1,7 @@
 /** Polls a condition that cannot be watched, up to a deadline. */
-import { type Clock, sleep } from '#lib/clock';
+import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
+import { poll } from '#lib/poll';
 
 const pollMs = 10;
 
@@ -13,13 +14,8 @@ export async function waitUntil(
   what: string,
   condition: () => boolean,
 ): Promise<void> {
-  const end = clock.monotonic() + deadlineMs;
-  while (!condition()) {
-    if (clock.monotonic() >= end) {
-      const seconds = Math.round(deadlineMs / 1000);
-      const message = `waited ${seconds} s for ${what}; it goes on in the background, see "docker info"`;
-      throw new ShoalError('deadline_exceeded', message);
-    }
-    await sleep(clock, pollMs);
-  }
+  if (await poll(clock, { limitMs: deadlineMs, pauseMs: pollMs }, condition)) return;
+  const seconds = Math.round(deadlineMs / 1000);
+  const message = `waited ${seconds} s for ${what}; it goes on in the background, see "docker info"`;
+  throw new ShoalError('deadline_exceeded', message);
 }

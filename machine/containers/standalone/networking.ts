@@ -3,10 +3,11 @@
  * keeps them while it is up. For each overlay network it has an attachment from the managers.
  */
 
-import { type Clock, sleep, within } from '#lib/clock';
+import { type Clock, within } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { poll } from '#lib/poll';
 import { abortable, ignoreRejection } from '#lib/signal';
 import type { Network } from '#proto/gen/swarm';
 import { networkName } from '#proto/model/network';
@@ -167,15 +168,12 @@ export class Networking {
       return abortable(node.swarm.attachments.attach(request), node.signal);
     }
     const networkId = networkOf(attachment)?.id ?? '';
-    const endMs = this.#deps.clock.monotonic() + connectedWaitMs;
-    while (!node.network.isConnected(id, networkId)) {
-      if (this.#deps.clock.monotonic() >= endMs) {
-        const why = reasonOf(attachmentTo(node, id, wanted.target) ?? attachment);
-        const message = `container ${name} waits for network ${wanted.target}: ${why}`;
-        throw new ShoalError('unavailable', message);
-      }
-      await sleep(this.#deps.clock, connectedPollMs, node.signal);
-    }
+    const polling = { limitMs: connectedWaitMs, pauseMs: connectedPollMs, signal: node.signal };
+    if (await poll(this.#deps.clock, polling, () => node.network.isConnected(id, networkId)))
+      return;
+    const why = reasonOf(attachmentTo(node, id, wanted.target) ?? attachment);
+    const message = `container ${name} waits for network ${wanted.target}: ${why}`;
+    throw new ShoalError('unavailable', message);
   }
 
   /**

@@ -1,8 +1,8 @@
 /** Reads and writes the records of a takeover. Each write names the version that it replaces. */
 import { createHash } from 'node:crypto';
-import { sleep } from '#lib/clock';
 import { sum } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
+import { poll } from '#lib/poll';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { writeInBatches } from '#manager/takeover/batches';
 import {
@@ -221,13 +221,11 @@ async function awaitStop(
   { name, version }: RemoveTakeoverGroupRequest,
   signal: AbortSignal,
 ): Promise<void> {
-  const endMs = clock.monotonic() + stopWaitMs;
-  while (clock.monotonic() < endMs) {
+  await poll(clock, { limitMs: stopWaitMs, pauseMs: stopPollMs, signal }, () => {
     const group = storedGroup(store.view, name);
-    if (group?.version !== version || isReleasedIn(group.phase)) return;
-    if (runningServices(store.view, group.serviceIds).length === 0) return;
-    await sleep(clock, stopPollMs, signal);
-  }
+    if (group?.version !== version || isReleasedIn(group.phase)) return true;
+    return runningServices(store.view, group.serviceIds).length === 0;
+  });
 }
 
 /** Before the takeover has finished, this leaves the group to Docker. */

@@ -1,12 +1,12 @@
 /** The files by which daemons and the resolver's process find each other, in one folder of /run. */
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Clock, sleep } from '#lib/clock';
+import type { Clock } from '#lib/clock';
+import { poll } from '#lib/poll';
 import { identify, isAlive, readIdentity } from '#lib/process-identity';
 
 /** A killed process ends within milliseconds, unless the machine is overloaded. */
-const endWaitMsMax = 5_000;
-const endPollMs = 10;
+const endWait = { limitMs: 5_000, pauseMs: 10 };
 
 export interface ResolverFiles {
   readonly folder: string;
@@ -43,8 +43,7 @@ export async function endResolverProcess(files: ResolverFiles, clock: Clock): Pr
   const identity = await readIdentity(files.process);
   if (identity === undefined) return;
   if (await isAlive(identity)) process.kill(identity.pid, 'SIGKILL');
-  const endMs = clock.monotonic() + endWaitMsMax;
-  while ((await isAlive(identity)) && clock.monotonic() < endMs) await sleep(clock, endPollMs);
+  await poll(clock, endWait, async () => !(await isAlive(identity)));
   await rm(files.socket, { force: true });
   await rm(files.process, { force: true });
 }

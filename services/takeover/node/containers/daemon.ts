@@ -1,7 +1,8 @@
 /** Starts and stops containers in Docker or in Shoal. Each call has a deadline and can be repeated. */
-import { type Clock, sleep, within } from '#lib/clock';
+import { type Clock, within } from '#lib/clock';
 import { messageOf, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
+import { poll } from '#lib/poll';
 import { hasStatus, path } from '#services/cli/client';
 import { type Container, nameOf, stopTimeoutMsOf } from './docker-json.ts';
 import { dependenciesOf, inOrder, startOrder, stopOrder } from './order.ts';
@@ -85,14 +86,12 @@ export class Daemon {
 
   /** Returns when the container's health check has a result, or the container has ended. */
   async #awaitHealth(id: string): Promise<void> {
-    const deadline = this.#clock.monotonic() + healthyMs;
-    while (this.#clock.monotonic() < deadline) {
+    await poll(this.#clock, { limitMs: healthyMs, pauseMs: healthPollMs }, async () => {
       const found = await this.call('inspect a container', (api) =>
         api.find<Container>(path`/containers/${id}/json`),
       );
-      if (!found?.State.Running || found.State.Health?.Status !== 'starting') return;
-      await sleep(this.#clock, healthPollMs);
-    }
+      return !found?.State.Running || found.State.Health?.Status !== 'starting';
+    });
   }
 }
 

@@ -1,6 +1,6 @@
 /** Ends a Docker Engine and keeps it from starting again. Its containerd keeps running. */
-import { sleep } from '#lib/clock';
 import { messageOf, ShoalError } from '#lib/errors';
+import { poll } from '#lib/poll';
 import { plainSocketPath } from '#services/api/http/unix-table';
 import { type Host, mustRun } from './host.ts';
 
@@ -90,8 +90,8 @@ async function endProcesses(
     (await host.engines()).map(({ pid }) => pid).filter((pid) => pids.has(pid));
   for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
     for (const pid of await remaining()) host.signal(pid, signal);
-    const endMs = clock.monotonic() + endDeadlineMs[signal];
-    while ((await remaining()).length > 0 && clock.monotonic() < endMs) await sleep(clock, pollMs);
+    const polling = { limitMs: endDeadlineMs[signal], pauseMs: pollMs };
+    await poll(clock, polling, async () => (await remaining()).length === 0);
   }
   const left = (await host.engines()).find(({ pid, paths }) => pids.has(pid) || paths.some(isOwn));
   if (left === undefined) return pids.size > 0;
