@@ -7,7 +7,6 @@ import {
   killedCode,
   neverRejecting,
   runCommand,
-  startDetached,
 } from './command.ts';
 import { programAt } from './programs.ts';
 import { runAny } from './testing/any-program.ts';
@@ -37,7 +36,6 @@ test('command: program not installed → error with its package, or a failed res
   const message = 'nft is not installed: run "apt-get install nftables" on this node';
   const refusal = { code: 'failed_precondition', message };
   await assert.rejects(runCommand(nft, [], 'text'), refusal);
-  await assert.rejects(startDetached(nft, []), refusal);
   const result = await neverRejecting(runCommand)(nft, [], '');
   assert.deepEqual(result, { code: 127, stdout: '', stderr: message });
 });

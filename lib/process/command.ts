@@ -4,7 +4,6 @@ import { constants, tmpdir } from 'node:os';
 import { explain, isShoalError, ShoalError } from '../errors.ts';
 import { cannotRun, type Executable } from './programs.ts';
 import { type ProgramResult, type RunOptions, runProgram } from './run.ts';
-import { startProgram } from './start.ts';
 
 /** A file system in memory. */
 const memoryDirectory = '/dev/shm';
@@ -98,16 +97,3 @@ export function neverRejecting(run: RunCommand): RunCommand {
       stderr: isShoalError(error) ? error.message : explain(error),
     }));
 }
-
-/** Resolves to the process id. Rejects when the program cannot be started. */
-export type StartDetached = (program: Executable, args: readonly string[]) => Promise<number>;
-
-/** The program outlives the daemon. */
-export const startDetached: StartDetached = async (program, args) => {
-  const child = startProgram([program, ...args], {
-    ...{ lifetime: 'own session', memory: 'protected' },
-    ...{ cwd: '/', stdio: ['ignore', 'ignore', 'ignore'] },
-  });
-  child.process.unref();
-  return child.started();
-};

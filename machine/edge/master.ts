@@ -2,21 +2,15 @@
  * Starts, reloads and ends HAProxy's master process. Like containers, it outlives the daemon, which
  * finds it again through a pid file. Only the master is root; its workers handle the requests.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { open, readFile, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Clock, sleep } from '#lib/clock';
-import { explain, hasCode, ShoalError, unlessMissing } from '#lib/errors';
-import {
-  hasOutdatedLibrary,
-  identify,
-  isAlive,
-  isProgramReplaced,
-  type ProcessIdentity,
-  readIdentity,
-  writeIdentity,
-} from '#lib/process-identity';
+import type { Clock } from '#lib/clock';
+import { systemDisk } from '#lib/disk/system-disk';
+import { explain, ShoalError, unlessMissing } from '#lib/errors';
+import { poll } from '#lib/poll';
+import { DetachedProgram, startDetached } from '#lib/process/detached';
+import { programAt } from '#lib/process/programs';
+import { hasOutdatedLibrary, isProgramReplaced } from '#lib/process-identity';
 import { configFile, workerSocket } from './config.ts';
 import { ask } from './socket.ts';
 
@@ -26,8 +20,8 @@ const logFile = 'haproxy.log';
 
 /** Loading 1,000 certificates takes about 2 s on an idle machine. */
 const loadWaitMsMax = 120_000;
-const stopWaitMsMax = 5_000;
-const pollMs = 10;
+const loadWait = { limitMs: loadWaitMsMax, pauseMs: 10 };
+const stopWait = { limitMs: 5_000, pauseMs: 10 };
 
 export interface Processes {
   /** Failed ones count too. */
@@ -52,23 +46,23 @@ export function parseProcesses(text: string): Processes {
 export class Master {
   readonly #directory: string;
   readonly #clock: Clock;
-  #identity: ProcessIdentity | undefined;
+  readonly #process: DetachedProgram;
 
   constructor(directory: string, clock: Clock) {
     this.#directory = directory;
     this.#clock = clock;
+    // The workers are in the master's process group.
+    const options = { pidFile: this.#path(pidFile), stopWait, stopsGroup: true };
+    this.#process = new DetachedProgram(options, { clock, disk: systemDisk });
   }
 
-  async isRunning(): Promise<boolean> {
-    const identity = this.#identity ?? (await readIdentity(this.#path(pidFile)));
-    if (identity === undefined || !(await isAlive(identity))) return false;
-    this.#identity ??= identity;
-    return true;
+  isRunning(): Promise<boolean> {
+    return this.#process.isRunning();
   }
 
   /** Whether the program or one of its libraries was upgraded since the last reload. */
   async isOutdated(): Promise<boolean> {
-    const pid = this.#identity?.pid;
+    const { pid } = this.#process;
     return pid !== undefined && (hasOutdatedLibrary(pid) || (await isProgramReplaced(pid)));
   }
 
@@ -76,25 +70,16 @@ export class Master {
   async start(program: string): Promise<number | undefined> {
     await this.clearLog();
     const log = await open(this.#path(logFile), 'a', 0o600);
-    try {
-      const args = ['-W', '-C', this.#directory, '-f', configFile];
-      // In its own session, it gets none of the daemon's signals.
-      const child = spawn(program, [...args, '-S', `unix@${masterSocket},mode,600`], {
-        cwd: this.#directory,
-        detached: true,
-        env: {},
-        stdio: ['ignore', log.fd, log.fd],
-      });
-      await once(child, 'spawn');
-      child.unref();
-      this.#identity = await identify(child.pid ?? 0);
-    } catch (cause) {
-      throw new ShoalError('unavailable', `HAProxy cannot be run: ${explain(cause)}`);
-    } finally {
-      await log.close();
-    }
-    if (this.#identity === undefined) return undefined;
-    await writeIdentity(this.#path(pidFile), this.#identity);
+    const args = ['-W', '-C', this.#directory, '-f', configFile];
+    const socket = ['-S', `unix@${masterSocket},mode,600`];
+    const options = { cwd: this.#directory, env: {}, log: log.fd };
+    const launch = (): Promise<number> =>
+      startDetached(programAt('haproxy', program), [...args, ...socket], options).catch(
+        (cause: unknown) => {
+          throw new ShoalError('unavailable', `HAProxy cannot be run: ${explain(cause)}`);
+        },
+      );
+    if (!(await this.#process.start(launch).finally(() => log.close()))) return undefined;
     return this.#newWorker({ reloads: Number.POSITIVE_INFINITY, workers: [] });
   }
 
@@ -109,7 +94,7 @@ export class Master {
     if (worker === undefined) return undefined;
     for (const pid of before.workers) {
       // Until it has seen the signal, an old worker still sends requests to its own servers.
-      await this.#waitUntil(stopWaitMsMax, async () => {
+      await poll(this.#clock, stopWait, async () => {
         const info = await this.askWorker('show info', pid).catch(() => '');
         return !/^Stopping: 0/m.test(info);
       });
@@ -118,17 +103,7 @@ export class Master {
   }
 
   async stop(): Promise<void> {
-    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-      if (!(await this.isRunning()) || this.#identity === undefined) break;
-      try {
-        // The workers are in the master's process group.
-        process.kill(-this.#identity.pid, signal);
-      } catch (error) {
-        if (!hasCode(error, 'ESRCH')) throw error;
-      }
-      await this.#waitUntil(stopWaitMsMax, async () => !(await this.isRunning()));
-    }
-    this.#identity = undefined;
+    await this.#process.stop();
   }
 
   async processes(): Promise<Processes> {
@@ -168,7 +143,7 @@ export class Master {
 
   async #newWorker(before: Processes): Promise<number | undefined> {
     let worker: number | undefined;
-    const hasEnded = await this.#waitUntil(loadWaitMsMax, async () => {
+    const hasEnded = await poll(this.#clock, loadWait, async () => {
       if (!(await this.isRunning())) return true;
       const now = await this.processes().catch(() => undefined);
       if (now === undefined) return false;
@@ -180,15 +155,6 @@ export class Master {
     if (hasEnded) return worker;
     const message = `HAProxy has not loaded its configuration within ${loadWaitMsMax / 1000} s`;
     throw new ShoalError('unavailable', message);
-  }
-
-  async #waitUntil(waitMs: number, isDone: () => Promise<boolean>): Promise<boolean> {
-    const deadline = this.#clock.monotonic() + waitMs;
-    while (!(await isDone())) {
-      if (this.#clock.monotonic() > deadline) return false;
-      await sleep(this.#clock, pollMs);
-    }
-    return true;
   }
 
   #askMaster(text: string, waitMs?: number): Promise<string> {

@@ -2,7 +2,6 @@
  * Runs the private containerd: adopts it if it is running, else starts it, and restarts it when it
  * dies, hangs or is upgraded. It keeps running when this process exits; only `stop` ends it.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { type FileHandle, open, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -14,14 +13,10 @@ import { systemDisks } from '#lib/disk/space';
 import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import {
-  identify,
-  isAlive,
-  isProgramReplaced,
-  type ProcessIdentity,
-  readIdentity,
-  writeIdentity,
-} from '#lib/process-identity';
+import { poll } from '#lib/poll';
+import { DetachedProgram, startDetached } from '#lib/process/detached';
+import { programAt } from '#lib/process/programs';
+import { isProgramReplaced } from '#lib/process-identity';
 import type { Random } from '#lib/random';
 import { Wakeup } from '#lib/signal';
 import type { NodeCondition } from '#proto/gen/swarm';
@@ -45,8 +40,7 @@ const healthDeadlineMs = 10_000;
 const hangMsMax = 60_000;
 const restartFirstMs = 100;
 const restartMsMax = 10_000;
-const stopWaitMsMax = 15_000;
-const stopLookMs = 20;
+const stopWait = { limitMs: 15_000, pauseMs: 20 };
 const logBytesMax = 10 * 1024 * 1024;
 
 export interface PrivateContainerdOptions {
@@ -72,7 +66,7 @@ export class PrivateContainerd {
   readonly #options: PrivateContainerdOptions;
   readonly #deps: PrivateContainerdDeps;
   readonly #wakeup = new Wakeup();
-  #identity: ProcessIdentity | undefined;
+  readonly #process: DetachedProgram;
   /** Set by `stop`: `supervise` does not restart containerd until the next `ensure`. */
   #isStopped = false;
   /** Whether containerd runs as a child process, whose end needs no polling. */
@@ -87,10 +81,12 @@ export class PrivateContainerd {
     this.#deps = deps;
     this.paths = daemonPaths(options.dataRoot, options.execRoot);
     this.#logFile = this.paths.logFile;
+    const { pidFile } = this.paths;
+    this.#process = new DetachedProgram({ pidFile, stopWait }, { ...deps, disk: systemDisk });
   }
 
   get pid(): number | undefined {
-    return this.#identity?.pid;
+    return this.#process.pid;
   }
 
   /**
@@ -98,17 +94,15 @@ export class PrivateContainerd {
    */
   async ensure(signal: AbortSignal): Promise<void> {
     this.#isStopped = false;
-    const recorded = await readIdentity(this.paths.pidFile);
-    if (recorded !== undefined && (await isAlive(recorded))) {
-      this.#identity = recorded;
-      const { pid } = recorded;
-      if (!(await this.#needsRestart(pid))) {
+    if (await this.#process.isRunning()) {
+      const { pid } = this;
+      if (!(await this.#needsRestart())) {
         this.#deps.logger.info('containerd is already running', { pid });
         if (await this.#becomesReady(signal)) return;
         // Replace it, or every start would fail until an operator kills it.
         this.#deps.logger.error('containerd hangs and is replaced', { pid });
       }
-      await this.#terminate(recorded);
+      await this.#terminate();
     }
     const downgrade = await this.#checkDowngrade(false);
     if (downgrade !== undefined) throw new ShoalError('failed_precondition', downgrade.message);
@@ -121,8 +115,9 @@ export class PrivateContainerd {
    * Whether another containerd is installed and can take over. New shims need the new containerd,
    * and the upgrade may fix a vulnerability.
    */
-  async #needsRestart(pid: number): Promise<boolean> {
-    if (!(await isProgramReplaced(pid))) return false;
+  async #needsRestart(): Promise<boolean> {
+    const { pid } = this;
+    if (pid === undefined || !(await isProgramReplaced(pid))) return false;
     const version = await installedVersion(this.#options.binary);
     if (version === undefined || (await this.#checkDowngrade(true)) !== undefined) return false;
     this.#deps.logger.info('containerd was replaced and is restarted', { pid, version });
@@ -173,7 +168,7 @@ export class PrivateContainerd {
       if (this.#isStopped) continue;
       try {
         const isAnswerRecent = clock.monotonic() - answeredAt < answerPeriodMs;
-        if (isAnswerRecent && (await this.#isRunning())) continue;
+        if (isAnswerRecent && (await this.#process.isRunning())) continue;
         if (await answersGreeting(this.paths.socket, healthDeadlineMs)) {
           answeredAt = clock.monotonic();
           backoff.reset();
@@ -181,10 +176,10 @@ export class PrivateContainerd {
           await this.#limitLog();
           continue;
         }
-        if (this.#identity !== undefined && (await this.#isRunning())) {
+        if (await this.#process.isRunning()) {
           if (clock.monotonic() - answeredAt < hangMsMax) continue;
           logger.error('containerd hangs and is replaced', { pid: this.pid });
-          await this.#terminate(this.#identity);
+          await this.#terminate();
         }
         await sleep(clock, backoff.nextMs(), signal);
         if (this.#isStopped) continue;
@@ -200,61 +195,52 @@ export class PrivateContainerd {
   }
 
   async #followUpgrade(signal: AbortSignal): Promise<void> {
-    const identity = this.#identity;
-    if (identity === undefined || !(await this.#needsRestart(identity.pid))) return;
+    if (!(await this.#needsRestart())) return;
     if (signal.aborted || this.#isStopped) return;
-    await this.#terminate(identity);
+    await this.#terminate();
     if (!this.#isStopped) await this.ensure(signal);
   }
 
   /** Ends containerd; containers keep running. Only for an explicit request. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    const identity = this.#identity ?? (await readIdentity(this.paths.pidFile));
-    if (identity !== undefined) await this.#terminate(identity);
+    await this.#terminate();
   }
 
-  async #terminate(identity: ProcessIdentity): Promise<void> {
-    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-      if (!(await isAlive(identity))) return;
-      process.kill(identity.pid, signal);
-      if (await this.#awaitEnd(identity)) return;
-    }
-    throw new ShoalError('deadline_exceeded', `containerd ${identity.pid} survives SIGKILL`);
-  }
-
-  async #isRunning(): Promise<boolean> {
-    return this.#identity !== undefined && (await isAlive(this.#identity));
+  async #terminate(): Promise<void> {
+    if (await this.#process.stop()) return;
+    throw new ShoalError('deadline_exceeded', `containerd ${this.pid} survives SIGKILL`);
   }
 
   async #spawn(): Promise<void> {
-    const { configFile, socket, root, pidFile } = this.paths;
+    const { configFile, socket, root } = this.paths;
     for (const folder of [root, dirname(socket)]) {
       await systemDisk.makeDirectory(folder, 0o711);
     }
     await writeDurable(systemDisk, configFile, renderDaemonConfig(this.paths));
     const log = await this.#openLog();
+    const isStarted = await this.#process.start(() => this.#launch(log)).finally(() => log.close());
+    if (!isStarted) throw await this.#startupError('it exited immediately');
+    this.#deps.logger.info('started containerd', { pid: this.pid });
+  }
+
+  async #launch(log: FileHandle): Promise<number> {
+    const { binary } = this.#options;
+    const onExit = (): void => {
+      this.#hasChild = false;
+      this.#wakeup.signal();
+    };
     try {
-      // `detached` starts a new session: containerd outlives this process and gets none of its
-      // signals.
-      const child = spawn(this.#options.binary, ['--config', configFile], {
-        detached: true,
-        stdio: ['ignore', log.fd, log.fd],
-        cwd: '/',
+      const args = ['--config', this.paths.configFile];
+      const pid = await startDetached(programAt('containerd', binary), args, {
+        log: log.fd,
+        onExit,
       });
-      const pid = await this.#awaitSpawn(child);
-      child.unref();
       this.#hasChild = true;
-      child.on('exit', () => {
-        this.#hasChild = false;
-        this.#wakeup.signal();
-      });
-      this.#identity = await identify(pid);
-      if (this.#identity === undefined) throw await this.#startupError('it exited immediately');
-      await writeIdentity(pidFile, this.#identity);
-      this.#deps.logger.info('started containerd', { pid });
-    } finally {
-      await log.close();
+      return pid;
+    } catch (cause) {
+      const hint = `${binary} cannot be started: install containerd or name its socket`;
+      throw new ShoalError('failed_precondition', hint, { cause });
     }
   }
 
@@ -266,26 +252,15 @@ export class PrivateContainerd {
     return open(this.#logFile, 'a', 0o600);
   }
 
-  async #awaitSpawn(child: ChildProcess): Promise<number> {
-    return new Promise((resolve, reject) => {
-      child.once('error', (cause) => {
-        const { binary } = this.#options;
-        const hint = `${binary} cannot be started: install containerd or name its socket`;
-        reject(new ShoalError('failed_precondition', hint, { cause }));
-      });
-      child.once('spawn', () => resolve(child.pid ?? 0));
-    });
-  }
-
   async #awaitReady(signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#deps;
-    const backoff = new Backoff({ firstMs: readyLookFirstMs, capMs: readyLookMsMax }, random);
-    const deadline = clock.monotonic() + readyWaitMsMax;
-    while (!(await this.#isResponsive(readyLookMsMax * 10))) {
-      if (!(await this.#isRunning())) throw await this.#startupError('it exited during startup');
-      if (clock.monotonic() > deadline) throw await this.#startupError('it does not answer');
-      await sleep(clock, backoff.nextMs(), signal);
-    }
+    const pauseMs = { firstMs: readyLookFirstMs, capMs: readyLookMsMax, random };
+    const isReady = await poll(clock, { limitMs: readyWaitMsMax, pauseMs, signal }, async () => {
+      if (await this.#isResponsive(readyLookMsMax * 10)) return true;
+      if (await this.#process.isRunning()) return false;
+      throw await this.#startupError('it exited during startup');
+    });
+    if (!isReady) throw await this.#startupError('it does not answer');
   }
 
   /** Uses a new connection each time: an old one may not have noticed yet that it is broken. */
@@ -300,16 +275,6 @@ export class PrivateContainerd {
     } finally {
       connection.close();
     }
-  }
-
-  async #awaitEnd(identity: ProcessIdentity): Promise<boolean> {
-    const { clock } = this.#deps;
-    const deadline = clock.monotonic() + stopWaitMsMax;
-    while (await isAlive(identity)) {
-      if (clock.monotonic() > deadline) return false;
-      await sleep(clock, stopLookMs);
-    }
-    return true;
   }
 
   /** Resolves after the period, when the child process ends or when the signal aborts. */

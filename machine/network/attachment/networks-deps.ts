@@ -3,7 +3,8 @@
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import type { Logger } from '#lib/log';
-import type { RunCommand, StartDetached } from '#lib/process/command';
+import type { RunCommand } from '#lib/process/command';
+import type { StartDetached } from '#lib/process/detached';
 import type { Random } from '#lib/random';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { Runtime } from '../../runtime/types.ts';

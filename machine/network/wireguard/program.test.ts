@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
-import { startDetached } from '#lib/process/command';
+import { startDetached } from '#lib/process/detached';
 import { anyProgram } from '#lib/process/testing/any-program';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';

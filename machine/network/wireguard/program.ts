@@ -3,22 +3,21 @@
  * outlives the agent, which finds it again through a pid file. The interface vanishes with the
  * process.
  */
-import { Backoff } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
-import { sleep } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { removeDurable } from '#lib/disk/durable';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import type { RunCommand, StartDetached } from '#lib/process/command';
-import { identify, isAlive, readIdentity, writeIdentity } from '#lib/process-identity';
+import { type Polling, poll } from '#lib/poll';
+import type { RunCommand } from '#lib/process/command';
+import { DetachedProgram, type StartDetached } from '#lib/process/detached';
+import { readIdentity } from '#lib/process-identity';
 import type { Random } from '#lib/random';
 
 /** The process is ready after some 50 ms on an idle machine. */
 const readyWaitMsMax = 10_000;
 const stopWaitMsMax = 5_000;
-const pollFirstMs = 10;
-const pollMsMax = 200;
+const pauses = { firstMs: 10, capMs: 200 };
 
 export interface WireguardProgramOptions {
   readonly link: string;
@@ -37,17 +36,17 @@ export interface WireguardProgramDeps {
 export class WireguardProgram {
   readonly #options: WireguardProgramOptions;
   readonly #deps: WireguardProgramDeps;
+  readonly #process: DetachedProgram;
 
   constructor(options: WireguardProgramOptions, deps: WireguardProgramDeps) {
     this.#options = options;
     this.#deps = deps;
+    const stopWait = this.#polling(stopWaitMsMax);
+    this.#process = new DetachedProgram({ pidFile: options.pidFile, stopWait }, deps);
   }
 
   isRunning(): Promise<boolean> {
-    return asUnavailable(async () => {
-      const identity = await readIdentity(this.#options.pidFile, this.#deps.disk);
-      return identity !== undefined && (await isAlive(identity));
-    });
+    return asUnavailable(() => this.#process.isRunning());
   }
 
   /** Resolves when the interface exists. Throws `failed_precondition` when it does not appear. */
@@ -61,45 +60,32 @@ export class WireguardProgram {
   }
 
   async #start(): Promise<void> {
-    const { link, pidFile } = this.#options;
-    const pid = await this.#deps.startDetached('wireguard-go', ['-f', link]);
-    const identity = await identify(pid);
-    if (identity !== undefined) await writeIdentity(pidFile, identity, this.#deps.disk);
-    const isUp = await this.#waitUntil(readyWaitMsMax, async () => {
-      if (!(await this.isRunning())) return undefined;
-      return (await this.#deps.run('wg', ['show', link], '')).code === 0;
+    const { link } = this.#options;
+    const { clock, run, startDetached } = this.#deps;
+    await this.#process.start(() => startDetached('wireguard-go', ['-f', link]));
+    let isUp = false;
+    await poll(clock, this.#polling(readyWaitMsMax), async () => {
+      if (!(await this.isRunning())) return true;
+      isUp = (await run('wg', ['show', link], '')).code === 0;
+      return isUp;
     });
     if (!isUp) {
       await this.stop();
       const hint = `run "wireguard-go -f ${link}" by hand to see why`;
       throw new ShoalError('failed_precondition', `wireguard-go creates no interface: ${hint}`);
     }
-    this.#deps.log.info('started wireguard-go', { pid, link });
+    this.#deps.log.info('started wireguard-go', { pid: this.#process.pid, link });
   }
 
   async #stop(): Promise<void> {
     const { pidFile } = this.#options;
-    const identity = await readIdentity(pidFile, this.#deps.disk);
-    if (identity === undefined) return;
-    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-      if (!(await isAlive(identity))) break;
-      process.kill(identity.pid, signal);
-      await this.#waitUntil(stopWaitMsMax, async () => !(await isAlive(identity)));
-    }
+    if ((await readIdentity(pidFile, this.#deps.disk)) === undefined) return;
+    await this.#process.stop();
     await removeDurable(this.#deps.disk, pidFile);
   }
 
-  /** Polls `check` until it is true. False after `waitMs`, or once `check` gives undefined. */
-  async #waitUntil(waitMs: number, check: () => Promise<boolean | undefined>): Promise<boolean> {
-    const { clock, random } = this.#deps;
-    const backoff = new Backoff({ firstMs: pollFirstMs, capMs: pollMsMax }, random);
-    const deadline = clock.monotonic() + waitMs;
-    for (;;) {
-      const result = await check();
-      if (result !== false) return result === true;
-      if (clock.monotonic() > deadline) return false;
-      await sleep(clock, backoff.nextMs());
-    }
+  #polling(limitMs: number): Polling {
+    return { limitMs, pauseMs: { ...pauses, random: this.#deps.random } };
   }
 }
 
