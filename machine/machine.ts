@@ -4,8 +4,8 @@
  */
 
 import type { Disks } from '#lib/disk/space';
+import type { Environment } from '#lib/process/start';
 import { Builds, type BuildsOptions } from './builds/builds.ts';
-import type { Environment } from './builds/program.ts';
 import type { NodeConditions } from './conditions/node-conditions.ts';
 import {
   ContainerdRuntime,

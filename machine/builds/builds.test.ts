@@ -11,7 +11,7 @@ import { fixedClient } from './fixed-client.ts';
 const { signal } = new AbortController();
 
 function requireFrom(output: string, code: number): Promise<void> {
-  const buildah = new Buildah({ storage: '', state: '', temporary: '' }, ([name = '']) => {
+  const buildah = new Buildah({ storage: '', state: '', temporary: '' }, ([name]) => {
     const ended = Promise.resolve(code);
     return { name, stdout: Readable.from([output]), stderr: Readable.from([]), ended };
   });

@@ -11,12 +11,13 @@ import { syncFileSystem } from '#lib/files/sync';
 import { newId } from '#lib/ids';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
+import type { Environment } from '#lib/process/start';
 import type { Random } from '#lib/random';
 import { type BuildDeps, type BuildOptions, runBuild } from './build.ts';
 import { Buildah } from './buildah/buildah.ts';
 import { type Results, resultsMax } from './buildah/results.ts';
 import { BuildCache, cachePaths } from './cache.ts';
-import { type Environment, programStarter } from './program.ts';
+import { programStarter } from './program.ts';
 import type {
   BuildRequest,
   BuiltImage,

@@ -9,7 +9,7 @@ import { type Environment, startProgram } from '#lib/process/start';
 import { ignoreRejection } from '#lib/signal';
 
 export interface Program {
-  readonly name: string;
+  readonly name: ProgramName;
   /** A process in the program's mount namespace; undefined if it could not be started. */
   readonly pid?: number | undefined;
   readonly stdout: AsyncIterable<string>;
@@ -24,8 +24,6 @@ export type StartProgram = (
   env: Readonly<Record<string, string>>,
   signal: AbortSignal,
 ) => Program;
-
-export type { Environment };
 
 const notInstalled = 127;
 const killed = 137;
@@ -60,7 +58,7 @@ export async function outputOf({ name, stdout, stderr, ended }: Program): Promis
   if (code === 0) return output;
   // The loader ends with the same code if a library is missing.
   if (code === notInstalled && !errors.includes('shared libraries')) {
-    const advice = `install it with "apt-get install ${name}" and build again`;
+    const advice = `install it with "${installCommand(name)}" and build again`;
     throw new ShoalError('unimplemented', `this node needs ${name} for the build: ${advice}`);
   }
   if (errors.includes('could not find "netavark"')) {

@@ -14,7 +14,7 @@ const login = 'deploy:hunter2';
 const searchPath = '/usr/local/bin:/usr/bin:/bin';
 
 /** Starts the program without namespaces, which need root. */
-const startProgram: StartProgram = ([name = '', ...args], env) => {
+const startProgram: StartProgram = ([name, ...args], env) => {
   const child = spawn(name, args, { env: { PATH: searchPath, ...env } });
   return {
     name,
