@@ -4,7 +4,7 @@
  */
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 /** Set by the runner to the folder for the logs; without it no logs are kept. */
 const variable = 'SHOAL_E2E_LOGS';
@@ -22,13 +22,13 @@ export function environmentOf(folder: string): NodeJS.ProcessEnv {
   return { ...process.env, [variable]: folder };
 }
 
-/** Copies the log of every host of the lab whose state is in `state`. */
+/** Copies the log of every host of the lab whose state is in `state`, into a folder for that lab. */
 export function keepLogs(state: string): void {
   const folder = process.env[variable];
   if (folder === undefined || !existsSync(state)) return;
   for (const host of readdirSync(state)) {
     const log = join(state, host, 'shoald.log');
-    if (existsSync(log)) cpSync(log, join(folder, basename(state), `${host}.log`));
+    if (existsSync(log)) cpSync(log, join(folder, basename(dirname(state)), `${host}.log`));
   }
 }
 
@@ -46,7 +46,7 @@ export function errorLines(folder: string): string[] {
 }
 
 /** Lines that are not JSON, such as a stack trace of a crash, also count as errors. */
-function isError(line: string): boolean {
+export function isError(line: string): boolean {
   const level = /^\{"level":(\d+)/.exec(line)?.[1];
   return level === undefined ? line !== '' : Number(level) >= errorLevel;
 }

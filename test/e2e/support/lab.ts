@@ -15,6 +15,7 @@ import { waitFor } from './wait.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const updateTriesMax = 3;
+const buildMs = 30 * 60_000;
 
 export const registryFlags =
   '--insecure-registry 10.77.0.254:5000 --insecure-registry 10.77.0.254:5001';
@@ -43,6 +44,12 @@ export class Lab {
 
   async up(...args: readonly string[]): Promise<void> {
     await this.lab('up', ...args);
+  }
+
+  /** Builds this checkout if it has changed. `up` does that only if `SHOALD` is not set. */
+  async buildCheckout(): Promise<void> {
+    const sources = 'ROOT=$0; for file in lab/common node build; do . "$ROOT/infra/$file.sh"; done';
+    await mustRun('bash', ['-euc', `${sources}; build_if_stale`, root], { timeoutMs: buildMs });
   }
 
   lab(...args: readonly string[]): Promise<string> {

@@ -62,9 +62,7 @@ async function packageOf(name: string, build: string): Promise<string> {
 async function startReleasedSwarm(): Promise<void> {
   const script = join(root, 'infra', 'commit-build.sh');
   const build = (await mustRun(script, [released.commit], { timeoutMs })).trim();
-  // A lab with another daemon does not build this checkout.
-  const sources = 'ROOT=$0; for file in lab/common node build; do . "$ROOT/infra/$file.sh"; done';
-  await mustRun('bash', ['-euc', `${sources}; build_if_stale`, root], { timeoutMs });
+  await lab.buildCheckout();
   lab.environment.SHOALD = `node ${build}/dist/services/daemon/main.js`;
   await lab.startWith('postgres');
   for (const host of lab.hosts) {

@@ -1,0 +1,268 @@
+/**
+ * Managers of the last release and of this checkout form one swarm, once under a leader of each. They
+ * are killed, promoted and demoted while a client writes through all of them.
+ */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { EdgeLab } from '../../edge/edge-lab.ts';
+import {
+  awaitWorkerSocket,
+  isReachableManager,
+  type Member,
+  show,
+} from '../../membership/swarm.ts';
+import { mustRun, run } from '../../support/command.ts';
+import { isError } from '../../support/daemon-logs.ts';
+import { waitFor } from '../../support/wait.ts';
+import { commits, deadlineMs, root, versions } from '../../upgrade/lab.ts';
+
+type Build = 'release' | 'checkout';
+
+const release = versions.at(-1) ?? assert.fail('there is no release');
+const commit = commits[release];
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const versionOf: Readonly<Record<Build, string>> = { release, checkout: version };
+const buildMs = 15 * 60_000;
+/** Leaves processor time for the daemons. */
+const writePauseMs = 50;
+/** A few dozen configs of this size lead to a snapshot, and push the first entries out of the log. */
+const largeBytes = 512 * 1024;
+
+const hasCommit = (await run('git', ['-C', root, 'cat-file', '-e', commit])).code === 0;
+const skip = !hasCommit && `the git history lacks ${commit}, the commit of ${release}`;
+
+class MixedLab extends EdgeLab {
+  readonly managers = new Set(['m1', 'm2', 'm3']);
+  readonly builds = new Map<string, Build>();
+  /** The data of each acknowledged config, by its id. */
+  readonly acknowledged = new Map<string, string>();
+  /** Reads that missed an acknowledged config. */
+  readonly staleReads: string[] = [];
+  /** The hosts that have acknowledged a write of the client since `settle` began. */
+  readonly #writtenThrough = new Set<string>();
+  #writes = 0;
+  #releaseDaemon = '';
+
+  constructor() {
+    super(3, 1);
+  }
+
+  async startAs(build: Build): Promise<void> {
+    const script = join(root, 'infra', 'commit-build.sh');
+    const directory = (await mustRun(script, [commit], { timeoutMs: buildMs })).trim();
+    this.#releaseDaemon = `node ${directory}/dist/services/daemon/main.js`;
+    await this.buildCheckout();
+    for (const host of this.hosts) this.#choose(host, build);
+    await this.start();
+  }
+
+  /** Starts the daemon on its data directory. A leader that still runs hands over first. */
+  async restart(host: string, build: Build): Promise<void> {
+    await this.lab('stop', host);
+    this.#choose(host, build);
+    await this.lab('start', host);
+    await waitFor(`${host} runs ${versionOf[build]}`, deadlineMs, async () => {
+      const { ShoalVersion, Version } = await this.get<Record<string, string>>(host, '/version');
+      return (ShoalVersion ?? Version) === versionOf[build];
+    });
+  }
+
+  #choose(host: string, build: Build): void {
+    this.builds.set(host, build);
+    if (build === 'release') this.environment.SHOALD = this.#releaseDaemon;
+    else delete this.environment.SHOALD;
+  }
+
+  /** Returns the id of the new config, or undefined if the write was not acknowledged. */
+  async write(host: string, bytes: number): Promise<string | undefined> {
+    const Name = `config-${this.#writes++}`;
+    const spec = { Name, Data: Buffer.alloc(bytes, Name).toString('base64') };
+    const answer = await this.http(host, 'POST', '/configs/create', spec).catch(() => undefined);
+    if (answer?.status !== 201) return undefined;
+    const { ID } = JSON.parse(answer.body);
+    this.acknowledged.set(ID, spec.Data);
+    return ID;
+  }
+
+  /** Writes through each manager in turn, and reads each config back through all of them. */
+  async runClient(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      for (const host of [...this.managers]) {
+        await sleep(writePauseMs);
+        const id = await this.write(host, 16);
+        if (id === undefined) continue;
+        this.#writtenThrough.add(host);
+        for (const reader of this.managers) {
+          const answer = await this.http(reader, 'GET', `/configs/${id}`).catch(() => undefined);
+          if (answer?.status === 404) this.staleReads.push(`${id} through ${reader}`);
+        }
+      }
+    }
+  }
+
+  /** Waits until these hosts are the reachable managers and each of them works. Returns the leader. */
+  async settle(hosts: readonly string[] = [...this.managers]): Promise<string> {
+    this.#writtenThrough.clear();
+    for (const host of hosts) {
+      await waitFor(`a write through ${host}`, deadlineMs, async () =>
+        this.#writtenThrough.has(host),
+      );
+      // Most reads go to the leader. For this one, a follower asks Raft for a read index.
+      await waitFor(`a read on ${host}`, deadlineMs, () => this.get(host, '/swarm/unlockkey'));
+    }
+    const [asked = ''] = hosts;
+    await waitFor(`the managers are ${hosts}`, deadlineMs, async () => {
+      const nodes = await this.get<Member[]>(asked, '/nodes');
+      const found = nodes.filter(isReachableManager).map(({ Description }) => Description.Hostname);
+      assert.deepEqual(found.sort(), [...hosts].sort(), nodes.map(show).join(', '));
+      return true;
+    });
+    return this.leader(asked);
+  }
+
+  /** Restarts leaders until one has this build. Two of the other could hand over back and forth. */
+  leaderOf(build: Build): Promise<string> {
+    return waitFor(`a leader of ${versionOf[build]}`, deadlineMs, async () => {
+      const leader = await this.settle();
+      const found = this.builds.get(leader) ?? assert.fail(leader);
+      if (found === build) return leader;
+      await this.restart(leader, found);
+      return undefined;
+    });
+  }
+
+  /** The new manager can get the start of the log only as a snapshot. */
+  async promote(host: string, leader: string): Promise<void> {
+    const count = (): number => this.logLines(host, 'raft snapshot received and loaded').length;
+    const before = count();
+    await this.mustDocker(leader, 'node', 'promote', host);
+    this.managers.add(host);
+    assert.equal(await this.settle(), leader);
+    assert.ok(count() > before, `${host} has received no snapshot`);
+  }
+
+  /** Returns the leader of the remaining managers. */
+  async demote(host: string, through: string): Promise<string> {
+    await this.mustDocker(through, 'node', 'demote', host);
+    await awaitWorkerSocket(this, host);
+    this.managers.delete(host);
+    return this.settle();
+  }
+
+  logLines(host: string, text = ''): string[] {
+    const lines = readFileSync(this.path(host, 'shoald.log'), 'utf8').split('\n');
+    return lines.filter((line) => line.includes(text));
+  }
+
+  /** The acknowledged configs that a manager's own copy lacks. It reads that only without a leader. */
+  async missingOn(host: string): Promise<string[]> {
+    // After this read, the manager has applied all acknowledged writes.
+    await waitFor(`a read on ${host}`, deadlineMs, () => this.get(host, '/swarm/unlockkey'));
+    await this.lab('partition', host);
+    const configs = await waitFor(`the copy of ${host}`, deadlineMs, () =>
+      this.get<{ ID: string; Spec: { Data: string } }[]>(host, '/configs?stale=true'),
+    );
+    await this.lab('heal');
+    const found = new Map(configs.map(({ ID, Spec }) => [ID, Spec.Data]));
+    return [...this.acknowledged].filter(([id, data]) => found.get(id) !== data).map(([id]) => id);
+  }
+
+  /** What each host's port answers, and the id, process and start time of each of its containers. */
+  async workload(): Promise<string[]> {
+    const found: string[] = [];
+    for (const host of this.hosts) {
+      const url = `http://${this.address(host)}:8080/`;
+      found.push(await this.mustExec('switch', 'busybox', 'wget', '-qO-', url));
+      const ids = (await this.containers(host)).map(({ Id }) => Id);
+      const format = '{{.Id}} {{.State.Pid}} {{.State.StartedAt}}';
+      found.push(await this.mustDocker(host, 'inspect', '--format', format, ...ids));
+    }
+    return found;
+  }
+}
+
+/** Returns the workload once a web server runs on each host. */
+async function deploy(lab: MixedLab): Promise<string[]> {
+  // With the default heartbeat, a busy machine could make a node look down.
+  await lab.mustDocker('m1', 'swarm', 'update', '--dispatcher-heartbeat', '20s');
+  // No overlay network: a node with one must be drained before it goes back to 0.3.0.
+  const flags =
+    '-d --no-resolve-image --name web --mode global -p mode=host,published=8080,target=80';
+  const command = ['busybox', 'sh', '-c', 'hostname >/index.html; exec httpd -f -h /'];
+  await lab.mustDocker('m1', 'service', 'create', ...flags.split(' '), ...command);
+  await lab.awaitRunning('m1', 'web', lab.hosts.length);
+  return waitFor('the web servers', deadlineMs, () => lab.workload());
+}
+
+function story(own: Build, other: Build): void {
+  const lab = new MixedLab();
+  const writing = new AbortController();
+  let client: Promise<void>;
+  let workload: string[];
+
+  before(async () => {
+    await lab.startAs(own);
+    workload = await deploy(lab);
+    client = lab.runClient(writing.signal);
+  });
+  after(() => {
+    writing.abort();
+    return lab.down();
+  });
+
+  test('a follower restarts as the other version → it serves writes and reads', async () => {
+    await lab.restart('m2', other);
+    await lab.leaderOf(own);
+  });
+
+  test('the leader is killed → one manager of each version elects the next, and it returns', async () => {
+    const leader = await lab.leaderOf(own);
+    await lab.lab('kill', leader);
+    await lab.settle([...lab.managers].filter((host) => host !== leader));
+    await lab.restart(leader, own);
+    await lab.settle();
+  });
+
+  test('a worker of the other version is promoted → it joins by snapshot', async () => {
+    await lab.restart('w1', other);
+    const leader = await lab.leaderOf(own);
+    await waitFor('a snapshot on each manager', deadlineMs, async () => {
+      await lab.write(leader, largeBytes);
+      return [...lab.managers].every((host) => lab.logLines(host, 'raft snapshot made').length > 0);
+    });
+    await lab.promote('w1', await lab.leaderOf(own));
+  });
+
+  test('a follower of the other version is demoted → it becomes a worker', async () => {
+    await lab.demote('m2', await lab.leaderOf(own));
+  });
+
+  test('the leader is demoted → the other version takes over, and sends it a snapshot when it returns', async () => {
+    const leader = await lab.leaderOf(own);
+    // This follower opens a snapshot of its former version. Then only the leader has that version.
+    await lab.restart(leader === 'm1' ? 'm3' : 'm1', other);
+    assert.equal(await lab.settle(), leader);
+    await lab.promote(leader, await lab.demote(leader, leader));
+  });
+
+  test('in the end → no container has restarted, and each manager has each acknowledged config', async (t) => {
+    writing.abort();
+    await client;
+    t.diagnostic(`${lab.acknowledged.size} configs were acknowledged`);
+    assert.deepEqual(lab.staleReads, []);
+    assert.deepEqual(await lab.workload(), workload);
+    const errors = lab.hosts.flatMap((host) => lab.logLines(host).filter(isError));
+    assert.deepEqual(errors, []);
+    for (const host of lab.managers) assert.deepEqual(await lab.missingOn(host), [], host);
+  });
+}
+
+describe(`${release} leads managers of this checkout`, { skip }, () =>
+  story('release', 'checkout'),
+);
+describe(`this checkout leads managers of ${release}`, { skip }, () =>
+  story('checkout', 'release'),
+);
