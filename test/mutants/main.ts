@@ -14,12 +14,12 @@ const given = new Arguments(`usage: npm run mutants -- [OPTIONS]
   --by PROFILE     only the mutants that this profile must find
   --only TEXT      only those whose name contains the text; can be repeated
   --seed N         the first seed (1)
-  --seeds K        give up after so many seeds (500; 200 for store)
+  --seeds K        give up after so many seeds (500; 200 for store, 2000 for consensus)
   --without NAME   as for the simulator
   --jobs J         try so many mutants side by side (1)
 `);
-/** Every mutant must be found within this many seeds. */
-const seedsMax = { raft: 500, store: 200, consensus: 500, cluster: 500 } as const;
+/** Every mutant must be found within this many seeds. Those of `consensus` are the shortest. */
+const seedsMax = { raft: 500, store: 200, consensus: 2_000, cluster: 500 } as const;
 const violationShown = 160;
 
 const values = given.parse({

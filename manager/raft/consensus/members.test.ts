@@ -83,6 +83,18 @@ describe('consensus members', () => {
     assert.deepEqual(group.at(1).applied, ['a']);
   });
 
+  it('candidate learns that a change is committed → gives up, and later votes elect no one', () => {
+    const group = Group.led(3);
+    group.isDropped = ({ kind, to }) => kind === 'acknowledgement' && to === 1;
+    group.change(1, 'make-learner', 4);
+    const core = group.core(2);
+    const envelope = { to: 2, term: 2, isPreVote: true };
+    core.campaign();
+    core.receive({ kind: 'vote-refusal', ...envelope, from: 1, committed: { index: 3, term: 2 } });
+    core.receive({ kind: 'vote-grant', ...envelope, from: 3, term: 3 });
+    assert.equal(core.role, 'follower');
+  });
+
   it('last voter missed the commit of a demotion → learns it from the refusal, and leads', () => {
     const group = Group.led(2);
     group.at(1).isApplyingHeld = true;
