@@ -4,6 +4,7 @@
  */
 import type { Random } from '#lib/random';
 import { checkLinearizable } from '../../lin/check.ts';
+import type { Operation } from '../../lin/history.ts';
 import { type KeyValueInput, keyValueModel } from '../../lin/models/key-value.ts';
 import type { Member } from '../group/member.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
@@ -26,6 +27,20 @@ const paddingBytesMax = 400;
 export interface RaftProfileOptions {
   /** Reads skip the quorum, which is wrong: for tests of the simulator itself. */
   readonly areReadsLocal?: boolean;
+}
+
+type Call = Operation<KeyValueInput, string>;
+
+/**
+ * Leaves out the writes without an answer whose value no read has returned. They cannot change the
+ * verdict, because values are unique, but the search would try them in every order.
+ */
+function withoutUnseen(calls: readonly Call[]): Call[] {
+  return calls.filter(
+    ({ input, returnAt }) =>
+      returnAt !== Number.POSITIVE_INFINITY ||
+      calls.some(({ output }) => output?.includes(input.value)),
+  );
 }
 
 class RaftClients implements Clients {
@@ -124,7 +139,11 @@ class RaftClients implements Clients {
   check(): void {
     const { operations } = this.#recorder;
     const limits = { stepsMax: searchStepsMax };
-    const { verdict, explanation } = checkLinearizable(keyValueModel, operations, limits);
+    const { verdict, explanation } = checkLinearizable(
+      keyValueModel,
+      withoutUnseen(operations),
+      limits,
+    );
     this.#world.count('operations', operations.length);
     if (verdict === 'unknown') this.#world.count('histories undecided');
     this.#world.must(verdict !== 'not-linearizable', () => `not linearizable: ${explanation}`);
