@@ -30,6 +30,7 @@ import { RegistryCircuitBreaker } from '../images/registry-client/transport/circ
 import { type Fetch, RegistryClient } from '../images/registry-client/transport/http.ts';
 import { LookupLimiter } from '../images/registry-client/transport/lookup.ts';
 import { createImageTransfers, type ImageTransfers } from '../images/transfer/transfers.ts';
+import { withRetries } from '../images/registry-client/transport/retry.ts';
 import type { Images, Registries, TagDigests } from '../images/types.ts';
 import { ImageViews } from '../images/view.ts';
 import { type ForwardersDeps, LogForwarders } from '../logs/drivers/forwarders.ts';
@@ -143,12 +144,13 @@ export class ContainerdRuntime implements Runtime {
     const registries = registrySettings(options.registries);
     this.#client = new RegistryClient(registries);
     const { fetch } = this.#client;
-    const registryAccess = { fetch, breaker: new RegistryCircuitBreaker(fetch, deps.clock) };
+    const { clock } = deps;
+    const registryAccess = { clock, fetch, breaker: new RegistryCircuitBreaker(fetch, clock) };
     this.registries = new RegistryQueries(registries, registryAccess);
     this.pluginHost = {
       ...{ info, cgroups: deps.cgroups, cgroupParent, signal },
       connection: () => this.#connectPlugins(),
-      registries: { settings: registries, fetch, platform },
+      registries: { settings: registries, fetch: withRetries(fetch, clock), platform },
     };
 
     const views = new ImageViews({ snapshotter, mountFolder: mountFolderIn(execRoot) }, deps);

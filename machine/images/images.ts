@@ -20,6 +20,7 @@ import type { ImageSource } from './registry-client/registry.ts';
 import type { RegistrySettings } from './registry-client/settings.ts';
 import type { RegistryCircuitBreaker } from './registry-client/transport/circuit-breaker.ts';
 import type { Fetch } from './registry-client/transport/http.ts';
+import { withRetries } from './registry-client/transport/retry.ts';
 import type {
   DamagedImage,
   ImageInfo,
@@ -163,7 +164,8 @@ export class ContainerdImages implements Images {
   ): Promise<ImageInfo> {
     const name = referenceName(reference);
     const platform = options.platform ? parsePlatform(options.platform) : undefined;
-    const fetch = options.isRefresh ? this.#deps.breaker.createFetch() : this.#deps.fetch;
+    const { breaker, clock } = this.#deps;
+    const fetch = options.isRefresh ? breaker.createFetch() : withRetries(this.#deps.fetch, clock);
     const copied = options.from?.isImported ? 'import' : 'registry';
     const origin = options.from === undefined ? 'pull' : copied;
     const repository =

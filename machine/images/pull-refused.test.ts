@@ -11,7 +11,7 @@ import { parseReference } from './registry-client/reference.ts';
 import { Repository } from './registry-client/registry.ts';
 import type { Fetch } from './registry-client/transport/http.ts';
 
-test('pull: rate limited (429) → fails after one request, without a retry', async () => {
+test('pull: a layer is still rate limited (429) after the retries of its request → fails', async () => {
   const clients = {
     content: {
       info: async () => ({}),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { LookupFunction } from 'node:net';
 import { describe, it } from 'node:test';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { instantClock } from '../../runtime/testing/defaults.ts';
 import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
 import { RegistryQueries, registryDomain } from './queries.ts';
 import { sha256Digest } from './registry.ts';
@@ -24,7 +25,7 @@ function answer(
 function queriesTo(respond: (request: HttpRequest) => HttpResponse): RegistryQueries {
   const fetch: Fetch = async (request) => respond(request);
   const breaker = new RegistryCircuitBreaker(fetch, new FakeClock());
-  return new RegistryQueries({ insecure: [], mirrors: [] }, { fetch, breaker });
+  return new RegistryQueries({ insecure: [], mirrors: [] }, { fetch, breaker, clock: instantClock });
 }
 
 const platform = { os: 'linux', architecture: 'arm64' };
@@ -55,6 +56,12 @@ describe('digestOf', () => {
 });
 
 describe('resolve', () => {
+  it('one 503 → the digest from the next request', async () => {
+    const statuses = [503, 200];
+    const queries = queriesTo(() => answer(statuses.shift() ?? 404, '{"manifests":[]}'));
+    assert.match((await queries.resolve('reg.test/web:1', undefined, never)).digest, /^sha256:/);
+  });
+
   it('an index → its digest and the platforms of images, not of attestations', async () => {
     const digest = sha256Digest(Buffer.from('x'));
     const index = JSON.stringify({

@@ -2,6 +2,7 @@
  * Registry requests that do not pull an image: resolves a tag to its digest, and checks
  * credentials.
  */
+import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Registries, RemoteImage, TagDigests } from '../types.ts';
 import { type Authorization, accessDeniedError, authorize } from './authorization.ts';
@@ -18,6 +19,7 @@ import type { RegistrySettings } from './settings.ts';
 import type { RegistryCircuitBreaker } from './transport/circuit-breaker.ts';
 import { HttpFailure } from './transport/failure.ts';
 import type { Fetch, HttpRequest, HttpResponse } from './transport/http.ts';
+import { withRetries } from './transport/retry.ts';
 
 /** Hosts that clients use for Docker Hub. */
 const hubPattern = /^(?:index\.|registry-1\.)?docker\.io$/;
@@ -25,6 +27,7 @@ const hubPattern = /^(?:index\.|registry-1\.)?docker\.io$/;
 export type RegistryQueriesOptions = Pick<RegistrySettings, 'insecure' | 'mirrors'>;
 
 export interface RegistryQueriesDeps {
+  readonly clock: Clock;
   readonly fetch: Fetch;
   readonly breaker: RegistryCircuitBreaker;
 }
@@ -51,7 +54,8 @@ export class RegistryQueries implements Registries, TagDigests {
     isOptional = false,
   ): Promise<RemoteImage> {
     const reference = parseReference(text);
-    const fetch = isOptional ? this.#deps.breaker.createFetch() : this.#deps.fetch;
+    const { breaker, clock } = this.#deps;
+    const fetch = withRetries(isOptional ? breaker.createFetch() : this.#deps.fetch, clock);
     const repository = openRepository(reference, auth, this.#options, { fetch });
     const fetched = await repository.manifest(reference.digest || reference.tag, signal);
     const { mediaType, digest, bytes } = fetched;

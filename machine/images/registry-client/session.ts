@@ -2,7 +2,7 @@
  * Sends requests to one repository of a registry (distribution API v2) and authenticates when the
  * registry asks for it. Errors have the image's name in the message.
  */
-import { type ErrorDetails, isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import { accessDeniedError, authorize, registryTokenHeader } from './authorization.ts';
 import type { RegistryAuth } from './credentials.ts';
 import type { RegistryEndpoint, Scheme } from './endpoint.ts';
@@ -17,6 +17,7 @@ import {
   readAll,
   redirected,
 } from './transport/http.ts';
+import { askedPauseMs } from './transport/retry.ts';
 
 export interface RepositoryRequest extends Pick<HttpRequest, 'headers' | 'method' | 'body'> {
   /** Relative to the repository. */
@@ -181,15 +182,8 @@ export class RepositorySession {
     const answer = `registry ${host} answered HTTP ${status} for ${what}${text && `: ${text}`}`;
     const advice = status === 413 ? '; raise the size limit of the registry or of its proxy' : '';
     const message = `cannot ${action} ${this.subject}: ${answer}${advice}`;
-    return new ShoalError(code, message, { details: askedPause(response) });
+    const pauseMs = askedPauseMs(response);
+    const details = pauseMs > 0 ? { retryAfterMs: String(pauseMs) } : {};
+    return new ShoalError(code, message, { details });
   }
-}
-
-/** Reads `Retry-After`. A date counts from the registry's own clock, which may differ from ours. */
-function askedPause({ headers }: HttpResponse): ErrorDetails {
-  const text = headers['retry-after'] ?? '';
-  const ms = /^\d{1,9}$/.test(text)
-    ? Number(text) * 1_000
-    : Date.parse(text) - Date.parse(headers.date ?? '');
-  return ms > 0 ? { retryAfterMs: String(ms) } : {};
 }

@@ -13,6 +13,7 @@ import { type SearchQuery, type SearchResult, searchRegistry } from '../registry
 import { type RegistryDeps, RepositorySession } from '../registry-client/session.ts';
 import type { RegistrySettings } from '../registry-client/settings.ts';
 import { download } from '../registry-client/transport/download.ts';
+import { withRetries } from '../registry-client/transport/retry.ts';
 import type { PullProgress } from '../types.ts';
 import { packed, type SavedImage, writeArchive } from './archive-write.ts';
 import { holdImage } from './held-image.ts';
@@ -98,7 +99,9 @@ export function createImageTransfers(
     importFiles: (archive, request, signal) => importFiles(deps, archive, request, signal),
     download: (url, signal) => download(url, deps.fetch, signal),
     tags: async (repository, auth, signal) =>
-      openRepository(parseReference(repository), auth, settings, deps).tags(signal),
+      openRepository(parseReference(repository), auth, settings, {
+        fetch: withRetries(deps.fetch, deps.clock),
+      }).tags(signal),
     search: (query, signal) => searchRegistry(query, settings.insecure, deps.fetch, signal),
   };
 }

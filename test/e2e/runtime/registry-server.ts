@@ -124,6 +124,8 @@ ${withPassword ? auth : ''}`,
 export interface Faults {
   /** The first response for each blob breaks off after this many bytes. */
   cutBlobsAt?: number;
+  /** The first request for each path gets this status. */
+  firstStatus?: number;
   /** Requests are accepted but never answered. */
   isSilent?: boolean;
   /** Requests need a bearer token from the registry's own token endpoint. */
@@ -161,11 +163,17 @@ export async function startFaultyRegistry(
 ): Promise<FaultyRegistry> {
   const requests: string[] = [];
   const cut = new Set<string>();
+  const refused = new Set<string>();
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
     const path = request.url ?? '';
     const range = request.headers.range ?? '';
     requests.push(`GET ${path} ${range}`.trim());
     if (faults.isSilent) return;
+    if (faults.firstStatus !== undefined && !refused.has(path)) {
+      refused.add(path);
+      response.writeHead(faults.firstStatus).end();
+      return;
+    }
     if (path.startsWith('/token')) {
       response.end(JSON.stringify({ token: 'good' }));
       return;

@@ -132,6 +132,12 @@ describe('images of a registry', reason === undefined ? {} : { skip: reason }, (
     await runtime.containers.remove('r2');
   });
 
+  it('pull: each request is rate limited once → pulled', async () => {
+    await removeAll();
+    const { host } = await serve({ firstStatus: 429 });
+    assert.equal((await runtime.images.pull(`${host}/x:1`, undefined, never)).name, `${host}/x:1`);
+  });
+
   it('pull: damaged blob → data_loss, no image', async () => {
     await removeAll();
     const { host } = await serve({ isDamaged: true });
