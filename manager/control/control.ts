@@ -17,6 +17,7 @@ import { nodeHandlers } from './node/nodes.ts';
 import { RemovedTasks } from './removed-tasks.ts';
 import { routeListHandlers } from './route-list.ts';
 import { historyHandlers } from './service/history.ts';
+import { loginHandlers } from './service/login.ts';
 import { rebalanceHandlers } from './service/rebalance.ts';
 import { serviceHandlers } from './service/services.ts';
 import { updateService } from './service/update.ts';
@@ -44,6 +45,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(serviceHandlers),
     ...group(historyHandlers),
     ...group((own) => ({ updateService: (request) => updateService(own, request) })),
+    ...group(loginHandlers),
     ...group(rebalanceHandlers),
     ...group(routeListHandlers),
     ...group(networkHandlers),

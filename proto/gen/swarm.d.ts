@@ -2446,6 +2446,26 @@ export declare function createUpdateServiceResponse(init?: Partial<UpdateService
 export declare function readUpdateServiceResponse(reader: Reader, end: number): UpdateServiceResponse;
 export declare function writeUpdateServiceResponse(message: UpdateServiceResponse, writer: Writer): Writer;
 
+export interface RenewServiceLoginRequest {
+  readonly serviceId: string;
+  /** What the login is for. The call fails with `aborted` if the service has another repository. */
+  readonly image: string;
+  /** As in `ContainerSpec.PullOptions`. */
+  readonly registryAuth: string;
+}
+export declare const RenewServiceLoginRequest: MessageType<RenewServiceLoginRequest>;
+export declare function createRenewServiceLoginRequest(init?: Partial<RenewServiceLoginRequest>): RenewServiceLoginRequest;
+export declare function readRenewServiceLoginRequest(reader: Reader, end: number): RenewServiceLoginRequest;
+export declare function writeRenewServiceLoginRequest(message: RenewServiceLoginRequest, writer: Writer): Writer;
+
+export interface RenewServiceLoginResponse {
+  readonly isChanged: boolean;
+}
+export declare const RenewServiceLoginResponse: MessageType<RenewServiceLoginResponse>;
+export declare function createRenewServiceLoginResponse(init?: Partial<RenewServiceLoginResponse>): RenewServiceLoginResponse;
+export declare function readRenewServiceLoginResponse(reader: Reader, end: number): RenewServiceLoginResponse;
+export declare function writeRenewServiceLoginResponse(message: RenewServiceLoginResponse, writer: Writer): Writer;
+
 /** Removes a service. Its tasks are stopped afterwards. */
 export interface RemoveServiceRequest {
   readonly serviceId: string;
@@ -5326,6 +5346,7 @@ export declare const ControlService: {
     readonly getServiceExplanation: Method<GetServiceExplanationRequest, GetServiceExplanationResponse, false, false>;
     readonly createService: Method<CreateServiceRequest, CreateServiceResponse, false, false>;
     readonly updateService: Method<UpdateServiceRequest, UpdateServiceResponse, false, false>;
+    readonly renewServiceLogin: Method<RenewServiceLoginRequest, RenewServiceLoginResponse, false, false>;
     readonly rebalanceService: Method<RebalanceServiceRequest, RebalanceServiceResponse, false, false>;
     readonly getRebalancePlan: Method<GetRebalancePlanRequest, GetRebalancePlanResponse, false, false>;
     readonly listRoutes: Method<ListRoutesRequest, ListRoutesResponse, false, false>;

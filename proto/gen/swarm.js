@@ -6490,6 +6490,64 @@ export function readUpdateServiceResponse(r, end) {
 }
 export const UpdateServiceResponse = messageType('docker.swarmkit.v1.UpdateServiceResponse', createUpdateServiceResponse, writeUpdateServiceResponse, readUpdateServiceResponse);
 
+export function createRenewServiceLoginRequest(init) {
+  return { serviceId: '', image: '', registryAuth: '', ...init };
+}
+export function writeRenewServiceLoginRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.image !== '') w.uint32(18).string(m.image);
+  if (m.registryAuth !== '') w.uint32(26).string(m.registryAuth);
+  return w;
+}
+export function readRenewServiceLoginRequest(r, end) {
+  const m = createRenewServiceLoginRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.image = r.string();
+        break;
+      }
+      case 3: {
+        m.registryAuth = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RenewServiceLoginRequest = messageType('docker.swarmkit.v1.RenewServiceLoginRequest', createRenewServiceLoginRequest, writeRenewServiceLoginRequest, readRenewServiceLoginRequest);
+
+export function createRenewServiceLoginResponse(init) {
+  return { isChanged: false, ...init };
+}
+export function writeRenewServiceLoginResponse(m, w) {
+  if (m.isChanged !== false) w.uint32(8).bool(m.isChanged);
+  return w;
+}
+export function readRenewServiceLoginResponse(r, end) {
+  const m = createRenewServiceLoginResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.isChanged = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RenewServiceLoginResponse = messageType('docker.swarmkit.v1.RenewServiceLoginResponse', createRenewServiceLoginResponse, writeRenewServiceLoginResponse, readRenewServiceLoginResponse);
+
 export function createRemoveServiceRequest(init) {
   return { serviceId: '', ...init };
 }
@@ -15198,6 +15256,14 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/UpdateService',
       request: UpdateServiceRequest,
       response: UpdateServiceResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    renewServiceLogin: {
+      path: '/docker.swarmkit.v1.Control/RenewServiceLogin',
+      request: RenewServiceLoginRequest,
+      response: RenewServiceLoginResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -22,6 +22,7 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { loginOf, withLogin } from '#proto/model/images/login';
 import { isJob } from '#proto/model/revision/iteration';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { updatedJobStatus } from '#proto/model/schedule/status';
@@ -98,7 +99,7 @@ async function replaceSpec(
     const updated =
       revision === undefined ? changed : promoted(tx, changed, { revision, seen: meta, nowMs });
     if (updated === service && isCurrent(service, seen)) return service;
-    const after = tx.update('service', { ...updated, meta: seen });
+    const after = tx.update('service', { ...withLogin(updated, loginOf(spec.task)), meta: seen });
     const cause = restored === 0 ? ServiceRevisionCause.UPDATE : ServiceRevisionCause.ROLLBACK;
     recordChange(tx, { before: service, after, cause, restored });
     return after;
