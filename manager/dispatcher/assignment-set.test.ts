@@ -16,6 +16,8 @@ import {
   Secret,
   SecretReference,
   SecretSpec,
+  Service,
+  ServiceSpec,
   Task,
   TaskSpec,
   TaskState,
@@ -227,4 +229,23 @@ describe('assignment set', () => {
       }),
     );
   });
+});
+
+test('assignments: a task is older than the login of its service → sent with that login', async () => {
+  const specOf = (image: string, registryAuth: string): TaskSpec =>
+    TaskSpec.create({ container: ContainerSpec.create({ image, pullOptions: { registryAuth } }) });
+  const store = createTestStore(new FakeClock());
+  const annotations = Annotations.create({ name: 'web' });
+  const spec = ServiceSpec.create({ annotations, task: specOf('r.test/web:2', 'new') });
+  await store.update((tx) => tx.create('service', Service.create({ id: 's', spec })));
+  const taskOf = (id: string, image: string): Task =>
+    makeTask(id, TaskState.ASSIGNED, { serviceId: 's', spec: specOf(image, 'old') });
+  const set = new AssignmentSet(nodeId);
+  const first = set.complete([taskOf('a', 'r.test/web:1')], store.view);
+  set.update('b', taskOf('b', 'r.test/web:2'));
+  set.update('c', taskOf('c', 'x.test/web:1'));
+  const logins = [first, ...set.incremental(store.view)]
+    .flatMap(({ changes }) => changes)
+    .map(({ assignment }) => assignment?.task?.spec?.container?.pullOptions?.registryAuth);
+  assert.deepEqual(logins, ['new', 'new', 'old']);
 });

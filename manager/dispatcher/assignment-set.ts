@@ -12,6 +12,7 @@ import {
   Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { withCurrentLogin } from '#proto/model/images/login';
 import { NodeDependencies } from './dependencies.ts';
 import { changesPerMessageMax } from './limits.ts';
 
@@ -40,6 +41,12 @@ function change(task: Task, action: AssignmentChangeAssignmentAction): Assignmen
   return AssignmentChange.create({ assignment: Assignment.create({ task }), action });
 }
 
+/** A task may be older than the registry login of its service. */
+function assignment(task: Task, view: ReadTx): AssignmentChange {
+  const sent = withCurrentLogin(task, view.service.get(task.serviceId));
+  return change(sent, AssignmentChangeAssignmentAction.UPDATE);
+}
+
 export class AssignmentSet {
   readonly #nodeId: string;
   readonly #sent = new Map<string, Task>();
@@ -61,10 +68,9 @@ export class AssignmentSet {
     const assigned = tasks.filter((task) => isAssigned(task, this.#nodeId));
     for (const task of assigned) this.#sent.set(task.id, task);
     this.#dependencies.reset(assigned);
-    const { UPDATE } = AssignmentChangeAssignmentAction;
     return this.#message(AssignmentsMessageType.COMPLETE, [
       ...this.#dependencies.takeChanges(view).updates,
-      ...assigned.map((task) => change(task, UPDATE)),
+      ...assigned.map((task) => assignment(task, view)),
     ]);
   }
 
@@ -92,7 +98,7 @@ export class AssignmentSet {
   /** Returns the changes since the last message, split into messages of bounded size. */
   incremental(view: ReadTx): AssignmentsMessage[] {
     const { updates, removals } = this.#dependencies.takeChanges(view);
-    const tasks = [...this.#changed].map(([id, task]) => this.#changeOf(id, task));
+    const tasks = [...this.#changed].map(([id, task]) => this.#changeOf(id, task, view));
     const changes = [...updates, ...tasks, ...removals];
     this.#changed.clear();
     const messages: AssignmentsMessage[] = [];
@@ -103,14 +109,14 @@ export class AssignmentSet {
     return messages;
   }
 
-  #changeOf(id: string, task: Task | undefined): AssignmentChange {
+  #changeOf(id: string, task: Task | undefined, view: ReadTx): AssignmentChange {
     const last = this.#sent.get(id);
     if (task === undefined) {
       this.#sent.delete(id);
       return change(Task.create({ ...last, id }), AssignmentChangeAssignmentAction.REMOVE);
     }
     this.#sent.set(id, task);
-    return change(task, AssignmentChangeAssignmentAction.UPDATE);
+    return assignment(task, view);
   }
 
   #message(type: AssignmentsMessageType, changes: readonly AssignmentChange[]): AssignmentsMessage {

@@ -109,5 +109,7 @@ export function specToFollow(subject: Subject, digest: string): ServiceSpec | un
   const [name = ''] = container.image.split('@');
   const tag = subject.policy.name.slice(subject.policy.name.lastIndexOf(':'));
   const image = `${name.slice(name.lastIndexOf('/') + 1).includes(':') ? name : name + tag}@${digest}`;
-  return { ...spec, task: { ...spec.task, container: { ...container, image } } };
+  // Without a login, the update keeps the stored one, which may be renewed meanwhile.
+  const followed = { ...container, image, pullOptions: undefined };
+  return { ...spec, task: { ...spec.task, container: followed } };
 }

@@ -21,6 +21,7 @@ import {
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
+import { withCurrentLogin } from '#proto/model/images/login';
 import { warningPrefix } from '#proto/model/backups/command';
 import { noteDamage, reportedDamage, requireSoundTarget } from '#proto/model/backups/damage';
 import { accessOf } from '#proto/model/backups/targets';
@@ -180,7 +181,9 @@ export class OperationCalls {
     const names = volumeNamesOf(operation);
     const tasks = imageTasks(this.#deps.store.view, operation.fromNodeId, names);
     const pulled = new Set<string>();
-    for (const { id, spec } of tasks) {
+    for (const task of tasks) {
+      const service = this.#deps.store.view.service.get(task.serviceId);
+      const { id, spec } = withCurrentLogin(task, service);
       const { image = '', mounts = [], pullOptions } = spec?.container ?? {};
       const mountedImages = mounts
         .filter(({ type, source }) => type === MountType.IMAGE && !source.includes('{{'))
