@@ -151,6 +151,7 @@ export function writeChecks(scope: Scope): WriteChecks {
       scope.requireSpec(spec, undefined, options),
     updateService: (request, options) => checkUpdate(scope, request, options),
     removeService: ({ serviceId }, options) => scope.service(serviceId, options),
+    renewServiceLogin: ({ serviceId }, options) => scope.service(serviceId, options),
     rebalanceService: ({ serviceId }, options) => scope.service(serviceId, options),
     runBackup: (request, options) => checkRunBackup(scope, request, options),
     createNetwork: ({ spec }) => {

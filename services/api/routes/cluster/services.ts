@@ -30,6 +30,7 @@ import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions, listNodes } from './control.ts';
 import { historyRoutes } from './history.ts';
 import { ingressOf } from './ingress.ts';
+import { loginRoutes } from './login.ts';
 import { pluginWarnings } from './plugin-warnings.ts';
 import { refuseIgnoredFeatures } from './policy.ts';
 import { rebalanceRoutes } from './rebalance.ts';
@@ -183,6 +184,7 @@ export const serviceRoutes: Routes = [
   route('GET', '/services/{id}', inspect, { role: 'viewer' }),
   route('POST', '/services/{id}/update', update, { role: 'operator' }),
   route('DELETE', '/services/{id}', remove, { role: 'operator' }),
+  ...loginRoutes,
   ...rebalanceRoutes,
   ...releaseRoutes,
   ...historyRoutes,

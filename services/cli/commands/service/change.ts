@@ -12,11 +12,12 @@ import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';
 import { Exit } from '../../exit.ts';
-import { checkJob, isJob } from '../../output/convergence.ts';
+import { checkJob, isJob, rolloutOf } from '../../output/convergence.ts';
 import { type Target, type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { withNetworkIds } from '../network/service-networks.ts';
 import { noteAddresses, routesText } from '../route/addresses.ts';
+import { registryHeaders } from '../stack/registry-auth.ts';
 import { readServiceFlags, type ServiceFlags } from './flags.ts';
 import { missingRemovals } from './lists.ts';
 import { withReplicas } from './mode.ts';
@@ -24,6 +25,7 @@ import { addServiceOptions } from './options.ts';
 import { pinImage } from './pin-image.ts';
 import { requirePolicy } from './policy.ts';
 import { withReferenceIds } from './reference-ids.ts';
+import { renewLogin } from './renew-login.ts';
 import { refuseIgnoredReplicas } from './replicas.ts';
 import { applyServiceFlags, emptyServiceSpec } from './spec.ts';
 
@@ -59,6 +61,15 @@ export function showWarnings(context: Context, { Warnings }: Warnings): void {
   for (const warning of Warnings ?? []) context.note(`${warning}\n`);
 }
 
+async function loginHeaders(
+  context: Context,
+  spec: ServiceSpecJson,
+  flags: ServiceFlags,
+): Promise<Record<string, string>> {
+  if (flags.withRegistryAuth !== true) return {};
+  return registryHeaders(context, spec.TaskTemplate.ContainerSpec.Image);
+}
+
 async function create(
   context: Context,
   image: string,
@@ -69,10 +80,11 @@ async function create(
   const flagged = applyServiceFlags(emptyServiceSpec(image, args), complete);
   const spec = await withReferenceIds(context.client(), flagged);
   await requirePolicy(context.client(), neededBy(spec.TaskTemplate.ContainerSpec.Labels));
-  const body = flags.resolveImage === false ? spec : await pinImage(context, spec);
+  const headers = await loginHeaders(context, spec, flags);
+  const body = flags.resolveImage === false ? spec : await pinImage(context, spec, headers);
   const answer = await context
     .client()
-    .post<{ ID: string } & Warnings>('/services/create', { body });
+    .post<{ ID: string } & Warnings>('/services/create', { body, headers });
   showWarnings(context, answer);
   context.print(`${answer.ID}\n`);
   await waitFor(context, [{ id: answer.ID, name: body.Name || answer.ID }], flags);
@@ -108,12 +120,14 @@ export async function sendService(
   service: ServiceJson,
   body: ServiceSpecJson,
   query: Record<string, string> = {},
+  headers: Record<string, string> = {},
 ): Promise<void> {
   refuseIgnoredReplicas(service, body);
   const version = String(service.Version.Index);
   const answer = await context.client().post<Warnings>(path`/services/${service.ID}/update`, {
     query: { version, ...query },
     body: withAllAddresses(service.Spec, body),
+    headers,
   });
   showWarnings(context, answer);
 }
@@ -136,13 +150,35 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   const spec = await withReferenceIds(client, applyServiceFlags(service.Spec, complete));
   await requirePolicy(client, neededBy(spec.TaskTemplate.ContainerSpec.Labels));
   const mayPin = flags.image !== undefined && flags.resolveImage !== false;
-  const body = mayPin ? await pinImage(context, spec) : spec;
+  const headers = await loginHeaders(context, spec, flags);
+  const body = mayPin ? await pinImage(context, spec, headers) : spec;
   const query = { registryAuthFrom: 'spec' };
-  await sendService(context, service, body, query);
+  await sendService(context, service, body, query, headers);
   context.print(`${name}\n`);
   await waitFor(context, [{ ...targetOf(service, body), startsRun: flags.force === true }], flags);
   if (routesText(body) === routesText(service.Spec)) return;
   await noteAddresses(context, [{ id: service.ID, spec: body }], flags);
+}
+
+/** `update --with-registry-auth` without other changes. */
+async function renew(context: Context, name: string, flags: ServiceFlags): Promise<void> {
+  const client = context.client();
+  const service = await client.get<ServiceJson>(path`/services/${name}`);
+  const headers = await loginHeaders(context, service.Spec, flags);
+  if (Object.keys(headers).length === 0) {
+    const { Image } = service.Spec.TaskTemplate.ContainerSpec;
+    throw new Error(`you have no login for ${Image} of service ${name}: log in to its registry`);
+  }
+  await renewLogin(context, service, headers);
+  context.print(`${name}\n`);
+  if (isJob(service)) return;
+  const resume = async (): Promise<void> => {
+    const paused = await client.get<ServiceJson>(path`/services/${service.ID}`);
+    await sendService(context, paused, paused.Spec);
+  };
+  const target = { ...targetOf(service, service.Spec), isUnchanged: true };
+  const isPaused = rolloutOf(service).kind === 'failed';
+  await waitFor(context, [isPaused ? { ...target, resume } : target], flags);
 }
 
 /** Whether a run of the job has begun and not ended. */
@@ -173,16 +209,17 @@ async function runNow(context: Context, name: string, flags: WaitFlags): Promise
   await waitFor(context, [{ id: service.ID, name, startsRun: true }], flags);
 }
 
-/** Flags that may be combined with `--rollback`, because they do not change the service. */
-const besideRollback = new Set(['rollback', 'detach', 'quiet', 'waitTimeout']);
+/** Flags that do not change the service. */
+const waitFlags = new Set(['detach', 'quiet', 'waitTimeout']);
 
 async function updateOrRollback(context: Context, command: Command, name: string): Promise<void> {
   const flags = readServiceFlags(command, true);
-  if (flags.rollback !== true) return update(context, name, flags);
-  const others = Object.keys(command.opts()).filter(
-    (flag) => !besideRollback.has(flag) && command.getOptionValueSource(flag) === 'cli',
+  const changes = Object.keys(command.opts()).filter(
+    (flag) => !waitFlags.has(flag) && command.getOptionValueSource(flag) === 'cli',
   );
-  if (others.length > 0) throw new Error('other flags may not be combined with --rollback');
+  if (flags.withRegistryAuth === true && changes.length === 1) return renew(context, name, flags);
+  if (flags.rollback !== true) return update(context, name, flags);
+  if (changes.length > 1) throw new Error('other flags may not be combined with --rollback');
   return rollback(context, name, flags);
 }
 

@@ -56,6 +56,7 @@ export interface ServiceFlags extends WaitFlags, Readonly<Partial<Record<Rollout
   readonly envFile?: readonly string[];
   /** `--no-resolve-image` makes it false. */
   readonly resolveImage?: boolean;
+  readonly withRegistryAuth?: boolean;
   readonly logDriver?: string;
   readonly logOpt?: readonly string[];
   /** Values to add: `--env` of `create`, `--env-add` of `update`. */

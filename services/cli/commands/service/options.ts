@@ -103,6 +103,7 @@ const general: Group = {
     { flags: '--force', text: 'Replace all tasks even if nothing changed', only: 'update' },
     { flags: '--rollback', text: 'Undo the last update, like "service rollback"', only: 'update' },
     { flags: '--no-resolve-image', text: "Do not replace the image's tag with its digest" },
+    { flags: '--with-registry-auth', text: 'Send your login for the registry to the nodes' },
     { flags: '-d, --detach', text: 'Do not wait for the service to converge' },
     { flags: '-q, --quiet', text: 'Do not show progress' },
   ],

@@ -14,8 +14,10 @@ import type { WaitFlags } from '../../wait/wait.ts';
 import { showWarnings, withAllAddresses } from '../service/change.ts';
 import { type KnownImages, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
+import { renewLogin } from '../service/renew-login.ts';
 import { keepLiveReplicas } from '../service/replicas.ts';
 import type { ComposeFlags } from './compose-files.ts';
+import { DryRunClient } from './dry-run.ts';
 import { withNetworkIds } from './networks.ts';
 import type { OwnImages } from './own-images.ts';
 import { registryHeaders } from './registry-auth.ts';
@@ -99,7 +101,13 @@ export async function deployService(
     body.Labels = ports.labels;
     showWarnings(named, { Warnings: ports.warnings });
   }
-  if (isSameService(body, before.Spec)) return { id: before.ID, spec, unchanged: before };
+  if (isSameService(body, before.Spec)) {
+    const isReal = dryRun !== true && !(client instanceof DryRunClient);
+    if (isReal && Object.keys(headers).length > 0 && (await renewLogin(context, before, headers))) {
+      context.print(`Renewing the registry login of service ${spec.Name}\n`);
+    }
+    return { id: before.ID, spec, unchanged: before };
+  }
   const query = { version: String(before.Version.Index), registryAuthFrom: 'spec' };
   const options = { query, body: withAllAddresses(before.Spec, body), headers };
   const answer = await client.post<Answer>(path`/services/${before.ID}/update`, options);
