@@ -79,6 +79,12 @@ export class ImageDirectory {
     }
     if (!this.#nodes().every(copiesImages)) return ImageLocation.create();
     const { holders, silent } = await this.#surveyTag(query);
+    if (holders.length + silent.length === 0) {
+      // The tags of these nodes do not count for others, but their own tasks use them.
+      const ignored = this.#nodes().filter((node) => tagTrustOf(node) === 'ignored');
+      const rest = await this.#survey(ignored, query, 'first');
+      return ImageLocation.create({ isAbsent: rest.holders.length + rest.silent.length === 0 });
+    }
     const chosen = chooseTag(holders);
     if (chosen === undefined || differByPlatform(chosen, holders)) return ImageLocation.create();
     // Docker left this tag to each node. A digest could replace tasks with an older build.

@@ -606,6 +606,8 @@ export interface ImageLocation {
   readonly managerAddress: string;
   /** For the user: why a tag may stand for another image than expected. */
   readonly warnings: readonly string[];
+  /** Only from `Resolve` for a tag: every node that is not down has answered that it lacks the tag. */
+  readonly isAbsent: boolean;
 }
 export declare const ImageLocation: MessageType<ImageLocation>;
 export declare function createImageLocation(init?: Partial<ImageLocation>): ImageLocation;

@@ -1778,7 +1778,7 @@ export function readUnusedImages(r, end) {
 export const UnusedImages = messageType('shoal.v1.UnusedImages', createUnusedImages, writeUnusedImages, readUnusedImages);
 
 export function createImageLocation(init) {
-  return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: emptyList, ...init };
+  return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: emptyList, isAbsent: false, ...init };
 }
 export function writeImageLocation(m, w) {
   if (m.image !== undefined) writeNodeImage(m.image, w.uint32(10).fork()).ldelim();
@@ -1788,6 +1788,7 @@ export function writeImageLocation(m, w) {
   if (m.managerId !== '') w.uint32(42).string(m.managerId);
   if (m.managerAddress !== '') w.uint32(50).string(m.managerAddress);
   if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(58).string(v);
+  if (m.isAbsent !== false) w.uint32(64).bool(m.isAbsent);
   return w;
 }
 export function readImageLocation(r, end) {
@@ -1821,6 +1822,10 @@ export function readImageLocation(r, end) {
       }
       case 7: {
         m.warnings = withElement(m.warnings, r.string());
+        break;
+      }
+      case 8: {
+        m.isAbsent = r.bool();
         break;
       }
       default:

@@ -32,7 +32,7 @@ export type ContainerStatsJson = ReturnType<typeof usageJson>;
 
 export type ImageJson = ReturnType<typeof imageSummaryJson>;
 export type ImageStepJson = Item<ReturnType<typeof historyJson>>;
-export type DistributionJson = ReturnType<typeof descriptorJson>;
+export type DistributionJson = ReturnType<typeof descriptorJson> & { readonly Warning?: string };
 export type FoundImageJson = ReturnType<typeof foundJson>;
 
 export type VolumeJson = ReturnType<typeof volumeJson>;

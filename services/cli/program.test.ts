@@ -359,7 +359,7 @@ describe('service', () => {
     const updated = await shoal(update, { answers: known });
     assert.deepEqual(requests(updated).slice(0, 2), [
       'GET /services/web',
-      'GET /distribution/h:5/img:latest/json',
+      'GET /distribution/h:5/img:latest/json?check=1&service=id1',
     ]);
     const unknown = await shoal(['service', 'create', '-d', 'other:1'], { answers });
     assert.match(unknown.err, /^image other:1 could not be accessed on a registry/);

@@ -73,3 +73,18 @@ test('tag: from Docker, and a service runs it unpinned → no digest until a man
   const built = manager.seed('app', 'built on the manager');
   assert.equal(await resolve(), built);
 });
+
+test('tag: no image is chosen → absent only if every node has said that it lacks the tag', async () => {
+  const world = new ImageWorld();
+  const isAbsent = async (name: string): Promise<boolean> => (await world.resolve(name)).isAbsent;
+  const manager = await world.addNode('m1');
+  const labels = { [settings.imageTags.name]: 'ignored' };
+  (await world.addNode('w1', { labels })).seed('app:1', 'own');
+  assert.deepEqual([await isAbsent('app:1'), await isAbsent('app:2')], [false, true]);
+  const { find } = manager;
+  manager.find = () => Promise.reject(new ShoalError('unavailable', 'no answer'));
+  assert.equal(await isAbsent('app:2'), false);
+  manager.find = find;
+  await world.addNode('engine', { copiesImages: false });
+  assert.equal(await isAbsent('app:2'), false);
+});

@@ -2,22 +2,28 @@
  * `/distribution`: resolves the name of an image to a digest. Clients ask before every `service
  * create` and put the digest into the service. The registry is asked first, because the images
  * of the nodes may be old. With `from=nodes`, for images that a stack builds, it is not asked.
+ * `shoal` adds `check`, `service` and `keeps`: see `pin-image.ts` of the command line.
  */
 
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, messageOf, ShoalError, unlessInvalid } from '#lib/errors';
 import { isIdOf } from '#machine/images/match';
+import { decodeCredentials, type RegistryAuth } from '#machine/images/registry-client/credentials';
 import type { ImageInfo } from '#machine/images/types';
 import type { ImageLocation } from '#proto/gen/shoal';
+import { coversStack, stackOf } from '#proto/model/access/roles';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { loginOf } from '#proto/model/images/login';
 import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, json } from '../../http/answer.ts';
+import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { registryLookupDeadlineMs } from '../../limits.ts';
 import { withDeadline } from '../deadline.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { findImage } from '../image/find-image.ts';
 import { registryAuth } from '../registry-auth.ts';
+import { type FailedLookup, verdictOf } from './image-verdict.ts';
 
 /** Media type of an image for several platforms. */
 const indexType = 'application/vnd.oci.image.index.v1+json';
@@ -41,16 +47,33 @@ function localJson({ digest }: ImageInfo): Answer {
   return json(descriptorJson(indexType, digest, 0, []));
 }
 
+/** The login of the query's `service`, if the user may change that and it is for this registry. */
+function storedLogin(
+  { backend, user }: RouteDeps,
+  request: ApiRequest,
+  name: string,
+): RegistryAuth | undefined {
+  const id = request.text('service');
+  const spec = id === '' ? undefined : backend.swarm.localStore().view.service.get(id)?.spec;
+  if (user !== undefined && !coversStack(user, stackOf(spec?.annotations))) return undefined;
+  const { image, registryAuth: encoded } = loginOf(spec?.task);
+  return unlessInvalid(() =>
+    parseImageReference(image).domain === parseImageReference(name).domain
+      ? decodeCredentials(encoded, 'the login cannot be read')
+      : undefined,
+  );
+}
+
 async function resolveDigest(
-  { backend, clock }: RouteDeps,
+  deps: RouteDeps,
   request: ApiRequest,
   name: string,
   isOptional: boolean,
 ) {
-  const { registries } = backend;
-  const auth = registryAuth(request);
+  const { registries } = deps.backend;
+  const auth = registryAuth(request) ?? storedLogin(deps, request, name);
   return withDeadline(
-    clock,
+    deps.clock,
     registryLookupDeadlineMs,
     `the registry of ${name}`,
     request.signal,
@@ -85,6 +108,31 @@ async function locate(
   }
 }
 
+/** Throws an error with status 422 if the deployment that asks must stop. */
+async function checkDeployment(
+  deps: RouteDeps,
+  request: ApiRequest,
+  name: string,
+  facts: Pick<FailedLookup, 'failure' | 'standIn' | 'isAbsent'>,
+): Promise<void> {
+  const digest = request.text('keeps');
+  const present = digest === '' ? undefined : await locate(deps, request, `${name}@${digest}`);
+  const origin = present?.image?.isImported === true ? 'nodes' : 'registry';
+  const hasLogin = registryAuth(request) !== undefined;
+  const verdict = verdictOf({ ...facts, hasLogin, kept: digest === '' ? undefined : origin });
+  if (verdict === undefined) return;
+  const image = shortImageName(name);
+  const reason = messageOf(facts.failure);
+  throw new HttpError(
+    422,
+    verdict === 'missing'
+      ? `neither its registry nor a node has the image ${image} (${reason}): ` +
+          'check the name, or push the image first'
+      : `the registry does not tell which image ${image} is (${reason}): ` +
+          'check the name, log in, and use --with-registry-auth',
+  );
+}
+
 /** Answers with an image of the cluster's nodes, after the registry has failed with `failure`. */
 async function inspectOnNodes(
   deps: RouteDeps,
@@ -93,14 +141,22 @@ async function inspectOnNodes(
   failure: unknown,
 ): Promise<Answer | undefined> {
   const location = await locate(deps, request, name);
-  if (location?.image === undefined) return undefined;
   const isTag = !name.includes('@');
-  if (isTag && !location.isTrusted && !acceptsWorkerTag(name, failure)) return undefined;
-  const { mediaType, digest, size, os, architecture, isImported } = location.image;
+  const counts = !isTag || location?.isTrusted === true || acceptsWorkerTag(name, failure);
+  const standIn = counts ? location?.image : undefined;
+  if (isTag && request.flag('check') && !isUnreachable(failure)) {
+    const isAbsent = location?.isAbsent === true;
+    await checkDeployment(deps, request, name, { failure, standIn, isAbsent });
+  }
+  if (location === undefined || standIn === undefined) return undefined;
+  const { mediaType, digest, size, os, architecture, isImported } = standIn;
   const mayBeOld = isTag && !isImported;
   const doubts = mayBeOld ? [unconfirmed(name, location.hostname, digest, failure)] : [];
+  // A service that keeps its digest may get no update, whose answer would have the warning.
+  const Warning = digest === request.text('keeps') ? doubts.pop() : undefined;
   deps.pinWarnings.set(digest, [...location.warnings, ...doubts]);
-  return json(descriptorJson(mediaType, digest, size, isImported ? [{ architecture, os }] : []));
+  const platforms = isImported ? [{ architecture, os }] : [];
+  return json({ ...descriptorJson(mediaType, digest, size, platforms), Warning });
 }
 
 /** A name stands for the image that the leader chooses, an id for the image of this node. */

@@ -22,7 +22,7 @@ import { readServiceFlags, type ServiceFlags } from './flags.ts';
 import { missingRemovals } from './lists.ts';
 import { withReplicas } from './mode.ts';
 import { addServiceOptions } from './options.ts';
-import { pinImage } from './pin-image.ts';
+import { needsNoImageYet, pinImage } from './pin-image.ts';
 import { requirePolicy } from './policy.ts';
 import { withReferenceIds } from './reference-ids.ts';
 import { renewLogin } from './renew-login.ts';
@@ -61,6 +61,8 @@ export function showWarnings(context: Context, { Warnings }: Warnings): void {
   for (const warning of Warnings ?? []) context.note(`${warning}\n`);
 }
 
+const skipFlag = '--no-resolve-image';
+
 async function loginHeaders(
   context: Context,
   spec: ServiceSpecJson,
@@ -81,7 +83,8 @@ async function create(
   const spec = await withReferenceIds(context.client(), flagged);
   await requirePolicy(context.client(), neededBy(spec.TaskTemplate.ContainerSpec.Labels));
   const headers = await loginHeaders(context, spec, flags);
-  const body = flags.resolveImage === false ? spec : await pinImage(context, spec, headers);
+  const pin = { headers, skipFlag, mayBeMissing: needsNoImageYet(spec, flags.detach) };
+  const body = flags.resolveImage === false ? spec : await pinImage(context, spec, pin);
   const answer = await context
     .client()
     .post<{ ID: string } & Warnings>('/services/create', { body, headers });
@@ -151,7 +154,8 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   await requirePolicy(client, neededBy(spec.TaskTemplate.ContainerSpec.Labels));
   const mayPin = flags.image !== undefined && flags.resolveImage !== false;
   const headers = await loginHeaders(context, spec, flags);
-  const body = mayPin ? await pinImage(context, spec, headers) : spec;
+  const pin = { headers, skipFlag, serviceId: service.ID };
+  const body = mayPin ? await pinImage(context, spec, pin) : spec;
   const query = { registryAuthFrom: 'spec' };
   await sendService(context, service, body, query, headers);
   context.print(`${name}\n`);

@@ -12,7 +12,7 @@ import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import type { WaitFlags } from '../../wait/wait.ts';
 import { showWarnings, withAllAddresses } from '../service/change.ts';
-import { type KnownImages, pinImage } from '../service/pin-image.ts';
+import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
 import { renewLogin } from '../service/renew-login.ts';
 import { keepLiveReplicas } from '../service/replicas.ts';
@@ -59,16 +59,25 @@ async function withImage(
   context: Context,
   { flags, images, ownImages }: DeployerOptions,
   spec: ServiceSpecJson,
-  before: ServiceSpecJson | undefined,
+  service: ServiceJson | undefined,
   headers: Record<string, string>,
 ): Promise<ServiceSpecJson> {
+  const before = service?.Spec;
   const isKnown = before?.Labels?.[imageLabel] === spec.Labels?.[imageLabel];
   const name = normalImageName(spec.TaskTemplate.ContainerSpec.Image);
   const own = ownImages.get(name);
   if (own !== undefined) return withPinnedImage(spec, own);
   const resolveImage = ownImages.has(name) ? 'never' : flags.resolveImage;
   const mayAsk = resolveImage === 'always' || (resolveImage === 'changed' && !isKnown);
-  const pinned = mayAsk ? await pinImage(context, spec, headers, images) : spec;
+  const keptDigest = isKnown ? before?.TaskTemplate.ContainerSpec.Image.split('@')[1] : undefined;
+  // A service that was created before its image may still wait for it.
+  const isFirstImage = before === undefined || (isKnown && keptDigest === undefined);
+  const pin = {
+    ...{ headers, keptDigest, known: images, serviceId: service?.ID },
+    mayBeMissing: isFirstImage && needsNoImageYet(spec, flags.detach),
+    skipFlag: '--resolve-image=never',
+  };
+  const pinned = mayAsk ? await pinImage(context, spec, pin) : spec;
   const isPinned = pinned.TaskTemplate.ContainerSpec.Image.includes('@');
   return before !== undefined && isKnown && !isPinned ? withImageOf(pinned, before) : pinned;
 }
@@ -86,7 +95,7 @@ export async function deployService(
   const { Image } = spec.TaskTemplate.ContainerSpec;
   const headers = withRegistryAuth === true ? await registryHeaders(context, Image) : {};
   const complete = await withReferenceIds(client, withNetworkIds(spec, networkIds));
-  const body = await withImage(context, deployment, complete, before?.Spec, headers);
+  const body = await withImage(context, deployment, complete, before, headers);
   if (before === undefined) {
     const answer = await client.post<Answer>('/services/create', { body, headers });
     context.print(`Creating service ${spec.Name}\n`);
