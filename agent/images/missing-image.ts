@@ -29,13 +29,15 @@ const isPinned = ({ reference }: Copy): boolean => reference.includes('@');
 
 /** Throws the error of the registry if no node has the image. */
 export async function fetchMissingImage(
-  wanted: Copy,
+  wanted: Copy & { readonly stack: string },
   auth: RegistryAuth | undefined,
   deps: MissingImageDeps,
 ): Promise<ImageInfo> {
-  const { reference, signal } = wanted;
+  const { reference, stack, signal } = wanted;
   const { images, copier } = deps;
-  if (idPattern.test(reference)) return images.pull(reference, auth, signal);
+  const pull = (until: AbortSignal, onProgress?: () => void): Promise<ImageInfo> =>
+    images.pull(reference, auth, until, onProgress, { stack });
+  if (idPattern.test(reference)) return pull(signal);
   let search: Promise<ImageLocation | undefined> | undefined;
   const locate = (): Promise<ImageLocation | undefined> => {
     search ??= copier.locate(wanted);
@@ -44,9 +46,7 @@ export async function fetchMissingImage(
   const answered = deferred<'answered'>();
   const onAnswer = (): void => answered.resolve('answered');
   const giveUp = new AbortController();
-  const pulling = withEither([signal, giveUp.signal], (either) =>
-    images.pull(reference, auth, either, onAnswer),
-  );
+  const pulling = withEither([signal, giveUp.signal], (either) => pull(either, onAnswer));
   pulling.then(onAnswer, onAnswer);
   const early = await outrunRegistry(wanted, answered.promise, locate, deps.clock);
   if (early !== undefined) {
@@ -54,7 +54,7 @@ export async function fetchMissingImage(
     // A node that only claims to have the image must not keep the task from its registry.
     return copier
       .copy(wanted, early)
-      .catch((error) => images.pull(reference, auth, signal).catch(() => Promise.reject(error)));
+      .catch((error) => pull(signal).catch(() => Promise.reject(error)));
   }
   try {
     return await pulling;

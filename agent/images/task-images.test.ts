@@ -36,7 +36,7 @@ function bench(): {
     pulls,
     pull: (image, mountedImages, bindSources = []) =>
       calls.pullTaskImages(
-        { taskId: 't', image, mountedImages, registryAuth, bindSources },
+        { taskId: 't', image, mountedImages, registryAuth, bindSources, stack: '' },
         context,
       ),
   };

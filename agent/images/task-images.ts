@@ -33,7 +33,7 @@ export function taskImageCalls(
         throw new ShoalError('failed_precondition', message);
       }
       const auth = parseRegistryAuth(registryAuth);
-      const waiter = { taskId, signal, onStatus: (): void => {} };
+      const waiter = { taskId, stack: request.stack, signal, onStatus: (): void => {} };
       await puller.ensure(image, auth, waiter);
       for (const mounted of mountedImages) {
         await puller.ensure(mounted, isSameRegistry(mounted, image) ? auth : undefined, waiter);

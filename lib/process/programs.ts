@@ -46,6 +46,8 @@ export const programs = {
   bzip2: optional('bzip2', 'unpack archives'),
   xz: optional('xz-utils', 'unpack archives'),
   zstd: optional('zstd', 'unpack archives'),
+  // Also stands for the other credential helpers, which the node's settings name.
+  'docker-credential-ecr-login': optional('amazon-ecr-credential-helper', 'log in to Amazon ECR'),
   'dpkg-statoverride': optional('dpkg', "protect volumes from a purge of Docker's package"),
   git: optional('git', 'build from a repository'),
   snap: optional('snapd', "stop Docker's snap"),

@@ -23,14 +23,16 @@ import type { ImageContent } from '../images/content/types.ts';
 import type { ImageStore } from '../images/image-store.ts';
 import { ContainerdImages } from '../images/images.ts';
 import { LayerFiles } from '../images/layer-files.ts';
+import { NodeLogins } from '../images/registry-client/node-logins.ts';
 import { nodePlatform, type Platform } from '../images/registry-client/platform.ts';
 import { RegistryQueries } from '../images/registry-client/queries.ts';
+import { helperRunner } from '../images/registry-client/run-helper.ts';
 import { type RegistrySettings, registrySettings } from '../images/registry-client/settings.ts';
 import { RegistryCircuitBreaker } from '../images/registry-client/transport/circuit-breaker.ts';
 import { type Fetch, RegistryClient } from '../images/registry-client/transport/http.ts';
 import { LookupLimiter } from '../images/registry-client/transport/lookup.ts';
-import { createImageTransfers, type ImageTransfers } from '../images/transfer/transfers.ts';
 import { withRetries } from '../images/registry-client/transport/retry.ts';
+import { createImageTransfers, type ImageTransfers } from '../images/transfer/transfers.ts';
 import type { Images, Registries, TagDigests } from '../images/types.ts';
 import { ImageViews } from '../images/view.ts';
 import { type ForwardersDeps, LogForwarders } from '../logs/drivers/forwarders.ts';
@@ -145,7 +147,9 @@ export class ContainerdRuntime implements Runtime {
     this.#client = new RegistryClient(registries);
     const { fetch } = this.#client;
     const { clock } = deps;
-    const registryAccess = { clock, fetch, breaker: new RegistryCircuitBreaker(fetch, clock) };
+    const logins = new NodeLogins(registries.credentialHelpers, { clock, run: helperRunner() });
+    const breaker = new RegistryCircuitBreaker(fetch, clock);
+    const registryAccess = { clock, fetch, breaker, logins };
     this.registries = new RegistryQueries(registries, registryAccess);
     this.pluginHost = {
       ...{ info, cgroups: deps.cgroups, cgroupParent, signal },

@@ -14,6 +14,7 @@ import type { LeaseDeps } from './lease.ts';
 import { pullImage } from './pull.ts';
 import type { RegistryAuth } from './registry-client/credentials.ts';
 import { openRepository } from './registry-client/mirrors.ts';
+import type { NodeLogins } from './registry-client/node-logins.ts';
 import { type Platform, parsePlatform } from './registry-client/platform.ts';
 import { type ImageReference, parseReference, referenceName } from './registry-client/reference.ts';
 import type { ImageSource } from './registry-client/registry.ts';
@@ -41,6 +42,7 @@ export interface ContainerdImagesDeps extends LeaseDeps {
   readonly logger: Logger;
   readonly fetch: Fetch;
   readonly breaker: RegistryCircuitBreaker;
+  readonly logins: Pick<NodeLogins, 'attempt'>;
   readonly views: ImageViews;
   readonly layerFiles: LayerFiles;
 }
@@ -94,7 +96,7 @@ export class ContainerdImages implements Images {
     signal.throwIfAborted();
     const requested = { reference: parseReference(reference), auth, options };
     if (options.from !== undefined) return this.#pull(requested, signal, onProgress);
-    // The key includes the credentials, so that no caller benefits from those of another.
+    // The key includes the credentials and the stack, so that no caller benefits from those of another.
     const key = JSON.stringify([referenceName(requested.reference), auth, options]);
     const shared = this.#pulls.get(key) ?? this.#startPull(key, requested);
     shared.waiting++;
@@ -147,7 +149,12 @@ export class ContainerdImages implements Images {
     const onProgress = (progress: PullProgress): void => {
       for (const listener of listeners) listener(progress);
     };
-    const result = this.#pull(requested, abort.signal, onProgress).finally(() => {
+    const { reference, auth, options } = requested;
+    const access = { domain: reference.domain, stack: options.stack, auth };
+    const pulling = this.#deps.logins.attempt(access, abort.signal, (login) =>
+      this.#pull({ ...requested, auth: login }, abort.signal, onProgress),
+    );
+    const result = pulling.finally(() => {
       if (this.#pulls.get(key)?.abort === abort) this.#pulls.delete(key);
     });
     // If all callers have aborted, none of them handles a failure.

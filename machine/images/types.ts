@@ -49,13 +49,14 @@ export interface RemoteImage {
 export interface Registries {
   /**
    * Resolves a full name. `isOptional` is for callers that do not need the result: it uses a short
-   * timeout. Errors: not_found, unauthenticated, unavailable.
+   * timeout. For `stack`, see `PullOptions`. Errors: not_found, unauthenticated, unavailable.
    */
   resolve(
     reference: string,
     auth: RegistryAuth | undefined,
     signal: AbortSignal,
     isOptional?: boolean,
+    stack?: string,
   ): Promise<RemoteImage>;
   /**
    * Checks credentials. Returns an identity token, which replaces the password in later logins, or
@@ -70,7 +71,12 @@ export interface TagDigests {
    * The digest that the tag in a full name stands for now. `credentials` are encoded as in the spec
    * of a service. Errors: not_found, unauthenticated, unavailable, resource_exhausted.
    */
-  digestOf(reference: string, credentials: string, signal: AbortSignal): Promise<string>;
+  digestOf(
+    reference: string,
+    credentials: string,
+    signal: AbortSignal,
+    stack?: string,
+  ): Promise<string>;
 }
 
 export interface PullProgress {
@@ -88,6 +94,8 @@ export interface PullOptions {
    * and uses a short timeout.
    */
   readonly isRefresh?: boolean;
+  /** For a service: its stack, or ''. It decides whether a credential helper may be asked. */
+  readonly stack?: string;
   /** Replaces the registry. `isImported` says that no registry is known to have the image. */
   readonly from?: { readonly source: ImageSource; readonly isImported: boolean };
 }

@@ -66,7 +66,8 @@ class World {
         return updateService({ ...deps, store }, request);
       },
       tagDigests: {
-        digestOf: async (_name, credentials) => {
+        digestOf: async (_name, credentials, _signal, stack) => {
+          if (stack === 'blog') throw new ShoalError('unauthenticated', 'denied');
           this.asked.push(credentials);
           if (typeof this.answer !== 'string') throw this.answer;
           return digestOf(this.answer);
@@ -164,6 +165,18 @@ describe('following a tag', () => {
     world.answer = 'c';
     assert.equal(await world.after(11), imageOf('c'));
     assert.deepEqual(world.web.follow?.failedDigests, [digestOf('b')]);
+  });
+
+  test("another stack follows the same tag → does not get the first one's answer", async (t) => {
+    const world = await start(t);
+    const spec = specOf('other', imageOf('a'));
+    const labels = { ...spec.annotations?.labels, 'com.docker.stack.namespace': 'blog' };
+    await world.create({ ...spec, annotations: Annotations.create({ name: 'other', labels }) });
+    world.answer = 'b';
+    assert.equal(await world.after(11), imageOf('b'));
+    const [other] = world.fixture.store.view.service.where('name', 'other');
+    assert.equal(other?.spec?.task?.container?.image, imageOf('a'));
+    assert.match(other?.follow?.problem ?? '', /denied/);
   });
 
   test('services with one tag → one request for each set of credentials', async (t) => {

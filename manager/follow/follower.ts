@@ -9,8 +9,10 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import { listRevisions } from '#manager/history/revisions';
 import type { ReadTx, Store } from '#manager/store/types';
 import { type FollowStatus, type Service, UpdateServiceRequest } from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
 import { deepEqual } from '#proto/model/equal';
 import { type FollowPolicy, followPolicyOf, followStatusOf } from '#proto/model/images/follow';
+import { loginOf } from '#proto/model/images/login';
 import { isJob } from '#proto/model/revision/iteration';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
@@ -53,7 +55,8 @@ interface Tracked {
 }
 
 function questionOf({ spec }: Service, { name, registry }: FollowPolicy): Question {
-  return { name, registry, credentials: spec?.task?.container?.pullOptions?.registryAuth ?? '' };
+  const credentials = loginOf(spec?.task).registryAuth;
+  return { name, registry, credentials, stack: stackOf(spec?.annotations) };
 }
 
 function subjectOf(view: ReadTx, service: Service): Subject | undefined {

@@ -25,7 +25,12 @@ const problemLengthMax = 400;
 
 export interface TagDigests {
   /** `credentials` are encoded as in the spec of a service. Rejects with a `ShoalError`. */
-  digestOf(reference: string, credentials: string, signal: AbortSignal): Promise<string>;
+  digestOf(
+    reference: string,
+    credentials: string,
+    signal: AbortSignal,
+    stack: string,
+  ): Promise<string>;
 }
 
 export interface LookupsDeps {
@@ -34,11 +39,13 @@ export interface LookupsDeps {
   readonly tagDigests: TagDigests;
 }
 
-/** Services share an answer only if they have the same credentials. */
+/** Services share an answer only if they have the same credentials and the same stack. */
 export interface Question {
   readonly name: string;
   readonly registry: string;
   readonly credentials: string;
+  /** It decides whether the leader's credential helper may be asked. */
+  readonly stack: string;
 }
 
 /** Times are on the monotonic clock. */
@@ -73,6 +80,10 @@ function accountKey({ registry, credentials }: Question): string {
   return `${registry} ${credentials}`;
 }
 
+function tagKey({ name, stack }: Question): string {
+  return `${name} ${stack}`;
+}
+
 export class Lookups {
   readonly #deps: LookupsDeps;
   readonly #accounts = new Map<string, Account>();
@@ -88,7 +99,7 @@ export class Lookups {
     if ((account?.limit?.pausedUntilMs ?? -Infinity) > this.#deps.clock.monotonic()) {
       return account?.limit;
     }
-    const answer = account?.tags.get(question.name)?.answer;
+    const answer = account?.tags.get(tagKey(question))?.answer;
     return answer !== undefined && answer.askedAtMs > sinceMs ? answer : undefined;
   }
 
@@ -112,7 +123,7 @@ export class Lookups {
   /** Forgets the answers and credentials that no service needs any more. */
   keep(questions: readonly Question[]): void {
     const keys = new Set(questions.map(accountKey));
-    const names = new Set(questions.map(({ name }) => name));
+    const names = new Set(questions.map(tagKey));
     for (const [key, { tags }] of this.#accounts) {
       if (!keys.has(key)) this.#accounts.delete(key);
       for (const name of tags.keys()) if (!names.has(name)) tags.delete(name);
@@ -121,7 +132,7 @@ export class Lookups {
 
   async #lookUp(account: Account, question: Question, stopped: AbortSignal): Promise<void> {
     const { clock, random } = this.#deps;
-    const { name } = question;
+    const name = tagKey(question);
     const backoff = account.tags.get(name)?.backoff ?? new Backoff(failureBackoff, random);
     const base = {
       askedAtMs: clock.monotonic(),
@@ -148,7 +159,8 @@ export class Lookups {
     }
   }
 
-  async #request({ name, registry, credentials }: Question, stopped: AbortSignal): Promise<string> {
+  async #request(question: Question, stopped: AbortSignal): Promise<string> {
+    const { name, registry, credentials, stack } = question;
     const { clock, tagDigests } = this.#deps;
     const late = new AbortController();
     const message = `registry ${registry} does not answer within ${lookupDeadlineMs / 1_000}s`;
@@ -157,7 +169,7 @@ export class Lookups {
     );
     try {
       return await withEither([stopped, late.signal], (signal) =>
-        abortable(tagDigests.digestOf(name, credentials, signal), signal),
+        abortable(tagDigests.digestOf(name, credentials, signal, stack), signal),
       );
     } finally {
       timer.cancel();

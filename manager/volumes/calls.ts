@@ -21,10 +21,11 @@ import {
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
-import { withCurrentLogin } from '#proto/model/images/login';
+import { stackOf } from '#proto/model/access/roles';
 import { warningPrefix } from '#proto/model/backups/command';
 import { noteDamage, reportedDamage, requireSoundTarget } from '#proto/model/backups/damage';
 import { accessOf } from '#proto/model/backups/targets';
+import { withCurrentLogin } from '#proto/model/images/login';
 import { msOfTimestamp } from '#proto/model/time';
 import { holderOf, isCopy, putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
@@ -198,6 +199,7 @@ export class OperationCalls {
           image,
           mountedImages,
           bindSources,
+          stack: stackOf(task.serviceAnnotations),
           registryAuth: pullOptions?.registryAuth ?? '',
         },
         { signal, deadlineMs: longCallMsMax },

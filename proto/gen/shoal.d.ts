@@ -689,6 +689,8 @@ export interface PullTaskImagesRequest {
   readonly registryAuth: string;
   /** Paths that the task mounts and does not create. The call fails if the node lacks one. */
   readonly bindSources: readonly string[];
+  /** Of the task's service. It decides whether the node may ask a credential helper. */
+  readonly stack: string;
 }
 export declare const PullTaskImagesRequest: MessageType<PullTaskImagesRequest>;
 export declare function createPullTaskImagesRequest(init?: Partial<PullTaskImagesRequest>): PullTaskImagesRequest;

@@ -2027,7 +2027,7 @@ export function readImageChunk(r, end) {
 export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
 
 export function createPullTaskImagesRequest(init) {
-  return { taskId: '', image: '', mountedImages: emptyList, registryAuth: '', bindSources: emptyList, ...init };
+  return { taskId: '', image: '', mountedImages: emptyList, registryAuth: '', bindSources: emptyList, stack: '', ...init };
 }
 export function writePullTaskImagesRequest(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -2035,6 +2035,7 @@ export function writePullTaskImagesRequest(m, w) {
   if (m.mountedImages !== emptyList) for (const v of m.mountedImages) w.uint32(26).string(v);
   if (m.registryAuth !== '') w.uint32(34).string(m.registryAuth);
   if (m.bindSources !== emptyList) for (const v of m.bindSources) w.uint32(42).string(v);
+  if (m.stack !== '') w.uint32(90).string(m.stack);
   return w;
 }
 export function readPullTaskImagesRequest(r, end) {
@@ -2060,6 +2061,10 @@ export function readPullTaskImagesRequest(r, end) {
       }
       case 5: {
         m.bindSources = withElement(m.bindSources, r.string());
+        break;
+      }
+      case 11: {
+        m.stack = r.string();
         break;
       }
       default:

@@ -32,6 +32,7 @@ import type { ContainerInfo, MountRequest, Runtime } from '#machine/runtime/type
 import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
 import { removedLogMs } from '#proto/model/logging/removed-log';
 import { killedText } from '#proto/model/replacement';
 import { stopGraceMs } from '#proto/model/spec-defaults';
@@ -145,7 +146,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     expandNames(nodeBoundSources(task.spec), context);
     dependencies.filesOf(spec, task.id, context);
     const auth = parseRegistryAuth(spec.pullOptions?.registryAuth ?? '');
-    const waiter = { taskId: task.id, signal, onStatus };
+    const waiter = { taskId: task.id, stack: stackOf(task.serviceAnnotations), signal, onStatus };
     const imageAndMounts = async (): Promise<[ImageInfo, MountRequest[]]> => {
       const inherited = await taskFiles.inheritances.of(task);
       const found = inherited.image ?? (await this.#images.ensure(spec.image, auth, waiter));

@@ -54,6 +54,7 @@ function bench() {
 
 const waiter = ({ signal }: AbortController): Waiter => ({
   taskId: 't',
+  stack: 'shop',
   signal,
   onStatus: () => {},
 });
@@ -126,11 +127,25 @@ test('image puller: a digest or id that is present → no request to the registr
   assert.equal(pulls.length, 0);
 });
 
+test('image puller: tasks of two stacks → a pull for each, as their logins may differ', async () => {
+  const { pulls, keeper } = bench();
+  const both = ['shop', 'blog'].map((stack) =>
+    keeper.ensure('web:1', undefined, { ...calm, stack }),
+  );
+  await settle();
+  assert.deepEqual(
+    pulls.map(({ options }) => options.stack),
+    ['shop', 'blog'],
+  );
+  for (const { gate } of pulls) gate.resolve(info);
+  await Promise.all(both);
+});
+
 test('image puller: a tag that is present → updated from its registry', async () => {
   const { pulls, keeper } = bench();
   const ensured = keeper.ensure('present', undefined, calm);
   await settle();
-  assert.deepEqual(pulls[0]?.options, { isRefresh: true });
+  assert.deepEqual(pulls[0]?.options, { isRefresh: true, stack: 'shop' });
   pulls[0]?.gate.resolve(info);
   assert.equal(await ensured, info);
 });

@@ -23,6 +23,8 @@ export interface ImagePullerDeps extends MissingImageDeps {
 /** A task that needs an image. */
 export interface Waiter {
   readonly taskId: string;
+  /** Of its service. It decides whether the node may ask a credential helper. */
+  readonly stack: string;
   readonly signal: AbortSignal;
   onStatus(message: string): void;
 }
@@ -47,14 +49,14 @@ export class ImagePuller {
     auth: RegistryAuth | undefined,
     waiter: Waiter,
   ): Promise<ImageInfo> {
-    const { signal } = waiter;
+    const { signal, stack } = waiter;
     const present = await this.#deps.images.find(reference);
     if (present !== undefined && !isTag(reference, present))
       return this.#keepDigest(reference, present);
     signal.throwIfAborted();
     const isRefresh = present !== undefined;
-    const key = JSON.stringify([reference, auth, isRefresh]);
-    const pull = this.#pulls.get(key) ?? this.#begin(key, reference, auth, present);
+    const key = JSON.stringify([reference, auth, stack, isRefresh]);
+    const pull = this.#pulls.get(key) ?? this.#begin(key, { reference, stack }, auth, present);
     pull.waiters.push(waiter);
     try {
       return await abortable(pull.done, signal);
@@ -84,7 +86,7 @@ export class ImagePuller {
 
   #begin(
     key: string,
-    reference: string,
+    { reference, stack }: { readonly reference: string; readonly stack: string },
     auth: RegistryAuth | undefined,
     present: ImageInfo | undefined,
   ): Pull {
@@ -100,8 +102,8 @@ export class ImagePuller {
       if (this.#pulls.get(key) === pull) this.#pulls.delete(key);
     };
     const fetching = isRefresh
-      ? this.#deps.images.pull(reference, auth, signal, undefined, { isRefresh })
-      : fetchMissingImage({ reference, taskId, signal, onStatus }, auth, this.#deps);
+      ? this.#deps.images.pull(reference, auth, signal, undefined, { isRefresh, stack })
+      : fetchMissingImage({ reference, stack, taskId, signal, onStatus }, auth, this.#deps);
     const reported = fetching.then((image) => {
       if (image.configDigest !== present?.configDigest) this.#deps.onPulled?.(image);
       return image;

@@ -4,6 +4,7 @@ import { describe, it } from 'node:test';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { instantClock } from '../../runtime/testing/defaults.ts';
 import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
+import { NodeLogins } from './node-logins.ts';
 import { RegistryQueries, registryDomain } from './queries.ts';
 import { sha256Digest } from './registry.ts';
 import { RegistryCircuitBreaker } from './transport/circuit-breaker.ts';
@@ -25,7 +26,12 @@ function answer(
 function queriesTo(respond: (request: HttpRequest) => HttpResponse): RegistryQueries {
   const fetch: Fetch = async (request) => respond(request);
   const breaker = new RegistryCircuitBreaker(fetch, new FakeClock());
-  return new RegistryQueries({ insecure: [], mirrors: [] }, { fetch, breaker, clock: instantClock });
+  const clock = instantClock;
+  const logins = new NodeLogins([{ registry: 'reg.test', helper: 'own', stacks: ['shop'] }], {
+    clock,
+    run: async () => ({ code: 0, stdout: '{"Username":"ann","Secret":"pw"}', stderr: '' }),
+  });
+  return new RegistryQueries({ insecure: [], mirrors: [] }, { fetch, breaker, clock, logins });
 }
 
 const platform = { os: 'linux', architecture: 'arm64' };
@@ -36,7 +42,7 @@ describe('digestOf', () => {
   const manifest = JSON.stringify({ manifests: [] });
   const digest = sha256Digest(Buffer.from(manifest));
 
-  it("a private tag → only HEAD requests, with the service's credentials", async () => {
+  it('a private tag → only HEAD requests, with the login of the service or its stack', async () => {
     const queries = queriesTo(({ method, headers }) => {
       assert.equal(method, 'HEAD');
       return headers.authorization === basic
@@ -45,6 +51,9 @@ describe('digestOf', () => {
     });
     const credentials = Buffer.from(JSON.stringify(ann)).toString('base64url');
     assert.equal(await queries.digestOf('reg.test/web:1', credentials, never), digest);
+    assert.equal(await queries.digestOf('reg.test/web:1', '', never, 'shop'), digest);
+    const other = queries.digestOf('reg.test/web:1', '', never, 'blog');
+    await assert.rejects(other, withCode('unauthenticated'));
   });
 
   it('no digest in the header → that of the manifest, but never that of another page', async () => {

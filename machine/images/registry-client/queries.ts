@@ -12,8 +12,9 @@ import { parseImageConfig } from './image-config.ts';
 import { parseManifest } from './manifest.ts';
 import { readMessage } from './message.ts';
 import { openRepository } from './mirrors.ts';
+import type { NodeLogins } from './node-logins.ts';
 import type { Platform } from './platform.ts';
-import { parseReference } from './reference.ts';
+import { type ImageReference, parseReference } from './reference.ts';
 import type { ImageSource } from './registry.ts';
 import type { RegistrySettings } from './settings.ts';
 import type { RegistryCircuitBreaker } from './transport/circuit-breaker.ts';
@@ -30,6 +31,7 @@ export interface RegistryQueriesDeps {
   readonly clock: Clock;
   readonly fetch: Fetch;
   readonly breaker: RegistryCircuitBreaker;
+  readonly logins: Pick<NodeLogins, 'attempt'>;
 }
 
 /** Converts a server such as `https://index.docker.io/v1/` to the domain in image names. */
@@ -52,33 +54,37 @@ export class RegistryQueries implements Registries, TagDigests {
     auth: RegistryAuth | undefined,
     signal: AbortSignal,
     isOptional = false,
+    stack?: string,
   ): Promise<RemoteImage> {
     const reference = parseReference(text);
-    const { breaker, clock } = this.#deps;
+    const { breaker, clock, logins } = this.#deps;
     const fetch = withRetries(isOptional ? breaker.createFetch() : this.#deps.fetch, clock);
-    const repository = openRepository(reference, auth, this.#options, { fetch });
-    const fetched = await repository.manifest(reference.digest || reference.tag, signal);
-    const { mediaType, digest, bytes } = fetched;
-    const document = parseManifest(bytes, `manifest of ${text}`);
-    const platforms =
-      document.kind === 'index'
-        ? document.manifests.map(({ platform }) => platform)
-        : [await configPlatform(repository, document.config.digest, signal)];
-    return { mediaType, digest, sizeBytes: bytes.length, platforms: platforms.filter(isReal) };
+    return logins.attempt({ domain: reference.domain, stack, auth }, signal, (login) => {
+      const repository = openRepository(reference, login, this.#options, { fetch });
+      return remoteImage(repository, reference, text, signal);
+    });
   }
 
-  async digestOf(text: string, credentials: string, signal: AbortSignal): Promise<string> {
+  async digestOf(
+    text: string,
+    credentials: string,
+    signal: AbortSignal,
+    stack?: string,
+  ): Promise<string> {
     const advice =
       'the registry credentials cannot be read: update the service --with-registry-auth';
     const auth = decodeCredentials(credentials, advice);
     const reference = parseReference(text);
-    const repository = openRepository(reference, auth, this.#options, this.#deps);
-    const digest = await repository.digestOf(reference.tag, signal);
-    if (digest !== undefined) return digest;
-    const fetched = await repository.manifest(reference.tag, signal);
-    // The page of a proxy has a digest, too.
-    parseManifest(fetched.bytes, `manifest of ${text}`);
-    return fetched.digest;
+    const access = { domain: reference.domain, stack, auth };
+    return this.#deps.logins.attempt(access, signal, async (login) => {
+      const repository = openRepository(reference, login, this.#options, this.#deps);
+      const digest = await repository.digestOf(reference.tag, signal);
+      if (digest !== undefined) return digest;
+      const fetched = await repository.manifest(reference.tag, signal);
+      // The page of a proxy has a digest, too.
+      parseManifest(fetched.bytes, `manifest of ${text}`);
+      return fetched.digest;
+    });
   }
 
   async login(server: string, auth: RegistryAuth, signal: AbortSignal): Promise<string> {
@@ -164,6 +170,22 @@ export class RegistryQueries implements Registries, TagDigests {
       return send('http');
     }
   }
+}
+
+async function remoteImage(
+  repository: ImageSource,
+  reference: ImageReference,
+  text: string,
+  signal: AbortSignal,
+): Promise<RemoteImage> {
+  const fetched = await repository.manifest(reference.digest || reference.tag, signal);
+  const { mediaType, digest, bytes } = fetched;
+  const document = parseManifest(bytes, `manifest of ${text}`);
+  const platforms =
+    document.kind === 'index'
+      ? document.manifests.map(({ platform }) => platform)
+      : [await configPlatform(repository, document.config.digest, signal)];
+  return { mediaType, digest, sizeBytes: bytes.length, platforms: platforms.filter(isReal) };
 }
 
 async function configPlatform(

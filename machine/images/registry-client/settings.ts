@@ -1,5 +1,6 @@
 /** The node's settings for registries. */
 import { ShoalError } from '#lib/errors';
+import type { CredentialHelperRule } from './node-logins.ts';
 import { maskPassword, type ProxySettings } from './transport/proxy.ts';
 
 export interface RegistrySettings {
@@ -7,6 +8,8 @@ export interface RegistrySettings {
   readonly insecure: readonly string[];
   /** URLs of mirrors that are tried before Docker Hub. */
   readonly mirrors: readonly string[];
+  /** The first rule that matches a registry and a stack applies. */
+  readonly credentialHelpers: readonly CredentialHelperRule[];
   /** Checked at first use, because proxies in the environment may be meant for other programs. */
   readonly proxies: ProxySettings;
   /**
@@ -36,6 +39,7 @@ export function registrySettings(given: Partial<RegistrySettings> = {}): Registr
   return {
     insecure: given.insecure ?? [],
     mirrors: (given.mirrors ?? []).map(checkMirror),
+    credentialHelpers: given.credentialHelpers ?? [],
     proxies: given.proxies ?? { http: '', https: '', none: '' },
     certificateFolders: given.certificateFolders ?? certificateFolders,
     authoritiesFile: given.authoritiesFile ?? '',

@@ -11,6 +11,7 @@ import type { NetworkOptions } from '#services/api/access/tls/options';
 import { parseMetricsAddress } from '#services/metrics/address';
 import { type NatsSettings, natsSettingsOf } from '#services/nats/settings';
 import type { HostPort } from '#services/node/address';
+import { parseHelperRule } from '../settings/credential-helpers.ts';
 import { type ReadFile, readNodeDefaults } from '../settings/node-defaults.ts';
 import { type OptionReader, unusable, withCode } from '../settings/option-reader.ts';
 import { isTcpHost, networkOptionsOf } from './network-flags.ts';
@@ -110,6 +111,7 @@ function registriesOf(read: OptionReader, environment: Environment): RegistrySet
     mirrors: read
       .each('registry-mirror', (mirror) => registrySettings({ mirrors: [mirror] }).mirrors)
       .flat(),
+    credentialHelpers: read.each('registry-credential-helper', parseHelperRule),
     proxies: {
       http: read.parse('http-proxy', proxyUrl) ?? variable('HTTP_PROXY'),
       https: read.parse('https-proxy', proxyUrl) ?? variable('HTTPS_PROXY'),

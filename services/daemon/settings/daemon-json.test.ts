@@ -181,3 +181,16 @@ test('daemon.json: every key → named in the manual', async () => {
   );
   assert.deepEqual(missing, []);
 });
+
+test('daemon.json: credential helpers → rules; a path, a URL or no stacks → refused', () => {
+  const rule = { registry: 'r.test:5000', helper: 'ecr-login', stacks: ['shop', 'blog'] };
+  const read = (value: unknown): unknown =>
+    fromJson({ 'registry-credential-helpers': value }).registries.credentialHelpers;
+  assert.deepEqual(read([rule]), [rule]);
+  assert.throws(() => read([{ ...rule, helper: '../bin/x' }]), /not the name of a credential/);
+  assert.throws(() => read([{ ...rule, registry: 'https://r.test' }]), /must be HOST\[:PORT\]/);
+  assert.throws(() => read([{ ...rule, stacks: [] }]), /and stacks or "\*"/);
+  for (const value of [rule, [{ ...rule, stacks: 'shop' }], [{ ...rule, stack: 'shop' }]]) {
+    assert.throws(() => read(value), /must be like/);
+  }
+});

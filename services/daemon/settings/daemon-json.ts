@@ -5,6 +5,7 @@ import { jsonProblem } from '#lib/text/json-problem';
 import { nearestWord } from '#lib/text/nearest-word';
 import { parsePairs } from '#lib/text/units';
 import { parseUlimit } from '#services/parse/ulimit';
+import { helperRuleTexts, parseHelperRule } from './credential-helpers.ts';
 import { type GivenOptions, unusable } from './option-reader.ts';
 import { isOptionName, type OptionName, options, type Values } from './options.ts';
 import { otherKeys } from './other-keys.ts';
@@ -25,6 +26,7 @@ const plurals: ReadonlyMap<string, OptionName> = new Map([
   ['tls-sans', 'tls-san'],
   ['insecure-registries', 'insecure-registry'],
   ['registry-mirrors', 'registry-mirror'],
+  ['registry-credential-helpers', 'registry-credential-helper'],
   ['node-generic-resources', 'node-generic-resource'],
   ['log-opts', 'log-opt'],
   ['default-ulimits', 'default-ulimit'],
@@ -112,6 +114,7 @@ const converters: Readonly<Partial<Record<OptionName, Convert>>> = {
   'default-shm-size': (value) => (typeof value === 'string' ? value : number(value)),
   'host-gateway-ip': (value) => (typeof value === 'string' ? [value] : texts(value)),
   'log-opt': (value) => pairs(value, '{"max-size": "10m", "max-file": "3"}'),
+  'registry-credential-helper': helperRuleTexts,
   'default-ulimit': ulimits,
   'default-address-pool': pools,
   'default-network-opt': networkOptions,
@@ -211,6 +214,7 @@ export function keyOf(name: OptionName): string {
 function fileValueOf(name: OptionName, value: Value): unknown {
   if (typeof value !== 'object') return converters[name] === number ? Number(value) : value;
   if (name === 'log-opt') return parsePairs(value);
+  if (name === 'registry-credential-helper') return value.map(parseHelperRule);
   if (name === 'default-ulimit') {
     return Object.fromEntries(value.map(parseUlimit).map((limit) => [limit.Name, limit]));
   }

@@ -28,6 +28,7 @@ export const options = {
   'cgroup-parent': { type: 'string' },
   'insecure-registry': { type: 'string', multiple: true },
   'registry-mirror': { type: 'string', multiple: true },
+  'registry-credential-helper': { type: 'string', multiple: true },
   'http-proxy': { type: 'string' },
   'https-proxy': { type: 'string' },
   'no-proxy': { type: 'string' },

@@ -100,6 +100,9 @@ Registries:
                                              Docker Hub
       --insecure-registry list               Registries (host[:port] or CIDR)
                                              that may be used without TLS
+      --registry-credential-helper list      REGISTRY=HELPER:STACK,...: these
+                                             stacks may use the logins of
+                                             docker-credential-HELPER
       --http-proxy string                    Proxy for plain HTTP registries
                                              (default $HTTP_PROXY)
       --https-proxy string                   Proxy for all other registries

@@ -102,7 +102,7 @@ export class ImageWorld {
       },
     });
     const onStatus = (message: string): void => void this.statuses.push(message);
-    const wanted = { reference, taskId: () => id, signal: context.signal, onStatus };
+    const wanted = { reference, stack: '', taskId: () => id, signal: context.signal, onStatus };
     const result = ignoreRejection(fetchMissingImage(wanted, undefined, { ...deps, copier }));
     await settle();
     await this.clock.advanceAsync(durationMs);

@@ -2,7 +2,7 @@
  * `/distribution`: resolves the name of an image to a digest. Clients ask before every `service
  * create` and put the digest into the service. The registry is asked first, because the images
  * of the nodes may be old. With `from=nodes`, for images that a stack builds, it is not asked.
- * `shoal` adds `check`, `service` and `keeps`: see `pin-image.ts` of the command line.
+ * `shoal` adds `check`, `service`, `stack` and `keeps`: see `pin-image.ts` of the command line.
  */
 
 import { isShoalError, messageOf, ShoalError, unlessInvalid } from '#lib/errors';
@@ -72,12 +72,15 @@ async function resolveDigest(
 ) {
   const { registries } = deps.backend;
   const auth = registryAuth(request) ?? storedLogin(deps, request, name);
+  const { user } = deps;
+  const stack = request.text('stack');
+  const isOwn = request.flag('check') && (user === undefined || coversStack(user, stack));
   return withDeadline(
     deps.clock,
     registryLookupDeadlineMs,
     `the registry of ${name}`,
     request.signal,
-    (signal) => registries.resolve(name, auth, signal, isOptional),
+    (signal) => registries.resolve(name, auth, signal, isOptional, isOwn ? stack : undefined),
   );
 }
 

@@ -3,6 +3,7 @@
  * As with docker, the client does this, because it knows which command named the image.
  */
 
+import { stackLabel } from '#proto/model/access/roles';
 import { settings } from '#proto/model/settings/table';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -41,9 +42,10 @@ export function needsNoImageYet(spec: ServiceSpecJson, isDetached = false): bool
 async function lookUp(
   context: Context,
   image: string,
+  stack: string | undefined,
   { headers, serviceId, keptDigest, known = new Map() }: PinOptions,
 ): Promise<DistributionJson> {
-  const query = { check: true, service: serviceId, keeps: keptDigest };
+  const query = { check: true, service: serviceId, stack, keeps: keptDigest };
   const ask = (key: string): Promise<DistributionJson> => {
     const found =
       known.get(key) ??
@@ -76,7 +78,7 @@ export async function pinImage(
   const image = withTag(Image);
   const { keptDigest, mayBeMissing, skipFlag } = options;
   try {
-    const found = await lookUp(context, image, options);
+    const found = await lookUp(context, image, spec.Labels?.[stackLabel], options);
     if (found.Warning !== undefined) context.note(`${found.Warning}\n`);
     return withPinnedImage(spec, found);
   } catch (cause) {
