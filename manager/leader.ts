@@ -30,6 +30,8 @@ import { followActor } from './follow/decide.ts';
 import { Follower } from './follow/follower.ts';
 import type { TagDigests } from './follow/lookups.ts';
 import { createHistorySweeper } from './history/sweeper.ts';
+import type { SpareGrant } from './images/access.ts';
+import { SpareKeeper } from './images/spare-keeper.ts';
 import { LeaderLoop } from './loop/leader-loop.ts';
 import { RoleManager } from './membership/role-manager.ts';
 import { NetworkTables, type NetworkTablesDeps } from './network-tables/network-tables.ts';
@@ -68,6 +70,7 @@ export interface LeaderDeps
   /** Recently freed addresses and numbers, which are not reused yet. They outlive the term. */
   readonly releases: Releases;
   readonly nodeCalls: NodeCalls;
+  readonly spareGrant: SpareGrant;
   /** Absent where no registry can be asked, as in the simulator. */
   readonly tagDigests?: TagDigests | undefined;
   /** Absent where no ACME authority can be asked. */
@@ -172,6 +175,7 @@ export class Leader {
       new Autoscaler({ ...as('autoscaler'), agentOf, fetch, traffic: this.edge }),
       new Judge({ ...as('judge'), fetch, traffic: this.edge }),
       ...followerOf(deps),
+      new SpareKeeper({ ...deps, agentOf }),
       new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
       new RoleManager(as('roles')),
       new RootRotation(as('ca')),

@@ -48,6 +48,7 @@ import { taskMemoryBytes } from './control/service/capacity.ts';
 import { updateService } from './control/service/update.ts';
 import type { ControlDeps } from './control/types.ts';
 import { EventLog } from './events/event-log.ts';
+import type { SpareGrant } from './images/access.ts';
 import { ImageDirectory } from './images/directory.ts';
 import { BlobTransfers } from './images/transfers.ts';
 import { Leader, type LeaderDeps } from './leader.ts';
@@ -91,6 +92,7 @@ export class Manager {
   /** The control service on a copy of this manager's state, for a dry run. */
   readonly copyCluster: (charge: (bytes: number) => void) => ClusterCopy;
   readonly #images: ImageDirectory;
+  readonly #spareGrant: SpareGrant = { current: undefined };
   readonly #options: ManagerOptions;
   readonly #deps: ManagerDeps;
   readonly #ca: CaService;
@@ -160,10 +162,10 @@ export class Manager {
       notify: (request, callOptions) => this.#notifyNode(request, callOptions),
     });
     const { store } = this;
-    this.blobs = new BlobTransfers({ store, clock, agentOf: (id) => this.#imagesOf(id) });
+    const imageDeps = { store, clock, spareGrant: this.#spareGrant };
+    this.blobs = new BlobTransfers({ ...imageDeps, agentOf: (id) => this.#imagesOf(id) });
     this.#images = new ImageDirectory({
-      store,
-      clock,
+      ...imageDeps,
       nodeId: options.nodeId,
       managers: () => this.raft.status().members,
       agentOf: (id) => this.#imagesOf(id, { useSession: true }),
@@ -351,6 +353,7 @@ export class Manager {
       random,
       log,
       releases: this.#releases,
+      spareGrant: this.#spareGrant,
       nodeCalls: this.#nodeCalls,
       advertiseAddr: this.#options.address,
       bootId: this.#options.bootId,

@@ -1,4 +1,7 @@
-/** A node gets only the images of the tasks that it should run, like their secrets. */
+/**
+ * A node gets only the images of the tasks that it should run, like their secrets, and the one of
+ * which the leader wants a spare copy there.
+ */
 import { ShoalError } from '#lib/errors';
 import { imageTasks } from '#manager/scheduler/volumes/destination';
 import type { ReadTx } from '#manager/store/types';
@@ -6,6 +9,15 @@ import { MountType, type Task } from '#proto/gen/swarm';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { isActive } from '#proto/model/task-state';
 import { openOperations, volumeNamesOf } from '#proto/model/volumes/operations';
+
+/** Only the leader knows of it, so the blobs of a spare copy pass through the leader. */
+export interface SpareGrant {
+  current: { readonly nodeId: string; readonly reference: string } | undefined;
+}
+
+export function isSpareCopy({ current }: SpareGrant, nodeId: string, reference: string): boolean {
+  return current?.nodeId === nodeId && current.reference === reference;
+}
 
 function names({ spec }: Task, reference: string): boolean {
   const { image, mounts = [] } = spec?.container ?? {};
@@ -25,6 +37,7 @@ function arrivingTasks(view: ReadTx, nodeId: string): Task[] {
 /** Returns the full name of the image, which no node can take for the prefix of an id. */
 export function authorizeImage(
   view: ReadTx,
+  grant: SpareGrant,
   nodeId: string,
   { taskId, reference }: { readonly taskId: string; readonly reference: string },
 ): string {
@@ -32,6 +45,7 @@ export function authorizeImage(
   const isOwn = task?.nodeId === nodeId && isActive(task.desiredState);
   // An arriving task may be replaced during the copy, so its id does not count.
   if (
+    isSpareCopy(grant, nodeId, reference) ||
     (isOwn && names(task, reference)) ||
     arrivingTasks(view, nodeId).some((arriving) => names(arriving, reference))
   ) {

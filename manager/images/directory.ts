@@ -23,7 +23,7 @@ import {
 } from '#proto/model/image-reference';
 import { tagTrustOf } from '#proto/model/images/tag-trust';
 import { normalImageName } from '#proto/model/revision/lists';
-import { authorizeImage } from './access.ts';
+import { authorizeImage, isSpareCopy, type SpareGrant } from './access.ts';
 import {
   chooseTag,
   differByPlatform,
@@ -38,6 +38,7 @@ import { unusedImages } from './unused.ts';
 export interface ImageDirectoryDeps {
   readonly store: Pick<Store, 'view'>;
   readonly clock: Clock;
+  readonly spareGrant: SpareGrant;
   /** The id of the leader's node. */
   readonly nodeId: string;
   managers(): readonly { readonly nodeId: string; readonly address: string }[];
@@ -100,9 +101,17 @@ export class ImageDirectory {
       .some(({ spec }) => normalImageName(spec?.task?.container?.image ?? '') === name);
   }
 
-  #locate(request: LocateImageRequest, callerId: string): Promise<ImageLocation> {
-    const { platform, avoidedNodeIds: avoided } = request;
-    const query = { reference: authorizeImage(this.#deps.store.view, callerId, request), platform };
+  async #locate(request: LocateImageRequest, callerId: string): Promise<ImageLocation> {
+    const { store, spareGrant, nodeId } = this.#deps;
+    const reference = authorizeImage(store.view, spareGrant, callerId, request);
+    const { platform, avoidedNodeIds } = request;
+    const location = await this.#search({ reference, platform }, avoidedNodeIds);
+    if (!isSpareCopy(spareGrant, callerId, reference)) return location;
+    const leader = this.#deps.managers().find((manager) => manager.nodeId === nodeId);
+    return { ...location, managerId: nodeId, managerAddress: leader?.address ?? '' };
+  }
+
+  #search(query: FindImageRequest, avoided: readonly string[]): Promise<ImageLocation> {
     const key = JSON.stringify([query, avoided]);
     const running = this.#searches.get(key);
     if (running !== undefined) return running;

@@ -8,12 +8,13 @@ import type { Client } from '#lib/rpc/types';
 import { deferred } from '#lib/signal';
 import type { Store } from '#manager/store/types';
 import type { AgentService, FetchImageRequest, ImageChunk } from '#proto/gen/shoal';
-import { authorizeImage } from './access.ts';
+import { authorizeImage, type SpareGrant } from './access.ts';
 import { callsPerNodeMax, stallMsMax, streamsMax } from './limits.ts';
 
 export interface BlobTransfersDeps {
   readonly store: Pick<Store, 'view'>;
   readonly clock: Clock;
+  readonly spareGrant: SpareGrant;
   agentOf(nodeId: string): Pick<Client<typeof AgentService>, 'readImage'>;
 }
 
@@ -32,9 +33,9 @@ export class BlobTransfers {
     callerId: string,
     callSignal: AbortSignal,
   ): AsyncGenerator<ImageChunk> {
-    const { store, clock, agentOf } = this.#deps;
+    const { store, clock, spareGrant, agentOf } = this.#deps;
     const { nodeId, digest, offset } = request;
-    const reference = authorizeImage(store.view, callerId, request);
+    const reference = authorizeImage(store.view, spareGrant, callerId, request);
     const ended = new AbortController();
     const signal = AbortSignal.any([callSignal, ended.signal]);
     const release = await this.#admit(callerId, signal);

@@ -277,7 +277,7 @@ test('move: more than a node may run at once → the others wait for their turn'
 test('images: during a move → only its target may copy those of the task', async (t) => {
   const cluster = await started(t);
   const copy = (nodeId: string, reference = 'db'): string =>
-    authorizeImage(cluster.view, nodeId, { taskId: 'any', reference });
+    authorizeImage(cluster.view, { current: undefined }, nodeId, { taskId: 'any', reference });
   cluster.interceptors.set('images', hanging);
   const move = await cluster.move('b');
   assert.equal(copy('b'), 'docker.io/library/db:latest');

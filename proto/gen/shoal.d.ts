@@ -551,7 +551,7 @@ export declare function readResolveImageRequest(reader: Reader, end: number): Re
 export declare function writeResolveImageRequest(message: ResolveImageRequest, writer: Writer): Writer;
 
 export interface LocateImageRequest {
-  /** A task that is assigned to the caller and should run; otherwise `permission_denied`. */
+  /** A task that is assigned to the caller and should run; otherwise `permission_denied`. Empty for the spare copy that the leader has asked for. */
   readonly taskId: string;
   /** The image of the task or of one of its mounts, as in its spec. */
   readonly reference: string;
@@ -679,9 +679,9 @@ export declare function createImageChunk(init?: Partial<ImageChunk>): ImageChunk
 export declare function readImageChunk(reader: Reader, end: number): ImageChunk;
 export declare function writeImageChunk(message: ImageChunk, writer: Writer): Writer;
 
-/** The images of a task that is about to follow its volumes to the node. */
+/** The images of a task that is about to follow its volumes to the node, or a spare copy. */
 export interface PullTaskImagesRequest {
-  /** The task on its present node. It entitles the node to copies from other nodes. */
+  /** The task on its present node. It entitles the node to copies from other nodes. Empty for a spare copy. */
   readonly taskId: string;
   readonly image: string;
   readonly mountedImages: readonly string[];

@@ -69,8 +69,9 @@ export class ManagerImages implements ImageManagers {
     signal: AbortSignal,
   ): AsyncIterable<ImageChunk> {
     const local = this.#deps.localManager();
-    // A manager calls a worker itself, which saves a hop.
-    if (local !== undefined && managerId !== nodeId) {
+    // A manager calls a worker itself, which saves a hop. But only the leader admits a spare copy.
+    const isAdmitted = request.taskId !== '' || managerId === local?.self.nodeId;
+    if (local !== undefined && managerId !== nodeId && isAdmitted) {
       return local.manager.blobs.fetch(request, local.self.nodeId, signal);
     }
     const client = this.#deps.connections.transferClient(ImagesService, managerAddress, managerId);

@@ -47,6 +47,7 @@ export class ImageWorld {
   readonly #deps = {
     clock: this.clock,
     store: createTestStore(this.clock),
+    spareGrant: { current: undefined },
     nodeId: 'm1',
     managers: () => [{ nodeId: 'm1', address: 'm1:2377' }],
     agentOf: (id: string) => imageCalls(must(this.#contents.get(id), id), this.clock),

@@ -1,0 +1,77 @@
+/** Decides which images need a spare copy, and which nodes may hold one. Pure. */
+import { unlessInvalid } from '#lib/errors';
+import type { NodeImage } from '#proto/gen/shoal';
+import {
+  MountType,
+  type Node,
+  NodeRole,
+  NodeSpecAvailability,
+  NodeStatusState,
+  type Service,
+} from '#proto/gen/swarm';
+import { nodeMatches, parseConstraints } from '#proto/model/constraint';
+import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { refusalOf } from '#proto/model/node/conditions';
+import { platformMatches } from '#proto/model/platform';
+
+export const copiesMin = 2;
+
+/** Returns full names. A copy has no tag, so it would be of no use to a service without a digest. */
+export function pinnedImagesOf({ spec, isHeld }: Service): readonly string[] {
+  const { image = '', mounts = [] } = spec?.task?.container ?? {};
+  const mounted = mounts.filter(({ type }) => type === MountType.IMAGE).map(({ source }) => source);
+  return (isHeld ? [] : [image, ...mounted])
+    .filter((text) => text.includes('@'))
+    .flatMap((text) => unlessInvalid(() => imageReferenceText(parseImageReference(text))) ?? []);
+}
+
+export function answersAboutImages({ status, description }: Node): boolean {
+  return status?.state === NodeStatusState.READY && description?.copiesImages === true;
+}
+
+function mayRun(node: Node, services: readonly Service[]): boolean {
+  return services.some(({ spec }) => {
+    const constraints = spec?.task?.placement?.constraints ?? [];
+    return unlessInvalid(() => nodeMatches(parseConstraints(constraints), node)) === true;
+  });
+}
+
+/**
+ * Whether a copy on the node counts. A drained node may be about to leave. Constraints may be meant
+ * to keep the image from a worker, but every manager can read it anyway.
+ */
+export function isSuitable(node: Node, services: readonly Service[]): boolean {
+  if (!answersAboutImages(node)) return false;
+  if (node.spec?.availability === NodeSpecAvailability.DRAIN) return false;
+  return node.role === NodeRole.MANAGER || mayRun(node, services);
+}
+
+export interface Choice {
+  readonly image: Pick<NodeImage, 'os' | 'architecture'>;
+  readonly services: readonly Service[];
+  /** The nodes that lack the image. */
+  readonly nodes: readonly Node[];
+  /** How often a copy of this image to the node has failed. */
+  failuresOf(node: Node): number;
+  hasTask(node: Node): boolean;
+  /** How many such images the node has. */
+  loadOf(node: Node): number;
+}
+
+/** Prefers a node that needs the image anyway, then one that may need it. */
+export function chooseTarget(choice: Choice): Node | undefined {
+  const { image, services } = choice;
+  const rankOf = (node: Node): readonly number[] => [
+    choice.failuresOf(node),
+    Number(!choice.hasTask(node)),
+    Number(!mayRun(node, services)),
+    choice.loadOf(node),
+  ];
+  const ranked = choice.nodes
+    .filter((node) => isSuitable(node, services) && refusalOf(node) === undefined)
+    .filter((node) => platformMatches(image, node.description?.platform))
+    .map((node) => ({ node, rank: rankOf(node) }));
+  const order = (a: readonly number[], b: readonly number[]): number =>
+    a.map((value, at) => value - (b[at] ?? 0)).find((difference) => difference !== 0) ?? 0;
+  return ranked.sort((a, b) => order(a.rank, b.rank))[0]?.node;
+}
