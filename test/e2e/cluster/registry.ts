@@ -1,13 +1,24 @@
 /** Images from an open registry, from one with a password, and without any reachable registry. */
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { mustRun } from '../support/command.ts';
+import { type CommandResult, mustRun, run } from '../support/command.ts';
 import { lab } from '../support/small-lab.ts';
 
 const open = '10.77.0.254:5000';
 const locked = '10.77.0.254:5001';
+
+/** Runs `shoal` on m1 for a user who has logged in to the locked registry with this password. */
+function shoalWith(password: string, ...args: readonly string[]): Promise<CommandResult> {
+  const folder = join(lab.directory, 'logins');
+  mkdirSync(folder, { recursive: true });
+  const auths = { [locked]: { auth: btoa(`shoal:${password}`) } };
+  writeFileSync(join(folder, 'config.json'), JSON.stringify({ auths }));
+  const main = join(import.meta.dirname, '..', '..', '..', 'dist', 'services', 'cli', 'main.js');
+  const env = { DOCKER_CONFIG: folder };
+  return run('node', [main, '-H', `unix://${lab.socket('m1')}`, ...args], { env });
+}
 
 export function imagesFromRegistry(): void {
   before(async () => {
@@ -65,6 +76,19 @@ export function imagesFromRegistry(): void {
       `${open}/whoami:1`,
     );
     await lab.awaitRunning('m1', 'pulled', 2);
+  });
+
+  test('shoal: a renewed login → used for later lookups; a mistyped tag → refused', async () => {
+    const create = ['service', 'create', '-d', '--name', 'private', '--replicas', '0'];
+    await shoalWith('expired', ...create, '--with-registry-auth', `${locked}/whoami:1`);
+    const update = (...flags: readonly string[]): Promise<CommandResult> =>
+      shoalWith('shoal', 'service', 'update', '-d', ...flags, 'private');
+    const mistyped = ['--image', `${locked}/whoami:9`];
+    assert.match((await update(...mistyped)).stderr, /does not accept the given credentials/);
+    assert.equal((await update('--with-registry-auth')).code, 0);
+    const { code, stderr } = await update(...mistyped);
+    assert.match(stderr, /neither its registry nor a node has the image/);
+    assert.equal(code, 1);
   });
 
   test('service update: tag moved, manager has the old image → new image deployed', async () => {
