@@ -76,6 +76,22 @@ describe('network tables: verifications', () => {
       );
     }));
 
+  it('the table changes while the nodes answer → only a node without the former one is behind', () =>
+    withCluster(async (bench) => {
+      const calls = listen(bench, 'n1', 'n2');
+      const answer = verify(bench);
+      await settle();
+      await bench.addTask('late', 'web', 'n3', '10.0.1.99');
+      await bench.clock.advanceAsync(1_000);
+      calls.get('n1')?.resolve({});
+      calls.get('n2')?.resolve({ applied: {} });
+      const nodes = await answer;
+      assert.deepEqual(
+        nodes.map((each) => `${each.nodeId} ${each.appliedVersion === each.tableVersion}`),
+        ['n1 true', 'n2 false'],
+      );
+    }));
+
   it('a node is down → neither asked nor listed', () =>
     withCluster(async (bench) => {
       const calls = listen(bench, 'n2');

@@ -44,6 +44,13 @@ interface Result extends VerifyNetworksResponse {
   readonly error?: string;
 }
 
+interface Due {
+  readonly id: string;
+  readonly table: Table;
+  /** The version of the table when the verification began. */
+  readonly version: number;
+}
+
 export class Verifications {
   readonly #deps: VerificationsDeps;
   readonly #calls = new Limiter(verifyCallsMax);
@@ -83,7 +90,11 @@ export class Verifications {
     const tables = [...this.#deps.tables.all()].filter(
       ([id]) => networkId === '' || id === networkId,
     );
-    const nodeIds = new Set(tables.flatMap(([, { nodes }]) => [...nodes.keys()]));
+    // Tables change while the nodes answer. A node only needs those that it had to have at the start.
+    const due = tables.map(([id, table]) => {
+      return { id, table, version: table.version, nodes: [...table.nodes.values()] };
+    });
+    const nodeIds = new Set(due.flatMap(({ nodes }) => nodes.map(({ nodeId }) => nodeId)));
     const results = new Map<string, Result>();
     // Every call listens to the signal.
     setMaxListeners(0, signal);
@@ -92,10 +103,11 @@ export class Verifications {
         .filter((id) => this.#isUp(id))
         .map(async (id) => results.set(id, await this.#ask(id, signal))),
     );
-    return tables.flatMap(([id, table]) =>
-      [...table.nodes.values()].flatMap((node) => {
+    return due.flatMap(({ nodes, ...network }) =>
+      nodes.flatMap((node) => {
         const result = results.get(node.nodeId);
-        return result && this.#isUp(node.nodeId) ? [this.#entry(id, table, node, result)] : [];
+        const isListed = this.#isUp(node.nodeId) && network.table.nodes.has(node.nodeId);
+        return result && isListed ? [this.#entry(network, node, result)] : [];
       }),
     );
   }
@@ -127,16 +139,21 @@ export class Verifications {
     return { differences: verifications, applied, silentNodes, reportedAtMs, error };
   }
 
-  #entry(networkId: string, table: Table, node: TableNode, result: Result): NodeVerification {
+  #entry(
+    { id: networkId, table, version }: Due,
+    node: TableNode,
+    result: Result,
+  ): NodeVerification {
     // The node may have applied a newer table while the leader waited for other nodes.
     const reportedVersion = this.#deps.reports.of(node.nodeId).applied[networkId] ?? 0;
+    const appliedVersion = Math.max(result.applied[networkId] ?? 0, reportedVersion);
     return NodeVerification.create({
       nodeId: node.nodeId,
       hostname: node.hostname,
       networkId,
       networkName: table.name,
-      tableVersion: table.version,
-      appliedVersion: Math.max(result.applied[networkId] ?? 0, reportedVersion),
+      tableVersion: Math.min(table.version, Math.max(version, appliedVersion)),
+      appliedVersion,
       differences: truncated(result.differences[networkId] ?? ''),
       reportedAt: Math.floor(result.reportedAtMs / msPerSecond),
       silentNodes: result.silentNodes.filter((id) => this.#isUp(id)),
