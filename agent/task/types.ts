@@ -15,6 +15,8 @@ export interface StartObserver {
   task(): Task;
   /** Gets the reason of a long wait, perhaps repeatedly. */
   onWait(reason: string): void;
+  /** Gets the result of the first health check that counts as failed. A later one may succeed. */
+  onFailedCheck(detail: string): void;
 }
 
 export interface TaskExecutor {

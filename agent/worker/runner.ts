@@ -349,7 +349,10 @@ export class Runner {
 
   #startObserver(): StartObserver | undefined {
     if (this.#health !== 'starting') return undefined;
-    return { task: () => this.#task, onWait: (reason) => this.#explainDelay(reason) };
+    const onFailedCheck = (message: string): void => {
+      if (this.#status.state === TaskState.STARTING) this.#report({ ...this.#status, message });
+    };
+    return { task: () => this.#task, onWait: (err) => this.#explainDelay(err), onFailedCheck };
   }
 
   /** A shim dies if the daemon crashes in its start. Such a container counts as lost, once. */

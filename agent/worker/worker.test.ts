@@ -264,6 +264,8 @@ test('worker: unhealthy → stopped and FAILED with the output of the check', ()
     await node.complete([task]);
     await node.until('starting', () => node.stateOf('a') === TaskState.STARTING);
     await node.until('failed', () => node.stateOf('a') === TaskState.FAILED);
+    const early = node.reports.find(({ status }) => status.message.endsWith('with 1: not yet'));
+    assert.deepEqual([early?.status.state, early?.status.err], [TaskState.STARTING, '']);
     const err = node.worker.tasks()[0]?.status.err;
     assert.equal(err, 'task: unhealthy container: its health check ended with 1: not yet');
     assert.deepEqual(await node.runtime.running(), []);

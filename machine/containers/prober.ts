@@ -74,7 +74,7 @@ async function tryProbe(check: HealthCheck, deps: ProberDeps): Promise<ExecResul
   }
 }
 
-function detailOf({ code, output }: ExecResult): string {
+export function detailOf({ code, output }: ExecResult): string {
   const line = output.trim().split('\n')[0]?.slice(0, detailLengthMax) ?? '';
   return `its health check ended with ${code}${line === '' ? '' : `: ${line}`}`;
 }

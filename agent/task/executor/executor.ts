@@ -16,7 +16,7 @@ import {
   mergeHealthcheck,
 } from '#machine/containers/health';
 import { anonymousPathsOf } from '#machine/containers/mounts';
-import { type ProberDeps, probeUntilChange } from '#machine/containers/prober';
+import { detailOf, type ProberDeps, probeUntilChange } from '#machine/containers/prober';
 import type { TaskFiles } from '#machine/containers/task-files';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { ImageInfo } from '#machine/images/types';
@@ -251,7 +251,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   ): Promise<WatchOutcome> {
     const isStarting = starting !== undefined;
     const outcome: WatchOutcome = check
-      ? await probeUntilChange(check, isStarting, this.#proberDeps(id, isStarting), signal)
+      ? await probeUntilChange(check, isStarting, this.#proberDeps(id, starting), signal)
       : { kind: 'healthy' };
     if (outcome.kind !== 'healthy' || !isStarting || !hasRoutes(starting.task())) return outcome;
     const view = viewOf(await this.#deps.runtime.containers.inspect(id));
@@ -268,8 +268,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     return view.kind === 'running' && (await containers.processIds(id)).includes(view.pid);
   }
 
-  #proberDeps(id: string, isStarting: boolean): ProberDeps {
-    const status = isStarting ? 'starting' : 'healthy';
+  #proberDeps(id: string, starting: StartObserver | undefined): ProberDeps {
+    const status = starting ? 'starting' : 'healthy';
     const first = this.#health.get(id) ?? { status, failures: 0, probes: [] };
     this.#health.set(id, first);
     const { runtime, volumes } = this.#deps;
@@ -282,6 +282,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
         const before = this.#health.get(id) ?? first;
         const after = afterReport(before, state, probe);
         this.#health.set(id, after);
+        if (before.failures === 0 && after.failures > 0) starting?.onFailedCheck(detailOf(probe));
         const change = healthChange(before, after);
         if (change !== undefined) this.#deps.runtime.emit({ kind: 'health', id, status: change });
       },
