@@ -69,6 +69,7 @@ test('ports of a task: it has just started → gets time to listen; later → an
   node.files.set(`/proc/${2 ** 22 + 1}/net/tcp`, 'head\n0: 00000000:1F90 00000000:0000 0A 0:0');
   await clock.advanceAsync(5_000);
   assert.equal((await early).closedPort, 0);
-  const { closedPort, advice } = await node.client.checkTaskPorts({ taskId: 't1', ports: [80] });
-  assert.match(`${closedPort}: ${advice}`, /^80: it listens on 8080;/);
+  const late = await node.client.checkTaskPorts({ taskId: 't1', ports: [80] });
+  assert.match(`${late.closedPort}: ${late.advice}`, /^80: it listens on 8080;/);
+  assert.equal(late.instead, 'on 8080');
 });

@@ -6,8 +6,12 @@ import { listRevisions } from '#manager/history/revisions';
 import { type ServiceChange, TestCluster } from '#manager/orchestrator/testing/test-cluster';
 import {
   Annotations,
+  Endpoint,
+  NodeDescription,
   NodeSpecAvailability,
   Placement,
+  PortConfig,
+  PortConfigProtocol,
   RestartPolicy,
   RestartPolicyRestartCondition,
   ServiceRevisionCause,
@@ -18,6 +22,7 @@ import {
 } from '#proto/gen/swarm';
 import { explainService } from './explain.ts';
 import { hint } from './finding.ts';
+import type { AgentOf } from './ports.ts';
 import { recoveredAfterMs } from './task.ts';
 
 let cluster: TestCluster;
@@ -34,11 +39,11 @@ function scenario(title: string, run: () => Promise<void>): void {
 }
 
 /** One line for each problem; `!` marks those that need action. */
-async function explain(laterMs = 0): Promise<string> {
+async function explain(laterMs = 0, agentOf?: AgentOf): Promise<string> {
   const { view } = cluster.store;
   const service = must(view.service.get('web'), 'it was created');
   const scope = { view, service, nowMs: cluster.clock.now() + laterMs };
-  const { summary, problems } = await explainService(scope, statusOf(view, 'web'));
+  const { summary, problems } = await explainService(scope, statusOf(view, 'web'), agentOf);
   const lines = problems.map(({ kind, needsAction, taskCount, reason, refusals, hints }) =>
     [
       `${kind}${needsAction ? '!' : ''} ${taskCount}: ${reason}`,
@@ -169,3 +174,38 @@ test('hint: words with characters of the shell → quoted', () => {
     `shoal --x a=b 'a!=$(b)' 'it'\\''s'`,
   );
 });
+
+scenario(
+  'explain: published ports → names a few closed TCP ports, as a few tasks say',
+  async () => {
+    await create({ replicas: 5 });
+    const tcp = [80, 81, 82, 83, 84].map((targetPort) =>
+      PortConfig.create({ targetPort, publishedPort: 8000 + targetPort }),
+    );
+    const udp = PortConfig.create({ targetPort: 53, protocol: PortConfigProtocol.UDP });
+    await cluster.store.update((tx) => {
+      const service = must(tx.service.get('web'), 'it was created');
+      tx.update('service', { ...service, endpoint: Endpoint.create({ ports: [udp, ...tcp] }) });
+      for (const node of tx.node.all()) {
+        const description = NodeDescription.create({ ...node.description, networkTables: true });
+        tx.update('node', { ...node, description });
+      }
+    });
+    const listening =
+      (...open: readonly number[]): AgentOf =>
+      () => ({
+        checkTaskPorts: async ({ ports }) => {
+          const closedPort = ports.find((port) => !open.includes(port)) ?? 0;
+          return { closedPort, advice: '', instead: closedPort === 80 ? 'on 3000' : '' };
+        },
+      });
+    assert.deepEqual((await explain(0, listening(81))).split('\n').slice(1), [
+      'port! 3: published port 8080 leads to port 80, but the task listens on 3000',
+      'port! 3: published port 8082 leads to port 82, but nothing listens',
+      'port! 3: published port 8083 leads to port 83, but nothing listens',
+    ]);
+    assert.equal(await explain(0, listening(80, 81, 82, 83, 84)), '5 of 5 tasks running');
+    const older: AgentOf = () => ({ checkTaskPorts: () => Promise.reject(new Error('unknown')) });
+    assert.equal(await explain(0, older), '5 of 5 tasks running');
+  },
+);

@@ -1,6 +1,7 @@
 /**
  * Says why tasks of a service are not running, and what would help. It asks the scheduler's and the
  * orchestrator's own rules about the stored state, so it needs no records and works on any manager.
+ * Only the check of published ports asks nodes.
  */
 
 import { slices } from '#lib/slices';
@@ -37,6 +38,7 @@ import {
 } from './finding.ts';
 import { explainFollowing } from './follow.ts';
 import { type Explained, explainPending, explainSkippedNodes } from './placement.ts';
+import { type AgentOf, explainPorts } from './ports.ts';
 import { sideOf } from './release.ts';
 import { explainTask } from './task.ts';
 import { explainUpdate } from './update.ts';
@@ -45,12 +47,14 @@ import { explainUpdate } from './update.ts';
 export async function explainService(
   scope: Scope,
   counts: Counts,
+  agentOf?: AgentOf,
 ): Promise<GetServiceExplanationResponse> {
   if (scope.service.isHeld) return explainHold(scope);
   const slots = wantedSlots(scope);
   const general = [explainUpdate(scope), explainFollowing(scope), skippedNodes(scope, slots)];
   const all = [
     ...(await explainSlots(scope, slots)),
+    ...(agentOf === undefined ? [] : await explainPorts(scope, agentOf)),
     ...general.flatMap((finding) => (finding === undefined ? [] : { finding, tasks: [] })),
   ].sort((a, b) => Number(b.finding.needsAction) - Number(a.finding.needsAction));
   const cut = all.length > listedMax ? `; ${listedMax} of ${all.length} reasons are shown` : '';

@@ -30,6 +30,7 @@ export interface Finding {
     | 'failing'
     | 'ended'
     | 'starting'
+    | 'port'
     | 'update'
     | 'release'
     | 'takeover'

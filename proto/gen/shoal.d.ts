@@ -212,8 +212,10 @@ export declare function writeCheckTaskPortsRequest(message: CheckTaskPortsReques
 export interface CheckTaskPortsResponse {
   /** The first port on which the task does not listen; 0 if it listens on all. */
   readonly closedPort: number;
-  /** Where it listens instead, and what to do; may be empty. */
+  /** Where it listens instead, and what to do about a route; may be empty. */
   readonly advice: string;
+  /** Where it listens instead, such as `on 8080` or `only on 127.0.0.1:80`; may be empty. */
+  readonly instead: string;
 }
 export declare const CheckTaskPortsResponse: MessageType<CheckTaskPortsResponse>;
 export declare function createCheckTaskPortsResponse(init?: Partial<CheckTaskPortsResponse>): CheckTaskPortsResponse;

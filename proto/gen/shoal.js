@@ -593,11 +593,12 @@ export function readCheckTaskPortsRequest(r, end) {
 export const CheckTaskPortsRequest = messageType('shoal.v1.CheckTaskPortsRequest', createCheckTaskPortsRequest, writeCheckTaskPortsRequest, readCheckTaskPortsRequest);
 
 export function createCheckTaskPortsResponse(init) {
-  return { closedPort: 0, advice: '', ...init };
+  return { closedPort: 0, advice: '', instead: '', ...init };
 }
 export function writeCheckTaskPortsResponse(m, w) {
   if (m.closedPort !== 0) w.uint32(8).uint32(m.closedPort);
   if (m.advice !== '') w.uint32(18).string(m.advice);
+  if (m.instead !== '') w.uint32(106).string(m.instead);
   return w;
 }
 export function readCheckTaskPortsResponse(r, end) {
@@ -611,6 +612,10 @@ export function readCheckTaskPortsResponse(r, end) {
       }
       case 2: {
         m.advice = r.string();
+        break;
+      }
+      case 13: {
+        m.instead = r.string();
         break;
       }
       default:

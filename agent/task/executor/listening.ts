@@ -57,14 +57,15 @@ export function findClosedPort(
   if (closedPort === undefined) return undefined;
   const bound = listeners.find(({ port }) => port === closedPort);
   if (bound !== undefined) {
-    return { closedPort, advice: `it listens only on ${bound.address}; make it listen on 0.0.0.0` };
+    const instead = `only on ${bound.address}`;
+    return { closedPort, instead, advice: `it listens ${instead}; make it listen on 0.0.0.0` };
   }
   const others = [...open].filter((port) => !ports.includes(port)).sort((a, b) => a - b);
   const shown = others.slice(0, portsShownMax).join(', ');
   const advice =
     shown &&
     `it listens on ${shown}; if that is the right port, name it in the route, as in HOST:${others[0]}`;
-  return { closedPort, advice };
+  return { closedPort, instead: shown && `on ${shown}`, advice };
 }
 
 /** The edge connects to the task's gateway address, which the application does not know. */

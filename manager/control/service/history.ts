@@ -9,7 +9,8 @@ import { statusOf } from './status.ts';
 
 type Methods = 'listServiceRevisions' | 'getRollbackSpec' | 'getServiceExplanation';
 
-export function historyHandlers({ store, clock }: ControlDeps): Pick<ControlHandlers, Methods> {
+export function historyHandlers(deps: ControlDeps): Pick<ControlHandlers, Methods> {
+  const { store, clock, agentOf } = deps;
   const find = (id: string): Service => requireStored(store.view, 'service', id);
   return {
     listServiceRevisions: async ({ serviceId }) => ({
@@ -19,7 +20,7 @@ export function historyHandlers({ store, clock }: ControlDeps): Pick<ControlHand
     getServiceExplanation: async ({ serviceId }) => {
       const { view } = store;
       const scope = { view, service: find(serviceId), nowMs: clock.now() };
-      return explainService(scope, statusOf(view, serviceId));
+      return explainService(scope, statusOf(view, serviceId), agentOf);
     },
   };
 }

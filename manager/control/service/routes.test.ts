@@ -78,7 +78,8 @@ class Swarm {
       checkTaskPorts: async ({ ports }) => {
         const open = this.openPorts;
         if (open === undefined) throw new Error('unknown method');
-        return { closedPort: ports.find((port) => !open.includes(port)) ?? 0, advice: '' };
+        const closedPort = ports.find((port) => !open.includes(port)) ?? 0;
+        return { closedPort, advice: '', instead: '' };
       },
     }),
   });

@@ -1,0 +1,86 @@
+/** Finds published TCP ports on whose target a running task does not listen. */
+import { groupBy } from '#lib/collections';
+import type { Client } from '#lib/rpc/types';
+import type { AgentService, CheckTaskPortsResponse } from '#proto/gen/shoal';
+import { NodeStatusState, type PortConfig, PortConfigProtocol, type Task } from '#proto/gen/swarm';
+import { isServing } from '#proto/model/release/transitions';
+import { makesSameContainer } from '#proto/model/revision/container-identity';
+import { isJob } from '#proto/model/revision/iteration';
+import { msOfTimestamp } from '#proto/model/time';
+import { type Finding, hint, type Scope } from './finding.ts';
+import type { Explained } from './placement.ts';
+
+export type AgentOf = (nodeId: string) => Pick<Client<typeof AgentService>, 'checkTaskPorts'>;
+
+/** All tasks run the same program, so a few can answer for a large service. */
+const askedTasksMax = 3;
+/** A range may have thousands of ports that the program opens only when it needs them. */
+const namedPortsMax = 3;
+/** A node waits up to 5 s for a task that has just started. */
+const answerMsMax = 6_000;
+
+/** A node that does not answer, or is too old for the call, proves nothing. */
+export async function explainPorts(scope: Scope, agentOf: AgentOf): Promise<Explained[]> {
+  const { endpoint, spec } = scope.service;
+  const published = endpoint?.ports.filter(({ protocol }) => protocol === PortConfigProtocol.TCP);
+  if (!published?.length || isJob(spec)) return [];
+  const answers = await Promise.all(tasksToAsk(scope).map((task) => ask(task, published, agentOf)));
+  const groups = groupBy(answers.flat(), ({ finding }) => finding.reason);
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map(({ finding }) => ({ finding, tasks: group.flatMap((it) => it.tasks) })),
+  );
+}
+
+/** The oldest tasks of the current spec, which have had the most time to start. */
+function tasksToAsk({ view, service }: Scope): Task[] {
+  const current = service.spec?.task;
+  const defaultLog = view.cluster.all()[0]?.spec?.taskDefaults?.logDriver;
+  const oldestFirst = view.task
+    .where('service', service.id)
+    .filter(isServing)
+    .sort((a, b) => msOfTimestamp(a.meta?.createdAt) - msOfTimestamp(b.meta?.createdAt));
+  const asked: Task[] = [];
+  for (const task of oldestFirst) {
+    if (asked.length === askedTasksMax) break;
+    const { status, description } = view.node.get(task.nodeId) ?? {};
+    // A Docker Engine takes no calls.
+    if (status?.state !== NodeStatusState.READY || !description?.networkTables) continue;
+    if (task.spec && current && makesSameContainer(task.spec, current, defaultLog))
+      asked.push(task);
+  }
+  return asked;
+}
+
+async function ask(
+  task: Task,
+  published: readonly PortConfig[],
+  agentOf: AgentOf,
+): Promise<Explained[]> {
+  const found: Explained[] = [];
+  let ports = [...new Set(published.map(({ targetPort }) => targetPort))];
+  while (ports.length > 0 && found.length < namedPortsMax) {
+    const answer = await agentOf(task.nodeId)
+      .checkTaskPorts({ taskId: task.id, ports }, { deadlineMs: answerMsMax })
+      .catch(() => undefined);
+    const port = published.find(({ targetPort }) => targetPort === answer?.closedPort);
+    if (answer === undefined || port === undefined) break;
+    found.push({ finding: findingOf(port, answer), tasks: [task] });
+    ports = ports.filter((other) => other !== port.targetPort);
+  }
+  return found;
+}
+
+function findingOf(port: PortConfig, { instead }: CheckTaskPortsResponse): Finding {
+  const { publishedPort, targetPort } = port;
+  const name = publishedPort === 0 ? 'a published port' : `published port ${publishedPort}`;
+  const state = instead === '' ? 'nothing listens' : `the task listens ${instead}`;
+  return {
+    kind: 'port',
+    needsAction: true,
+    reason: `${name} leads to port ${targetPort}, but ${state}`,
+    hints: [
+      hint(`Correct the target of the port, or make the program listen on 0.0.0.0:${targetPort}`),
+      hint('If the program only starts slowly, add a health check, so that clients wait for it'),
+    ],
+  };
+}
