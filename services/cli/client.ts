@@ -43,6 +43,8 @@ export interface CallOptions {
   readonly body?: unknown;
   readonly stream?: AsyncIterable<Uint8Array> | readonly Uint8Array[];
   readonly headers?: Readonly<Record<string, string>>;
+  /** Ends the request, also while its answer is read. */
+  readonly signal?: AbortSignal;
 }
 
 /** A connection with a process. */
@@ -198,7 +200,7 @@ export class Client {
     options: CallOptions,
     onUpgrade?: (socket: Duplex) => void,
   ): Promise<IncomingMessage> {
-    const { body, stream } = options;
+    const { body, stream, signal } = options;
     const payload = body === undefined ? undefined : JSON.stringify(body);
     const stale = this.#onStale === undefined ? {} : { [staleHeader]: 'true' };
     const headers: Record<string, string> = { host: 'shoal', ...stale, ...options.headers };
@@ -208,7 +210,7 @@ export class Client {
     }
     return new Promise((resolve, reject) => {
       const call = request(
-        { agent: this.#agent, method, path: pathOf(path, options.query), headers },
+        { agent: this.#agent, method, path: pathOf(path, options.query), headers, signal },
         resolve,
       );
       call.on('error', (cause) => reject(connectionError(this.endpoint, cause)));
