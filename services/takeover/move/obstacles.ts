@@ -1,12 +1,12 @@
 /** Decides whether a group can leave Docker now, for `check`, `plan` and `move` alike. Pure. */
 import { unlessInvalid } from '#lib/errors';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
+import { accepts } from '#services/service-spec/placement';
 import type { Finding } from '../finding.ts';
 import { blocks } from '../import/findings.ts';
 import type { Group } from '../plan/types.ts';
 import { hasHighSlot, hasVolumePerSlot, homesOf } from './homes.ts';
 import { isMarked, replicasOf } from './parking.ts';
-import { accepts } from './placement.ts';
 import { imageObstacles } from './replicas.ts';
 import type { Survey } from './systems.ts';
 import { isFinished, isLive, isWorking } from './tasks.ts';

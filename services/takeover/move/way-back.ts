@@ -2,10 +2,10 @@
 import type { TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { changeText, serviceChanges } from '#services/service-spec/changes';
+import { accepts } from '#services/service-spec/placement';
 import type { GroupRecord, Homes } from '../record.ts';
 import { type GroupHomes, renumbered, savedSpec, withShoalHomes } from './homes.ts';
 import { isParked, parkedSpec } from './parking.ts';
-import { accepts } from './placement.ts';
 import type { Service } from './systems.ts';
 import { isLive } from './tasks.ts';
 import { hostnameIn, isReady, type View } from './view.ts';
