@@ -28,6 +28,10 @@ export class Display {
     this.#quiet = quiet;
   }
 
+  get overwrites(): boolean {
+    return this.#context.isTerminal;
+  }
+
   show(line: string): void {
     if (this.#quiet || line === this.#shown) return;
     this.#shown = line;
@@ -48,6 +52,13 @@ export class Display {
   end(line: string): void {
     this.show(line);
     this.leave();
+  }
+
+  /** Makes room for other text on a terminal. The next update shows the line below that. */
+  erase(): void {
+    if (!this.#context.isTerminal || this.#shown === '') return;
+    this.#context.note(Buffer.from('\r\u001b[2K'));
+    this.#shown = '';
   }
 
   leave(): void {

@@ -1,6 +1,8 @@
 /** Counts the tasks of a service that fail while a command waits. Earlier failures prove nothing. */
-import type { TaskJson } from '#services/api-types/cluster';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import { accepts } from '#services/service-spec/placement';
 import { hasFailed, isGlobal, isJob, slotOf } from '../output/convergence.ts';
+import { exitedText } from './advice.ts';
 import type { Observation } from './observe.ts';
 import type { Problem } from './standing.ts';
 
@@ -14,9 +16,27 @@ function wasNotExecuted({ Status }: TaskJson): boolean {
   return notExecutedCodes.includes(Status.ContainerStatus?.ExitCode ?? 0);
 }
 
+/** A program that should go on has also failed if it exits with code 0. */
+export function isFailure(service: ServiceJson, task: TaskJson): boolean {
+  const { Condition = 'any' } = service.Spec.TaskTemplate.RestartPolicy ?? {};
+  const mustGoOn = Condition === 'any' && !isJob(service);
+  return hasFailed(task) || (mustGoOn && task.Status.State === 'complete');
+}
+
+export function failureText({ Status: { Err, State } }: TaskJson): string {
+  return Err || (State === 'complete' ? exitedText : State);
+}
+
+/** Makes the errors of successive tasks comparable, which may name their own task. */
+export function withoutIds(text: string): string {
+  return text.replace(/\b[a-z\d]{25}\b/g, '');
+}
+
 function problemOf(failures: readonly TaskJson[], what: string): Problem {
-  const { Err, State = '' } = failures.at(-1)?.Status ?? {};
-  return { what: `a replica ${what} ${failures.length} times`, reason: Err || State };
+  const last = failures.at(-1);
+  const verb = last?.Status.State === 'complete' ? 'has ended' : what;
+  const reason = last === undefined ? '' : failureText(last);
+  return { what: `a replica ${verb} ${failures.length} times`, reason, taskId: last?.ID };
 }
 
 /** Whether the restart policy gives up by itself. */
@@ -32,8 +52,7 @@ function cannotStart({ service, nodes }: Observation, failures: readonly TaskJso
   if (isGlobal(service)) return true;
   const tried = new Set(failures.map(({ NodeID }) => NodeID));
   return nodes.every(
-    ({ ID, Status, Spec }) =>
-      tried.has(ID) || Status.State !== 'ready' || Spec.Availability !== 'active',
+    (node) => tried.has(node.ID) || node.Status.State !== 'ready' || !accepts(node, service.Spec),
   );
 }
 
@@ -62,10 +81,7 @@ export class Failures {
 
   add(seen: Observation): News {
     const { service, tasks } = seen;
-    const { Condition = 'any' } = service.Spec.TaskTemplate.RestartPolicy ?? {};
-    // A program that should go on has also failed if it exits with code 0.
-    const mustGoOn = Condition === 'any' && !isJob(service);
-    const failed = tasks.filter((t) => hasFailed(t) || (mustGoOn && t.Status.State === 'complete'));
+    const failed = tasks.filter((task) => isFailure(service, task));
     const fresh = failed.filter(({ ID }) => this.#known?.has(ID) === false);
     this.#known = new Set([...(this.#known ?? []), ...failed.map(({ ID }) => ID)]);
     const lists = fresh.map((task) => {

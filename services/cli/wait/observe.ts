@@ -7,9 +7,14 @@ export interface Observation {
   readonly service: ServiceJson;
   /** The tasks that count: usually those of the current spec, or of a job's current run. */
   readonly tasks: readonly TaskJson[];
-  /** All tasks. Only read if a replica seems to have ended; otherwise the same as `tasks`. */
+  /** All tasks if a replica seems to have ended or an update waits; otherwise the same as `tasks`. */
   readonly allTasks: readonly TaskJson[];
   readonly nodes: readonly NodeJson[];
+}
+
+/** Returns what an update waits for before it replaces tasks, as its status says; may be empty. */
+export function awaitedByUpdate({ UpdateStatus }: ServiceJson): string {
+  return /; (waiting for .*)/s.exec(UpdateStatus?.Message ?? '')?.[1] ?? '';
 }
 
 /** One look at the cluster. It reads the nodes once for all services. */
@@ -28,7 +33,8 @@ export class Observer {
     const isHolding = service.ReleaseStatus?.State === 'holding';
     const isFiltered = isJob(service) || !(anySpec || isHolding);
     const tasks = await this.#tasks(service.ID, isFiltered);
-    const needsAll = isFiltered && !isJob(service) && endedSlots(service, tasks).length > 0;
+    const isStuck = awaitedByUpdate(service) !== '' || endedSlots(service, tasks).length > 0;
+    const needsAll = isFiltered && !isJob(service) && isStuck;
     const allTasks = needsAll ? await this.#tasks(service.ID, false) : tasks;
     this.#nodes ??= await this.#client.get<NodeJson[]>('/nodes');
     return { service, tasks, allTasks, nodes: this.#nodes };

@@ -11,7 +11,7 @@ import {
 } from '#services/service-spec/release-text';
 import { hasEnded } from '../output/convergence.ts';
 import type { Observation } from './observe.ts';
-import { type Problem, standingOf } from './standing.ts';
+import { type Problem, problemIn, standingOf } from './standing.ts';
 import type { Goal, Verdict } from './verdict.ts';
 
 const nsPerMs = 1e6;
@@ -75,9 +75,9 @@ export class ReleaseWatch {
     const hasSteps = Spec.Labels?.[settings.release.name] !== undefined;
     const warning =
       'That spec has no steps: the next update is a release only if it sets them again';
+    const cause = abortCause(release.Message);
     return {
-      what: `the release of revision ${release.Revision} was aborted${abortCause(release.Message)}`,
-      reason: '',
+      ...problemIn(`the release of revision ${release.Revision} was aborted${cause}`),
       advice: hasSteps ? restored : `${restored}. ${warning}`,
     };
   }

@@ -12,7 +12,7 @@ import {
   type JobProgress,
   slotOf,
 } from '../output/convergence.ts';
-import type { Observation } from './observe.ts';
+import { awaitedByUpdate, type Observation } from './observe.ts';
 
 /** Why a service does not run. */
 export interface Problem {
@@ -21,6 +21,15 @@ export interface Problem {
   readonly reason: string;
   /** What to do, as a sentence. */
   readonly advice?: string;
+  /** The task whose failure is the cause. */
+  readonly taskId?: string | undefined;
+}
+
+/** Splits the managers' message about a failed update, which may name a task and its error. */
+export function problemIn(message: string): Problem {
+  const [, what = message, taskId, reason = ''] =
+    /^(.*? termination of task (\w+))(?:: (.*))?$/s.exec(message) ?? [];
+  return { what, reason, taskId };
 }
 
 export interface Standing {
@@ -75,18 +84,13 @@ function restartReasonOf({ service, tasks }: Observation): string {
   return newest?.Status.Err ?? '';
 }
 
-/** Returns what an update waits for before it replaces tasks, as its status says. */
-function updateReasonOf({ service }: Observation): string {
-  return /; (waiting for .*)/s.exec(service.UpdateStatus?.Message ?? '')?.[1] ?? '';
-}
-
 /** Returns the managers' text about the awaited service, and what waits for it. */
 function holdOf(seen: Observation): { held: Standing['held']; text: string } {
   const isHold = (text: string): boolean => /^waiting for (service |itself)/.test(text);
   const waiting = seen.tasks.filter(({ DesiredState }) => DesiredState === 'ready');
   const ofTask = waiting.map(({ Status }) => Status.Err ?? '').find(isHold);
   if (ofTask !== undefined) return { held: 'start', text: ofTask };
-  const text = updateReasonOf(seen);
+  const text = awaitedByUpdate(seen.service);
   return isHold(text) ? { held: 'update', text } : { held: undefined, text: '' };
 }
 
@@ -121,7 +125,7 @@ function notRestarted(
   const [first] = failed;
   if (first === undefined) return undefined;
   const what = `${failed.length} of ${total} tasks failed and are not restarted`;
-  return { what, reason: first.Status.Err || first.Status.State, advice };
+  return { what, reason: first.Status.Err || first.Status.State, advice, taskId: first.ID };
 }
 
 type Counts = Pick<Standing, 'line' | 'count' | 'isComplete' | 'deadEnd'> & {
@@ -142,12 +146,25 @@ function jobCounts({ service }: Observation, job: JobProgress, reason: string): 
   };
 }
 
+function countText(running: number, desired: number | undefined, old: number): string {
+  if (old === 0) return desired === undefined ? noTasksText : `${running} of ${desired} tasks run`;
+  const serving = old === 1 ? '1 old task runs' : `${old} old tasks run`;
+  return `${running} of ${desired ?? old} tasks updated, ${serving}`;
+}
+
 function serviceCounts(seen: Observation, reason: string): Counts {
   const { service, tasks, allTasks } = seen;
   const down = nodesThat(seen, ({ Status }) => Status.State === 'down');
   const { running, desired, converged } = checkConvergence(service, tasks, down);
-  const text = desired === undefined ? noTasksText : `${running} of ${desired} tasks run`;
   const current = new Set(tasks.map(({ ID }) => ID));
+  const old = allTasks.filter(
+    ({ ID, Status, DesiredState, NodeID = '' }) =>
+      !current.has(ID) &&
+      Status.State === DesiredState &&
+      DesiredState === 'running' &&
+      !down.has(NodeID),
+  );
+  const text = countText(running, desired, awaitedByUpdate(service) === '' ? 0 : old.length);
   // An update replaces an ended task of an earlier spec, and a rollback any ended task.
   const isRestored = converged || service.UpdateStatus?.State === 'rollback_started';
   const failed = isRestored ? [] : endedSlots(service, allTasks).filter((t) => current.has(t.ID));
@@ -163,7 +180,7 @@ function serviceCounts(seen: Observation, reason: string): Counts {
 
 export function standingOf(seen: Observation): Standing {
   const { service, tasks } = seen;
-  const reason = reasonOf(tasks) || updateReasonOf(seen) || restartReasonOf(seen);
+  const reason = reasonOf(tasks) || awaitedByUpdate(seen.service) || restartReasonOf(seen);
   const job = isJob(service) ? checkJob(service, tasks) : undefined;
   const { total, deadEnd, ...counts } =
     job === undefined ? serviceCounts(seen, reason) : jobCounts(seen, job, reason);

@@ -18,12 +18,17 @@ interface Task {
   readonly UpdatedAt?: string;
   /** Made for an earlier spec. */
   readonly isOld?: boolean;
+  /** Made before the last update. */
+  readonly isPast?: boolean;
 }
 
 interface Service {
   readonly tasks: readonly Task[];
   readonly Mode?: object;
   readonly RestartPolicy?: object;
+  readonly Placement?: object;
+  readonly EndpointSpec?: object;
+  readonly message?: string;
   readonly Image?: string;
   readonly update?: string;
   readonly dependsOn?: string;
@@ -34,19 +39,21 @@ type Cluster = (seconds: number) => Readonly<Record<string, Service>>;
 
 const nodes = ['n1', 'n2'].map((ID) => ({
   ID,
+  Description: { Hostname: ID },
   Status: { State: 'ready' },
   Spec: { Availability: 'active' },
 }));
 
 function serviceJson(Name: string, service: Service): object {
-  const { Mode, RestartPolicy, Image = 'a', update, dependsOn } = service;
+  const { Mode, RestartPolicy, Placement, EndpointSpec, Image = 'a', update, dependsOn } = service;
+  const TaskTemplate = { ContainerSpec: { Image }, RestartPolicy, Placement };
   const Labels = dependsOn === undefined ? {} : { [settings.dependsOn.name]: dependsOn };
   return {
     ID: Name,
-    Spec: { Name, Labels, Mode, TaskTemplate: { ContainerSpec: { Image }, RestartPolicy } },
+    Spec: { Name, Labels, Mode, EndpointSpec, TaskTemplate },
     UpdateStatus: update && {
       State: update,
-      Message: 'why',
+      Message: service.message ?? 'why',
       StartedAt: '2026',
       CompletedAt: '2026',
     },
@@ -58,16 +65,29 @@ function taskJson(
   index: number,
 ): object {
   const Status = { State, Err, Message, ContainerStatus: { ExitCode } };
-  const CreatedAt = String(index).padStart(4, '0');
+  const CreatedAt = new Date(Date.UTC(task.isPast ? 2025 : 2027) + index).toISOString();
   return { Slot: 1, NodeID: 'n1', DesiredState: 'running', CreatedAt, ...task, Status };
+}
+
+interface Outcome {
+  readonly errors: readonly string[];
+  readonly seconds: number;
+  readonly err: string;
+  /** The second and the path of each request for logs, explanations and single tasks. */
+  readonly opened: readonly string[];
 }
 
 async function wait(
   cluster: Cluster,
   targets: readonly (Partial<Target> & { readonly name: string })[],
   flags: WaitFlags = {},
-): Promise<{ readonly errors: readonly string[]; readonly seconds: number; readonly err: string }> {
+): Promise<Outcome> {
   let [nowMs, err] = [0, ''];
+  const opened: string[] = [];
+  const open: Client['open'] = async (_method, path) => {
+    opened.push(`${nowMs / 1000} ${path}`);
+    throw new ApiError(404, 'not found');
+  };
   const get = async (path: string, { filters = '{}' } = {}): Promise<unknown> => {
     if (path === '/nodes') return nodes;
     const wanted = JSON.parse(filters);
@@ -80,7 +100,7 @@ async function wait(
     return service.tasks.map(taskJson).filter((_, index) => shown(index));
   };
   const context: Partial<Context> = {
-    client: () => ({ get }) as Client,
+    client: () => ({ get, open }) as Client,
     note: (text) => {
       err += text;
     },
@@ -99,7 +119,7 @@ async function wait(
       return error.errors.map(({ message }: Error) => message);
     },
   );
-  return { errors, seconds: nowMs / 1000, err };
+  return { errors, seconds: nowMs / 1000, err, opened };
 }
 
 const web = [{ name: 'web' }];
@@ -246,6 +266,14 @@ describe('waiting: giving up', () => {
     });
   }
 
+  test('the only node that meets the constraints rejects again and again → fails early', async () => {
+    const Placement = { Constraints: ['node.hostname==n1'] };
+    const how = (): Partial<Task> => ({ State: 'rejected' });
+    const run = await wait((s) => ({ web: { Placement, tasks: crashLoop(s, how) } }), web);
+    assert.deepEqual(run.errors, ['a replica could not be started 3 times: exit 3']);
+    assert.equal(run.seconds, 15);
+  });
+
   test('a crash loop while its database starts slowly → success', async () => {
     const cluster: Cluster = (s) => ({
       web: { tasks: s < 200 ? crashLoop(s) : [running] },
@@ -318,4 +346,70 @@ test('wait: an image is copied for 25 s without a terminal → three lines about
   };
   const { err } = await wait(cluster, [{ name: 'web' }]);
   assert.deepEqual(err.match(/\d+ MB/g), ['0 MB', '200 MB', '400 MB']);
+});
+
+describe('waiting: causes', () => {
+  test('a crash loop → reported at the first failure, and the progress does not repeat', async () => {
+    const cluster: Cluster = (s) => ({
+      web: { tasks: s < 2 ? [{ ID: 'f0' }] : crashLoop(s).slice(s < 5 ? 2 : 0) },
+    });
+    const { err, opened } = await wait(cluster, web);
+    assert.equal(opened[0], '2 /tasks/f2/logs');
+    assert.equal(err.match(/task web\.1 failed on node n1: exit 3/g)?.length, 1);
+    assert.ok(err.split('\n').length < 10, err);
+  });
+
+  test('errors that differ only in the id of their task → reported once', async () => {
+    const how = (turn: number): Partial<Task> => ({ Err: `no ${String(turn).padStart(25, 'a')}` });
+    const { err } = await wait((s) => ({ web: { tasks: crashLoop(s, how) } }), web);
+    assert.ok(err.split('\n').length < 10, err);
+    assert.equal(err.match(/failed on node/g)?.length, 1);
+  });
+
+  test('the program exits with 0 again and again → says so, with advice', async () => {
+    const how = (): Partial<Task> => ({ State: 'complete', Err: '' });
+    const { errors, err } = await wait((s) => ({ web: { tasks: crashLoop(s, how) } }), web);
+    assert.match(errors.join(), /^a replica has ended \d+ times: the program exited with code 0$/);
+    assert.match(err, /keep the program in the foreground/);
+  });
+
+  test('a failure before the update, or with a successor that runs → not reported', async () => {
+    const clusters: readonly Cluster[] = [
+      () => ({ web: { tasks: [failed, running] } }),
+      (s) => ({
+        web: {
+          update: 'completed',
+          tasks: [
+            { ...failed, isPast: true },
+            { ID: 'a', State: s < 3 ? 'starting' : 'running' },
+          ],
+        },
+      }),
+    ];
+    for (const cluster of clusters) assert.doesNotMatch((await wait(cluster, web)).err, /failed/);
+  });
+
+  test('no suitable node, or a published port → the managers are asked once, within seconds', async () => {
+    const asked = (second: number): string[] => [`${second} /shoal/v1/services/web/explain`];
+    assert.deepEqual((await wait(() => ({ web: pending }), web)).opened, asked(2));
+    const publishing =
+      (Protocol: string): Cluster =>
+      (s) => ({
+        web: {
+          EndpointSpec: { Ports: [{ Protocol }] },
+          update: s < 40 ? 'updating' : 'completed',
+          tasks: [{ ID: 'a', State: s < 3 ? 'starting' : 'running' }],
+        },
+      });
+    assert.deepEqual((await wait(publishing('tcp'), web)).opened, asked(8));
+    assert.deepEqual((await wait(publishing('udp'), web)).opened, []);
+  });
+
+  test('an update waits for a job → the progress counts the old tasks', async () => {
+    const old = [1, 2].map((Slot) => ({ ID: `old${Slot}`, Slot, isOld: true }));
+    const message = 'update in progress; waiting for service job to complete';
+    const held = { Mode: { Replicated: { Replicas: 2 } }, update: 'updating', message, tasks: old };
+    const { err } = await wait(() => ({ web: held }), web, { waitTimeout: 1_000 });
+    assert.match(err, /^0 of 2 tasks updated, 2 old tasks run \(waiting for service job /);
+  });
 });

@@ -1,22 +1,32 @@
 /**
  * Waits until all services of a command run, or their jobs have completed, at the same moment. Ends
- * with an error as soon as one of them cannot get there. Prints a line for each change.
+ * with an error as soon as one of them cannot get there. Prints a line for each change, and
+ * the cause of each failure.
  */
+import { setMaxListeners } from 'node:events';
 import { InvalidArgumentError, Option } from 'commander';
+import { systemClock } from '#lib/clock';
+import { Limiter } from '#lib/limiter';
 import { parseDuration } from '#lib/text/duration';
 import { durationText } from '#lib/text/units';
+import { visible } from '#lib/text/visible';
 import type { Context } from '../context.ts';
 import { Exit, interruptedCode, withInterrupt } from '../exit.ts';
-import { Display } from '../output/progress.ts';
 import { Dependencies } from './dependencies.ts';
+import { Inquiry } from './inquiry.ts';
 import { Observer } from './observe.ts';
 import { judgeOldTasks, type OldTasks, oldTasksMsMax } from './old-tasks.ts';
+import { Printer } from './printer.ts';
 import type { Problem } from './standing.ts';
 import type { Goal, Verdict } from './verdict.ts';
 import { Watch } from './watch.ts';
 
 const pollMs = 200;
 const nsPerMs = 1e6;
+/** For short requests, and as many for the output of jobs. sshd refuses more than ten new logins. */
+const connectionsMax = 4;
+/** In a longer error, the reason gets a line of its own. */
+const errorLengthMax = 160;
 /**
  * How long a service may keep failing or fit on no node while no other one makes progress. Programs
  * often exit until their database has finished its first start.
@@ -42,30 +52,24 @@ export function waitTimeoutOption(): Option {
 export interface Target extends Omit<Goal, 'resumes' | 'isDependency'> {
   readonly id: string;
   readonly name: string;
-  /** Prints its progress, which is then not overwritten on a terminal. */
-  readonly note?: Context['note'];
+  /** Its name begins each line, also if it is the only target, and its error says what failed. */
+  readonly isOfStack?: boolean;
   /** Lets its paused update go on. Called once the tasks that the update has made run. */
   readonly resume?: () => Promise<void>;
 }
 
-export class ServiceFailure extends Error {
-  override readonly name = 'ServiceFailure';
-  readonly target: Target;
-  readonly problem: Problem;
-
-  constructor(target: Target, problem: Problem, isNamed: boolean) {
-    const parts = [isNamed ? target.name : '', problem.what, problem.reason];
-    super(parts.filter((part) => part !== '').join(': '));
-    this.target = target;
-    this.problem = problem;
-  }
+function errorOf({ name, isOfStack }: Target, { what, reason }: Problem, isNamed: boolean): Error {
+  const subject = isOfStack === true ? `failed to deploy service ${name}` : name;
+  const head = visible(isNamed || isOfStack === true ? `${subject}: ${what}` : what);
+  const gap = head.length + reason.length > errorLengthMax ? '\n  ' : ' ';
+  return new Error(reason === '' ? head : `${head}:${gap}${visible(reason)}`);
 }
 
 interface Watched {
   readonly target: Target;
   readonly watch: Watch;
-  readonly display: Display;
-  readonly note: Context['note'];
+  readonly inquiry: Inquiry;
+  readonly printer: Printer;
   verdict: Verdict;
   /** Whether an update or rollback has replaced tasks for this command. */
   hasReplaced?: boolean;
@@ -76,21 +80,25 @@ class Wait {
   readonly #timeoutMs: number | undefined;
   readonly #watched: readonly Watched[];
   readonly #dependencies: Dependencies;
+  readonly #over = new AbortController();
 
   constructor(context: Context, targets: readonly Target[], flags: WaitFlags) {
     this.#context = context;
     this.#timeoutMs = flags.waitTimeout;
     const isPatient = flags.waitTimeout !== undefined;
     this.#dependencies = new Dependencies(isPatient);
+    const { signal } = this.#over;
+    setMaxListeners(0, signal);
+    const [requests, streams] = [new Limiter(connectionsMax), new Limiter(connectionsMax)];
+    const deps = { client: context.client(), clock: systemClock, signal, requests, streams };
     this.#watched = targets.map((target) => {
-      const named: Context['note'] = (text) => context.note(`${target.name}: ${text}`);
-      const note = target.note ?? (targets.length > 1 ? named : undefined);
-      const own = note === undefined ? context : { ...context, note, isTerminal: false };
+      const name = target.isOfStack === true || targets.length > 1 ? target.name : undefined;
+      const printer = new Printer(context, { name, isQuiet: flags.quiet === true });
       return {
         target,
         watch: new Watch({ ...target, resumes: target.resume !== undefined }, isPatient),
-        display: new Display(own, flags.quiet === true),
-        note: own.note,
+        inquiry: new Inquiry(target, { ...deps, report: (report) => printer.report(report) }),
+        printer,
         verdict: { kind: 'waiting', line: '' },
       };
     });
@@ -100,26 +108,29 @@ class Wait {
   async run(interrupted: AbortSignal): Promise<boolean> {
     const startMs = this.#context.nowMs();
     let movedMs = startMs;
+    interrupted.addEventListener('abort', () => this.#over.abort());
     try {
       while (!interrupted.aborted) {
         await this.#look();
         const verdicts = this.#watched.map(({ verdict }) => verdict);
         if (verdicts.every(({ kind }) => kind === 'done')) {
+          await this.#finishInquiries();
           this.#warn();
           await this.#warnOfOldTasks(startMs + (this.#timeoutMs ?? Infinity), interrupted);
           return true;
         }
         const nowMs = this.#context.nowMs();
         if (verdicts.some(({ moves }) => moves)) movedMs = nowMs;
-        this.#refuse(({ kind, problem }) => (kind === 'failed' ? problem : undefined));
+        await this.#refuse(({ kind, problem }) => (kind === 'failed' ? problem : undefined));
         if (this.#timeoutMs === undefined) {
-          if (nowMs - movedMs >= stalledMsMax) this.#refuse(stalled);
-        } else if (nowMs - startMs >= this.#timeoutMs) this.#refuse(late(this.#timeoutMs));
+          if (nowMs - movedMs >= stalledMsMax) await this.#refuse(stalled);
+        } else if (nowMs - startMs >= this.#timeoutMs) await this.#refuse(late(this.#timeoutMs));
         await this.#context.sleep(pollMs, interrupted);
       }
       return false;
     } finally {
-      for (const { display } of this.#watched) display.leave();
+      this.#over.abort();
+      for (const { printer } of this.#watched) printer.leave();
     }
   }
 
@@ -138,54 +149,67 @@ class Wait {
       });
       watched.hasReplaced =
         !watched.target.isUnchanged && seen.service.UpdateStatus?.CompletedAt !== undefined;
-      if (verdict.kind === 'waiting') watched.display.update(verdict.line);
+      const { inquiry, printer } = watched;
+      inquiry.notice(seen, verdict.kind === 'done', nowMs);
+      if (verdict.kind === 'waiting') printer.progress(verdict.line);
       else if (verdict.line !== watched.verdict.line || watched.verdict.kind === 'waiting') {
-        for (const line of verdict.line.split('\n')) watched.display.show(line);
+        if (verdict.kind === 'done') await inquiry.finishOutput();
+        for (const line of verdict.line.split('\n')) printer.result(line);
       }
       watched.verdict = verdict;
       if (verdict.kind === 'resume') await watched.target.resume?.();
     }
   }
 
+  async #finishInquiries(): Promise<void> {
+    await Promise.all(this.#watched.map(({ inquiry }) => inquiry.finish()));
+  }
+
   #warn(): void {
-    for (const { verdict, display, note } of this.#watched) {
-      display.leave();
-      for (const warning of verdict.warnings ?? []) note(`warning: ${warning}\n`);
-      for (const advice of verdict.advice ?? []) note(`${advice}\n`);
+    for (const { verdict, printer } of this.#watched) {
+      printer.leave();
+      for (const warning of verdict.warnings ?? []) printer.note(`warning: ${warning}`);
+      for (const advice of verdict.advice ?? []) printer.note(advice);
     }
   }
 
   async #warnOfOldTasks(deadlineMs: number, interrupted: AbortSignal): Promise<void> {
     const context = this.#context;
     const untilMs = Math.min(deadlineMs, context.nowMs() + oldTasksMsMax);
-    for (const { target, display, note } of this.#watched.filter((it) => it.hasReplaced)) {
+    for (const { target, printer } of this.#watched.filter((it) => it.hasReplaced)) {
       const look = async (): Promise<OldTasks> =>
         judgeOldTasks(await new Observer(context.client()).observe(target.id, true));
       let old = await look();
       while (old.isStopping && context.nowMs() < untilMs && !interrupted.aborted) {
-        display.show('waiting for the old tasks to stop');
+        printer.result('waiting for the old tasks to stop');
         await context.sleep(pollMs, interrupted);
         old = await look();
       }
-      display.leave();
-      for (const warning of old.warnings) note(`warning: ${warning}\n`);
+      printer.leave();
+      for (const warning of old.warnings) printer.note(`warning: ${warning}`);
     }
   }
 
   /** Throws if there is a problem with any service, and first names the others that are not done. */
-  #refuse(problemOf: (verdict: Verdict) => Problem | undefined): void {
+  async #refuse(problemOf: (verdict: Verdict) => Problem | undefined): Promise<void> {
     const problems = this.#watched.map(({ verdict }) => problemOf(verdict));
     if (problems.every((problem) => problem === undefined)) return;
-    const failures: ServiceFailure[] = [];
-    for (const [index, { target, verdict, display, note }] of this.#watched.entries()) {
+    for (const [index, { inquiry }] of this.#watched.entries()) {
+      const taskId = problems[index]?.taskId;
+      if (taskId !== undefined) inquiry.blame(taskId);
+    }
+    await this.#finishInquiries();
+    const failures: Error[] = [];
+    for (const [index, { target, verdict, printer }] of this.#watched.entries()) {
       const problem = problems[index];
-      display.leave();
+      if (verdict.kind === 'done') continue;
+      printer.reveal();
       if (problem === undefined) {
-        if (verdict.kind !== 'done') note(`not waited for any longer: ${verdict.line}\n`);
+        printer.note(`not waited for any longer: ${verdict.line}`);
         continue;
       }
-      if (problem.advice !== undefined) note(`${problem.advice}\n`);
-      failures.push(new ServiceFailure(target, problem, this.#watched.length > 1));
+      if (problem.advice !== undefined) printer.note(problem.advice);
+      failures.push(errorOf(target, problem, this.#watched.length > 1));
     }
     throw new AggregateError(failures, 'not all services run');
   }
@@ -204,8 +228,8 @@ function late(timeoutMs: number): (verdict: Verdict) => Problem | undefined {
 }
 
 /**
- * Resolves when all targets have arrived, or at once with `--detach`. Throws an `AggregateError` of
- * `ServiceFailure`s, and `Exit` at Ctrl-C.
+ * Resolves when all targets have arrived, or at once with `--detach`. Throws an `AggregateError`
+ * with an error for each service that has failed, and `Exit` at Ctrl-C.
  */
 export async function waitFor(
   context: Context,

@@ -8,7 +8,7 @@ import { nextRunText } from '../output/progress.ts';
 import { Failures, type News } from './failures.ts';
 import type { Observation } from './observe.ts';
 import { ReleaseWatch } from './release.ts';
-import { type Problem, type Standing, standingOf } from './standing.ts';
+import { type Problem, problemIn, type Standing, standingOf } from './standing.ts';
 import type { Goal, Verdict } from './verdict.ts';
 
 const monitorDefaultMs = 5_000;
@@ -115,10 +115,10 @@ export class Watch {
     const rollout = rolloutOf(service);
     if (rollout.kind === 'failed') {
       const fails = failure !== undefined || !this.#isPaused;
-      return fails ? { what: rollout.message, reason: '' } : undefined;
+      return fails ? problemIn(rollout.message) : undefined;
     }
     if (rollout.kind === 'rolled back' && this.#goal.isRollback !== true) {
-      return { what: `service update rolled back: ${rollout.message}`, reason: '' };
+      return problemIn(`service update rolled back: ${rollout.message}`);
     }
     return this.#replacement(service);
   }

@@ -44,8 +44,10 @@ export function jobs(): void {
 
   test('a failing job with one restart → given up, and shoal says why', async () => {
     const options = ['--mode', 'replicated-job', '--restart-max-attempts', '1'];
-    const run = await lab.shoal('m1', ...create, 'bad', ...options, 'busybox', 'false');
+    const run = await lab.shoal('m1', ...create, 'bad', ...options, 'busybox', 'ls', '/nope');
     assert.equal(run.code, 1);
+    assert.match(run.stderr, /^bad\.0 \| ls: .*nope/m);
+    assert.match(run.stderr, /^task bad\.0 failed on node /m);
     assert.match(
       run.stderr,
       /1 of 1 tasks failed and are not restarted: task: non-zero exit \(1\)/,

@@ -1,10 +1,11 @@
 /** `service explain`: why tasks are not running, and what would help. */
 
 import { visible } from '#lib/text/visible';
-import type { ExplanationJson, ProblemJson, RefusalJson } from '#services/api-types/history';
+import type { ExplanationJson } from '#services/api-types/history';
 import { path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { problemLines } from '../../output/explanation.ts';
 import { printObject } from '../../output/inspect.ts';
 import { forEachName } from '../each.ts';
 
@@ -13,38 +14,9 @@ interface ExplainFlags {
   readonly format?: string;
 }
 
-/** Tasks or nodes that are named without `--no-trunc`. */
-const namesMax = 4;
-
-function listText(names: readonly string[], count: number, trunc: boolean): string {
-  const shown = trunc ? names.slice(0, namesMax) : names;
-  return `${shown.join(', ')}${count > shown.length ? ` and ${count - shown.length} more` : ''}`;
-}
-
-function refusalLines({ Reason, NodeCount, Nodes }: RefusalJson, trunc: boolean): string[] {
-  const names = Nodes.map(({ Name, Detail }) => (Detail === '' ? Name : `${Name} (${Detail})`));
-  return [`  ${Reason}`, `    rules out ${listText(names, NodeCount, trunc)}`];
-}
-
-function problemLines(problem: ProblemJson, trunc: boolean): string[] {
-  const { Reason, Tasks, TaskCount, Refusals, Hints } = problem;
-  // The tasks of global services are named after their nodes.
-  const names = Tasks.map(({ Name, Node }) =>
-    Node === '' || Name.endsWith(`.${Node}`) ? Name : `${Name} on ${Node}`,
-  );
-  return [
-    '',
-    TaskCount === 0 ? Reason : `${listText(names, TaskCount, trunc)}: ${Reason}`,
-    ...Refusals.flatMap((refusal) => refusalLines(refusal, trunc)),
-    ...(Hints.length === 0 ? [] : ['  What would help:']),
-    ...Hints.flatMap(({ Text, Command }) =>
-      Command === '' ? [`  - ${Text}.`] : [`  - ${Text}:`, `      ${Command}`],
-    ),
-  ];
-}
-
 function render({ Name, Summary, Problems }: ExplanationJson, trunc: boolean): string {
-  const lines = [`${Name}: ${Summary}`, ...Problems.flatMap((one) => problemLines(one, trunc))];
+  const problems = Problems.flatMap((one) => ['', ...problemLines(one, trunc)]);
+  const lines = [`${Name}: ${Summary}`, ...problems];
   return lines.map((line) => `${visible(line)}\n`).join('');
 }
 

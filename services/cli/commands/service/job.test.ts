@@ -70,8 +70,9 @@ test('service create: a job → ends as soon as every slot has completed', async
     [0, 1, 2].map((slot) => task(slot, 'complete')),
   );
   assert.deepEqual([run.code, run.out], [0, 'id1\n']);
+  assert.match(run.err, /^task import\.0 failed on node n1: exit 1\n/m);
   assert.equal(
-    run.err,
+    run.err.replace(/task import.*\n/, ''),
     '0 of 3 tasks completed, 1 running\n1 of 3 tasks completed, 1 running\n' +
       '3 of 3 tasks completed, 0 running\nJob id1 completed\n',
   );

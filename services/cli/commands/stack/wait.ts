@@ -3,22 +3,9 @@ import type { ServiceJson } from '#services/api-types/cluster';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { rolloutOf } from '../../output/convergence.ts';
-import { ServiceFailure, type Target, type WaitFlags, waitFor } from '../../wait/wait.ts';
+import { type Target, type WaitFlags, waitFor } from '../../wait/wait.ts';
 import { continuesRollback, sendService } from '../service/change.ts';
-import { adviceFor, explainFailure } from './failure.ts';
 import type { Deployed } from './service-deployer.ts';
-
-/** Prints progress with the name of the service, and once what to do about each problem. */
-function progressNotes(context: Context, name: string): Context['note'] {
-  const given = new Set<string>();
-  return (text) => {
-    context.note(`${name}: ${text}`);
-    const advice = adviceFor(String(text));
-    if (advice === undefined || given.has(advice)) return;
-    given.add(advice);
-    context.note(`${name}: ${advice}\n`);
-  };
-}
 
 function isPaused({ unchanged }: Deployed): boolean {
   return unchanged !== undefined && rolloutOf(unchanged).kind === 'failed';
@@ -46,21 +33,11 @@ function targetOf(context: Context, deployed: Deployed): Target {
   return {
     id,
     name: spec.Name,
-    note: progressNotes(context, spec.Name),
+    isOfStack: true,
     isUnchanged: unchanged !== undefined,
     isRollback: unchanged !== undefined && continuesRollback(unchanged, unchanged.Spec),
     ...(isPaused(deployed) ? { resume: () => resume(context, id) } : {}),
   };
-}
-
-async function explained(context: Context, cause: unknown): Promise<unknown> {
-  if (!(cause instanceof ServiceFailure)) return cause;
-  const { target, problem } = cause;
-  // If the daemon does not answer any more, the first error is the one to show.
-  const why = await explainFailure(context, target.name, target.id).catch(() => '');
-  const reason = why.includes(problem.reason) ? '' : `: ${problem.reason}`;
-  const message = `failed to deploy service ${target.name}: ${problem.what}${reason}${why}`;
-  return new Error(message, { cause });
 }
 
 export async function waitForStack(
@@ -69,12 +46,5 @@ export async function waitForStack(
   flags: WaitFlags,
 ): Promise<void> {
   const targets = services.map((deployed) => targetOf(context, deployed));
-  try {
-    await waitFor(context, targets, flags);
-  } catch (error) {
-    if (!(error instanceof AggregateError)) throw error;
-    const errors: unknown[] = [];
-    for (const cause of error.errors) errors.push(await explained(context, cause));
-    throw new AggregateError(errors, error.message);
-  }
+  await waitFor(context, targets, flags);
 }

@@ -1,0 +1,108 @@
+/** Prints the progress of one service, and the reports about it, to standard error. */
+import { visible } from '#lib/text/visible';
+import type { Context } from '../context.ts';
+import { problemLines } from '../output/explanation.ts';
+import { Display } from '../output/progress.ts';
+import { withoutIds } from './failures.ts';
+import type { FailureReport, Report } from './report.ts';
+
+export interface PrinterOptions {
+  /** Begins each line if the command has several services. Progress is then not overwritten. */
+  readonly name: string | undefined;
+  readonly isQuiet: boolean;
+}
+
+export class Printer {
+  readonly #context: Context;
+  readonly #isQuiet: boolean;
+  readonly #prefix: string;
+  readonly #display: Display;
+  #isWaiting = false;
+  /** What a quiet command prints only if it fails. */
+  readonly #withheld: Report[] = [];
+  /** A crash loop repeats its progress, which would push the cause out of sight. */
+  #sinceFailure: Set<string> | undefined;
+
+  constructor(context: Context, { name, isQuiet }: PrinterOptions) {
+    this.#context = context;
+    this.#isQuiet = isQuiet;
+    this.#prefix = name === undefined ? '' : `${name}: `;
+    const note: Context['note'] = (text) => context.note(`${this.#prefix}${text}`);
+    const own = name === undefined ? context : { ...context, note, isTerminal: false };
+    this.#display = new Display(own, isQuiet);
+  }
+
+  progress(line: string): void {
+    this.#isWaiting = true;
+    if (this.#sinceFailure?.has(withoutIds(line))) return;
+    this.#sinceFailure?.add(withoutIds(line));
+    this.#display.update(line);
+  }
+
+  /** Shows a state that later reports must not erase. */
+  result(line: string): void {
+    this.#isWaiting = false;
+    this.#display.show(line);
+  }
+
+  /** Prints a line also with `--quiet`. */
+  note(text: string): void {
+    this.leave();
+    this.#say(text);
+  }
+
+  report(report: Report): void {
+    if (!this.#isQuiet || report.kind === 'ports') this.#print(report);
+    else this.#withheld.push(report);
+  }
+
+  /** Call when the service has failed. */
+  reveal(): void {
+    for (const report of this.#withheld.splice(0)) this.#print(report);
+  }
+
+  leave(): void {
+    this.#display.leave();
+  }
+
+  #print(report: Report): void {
+    if (this.#isWaiting) this.#display.erase();
+    else this.leave();
+    switch (report.kind) {
+      case 'output':
+        this.#quote(report.task, report.line);
+        break;
+      case 'output ends':
+        this.#say(`not all output is shown: ${report.why}`);
+        this.#say(`see "shoal service logs ${report.service}"`);
+        break;
+      case 'failure':
+        this.#printFailure(report);
+        break;
+      case 'unplaced':
+      case 'ports': {
+        const [first, ...others] = problemLines(report.problem, true);
+        this.#say(`${report.kind === 'ports' ? 'warning: ' : ''}${first}`);
+        for (const line of others) this.#say(line);
+      }
+    }
+  }
+
+  #printFailure({ task, taskId, node, reason, lines, unread, advice }: FailureReport): void {
+    if (!this.#display.overwrites) this.#sinceFailure ??= new Set();
+    this.#say(`task ${task} failed${node === '' ? '' : ` on node ${node}`}: ${reason}`);
+    for (const line of lines) this.#quote(task, line);
+    if (unread !== undefined) this.#say(`its output cannot be read: ${unread}`);
+    else if (lines.length > 0) this.#say(`"shoal service logs ${taskId}" shows all its output`);
+    if (advice !== undefined) this.#say(advice);
+  }
+
+  #say(text: string): void {
+    this.#context.note(`${this.#prefix}${visible(text)}\n`);
+  }
+
+  /** The prefix keeps a program from imitating the command's own lines. */
+  #quote(task: string, line: string): void {
+    this.#context.note(`${visible(task)} | ${line}\n`);
+  }
+}

@@ -1,0 +1,42 @@
+/** Reads what the program of a task has written, as short lines that cannot harm a terminal. */
+import { stripVTControlCharacters } from 'node:util';
+import { visibleLines } from '#lib/text/visible';
+import { type Client, chunksOf, path } from '../client.ts';
+import { type LogPiece, readFrames } from '../output/frames.ts';
+
+export const lineLengthMax = 1_000;
+
+async function* unframed(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<LogPiece> {
+  for await (const bytes of chunks) yield { isError: false, bytes };
+}
+
+function harmless(line: string): string {
+  const text = visibleLines(stripVTControlCharacters(line.slice(0, lineLengthMax)).trimEnd());
+  return line.length > lineLengthMax ? `${text}…` : text;
+}
+
+/** A line may come in many pieces, between those of the other stream. */
+async function* linesIn(pieces: AsyncIterable<LogPiece>): AsyncGenerator<string> {
+  const output = { decoder: new TextDecoder(), rest: '' };
+  const errors = { decoder: new TextDecoder(), rest: '' };
+  for await (const { isError, bytes } of pieces) {
+    const stream = isError ? errors : output;
+    const lines = (stream.rest + stream.decoder.decode(bytes, { stream: true })).split('\n');
+    stream.rest = (lines.pop() ?? '').slice(0, lineLengthMax + 1);
+    for (const line of lines) yield harmless(line);
+  }
+  for (const { rest } of [output, errors]) if (rest !== '') yield harmless(rest);
+}
+
+/** With `follow`, it ends when the task does. */
+export async function* outputOf(
+  client: Client,
+  taskId: string,
+  selection: { readonly follow: true } | { readonly tail: string },
+  signal: AbortSignal,
+): AsyncGenerator<string> {
+  const query = { stdout: true, stderr: true, ...selection };
+  const answer = await client.open('GET', path`/tasks/${taskId}/logs`, { query, signal });
+  const isFramed = answer.headers['content-type'] === 'application/vnd.docker.multiplexed-stream';
+  yield* linesIn((isFramed ? readFrames : unframed)(chunksOf(answer)));
+}
