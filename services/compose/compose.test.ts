@@ -256,3 +256,23 @@ test('the merged file → gives the same specs, whatever texts it contains', () 
     }),
   );
 });
+
+test('security_opt: no-new-privileges in any spelling → in the spec, also after stack config', () => {
+  const privilegesOf = ({ services }: StackSpecs): unknown =>
+    services[0]?.TaskTemplate.ContainerSpec.Privileges;
+  const file = (options: string): string => `services: {a: {image: a, security_opt: ${options}}}`;
+  for (const end of ['', ':true', '=true', ': true', ':True', '=1', ':false, no-new-privileges']) {
+    const text = file(`[no-new-privileges${end}]`);
+    for (const each of [text, renderProject(load(text).project)]) {
+      assert.deepEqual(privilegesOf(specs(each)), { NoNewPrivileges: true }, each);
+      assert.deepEqual(load(each).warnings, []);
+    }
+  }
+  for (const options of ['[]', '["$EMPTY"]', '[no-new-privileges:false]', '[label=disable]']) {
+    assert.equal(privilegesOf(specs(file(options))), undefined, options);
+  }
+  const mixed = file('[seccomp:unconfined, no-new-privileges]');
+  assert.match(load(mixed).warnings.join(), /security_opt\[0\] is ignored: only no-new-priv/);
+  assert.throws(() => load(file('[no-new-privileges:maybe]')), /\[0\] must be true or false/);
+  assert.throws(() => load(file('[no_new_privilege]')), /did you mean no-new-privileges\?/);
+});

@@ -25,6 +25,7 @@ import { hosts } from './hosts.ts';
 import { ports } from './ports.ts';
 import { bytes, cpus, duration, memoryLimit, pidsLimit } from './quantities.ts';
 import { references } from './references.ts';
+import { securityOptions } from './security-options.ts';
 import { tmpfs } from './tmpfs.ts';
 import { volumes } from './volumes.ts';
 
@@ -103,6 +104,7 @@ export const readService = shape(
     oom_score_adj: integer,
     cap_add: texts,
     cap_drop: texts,
+    security_opt: securityOptions,
     sysctls: pairs(''),
     ulimits: table(ulimit),
     dns: textOrTexts,
@@ -143,8 +145,7 @@ export const readService = shape(
     ignored: [
       ...['annotations', 'attach', 'cgroup_parent', 'container_name'],
       ...['develop', 'domainname', 'expose', 'external_links'],
-      ...['isolation', 'links', 'mac_address', 'pull_refresh_after'],
-      ...['security_opt', 'userns_mode'],
+      ...['isolation', 'links', 'mac_address', 'pull_refresh_after', 'userns_mode'],
     ],
     refused: {
       blkio_config: 'remove it',

@@ -11,6 +11,7 @@ import type { ProjectService } from '../load.ts';
 import { imageNameOf } from '../model/build.ts';
 import { memoryOf } from '../model/conflicts.ts';
 import type { Deploy, Rollout } from '../model/deploy.ts';
+import { noNewPrivileges } from '../model/security-options.ts';
 import { hostAccessLabels } from './host-access.ts';
 import { mountsOf } from './mounts.ts';
 import { attachmentsOf, referencesOf } from './references.ts';
@@ -72,6 +73,9 @@ function containerOf(service: ProjectService, scope: Scope): ServiceSpecJson['Ta
     OomScoreAdj: service.oom_score_adj,
     CapabilityAdd: [...capabilities.add],
     CapabilityDrop: [...capabilities.drop],
+    Privileges: service.security_opt?.includes(noNewPrivileges)
+      ? { NoNewPrivileges: true }
+      : undefined,
     Sysctls: service.sysctls,
     Ulimits: ulimitsOf(service),
     Hosts: service.extra_hosts,

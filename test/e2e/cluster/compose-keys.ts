@@ -26,15 +26,17 @@ async function deploy(services: Readonly<Record<string, object>>): Promise<Comma
 export function composeKeys(): void {
   after(() => lab.docker('m1', 'stack', 'rm', 'keys'));
 
-  test('tmpfs and network_mode → the containers have them, run once, and deploy exits with 0', async () => {
+  test('tmpfs, security_opt and network_mode → the containers have them, run once, and deploy exits with 0', async () => {
     const hostNamespace = (await lab.exec('m1', 'readlink', '/proc/self/ns/net')).stdout.trim();
     const { code, stderr } = await deploy({
       files: {
         read_only: true,
         tmpfs: ['/tmp', '/run', '/work:exec,size=1m,mode=750,uid=7'],
         secrets: ['key'],
+        security_opt: ['no-new-privileges:true'],
         command: [
           'touch /tmp/a; test -s /run/secrets/key; test "$(stat -c %a.%u /work)" = 750.7; ' +
+            'grep "NoNewPrivs:.1" /proc/1/status; ' +
             'grep " /work tmpfs" /proc/mounts | grep size=1024k | grep -v noexec',
         ],
       },

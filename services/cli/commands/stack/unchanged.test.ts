@@ -59,6 +59,7 @@ const service = some({
   ...{ cap_add: one([], ['net_admin', 'ALL']), group_add: one([], ['b', 'a']) },
   ...{ ulimits: one({}, { nproc: 0, core: 1 }), sysctls: one({}, { 'net.core.somaxconn': 0 }) },
   shm_size: one(0, '1m'),
+  security_opt: one(['no-new-privileges'], ['no-new-privileges:false']),
   ports: fc.subarray<unknown>([
     ...['80', '81/udp', '0.0.0.0:8080:82', '127.0.0.1:8081:83', '[::]:8082:84'],
     { target: 85, published: 0, mode: 'host', protocol: 'TCP' },
