@@ -276,3 +276,22 @@ test('security_opt: no-new-privileges in any spelling → in the spec, also afte
   assert.throws(() => load(file('[no-new-privileges:maybe]')), /\[0\] must be true or false/);
   assert.throws(() => load(file('[no_new_privilege]')), /did you mean no-new-privileges\?/);
 });
+
+test('several wrong keys → one error that names each, with the key that was probably meant', () => {
+  const text = `services:
+  a: {image: a, enviroment: {}, deploy: {replica: 1}}
+  b: {image: a, ports: [{taget: 1}], cpuset: "1", colour: red}
+  c: {image: a, tty: maybe}`;
+  const unknown = 'is not a key of the Compose specification';
+  const lines = [
+    `1.yml, line 2: services.a.enviroment ${unknown}: did you mean environment?`,
+    `1.yml, line 2: services.a.deploy.replica ${unknown}: did you mean replicas?`,
+    `1.yml, line 3: services.b.ports[0].taget ${unknown}: did you mean target?`,
+    '1.yml, line 3: services.b.cpuset is not supported: use deploy.resources',
+    `1.yml, line 3: services.b.colour ${unknown}`,
+  ];
+  assert.throws(() => load(text), { code: 'invalid_argument', message: lines.join('\n') });
+  assert.throws(() => load('service: {}\nvolume: {}'), /mean services\?\n.*mean volumes\?$/);
+  const many = Array.from({ length: 50 }, (_, at) => `s${at}: {x: 1, y: 1, z: 1}`);
+  assert.throws(() => load(`services: {${many}}`), { message: /^(.*\n){9}.*$/ });
+});

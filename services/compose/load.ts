@@ -6,6 +6,7 @@ import { type Findings, ignore, noFindings, warningsOf } from './document/findin
 import { interpolate } from './document/interpolate.ts';
 import { entryOf, errorAt, type Node, objectsOf, type Source } from './document/node.ts';
 import { type Reader, text, textOrTexts } from './document/readers.ts';
+import { readEach } from './document/wrong-keys.ts';
 import { withoutConflicts } from './model/conflicts.ts';
 import { effectiveDependencies } from './model/depends-on.ts';
 import { environmentOf, type WrittenValue, writtenValues } from './model/env-files.ts';
@@ -94,21 +95,21 @@ function readServices(
 ): Pick<Project, 'services'> & Pick<Loaded, 'interpreted'> {
   const read: Record<string, ProjectService> = {};
   const interpreted = new Map<string, WrittenValue[]>();
-  for (const [name, node] of services) {
+  readEach(services, ([name, node]) => {
     if (isInactive(node, active)) {
       warnings.add(`service ${name} is left out: no --profile names one of its profiles`);
-      continue;
+      return;
     }
     const [service, lines] = readCompleteService(node);
     read[name] = service;
     interpreted.set(name, lines);
-  }
+  });
   return { services: effectiveDependencies(read, warnings), interpreted };
 }
 
 function readSection<T>(document: Node, section: string, read: Reader<T>): Record<string, T> {
-  const objects = [...objectsOf(document, section)];
-  return Object.fromEntries(objects.map(([name, node]) => [name, read(node)]));
+  const objects = objectsOf(document, section);
+  return Object.fromEntries(readEach(objects, ([name, node]) => [name, read(node)]));
 }
 
 /** Returns the name of the stack, or else the last `name` in the files. */

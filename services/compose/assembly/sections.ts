@@ -4,6 +4,7 @@ import { own } from '#lib/objects';
 import { interpolate } from '../document/interpolate.ts';
 import { errorAt, isMap, type Node, noMapping, type Source } from '../document/node.ts';
 import { parseYaml } from '../document/parse-yaml.ts';
+import { readEach, refusedKey, unknownKey } from '../document/wrong-keys.ts';
 
 export const sectionNames = ['services', 'networks', 'volumes', 'secrets', 'configs'] as const;
 /** `loadCompose` reads the name; versions have not meant anything for years. */
@@ -38,18 +39,18 @@ export function sectionsOf(top: Node): Sections {
   if (!isMap(top.value)) throw errorAt(top, 'must be a mapping with the key services');
   const sections = new Map<string, Node>();
   let include: Node | undefined;
-  for (const [key, node] of top.value) {
-    if (key.startsWith('x-') || skipped.includes(key)) continue;
+  readEach(top.value, ([key, node]) => {
+    if (key.startsWith('x-') || skipped.includes(key)) return;
     const advice = own(refused, key);
-    if (advice !== undefined) throw errorAt(node, `is not supported: ${advice}`);
+    if (advice !== undefined) throw refusedKey(node, advice);
     const isSection = sectionNames.some((name) => name === key);
     if (!isSection && key !== 'include') {
-      throw errorAt(node, 'is not a key of the Compose specification');
+      throw unknownKey(node, key, [...sectionNames, ...skipped, 'include']);
     }
     const filled = interpolate(node);
     if (!isSection) include = filled;
     else if (filled.value === null || isMap(filled.value)) sections.set(key, filled);
     else throw noMapping(filled);
-  }
+  });
   return { content: { ...top, value: sections }, include };
 }

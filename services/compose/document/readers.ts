@@ -6,6 +6,7 @@
 import { own } from '#lib/objects';
 import { ignore } from './findings.ts';
 import { errorAt, isList, isMap, type Node, noMapping, parsedAt } from './node.ts';
+import { readEach, refusedKey, unknownKey } from './wrong-keys.ts';
 
 export type Reader<T> = (node: Node) => T;
 
@@ -67,7 +68,7 @@ export function oneOf<T extends string>(...words: readonly T[]): Reader<T> {
 export function list<T>(item: Reader<T>): Reader<T[]> {
   return (node) => {
     if (node.value === null) return [];
-    if (isList(node.value)) return node.value.map(item);
+    if (isList(node.value)) return readEach(node.value, item);
     throw errorAt(node, 'must be a list');
   };
 }
@@ -84,7 +85,7 @@ export function lastByTarget(items: readonly Node[], targetOf: (item: Node) => s
 }
 
 export function listByTarget<T>(targetOf: (item: Node) => string, read: Reader<T>): Reader<T[]> {
-  return (node) => lastByTarget(list((item) => item)(node), targetOf).map(read);
+  return (node) => readEach(lastByTarget(list((item) => item)(node), targetOf), read);
 }
 
 export const texts = list(text);
@@ -97,7 +98,7 @@ export function table<T>(item: Reader<T>): Reader<Record<string, T>> {
   return (node) => {
     if (node.value === null) return {};
     if (!isMap(node.value)) throw noMapping(node);
-    return Object.fromEntries([...node.value].map(([key, value]) => [key, item(value)]));
+    return Object.fromEntries(readEach(node.value, ([key, value]) => [key, item(value)]));
   };
 }
 
@@ -146,13 +147,13 @@ export function shape<F extends Fields>(fields: F, options: ShapeOptions = {}): 
       return undefined;
     }
     const advice = own(refused, key);
-    if (advice !== undefined) throw errorAt(node, `is not supported: ${advice}`);
-    throw errorAt(node, `is not a key of the Compose specification`);
+    if (advice !== undefined) throw refusedKey(node, advice);
+    throw unknownKey(node, key, [...Object.keys(fields), ...ignored]);
   };
   return (node) => {
     if (node.value === null) return {};
     if (!isMap(node.value)) throw noMapping(node);
-    const entries = [...node.value].map(([key, value]) => [key, readField(key, value)]);
+    const entries = readEach(node.value, ([key, value]) => [key, readField(key, value)]);
     return Object.fromEntries(entries.filter(([, value]) => value !== undefined)) as Shape<F>;
   };
 }
