@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
+import { defaultFiles } from './default-files.ts';
 
 describe('the files of a stack', () => {
   let folder: string;
@@ -31,6 +32,36 @@ describe('the files of a stack', () => {
     assert.match(out, /user: Xy7$/m);
     assert.match(err, /^s\.env, line 1: SMTP_PASS loses a \$ .* single quotes\n$/);
     assert.doesNotMatch(err, /Xy7|kQ2/);
+  });
+
+  test('no -c → the file that Compose prefers, without its override file, and says so', async () => {
+    let notes = '';
+    const note = (text: string | Uint8Array): void => {
+      notes += String(text).replaceAll(`${folder}/`, '');
+    };
+    const find = (): readonly string[] => defaultFiles({ variable: () => undefined, note }, folder);
+    assert.throws(find, /this directory has none of compose\.yaml, compose\.yml, /);
+    await writeFile(join(folder, 'compose.override.yml'), '');
+    for (const name of ['docker-compose.yaml', 'docker-compose.yml', 'compose.yml']) {
+      await writeFile(join(folder, name), '');
+      notes = '';
+      assert.deepEqual(find(), [join(folder, name)]);
+    }
+    assert.equal(
+      notes,
+      'Using compose.yml, not docker-compose.yml, docker-compose.yaml\n' +
+        'compose.override.yml is not read: add it with -c compose.yml -c compose.override.yml\n',
+    );
+  });
+
+  test('no -c, but COMPOSE_FILE → its files are merged', async () => {
+    const [first, second] = [join(folder, '1.yml'), join(folder, '2.yml')];
+    await writeFile(first, 'services: {web: {image: a}}');
+    await writeFile(second, 'services: {web: {user: b}}');
+    const env = { COMPOSE_FILE: `${first}:${second}` };
+    const { out, err } = await shoal(['stack', 'config'], { env });
+    assert.match(out, /image: a\n +user: b/);
+    assert.match(err, /^Using .*1\.yml, .*2\.yml from COMPOSE_FILE\n$/);
   });
 
   test('two env files → a value uses the line above it before the earlier file', async () => {

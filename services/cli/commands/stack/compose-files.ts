@@ -1,4 +1,4 @@
-/** Reads the files of `-c` for `stack deploy` and `stack config`. */
+/** Reads the Compose files for `stack deploy` and `stack config`. */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -11,6 +11,7 @@ import { type Findings, noFindings, warningsOf } from '#services/compose/documen
 import { type ComposeFile, type Loaded, loadCompose } from '#services/compose/load';
 import type { Lookup } from '#services/parse/env-file';
 import type { Context } from '../../context.ts';
+import { defaultFiles } from './default-files.ts';
 
 export interface ComposeFlags {
   readonly composeFile: readonly string[];
@@ -57,11 +58,11 @@ async function readFiles(context: Context, paths: readonly string[]): Promise<Co
 /** Prints the warnings and the unset variables, also before an error, which they often explain. */
 export async function readStack(
   context: Context,
-  { composeFile: paths, profile, envFile }: ComposeFlags,
+  { composeFile, profile, envFile }: ComposeFlags,
   stack?: string,
 ): Promise<Loaded> {
-  const [first] = paths;
-  if (first === undefined) throw new Error('Specify a Compose file (with --compose-file)');
+  const paths = composeFile.length > 0 ? composeFile : defaultFiles(context);
+  const [first = ''] = paths;
   const files = await readFiles(context, paths);
   const directory = first === '-' ? process.cwd() : dirname(resolve(first));
   const findings = noFindings();

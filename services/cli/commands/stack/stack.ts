@@ -86,7 +86,7 @@ function addComposeCommand(stack: ShoalCommand, name: string): ShoalCommand {
     .command(name)
     .listOption(
       '-c, --compose-file <path>',
-      'Compose file to read ("-" is STDIN); later files change earlier ones',
+      'Compose file to read (default compose.yml, "-" is STDIN); later files change earlier ones',
     )
     .listOption('--env-file <path>', 'Read variables for the Compose files from a file')
     .listOption('--profile <name>', 'Include the services of a profile, or "*" for all');
@@ -110,7 +110,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .addOption(waitTimeoutOption())
     .option('--with-registry-auth', 'Send the credentials of "docker login" to the nodes')
     .examples(
-      'shoal stack deploy -c compose.yml shop',
+      'shoal stack deploy shop',
       'shoal stack deploy -c compose.yml --build shop',
       'shoal stack deploy -c compose.yml -c production.yml --prune shop',
     )
