@@ -178,6 +178,25 @@ describe('confinement', () => {
     await olga.refused(403, /remove network/, 'DELETE /networks/edge_app');
   });
 
+  test('operator: a new object with the name of its stack and no label → joins the stack', async () => {
+    const both = await site.user('bo', 'operator', ['shop', 'shop_eu']);
+    const kinds = { secrets: { Data: 'eA==' }, configs: { Data: 'eA==' }, networks: { Driver: 'overlay' } };
+    for (const [list, more] of Object.entries(kinds)) {
+      const create = `POST /${list}/create`;
+      for (const stack of ['shop', 'shop_eu']) {
+        await both.ok(create, { ...more, Name: `${stack}_key` });
+        const found = await both.ok(`GET /${list}/${stack}_key`);
+        assert.deepEqual((found.Spec ?? found).Labels, named(stack, '').Labels);
+        await both.ok(`DELETE /${list}/${stack}_key`);
+      }
+      await both.refused(403, /needs the label/, create, { ...more, Name: 'bank_key' });
+      const foreign = { ...more, ...named('bank', ''), Name: 'shop_key' };
+      await both.refused(403, /needs the label/, create, foreign);
+    }
+    const taken = { Name: 'shop_eu_app', Data: 'eQ==' };
+    await olga.refused(403, /replace secret/, 'POST /secrets/create?replace=1', taken);
+  });
+
   test('operator: networks → only plain overlays', async () => {
     for (const more of [{ Driver: 'bridge' }, { Driver: 'macvlan' }, { Ingress: true }]) {
       await olga.refused(403, /overlay/, 'POST /networks/create', {

@@ -18,7 +18,7 @@ import { hasRole } from '#proto/model/access/roles';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { ownRoutes } from './routes.ts';
-import { notFound, type Scope } from './scope.ts';
+import { type Labelled, notFound, type Scope } from './scope.ts';
 import { storageFilters } from './storage.ts';
 import { seesVolume } from './volumes.ts';
 import { writeChecks } from './writes.ts';
@@ -94,20 +94,25 @@ function readFilters(scope: Scope): ReadFilters {
   };
 }
 
+/** Not services: `stack deploy --prune` would remove one that has joined the stack unasked. */
+const labellingMethods: readonly string[] = ['createSecret', 'createConfig', 'createNetwork'];
+
 export function confinedControl(scope: Scope): Control {
   const filters = readFilters(scope) as AnyFunctions;
   const checks = (hasRole(scope.user, 'operator') ? writeChecks(scope) : {}) as AnyFunctions;
-  const call = async (name: string, ...args: unknown[]): Promise<unknown> => {
+  const call = async (name: string, given: unknown, ...others: unknown[]): Promise<unknown> => {
     const [filter, check] = [filters[name], checks[name]];
     if ((filter ?? check) === undefined) throw refusal(scope.user, `call ${name}`, 'ask an admin');
-    const checked = await check?.(...args);
-    const [request, ...others] = args;
+    const request = labellingMethods.includes(name)
+      ? { ...(given as object), spec: scope.withStackLabel(given as Labelled) }
+      : given;
+    const checked = await check?.(request, ...others);
     const setsSpec = name === 'createService' || name === 'updateService';
     const sent = setsSpec
       ? { ...(request as object), volumeRights: checked ?? VolumeRights.create() }
       : request;
     const response = await (scope.control as unknown as AnyFunctions)[name]?.(sent, ...others);
-    return filter === undefined ? response : filter(response, ...args);
+    return filter === undefined ? response : filter(response, request, ...others);
   };
   const { methods }: RpcService = ControlService;
   const calls = Object.keys(methods).map((name) => [name, call.bind(undefined, name)]);

@@ -106,6 +106,18 @@ export class Scope {
     throw refusal(this.user, `${action} ${annotations?.name}`, reason);
   }
 
+  /** Labels a new object that has no stack, if its name begins with a stack of the user. */
+  withStackLabel({ spec }: Labelled): Labelled['spec'] {
+    const annotations = spec?.annotations;
+    if (annotations === undefined || stackOf(annotations) !== '') return spec;
+    const [stack] = this.user.stacks
+      .filter((each) => annotations.name.startsWith(`${each}_`))
+      .sort((a, b) => b.length - a.length);
+    if (stack === undefined) return spec;
+    const labels = { ...annotations.labels, [stackLabel]: stack };
+    return { ...spec, annotations: { ...annotations, labels } };
+  }
+
   /** Names are unique in the swarm, so a user must not take those that other stacks look for. */
   requireCreatable(kind: string, annotations: Annotations | undefined): void {
     this.requireOwn(`create ${kind}`, annotations);

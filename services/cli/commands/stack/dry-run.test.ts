@@ -93,6 +93,13 @@ describe('stack deploy against the checks of the daemon', () => {
     });
   }
 
+  test("--prune: an external secret with the stack's label → stays, without a warning", async () => {
+    await deploy(withData('secret', 'one'), '-d', 's');
+    const file = 'services: {a: {image: a, secrets: [k]}}\nsecrets: {k: {external: true}}';
+    const { code, out, err } = await deploy(file, '-d', '--prune', 's');
+    assert.deepEqual([code, out, err], [0, '', '']);
+  });
+
   test('two keys with one name and other data → refused', async () => {
     const configs = `{a: {name: k, file: ${folder}/one}, b: {name: k, file: ${folder}/two}}`;
     const { err } = await deploy(`services: {a: {image: a}}\nconfigs: ${configs}`, '-d', 's');

@@ -3,6 +3,7 @@
 import { messageOf } from '#lib/errors';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
@@ -10,15 +11,28 @@ import { dataReferences } from '../secret/references.ts';
 import { attempt } from './attempt.ts';
 import { inRemovalOrder, type StackObject, type StackObjects } from './objects.ts';
 
-/** Replaced versions of secrets and configs are left to the managers, who keep them for rollbacks. */
+/**
+ * Replaced versions of secrets and configs are left to the managers, who keep them for rollbacks.
+ * An external object that a service uses is in the files, although it may have the stack's label.
+ */
 export function leftoversOf(found: StackObjects, specs: StackSpecs): StackObject[] {
   const isCurrent = ({ Spec }: DataJson): boolean =>
     Spec.Labels?.[settings.versionOf.name] === undefined;
   const secrets = found.secrets.filter(isCurrent);
   const configs = found.configs.filter(isCurrent);
+  const used = new Set(specs.services.flatMap(objectsUsedBy));
   return inRemovalOrder({ ...found, secrets, configs }).filter(
-    ({ kind, name }) => !specs[`${kind}s`].some(({ Name }) => Name === name),
+    ({ kind, name }) =>
+      !used.has(`${kind} ${name}`) && !specs[`${kind}s`].some(({ Name }) => Name === name),
   );
+}
+
+/** Each as `KIND NAME`. */
+export function objectsUsedBy(spec: ServiceSpecJson): string[] {
+  return [
+    ...(spec.TaskTemplate.Networks ?? []).map(({ Target }) => `network ${Target}`),
+    ...dataReferences(spec).map(({ kind, name }) => `${kind} ${name}`),
+  ];
 }
 
 export async function pruneServices(context: Context, all: readonly StackObject[]): Promise<void> {

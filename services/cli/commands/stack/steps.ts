@@ -4,7 +4,6 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { Context } from '../../context.ts';
 import { routesText } from '../route/addresses.ts';
-import { dataReferences } from '../secret/references.ts';
 import type { KnownImages } from '../service/pin-image.ts';
 import { attempt } from './attempt.ts';
 import { deployData } from './data.ts';
@@ -13,7 +12,7 @@ import { requireExternals } from './externals.ts';
 import { deployNetwork, type KnownNetworks, knownNetworks } from './networks.ts';
 import { findStack, type StackObject } from './objects.ts';
 import type { OwnImages } from './own-images.ts';
-import { leftoversOf, pruneServices } from './prune.ts';
+import { leftoversOf, objectsUsedBy, pruneServices } from './prune.ts';
 import type { DeployFlags } from './service-deployer.ts';
 import { type Deployed, deployService } from './service-deployer.ts';
 
@@ -56,13 +55,6 @@ async function deployObjects(
     }
   }
   return refused;
-}
-
-function objectsUsedBy(spec: ServiceSpecJson): string[] {
-  return [
-    ...(spec.TaskTemplate.Networks ?? []).map(({ Target }) => `network ${Target}`),
-    ...dataReferences(spec).map(({ kind, name }) => `${kind} ${name}`),
-  ];
 }
 
 /** Tries refused services again after the others: a later one may give up their port or route. */
