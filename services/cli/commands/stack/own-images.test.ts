@@ -101,6 +101,14 @@ describe('stack deploy with builds', () => {
     assert.deepEqual([built, await images()], [['1'], pinned(inRegistry, digestOf('1'))]);
   });
 
+  test('--dry-run --build as an operator → refused, as the deployment is', async () => {
+    const answers = { 'GET /shoal/v1/whoami': { body: { Role: 'operator' } } };
+    const words = ['deploy', '--build', '--dry-run', '-c', join(folder, 'compose.yml'), 'shop'];
+    const { code, err } = await shoal(['stack', ...words], { answers, env: { V: '1' } });
+    assert.equal(code, 1);
+    assert.match(err, /--build needs the role admin: ask an admin/);
+  });
+
   test('--dry-run --build → names the builds and checks their contexts, but builds nothing', async () => {
     const { code, out } = await deploy('1', '--build', '--dry-run');
     assert.equal(code, 0);

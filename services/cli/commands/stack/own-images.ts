@@ -35,6 +35,8 @@ interface BuildFlags {
   readonly quiet?: boolean;
 }
 
+const askAdmin = 'ask an admin to build the image, and deploy without --build';
+
 /** `name` may be the id of an image of the daemon's node. */
 function findOnNodes(context: Context, name: string): Promise<DistributionJson> {
   return context.client().get<DistributionJson>(distributionPath(name), { from: 'nodes' });
@@ -61,8 +63,7 @@ async function runBuild(
     return await sendBuild(context, order);
   } catch (cause) {
     if (!hasStatus(cause, 403)) throw cause;
-    const advice = 'ask an admin to build the image, and deploy without --build';
-    throw new Error(`${cause.message}; ${advice}`, { cause });
+    throw new Error(`${cause.message}; ${askAdmin}`, { cause });
   }
 }
 
@@ -95,8 +96,19 @@ async function buildAll(
   return images;
 }
 
-/** Checks that each context and its Dockerfile can be read. */
+/** A viewer gets the plan without any checks. So does the user of a daemon that has no roles. */
+async function refuseOperator(context: Context): Promise<void> {
+  try {
+    const { Role } = await context.client().get<{ Role: string }>('/shoal/v1/whoami');
+    if (Role === 'operator') throw new Error(`--build needs the role admin: ${askAdmin}`);
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+  }
+}
+
+/** Checks that the user may build, and that each context and its Dockerfile can be read. */
 async function showBuilds(context: Context, builds: readonly PlannedBuild[]): Promise<void> {
+  await refuseOperator(context);
   for (const build of builds) {
     const { path, file, instructions } = build.settings;
     await attempt(`build ${titleOf(build)}`, () => buildSource(context, path, file, instructions));
