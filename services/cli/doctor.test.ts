@@ -14,6 +14,7 @@ test('doctor: a healthy machine → exit code 0; a problem → 1, also as JSON',
   const machine = { ...healthyMachine, missingPrograms: ['runc'] as const };
   const bad = await shoal(['doctor', '--json'], { answers, machine });
   assert.equal(bad.code, 1);
+  assert.equal((await shoal(['doctor', '--format', 'json'], { answers, machine })).out, bad.out);
   assert.deepEqual(JSON.parse(bad.out), {
     isHealthy: false,
     findings: [

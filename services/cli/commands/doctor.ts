@@ -12,6 +12,7 @@ import { ApiError, type Client } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { Exit } from '../exit.ts';
+import { type FormatFlags, formatOption } from '../output/format-option.ts';
 
 const defaultDataRoot = '/var/lib/shoal';
 const nsPerDay = 86_400e9;
@@ -88,7 +89,7 @@ async function readStorage(
   }
 }
 
-interface DoctorFlags {
+interface DoctorFlags extends FormatFlags {
   readonly json?: boolean;
   readonly peer: readonly string[];
 }
@@ -114,7 +115,8 @@ async function examine(context: Context, flags: DoctorFlags): Promise<void> {
   };
   const findings = findingsOf(facts);
   const isHealthy = findings.every(({ level }) => level !== 'problem');
-  if (flags.json === true) print(`${JSON.stringify({ isHealthy, findings }, null, 2)}\n`);
+  const isJson = flags.json === true || flags.format === 'json';
+  if (isJson) print(`${JSON.stringify({ isHealthy, findings }, null, 2)}\n`);
   else print(renderReport(findings, facts));
   if (!isHealthy) throw new Exit(1);
 }
@@ -122,7 +124,8 @@ async function examine(context: Context, flags: DoctorFlags): Promise<void> {
 export function doctorCommand(context: Context): Command {
   return new ShoalCommand('doctor')
     .description('Check whether this machine can work in a swarm, and show how to fix it')
-    .option('--json', 'Print the findings as JSON')
+    .addOption(formatOption('How to print the findings'))
+    .option('--json', 'Short for --format json')
     .listOption('--peer <host:port>', 'Also connect to this manager, before joining')
     .examples('shoal doctor', 'shoal doctor --peer 192.168.1.10')
     .action((flags: DoctorFlags) => examine(context, flags));

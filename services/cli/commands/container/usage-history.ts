@@ -3,10 +3,11 @@ import type { SampleJson } from '#services/api-types/node';
 import { parseTimestamp } from '../../../parse/timestamp.ts';
 import { linesOf, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
+import type { FormatFlags } from '../../output/format-option.ts';
 import { renderTable } from '../../output/table.ts';
 import { usageHeads, usageRow } from './usage-table.ts';
 
-export interface HistoryFlags {
+export interface HistoryFlags extends FormatFlags {
   readonly since?: string;
   readonly until?: string;
 }
@@ -18,7 +19,7 @@ const tableRowsMax = 1_000;
 export async function printUsageHistory(
   context: Context,
   service: string,
-  { since, until }: HistoryFlags,
+  { since, until, format }: HistoryFlags,
 ): Promise<void> {
   const nowMs = context.nowMs();
   const query = {
@@ -26,8 +27,13 @@ export async function printUsageHistory(
     until: until && parseTimestamp(until, nowMs),
   };
   const url = path`/shoal/v1/services/${service}/stats/history`;
+  const lines = linesOf(await context.client().open('GET', url, { query }));
+  if (format === 'json') {
+    for await (const line of lines) context.print(`${line}\n`);
+    return;
+  }
   const rows: string[][] = [];
-  for await (const line of linesOf(await context.client().open('GET', url, { query }))) {
+  for await (const line of lines) {
     if (rows.length === tableRowsMax) context.print(renderTable(heads, rows.splice(0)));
     const { Time, Task, Usage }: SampleJson = JSON.parse(line);
     const name = Task.Slot === 0 ? Task.Service : `${Task.Service}.${Task.Slot}`;

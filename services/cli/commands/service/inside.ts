@@ -3,6 +3,7 @@ import type { ChosenJson, ExecJson, StatsJson, TopJson } from '#services/api-typ
 import { linesOf, path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { type FormatFlags, formatOption } from '../../output/format-option.ts';
 import { renderTable } from '../../output/table.ts';
 import { addCopyFlags, type CopyFlags, copy } from '../container/copy.ts';
 import { addExecFlags, type ExecFlags, runCommand } from '../container/exec.ts';
@@ -60,16 +61,19 @@ async function top(context: Context, service: string, options: readonly string[]
 async function stats(
   context: Context,
   service: string,
-  { stream }: { readonly stream: boolean },
+  { stream, format }: FormatFlags & { readonly stream: boolean },
 ): Promise<void> {
   const url = path`/shoal/v1/services/${service}/stats`;
   const answer = await context.client().open('GET', url, { query: { stream: String(stream) } });
   const isLive = stream && context.console().size() !== undefined;
   for await (const line of linesOf(answer)) {
     const { Tasks, Problems }: StatsJson = JSON.parse(line);
-    const rows = Tasks.map(({ Name, Node, Usage }) => [Name, Node, ...usageRow(Usage)]);
-    if (isLive) context.print(clearScreen);
-    context.print(renderTable(['NAME', 'NODE', ...usageHeads], rows));
+    if (format === 'json') context.print(Tasks.map((task) => `${JSON.stringify(task)}\n`).join(''));
+    else {
+      const rows = Tasks.map(({ Name, Node, Usage }) => [Name, Node, ...usageRow(Usage)]);
+      if (isLive) context.print(clearScreen);
+      context.print(renderTable(['NAME', 'NODE', ...usageHeads], rows));
+    }
     for (const problem of Problems) context.note(`${problem}\n`);
   }
 }
@@ -113,6 +117,7 @@ export function addInsideCommands(service: ShoalCommand, context: Context): void
     .command('stats')
     .description('Watch the CPU, memory, network and disk use of tasks')
     .argument('<service|task>', taskHelp)
+    .addOption(formatOption('How to print the samples; JSON has a line for each task'))
     .option('--no-stream', 'Print one sample and exit')
     .option('--since <string>', 'Show samples from NATS since a timestamp or relative time (10m)')
     .option('--until <string>', 'Show samples from NATS before a timestamp or relative time')
