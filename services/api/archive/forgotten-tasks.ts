@@ -1,5 +1,6 @@
 /** The tasks that `?archived=` adds to the logs of a service: those that managers no longer know. */
 import { isShoalError, ShoalError } from '#lib/errors';
+import { mapInBatches } from '#lib/slices';
 import { NodeStatusState, type Task } from '#proto/gen/swarm';
 import type { Backend } from '../backend.ts';
 import type { ApiRequest } from '../http/request.ts';
@@ -63,6 +64,22 @@ export async function forgottenOfService(
   const nodes = await listNodes(deps.swarm.control(), request);
   const live = nodes.filter(({ status }) => status?.state !== NodeStatusState.DOWN);
   return find(deps, request, selector, known, new Set(live.map(({ id }) => id))).catch(asProblem);
+}
+
+/** The same for several services, which share the limit of one. */
+export async function forgottenOfServices(
+  deps: Deps,
+  request: ApiRequest,
+  serviceIds: readonly string[],
+  known: readonly Task[],
+): Promise<ForgottenTasks> {
+  const found = await mapInBatches(serviceIds, (id) =>
+    forgottenOfService(deps, request, id, known),
+  );
+  const tasks = found.flatMap((each) => each.tasks);
+  if (tasks.length <= forgottenTasksMax) return { ...found.find((each) => each.problem), tasks };
+  const problem = `only ${forgottenTasksMax} archived tasks are shown: narrow the time`;
+  return { tasks: tasks.slice(-forgottenTasksMax), problem };
 }
 
 /** All tasks of a removed service, or one task. `wanted` is a name or a whole id. */

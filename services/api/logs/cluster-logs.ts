@@ -1,10 +1,11 @@
-/** The logs of tasks on any nodes, merged in the order of time. Follows the tasks of a service. */
+/** The logs of tasks on any nodes, merged in the order of time. Follows a service or stack. */
 import { must } from '#lib/assert';
 import { isShoalError } from '#lib/errors';
 import type { Merge } from '#lib/merge/merge';
 import type { Commit } from '#manager/store/types';
 import { createLogSelection, type LogSelection } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
 import { hasReadableLog } from '#proto/model/logging/log-driver';
 import { observedState } from '#proto/model/task-state';
 import type { ForgottenTasks } from '../archive/forgotten-tasks.ts';
@@ -17,8 +18,10 @@ export interface ClusterLogQuery {
   readonly selection: Partial<LogSelection>;
   /** How many of the existing lines of each task to show; undefined for all. */
   readonly tail: number | undefined;
-  /** The service whose new tasks are followed; undefined if there is nothing to follow. */
+  /** The service whose new tasks are followed; undefined if there is none. */
   readonly serviceId: string | undefined;
+  /** The stack whose new tasks are followed, also those of new services. */
+  readonly stack?: string | undefined;
 }
 
 export function keepsLog({ logDriver, spec }: Task): boolean {
@@ -58,11 +61,11 @@ export class ClusterLogs {
     for (const task of tasks) this.#add(task, this.#query.tail);
     const early = this.#early ?? [];
     this.#early = undefined;
-    if (this.#query.serviceId === undefined) this.#close(false);
+    if ((this.#query.serviceId ?? this.#query.stack) === undefined) this.#close(false);
     for (const commit of early) this.apply(commit);
   }
 
-  /** Call with every change of the cluster's state if there is a service to follow. */
+  /** Call with every change of the cluster's state if there is something to follow. */
   apply(commit: Commit): void {
     if (this.#early !== undefined) {
       this.#early.push(commit);
@@ -71,7 +74,7 @@ export class ClusterLogs {
     const { serviceId } = this.#query;
     for (const { table, kind, object } of commit.changes) {
       if (table === 'service' && kind === 'remove' && object.id === serviceId) this.#close(true);
-      if (table !== 'task' || object.serviceId !== serviceId) continue;
+      if (table !== 'task' || !this.#follows(object)) continue;
       // New tasks are shown from their first line.
       if (kind !== 'remove') this.#add(object, undefined);
       else if (this.#known.delete(object.id)) this.#nodes.get(object.nodeId)?.remove(object.id);
@@ -80,6 +83,11 @@ export class ClusterLogs {
 
   entries(signal: AbortSignal): AsyncIterable<readonly LogEntry[]> {
     return this.#merge.batches(signal);
+  }
+
+  #follows({ serviceId, serviceAnnotations }: Task): boolean {
+    const query = this.#query;
+    return serviceId === query.serviceId || stackOf(serviceAnnotations) === query.stack;
   }
 
   #add(task: Task, tail: number | undefined): void {

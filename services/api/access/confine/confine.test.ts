@@ -180,7 +180,11 @@ describe('confinement', () => {
 
   test('operator: a new object with the name of its stack and no label → joins the stack', async () => {
     const both = await site.user('bo', 'operator', ['shop', 'shop_eu']);
-    const kinds = { secrets: { Data: 'eA==' }, configs: { Data: 'eA==' }, networks: { Driver: 'overlay' } };
+    const kinds = {
+      secrets: { Data: 'eA==' },
+      configs: { Data: 'eA==' },
+      networks: { Driver: 'overlay' },
+    };
     for (const [list, more] of Object.entries(kinds)) {
       const create = `POST /${list}/create`;
       for (const stack of ['shop', 'shop_eu']) {
@@ -195,6 +199,10 @@ describe('confinement', () => {
     }
     const taken = { Name: 'shop_eu_app', Data: 'eQ==' };
     await olga.refused(403, /replace secret/, 'POST /secrets/create?replace=1', taken);
+  });
+
+  test('operator: the logs of another stack → not found', async () => {
+    await olga.refused(404, /nothing found/, 'GET /shoal/v1/stacks/bank/logs?stdout=1');
   });
 
   test('operator: networks → only plain overlays', async () => {

@@ -5,6 +5,7 @@ import { LogNode } from '#agent/logs/testing/log-node';
 import { must } from '#lib/assert';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { stackLabel } from '#proto/model/access/roles';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { makeTask, managerId, webSpec, workerId } from '../../testing/objects.ts';
 
@@ -66,6 +67,30 @@ describe('service logs', () => {
     response.off('data', take);
     return Buffer.concat(chunks).toString();
   }
+
+  test('a stack → the lines of its services by time, later also of a new one, and of no other', async () => {
+    const start = async (stack: string, name: string): Promise<ReturnType<LogNode['addTask']>> => {
+      const body = webSpec({ Name: name, Labels: { [stackLabel]: stack } });
+      const { value } = await harness.call('POST', '/services/create', { body });
+      const container = worker.addTask((await addTask((value as Loose).ID, 1)).id);
+      container.start();
+      return container;
+    };
+    const [a, b, other] = [await start('s', 'a'), await start('s', 'b'), await start('t', 'c')];
+    for (const [at, log] of [a, b, other, a].entries()) {
+      clock.advance(1_000);
+      log.write('stdout', `${at}\n`);
+    }
+    const path = '/shoal/v1/stacks/s/logs?stdout=1';
+    const { text } = await harness.call('GET', path);
+    assert.equal(text, frame(1, '0\n') + frame(1, '1\n') + frame(1, '3\n'));
+    const response = await harness.open('GET', `${path}&follow=1&tail=0`);
+    (await start('t', 'd')).write('stdout', 'foreign\n');
+    (await start('s', 'e')).write('stdout', 'new\n');
+    assert.equal(await nextText(response), frame(1, 'new\n'));
+    response.destroy();
+    assert.equal((await harness.call('GET', '/shoal/v1/stacks/u/logs?stdout=1')).status, 404);
+  });
 
   test('a service, with times and details → one frame per line, as the docker client parses it', async () => {
     const [task] = await createService([1]);

@@ -1,10 +1,15 @@
-/** `/services/{id}/logs` and `/tasks/{id}/logs`: the output of tasks on any nodes. */
+/** The logs of a service, a task or a stack: the output of tasks on any nodes. */
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { LogQuery } from '#machine/runtime/types';
-import type { Task } from '#proto/gen/swarm';
+import { ListServicesRequestFilters, type Task } from '#proto/gen/swarm';
+import { stackLabel } from '#proto/model/access/roles';
 import { hasReadableLog, unreadableLogText } from '#proto/model/logging/log-driver';
-import { forgottenByName, forgottenOfService } from '../../archive/forgotten-tasks.ts';
+import {
+  forgottenByName,
+  forgottenOfService,
+  forgottenOfServices,
+} from '../../archive/forgotten-tasks.ts';
 import { type Answer, stream } from '../../http/answer.ts';
 import { multiplexedType, rawType } from '../../http/frames.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -13,7 +18,7 @@ import { renderEntries } from '../../logs/render.ts';
 import { logQueryOf } from '../container/logs.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { signalUntil } from '../signal-until.ts';
-import { listTasks } from './control.ts';
+import { callOptions, listTasks } from './control.ts';
 import { resolveService, resolveTask } from './resolve.ts';
 
 /** Time for the last lines before `until` to come from their nodes. */
@@ -62,24 +67,45 @@ function answer(deps: RouteDeps, request: ApiRequest, logs: ClusterLogs, isTty: 
   return stream(renderEntries(logs.entries(signal), format), isFramed ? multiplexedType : rawType);
 }
 
+/** Call this before listing the tasks, so that none is missed between the list and the changes. */
+function watchTasks({ backend }: RouteDeps, { signal }: ApiRequest, logs: ClusterLogs): void {
+  const unwatch = backend.swarm.watch((commit) => logs.apply(commit));
+  signal.addEventListener('abort', unwatch, { once: true });
+  if (signal.aborted) unwatch();
+}
+
 async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend } = deps;
   const control = backend.swarm.control();
   const service = await resolveService(control, request, request.param('id'));
   const query = queryOf(linesOf(deps, request), service.id);
   const logs = openLogs(deps, query);
-  if (query.serviceId !== undefined) {
-    // Watch first, so that no task is missed between the list and the changes.
-    const unwatch = backend.swarm.watch((commit) => logs.apply(commit));
-    request.signal.addEventListener('abort', unwatch, { once: true });
-    if (request.signal.aborted) unwatch();
-  }
+  if (query.serviceId !== undefined) watchTasks(deps, request, logs);
   const tasks = await listTasks(control, request, { serviceIds: [service.id] });
   const spec = service.spec?.task;
   const { name, options } = spec?.logDriver ?? {};
   if (!hasReadableLog(name, options) && !tasks.some(keepsLog)) throw noLog();
   logs.start(tasks, await forgottenOfService(backend, request, service.id, tasks));
   return answer(deps, request, logs, spec?.container?.tty === true);
+}
+
+/** Always has frames, because only some of the services may have a terminal. */
+async function stackLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { backend } = deps;
+  const control = backend.swarm.control();
+  const stack = request.param('name');
+  const lines = linesOf(deps, request);
+  const query = { ...queryOf(lines, undefined), stack: lines.follow ? stack : undefined };
+  const logs = openLogs(deps, query);
+  if (lines.follow) watchTasks(deps, request, logs);
+  const filters = ListServicesRequestFilters.create({ labels: { [stackLabel]: stack } });
+  const { services } = await control.listServices({ filters }, callOptions(request));
+  if (services.length === 0) throw new ShoalError('not_found', `nothing found in stack: ${stack}`);
+  const serviceIds = services.map(({ id }) => id);
+  const tasks = await listTasks(control, request, { serviceIds });
+  if (tasks.length > 0 && !tasks.some(keepsLog)) throw noLog();
+  logs.start(tasks, await forgottenOfServices(backend, request, serviceIds, tasks));
+  return answer(deps, request, logs, false);
 }
 
 /**
@@ -130,4 +156,8 @@ async function logsOfAnyService(deps: RouteDeps, request: ApiRequest): Promise<A
 export const logRoutes: Routes = [
   route('GET', '/services/{id}/logs', logsOfAnyService, { role: 'viewer' }),
   route('GET', '/tasks/{id}/logs', taskLogs, { role: 'viewer' }),
+  route('GET', '/shoal/v1/stacks/{name}/logs', stackLogs, {
+    role: 'viewer',
+    description: "Merges the logs of a stack's services, like `GET /services/{id}/logs`.",
+  }),
 ];

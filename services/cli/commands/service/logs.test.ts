@@ -82,3 +82,12 @@ test('service logs --all: task and node are forgotten → named by the details o
   assert.equal(out, 'api.4.old@w9    | bye\n');
   assert.ok(seen.some(({ request }) => request.includes('archived=all')));
 });
+
+test('stack logs → one request, printed like the logs of a service', async () => {
+  const logs = { type: multiplexed, body: Buffer.concat(lines) };
+  const { out, seen } = await shoal(['stack', 'logs', '-n', '5', '--no-task-ids', 'shop'], {
+    answers: { ...objects, 'GET /shoal/v1/stacks/shop/logs': logs },
+  });
+  assert.equal(out, 'web.3@host1     | a b\n');
+  assert.match(seen[0]?.request ?? '', /stacks\/shop\/logs\?.*tail=5/);
+});

@@ -8,7 +8,7 @@ import type { Context } from '../../context.ts';
 import { shortId } from '../../output/human.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
 
-interface ServiceLogFlags extends LogFlags {
+export interface ServiceLogFlags extends LogFlags {
   readonly all?: boolean;
   readonly raw?: boolean;
   readonly resolve?: boolean;
@@ -81,22 +81,21 @@ async function logs(context: Context, wanted: string, flags: ServiceLogFlags): P
     task === undefined
       ? path`/services/${service?.ID ?? wanted}/logs`
       : path`/tasks/${task.ID}/logs`;
-  const archived = flags.all === true ? 'all' : 'lost';
-  const query = { ...logQuery(flags, context.nowMs()), archived };
   try {
-    await print(context, url, query, flags);
+    await printTaskLogs(context, url, flags);
   } catch (error) {
     if (!hasStatus(error, 404)) throw error;
     throw new Error(`no such task or service: ${wanted}`);
   }
 }
 
-async function print(
+export async function printTaskLogs(
   context: Context,
   url: string,
-  query: ReturnType<typeof logQuery>,
   flags: ServiceLogFlags,
 ): Promise<void> {
+  const archived = flags.all === true ? 'all' : 'lost';
+  const query = { ...logQuery(flags, context.nowMs()), archived };
   if (flags.raw === true) {
     await printLogs(context, url, query);
     return;
@@ -112,17 +111,22 @@ async function print(
   });
 }
 
+export function addTaskLogFlags(command: ShoalCommand): void {
+  command
+    .option('-a, --all', 'Also show all earlier tasks that NATS has')
+    .option('--raw', 'Print the lines without the names of task and node')
+    .option('--no-resolve', 'Show IDs in place of names')
+    .option('--no-task-ids', "Leave the task's ID out of each line")
+    .option('--no-trunc', 'Show long values in full');
+  addLogFlags(command);
+}
+
 export function addLogsCommand(service: ShoalCommand, context: Context): void {
   const command = service
     .command('logs')
     .description("Show what a service's tasks, or one task, have logged")
     .argument('<service|task>')
-    .option('-a, --all', 'Also show all earlier tasks that NATS has')
-    .option('--raw', 'Print the lines without the names of task and node')
-    .option('--no-resolve', 'Show IDs in place of names')
-    .option('--no-task-ids', "Leave the task's ID out of each line")
-    .option('--no-trunc', 'Show long values in full')
     .examples('shoal service logs --follow --tail 20 web')
     .action((name: string, flags: ServiceLogFlags) => logs(context, name, flags));
-  addLogFlags(command);
+  addTaskLogFlags(command);
 }

@@ -5,11 +5,13 @@ import { addCount } from '#lib/collections';
 import { stackLabel } from '#proto/model/access/roles';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { renderProject } from '#services/compose/render';
+import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { waitTimeoutOption } from '../../wait/wait.ts';
+import { addTaskLogFlags, printTaskLogs, type ServiceLogFlags } from '../service/logs.ts';
 import { findServices, type ListFlags, printServices } from '../service/show.ts';
 import { printTasks, type TaskFlags } from '../tasks.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
@@ -80,6 +82,19 @@ function addListCommands(stack: ShoalCommand, context: Context): void {
     .action((name: string, flags: ListFlags) => services(context, name, flags));
 }
 
+function addLogsCommand(stack: ShoalCommand, context: Context): void {
+  const command = stack
+    .command('logs')
+    .description('Show what the tasks of all services of a stack have logged')
+    .argument('<stack>')
+    .examples('shoal stack logs --follow --tail 20 shop')
+    .action((name: string, flags: ServiceLogFlags) => {
+      checkStackName(name);
+      return printTaskLogs(context, path`/shoal/v1/stacks/${name}/logs`, flags);
+    });
+  addTaskLogFlags(command);
+}
+
 /** The options that say which files to read, and how. */
 function addComposeCommand(stack: ShoalCommand, name: string): ShoalCommand {
   return stack
@@ -127,6 +142,7 @@ export function stackCommand(context: Context): Command {
   const stack = new ShoalCommand('stack').description('Manage stacks of services');
   addComposeCommands(stack, context);
   addListCommands(stack, context);
+  addLogsCommand(stack, context);
   stack
     .command('rm')
     .aliases(['remove', 'down'])
