@@ -5,11 +5,12 @@
 import { stackLabel } from '#proto/model/access/roles';
 import type { DataJson } from '#services/api-types/cluster';
 import type { DataSpecJson } from '#services/api-types/specs';
-import { changeText, valueChanges } from '#services/service-spec/changes';
+import { valueChanges } from '#services/service-spec/changes';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import { ApiError, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { humanSize } from '../../output/human.ts';
+import { announce, type Change } from './announce.ts';
 import { attempt } from './attempt.ts';
 import { otherStackOf } from './objects.ts';
 
@@ -44,14 +45,14 @@ function sizeText(base64: string | undefined): string {
 }
 
 /** `isSame` says whether the daemon keeps the object. */
-function changesOf({ Spec }: DataJson, next: DataSpecJson, isSame: boolean): string[] {
+function changesOf({ Spec }: DataJson, next: DataSpecJson, isSame: boolean): Change[] {
   const fields = valueChanges(
     { Labels: Spec.Labels ?? {}, Templating: Spec.Templating?.Name },
     { Labels: next.Labels, Templating: next.Templating?.Name },
-  ).map(changeText);
+  );
   if (isSame || Spec.Data === next.Data) return fields;
   const sizes = Spec.Data === undefined ? '' : `${sizeText(Spec.Data)} → ${sizeText(next.Data)}, `;
-  return [`Data: ${sizes}other content`, ...fields];
+  return [{ Field: 'Data', Kind: 'changed', Text: `Data: ${sizes}other content` }, ...fields];
 }
 
 /** Returns what has changed; undefined if nothing has. */
@@ -60,7 +61,7 @@ async function update(
   kind: ReferenceKind,
   stored: DataJson,
   spec: DataSpecJson,
-): Promise<readonly string[] | undefined> {
+): Promise<readonly Change[] | undefined> {
   const Labels = stored.Spec.Labels ?? {};
   const owner = otherStackOf(Labels, spec.Labels);
   if (owner !== undefined) {
@@ -95,13 +96,13 @@ export async function deployData(
   const object = `${kind} ${spec.Name}`;
   if (stored === undefined) {
     await attempt(`create ${object}`, () => client.post(`/${kind}s/create`, { body: spec }));
-    context.print(`Creating ${object}\n`);
+    announce(context, { Action: 'create', Kind: kind, Name: spec.Name });
     return;
   }
   const changes = await attempt(`update ${object}`, () => update(context, kind, stored, spec));
   if (changes === undefined) return;
-  context.print(`Updating ${object}\n`);
-  if (showsChanges) for (const change of changes) context.print(`  ${change}\n`);
+  const Changes = showsChanges ? changes : [];
+  announce(context, { Action: 'update', Kind: kind, Name: spec.Name, Changes });
 }
 
 /** Two keys with one name would replace each other's data in every deployment. */

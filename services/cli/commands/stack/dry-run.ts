@@ -8,6 +8,7 @@ import type { NodeVolumeJson } from '#services/api-types/node';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import { type CallOptions, Client, hasStatus, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
+import { announce } from './announce.ts';
 
 const coveredPaths = /^\/(services|networks|secrets|configs)(\/|$)/;
 
@@ -85,5 +86,6 @@ export async function planVolumes(context: Context, { services }: StackSpecs): P
     .client()
     .get<{ Volumes: readonly NodeVolumeJson[] }>('/shoal/v1/volumes');
   for (const { Name, NodeState } of Volumes) if (NodeState !== 'removed') names.delete(Name);
-  for (const name of [...names].sort()) context.print(`Creating volume ${name}\n`);
+  for (const Name of [...names].sort())
+    announce(context, { Action: 'create', Kind: 'volume', Name });
 }

@@ -7,6 +7,7 @@ import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import { ApiError, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { networkIdOrName } from '../network/service-networks.ts';
+import { announce } from './announce.ts';
 import { attempt } from './attempt.ts';
 import { otherStackOf } from './objects.ts';
 
@@ -97,7 +98,7 @@ export async function deployNetwork(
   const { Id } = await attempt(`create network ${body.Name}`, () =>
     context.client().post<{ Id: string }>('/networks/create', { body: { ...body, ...scope } }),
   );
-  context.print(`Creating network ${body.Name}\n`);
+  announce(context, { Action: 'create', Kind: 'network', Name: body.Name });
   ids.set(body.Name, Id);
 }
 

@@ -18,6 +18,7 @@ import { ApiError, hasStatus } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { sendBuild } from '../build/send.ts';
 import { buildSource } from '../build/sources.ts';
+import { announce } from './announce.ts';
 import { attempt } from './attempt.ts';
 
 /** By normal name. The value is undefined while the image is not built or looked up. */
@@ -112,7 +113,8 @@ async function showBuilds(context: Context, builds: readonly PlannedBuild[]): Pr
   for (const build of builds) {
     const { path, file, instructions } = build.settings;
     await attempt(`build ${titleOf(build)}`, () => buildSource(context, path, file, instructions));
-    context.print(`Building ${titleOf(build)}\n`);
+    const Name = normalImageName(build.tags[0] ?? '');
+    announce(context, { Action: 'build', Kind: 'image', Name }, titleOf(build));
   }
   context.note('A dry run builds nothing. Services whose image changes are updated, too.\n');
 }

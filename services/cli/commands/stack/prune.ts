@@ -8,6 +8,7 @@ import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { dataReferences } from '../secret/references.ts';
+import { announce } from './announce.ts';
 import { attempt } from './attempt.ts';
 import { inRemovalOrder, type StackObject, type StackObjects } from './objects.ts';
 
@@ -37,7 +38,7 @@ export function objectsUsedBy(spec: ServiceSpecJson): string[] {
 
 export async function pruneServices(context: Context, all: readonly StackObject[]): Promise<void> {
   for (const { id, name } of all.filter(({ kind }) => kind === 'service')) {
-    context.print(`Removing service ${name}\n`);
+    announce(context, { Action: 'remove', Kind: 'service', Name: name });
     await attempt(`remove service ${name}`, () => context.client().delete(path`/services/${id}`));
   }
 }
@@ -66,7 +67,7 @@ export async function pruneOthers(
       context.note(`${kind} ${name} stays until the next deployment, for a rollback\n`);
       continue;
     }
-    context.print(`Removing ${kind} ${name}\n`);
+    announce(context, { Action: 'remove', Kind: kind, Name: name });
     try {
       await context.client().delete(path`/${`${kind}s`}/${id}`);
     } catch (error) {
