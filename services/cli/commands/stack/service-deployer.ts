@@ -3,7 +3,7 @@
 import { normalImageName } from '#proto/model/revision/lists';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { changeText, serviceChanges } from '#services/service-spec/changes';
+import { serviceChanges } from '#services/service-spec/changes';
 import { isSameService } from '#services/service-spec/compare';
 import { withPinnedImage } from '#services/service-spec/pinned-image';
 import { chooseRoutePorts } from '#services/service-spec/route-ports';
@@ -16,6 +16,7 @@ import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-imag
 import { withReferenceIds } from '../service/reference-ids.ts';
 import { renewLogin } from '../service/renew-login.ts';
 import { keepLiveReplicas } from '../service/replicas.ts';
+import { announce } from './announce.ts';
 import type { ComposeFlags } from './compose-files.ts';
 import { DryRunClient } from './dry-run.ts';
 import { withNetworkIds } from './networks.ts';
@@ -98,7 +99,7 @@ export async function deployService(
   const body = await withImage(context, deployment, complete, before, headers);
   if (before === undefined) {
     const answer = await client.post<Answer>('/services/create', { body, headers });
-    context.print(`Creating service ${spec.Name}\n`);
+    announce(context, { Action: 'create', Kind: 'service', Name: spec.Name });
     showWarnings(named, answer);
     return { id: answer.ID ?? spec.Name, spec };
   }
@@ -120,13 +121,10 @@ export async function deployService(
   const query = { version: String(before.Version.Index), registryAuthFrom: 'spec' };
   const options = { query, body: withAllAddresses(before.Spec, body), headers };
   const answer = await client.post<Answer>(path`/services/${before.ID}/update`, options);
-  context.print(`Updating service ${spec.Name} (id: ${before.ID})\n`);
-  if (dryRun === true) {
-    const networkNames = new Map([...networkIds].map(([name, id]) => [id, name]));
-    for (const change of serviceChanges(before.Spec, body, networkNames)) {
-      context.print(`  ${changeText(change)}\n`);
-    }
-  }
+  const networkNames = new Map([...networkIds].map(([name, id]) => [id, name]));
+  const Changes = dryRun === true ? serviceChanges(before.Spec, body, networkNames) : [];
+  const subject = `service ${spec.Name} (id: ${before.ID})`;
+  announce(context, { Action: 'update', Kind: 'service', Name: spec.Name, Changes }, subject);
   showWarnings(named, answer);
   return { id: before.ID, spec };
 }
