@@ -7,8 +7,10 @@ import { withoutBuildSecrets } from '#services/compose/build/plan';
 import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
 import { stackSpecs } from '#services/compose/specs/stack-specs';
 import type { Context } from '../../context.ts';
+import type { FormatFlags } from '../../output/format-option.ts';
 import { noteAddresses } from '../route/addresses.ts';
 import { readPolicy } from '../service/policy.ts';
+import { announcingJson } from './announce.ts';
 import { readStack } from './compose-files.ts';
 import { refuseAmbiguousNames } from './data.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
@@ -82,10 +84,14 @@ async function prepare(context: Context, first: Deployment, work: ImageWork): Pr
 }
 
 export async function deployStack(
-  context: Context,
+  plain: Context,
   stack: string,
-  flags: DeployFlags,
+  flags: DeployFlags & FormatFlags,
 ): Promise<void> {
+  if (flags.format === 'json' && flags.dryRun !== true) {
+    throw new Error('--format json prints the plan, and needs --dry-run');
+  }
+  const context = flags.format === 'json' ? announcingJson(plain) : plain;
   checkStackName(stack);
   if (!['always', 'changed', 'never'].includes(flags.resolveImage)) {
     throw new Error(`Invalid option ${flags.resolveImage} for flag --resolve-image`);

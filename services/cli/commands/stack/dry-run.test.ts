@@ -100,6 +100,23 @@ describe('stack deploy against the checks of the daemon', () => {
     assert.deepEqual([code, out, err], [0, '', '']);
   });
 
+  test('--dry-run --format json → a line for each step, and nothing else', async () => {
+    await deploy('services: {a: {image: a, user: x}, old: {image: a}}', '-d', 's');
+    const flags = ['--prune', '--format', 'json', 's'];
+    const { out } = await deploy(withData('config', 'one'), '--dry-run', ...flags);
+    const steps = out
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    assert.deepEqual(
+      steps.map(({ Action, Kind, Name }) => `${Action} ${Kind} ${Name}`),
+      ['remove service s_old', 'create config k', 'update service s_a'],
+    );
+    const change = { Field: 'User', Kind: 'removed', Old: 'x', Text: 'User: removed (was x)' };
+    assert.deepEqual(steps[2].Changes[0], change);
+    assert.match((await deploy(withData('config', 'one'), ...flags)).err, /needs --dry-run/);
+  });
+
   test('two keys with one name and other data → refused', async () => {
     const configs = `{a: {name: k, file: ${folder}/one}, b: {name: k, file: ${folder}/two}}`;
     const { err } = await deploy(`services: {a: {image: a}}\nconfigs: ${configs}`, '-d', 's');

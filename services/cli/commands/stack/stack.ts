@@ -8,6 +8,7 @@ import { renderProject } from '#services/compose/render';
 import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { formatOption } from '../../output/format-option.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { waitTimeoutOption } from '../../wait/wait.ts';
@@ -115,6 +116,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .option('--build', 'Build the images of services with "build" first')
     .option('-d, --detach', 'Do not wait for the services to converge')
     .option('--dry-run', 'Only check the files with the daemon, and print what would change')
+    .addOption(formatOption('With --dry-run: how to print the plan'))
     .option('--prune', 'Remove services and other objects that the files no longer contain')
     .option('-q, --quiet', 'Do not show progress')
     .option(
