@@ -36,7 +36,10 @@ class World {
   static async create(): Promise<World> {
     const world = new World();
     const asBob = { ...context, actor: 'user:bob' };
-    await world.fixture.control.createService({ spec: spec(0), volumeRights: undefined }, asBob);
+    await world.fixture.control.createService(
+      { spec: spec(0), volumeRights: undefined, mark: undefined },
+      asBob,
+    );
     return world;
   }
 
@@ -132,7 +135,7 @@ test('history: callers take turns → each service names its own creator', async
   const { control, store } = createFixture();
   const creators = [];
   for (const [at, actor] of ['user:ann', 'user:bob', 'user:bob', 'user:ann'].entries()) {
-    const request = { spec: serviceSpec(`s${at}`), volumeRights: undefined };
+    const request = { spec: serviceSpec(`s${at}`), volumeRights: undefined, mark: undefined };
     const { service } = await control.createService(request, { ...context, actor });
     creators.push(listRevisions(store.view, must(service, 'it was created'))[0]?.actor);
   }

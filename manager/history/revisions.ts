@@ -9,6 +9,7 @@ import { must } from '#lib/assert';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import {
   ServiceRevisionCause as Cause,
+  type DeploymentMark,
   type ReleaseStatus,
   ReleaseStatusState,
   type Service,
@@ -46,6 +47,7 @@ export interface SpecChange {
   readonly cause: Cause;
   /** The revision that a rollback restores. By default, the newest with the same spec. */
   readonly restored?: number;
+  readonly mark?: DeploymentMark | undefined;
 }
 
 /** An update that changes nothing, as each `docker stack deploy` sends them, is left out. */
@@ -60,6 +62,7 @@ export function recordChange(tx: WriteTx, change: SpecChange): void {
       cause: isScaling(change) ? Cause.SCALE : change.cause,
       restored: restoredBy(tx, change),
       previousReplicas: before.spec?.replicated,
+      mark: change.mark,
     });
   }
   pruneRevisions(tx, after.id);
@@ -127,8 +130,8 @@ function restoredBy(view: ReadTx, { before, after, cause, restored }: SpecChange
 /** The previous and the current spec, as far as they came after the last stored revision. */
 function unrecorded(view: ReadTx, service: Service, stored?: ServiceRevision): ServiceRevision[] {
   const revisions: ServiceRevision[] = [];
-  const { creator: actor, meta } = service;
-  const creation = { cause: Cause.CREATE, createdAt: meta?.createdAt, actor };
+  const { creator: actor, creationMark: mark, meta } = service;
+  const creation = { cause: Cause.CREATE, createdAt: meta?.createdAt, actor, mark };
   const add = (spec: ServiceSpec | undefined, version: Version | undefined): void => {
     const last = revisions.at(-1) ?? stored;
     const index = version?.index ?? 0;

@@ -277,21 +277,6 @@ export declare const ServiceRevisionCause: {
 };
 export type ServiceRevisionCause = (typeof ServiceRevisionCause)[keyof typeof ServiceRevisionCause];
 
-export declare const ReleaseStatusState: {
-  readonly HOLDING: 0;
-  readonly PROMOTED: 1;
-  readonly COMPLETED: 2;
-  readonly ABORTED: 3;
-};
-export type ReleaseStatusState = (typeof ReleaseStatusState)[keyof typeof ReleaseStatusState];
-
-export declare const ReleaseVerdictResult: {
-  readonly UNDECIDED: 0;
-  readonly PASSING: 1;
-  readonly FAILED: 2;
-};
-export type ReleaseVerdictResult = (typeof ReleaseVerdictResult)[keyof typeof ReleaseVerdictResult];
-
 export declare const AssignmentChangeAssignmentAction: {
   readonly UPDATE: 0;
   readonly REMOVE: 1;
@@ -324,6 +309,21 @@ export declare const VolumePublishStatusState: {
   readonly PENDING_UNPUBLISH: 3;
 };
 export type VolumePublishStatusState = (typeof VolumePublishStatusState)[keyof typeof VolumePublishStatusState];
+
+export declare const ReleaseStatusState: {
+  readonly HOLDING: 0;
+  readonly PROMOTED: 1;
+  readonly COMPLETED: 2;
+  readonly ABORTED: 3;
+};
+export type ReleaseStatusState = (typeof ReleaseStatusState)[keyof typeof ReleaseStatusState];
+
+export declare const ReleaseVerdictResult: {
+  readonly UNDECIDED: 0;
+  readonly PASSING: 1;
+  readonly FAILED: 2;
+};
+export type ReleaseVerdictResult = (typeof ReleaseVerdictResult)[keyof typeof ReleaseVerdictResult];
 
 export declare const RebalanceStatusState: {
   readonly RUNNING: 0;
@@ -2405,6 +2405,8 @@ export interface CreateServiceRequest {
   readonly spec: ServiceSpec | undefined;
   /** Absent for an admin. */
   readonly volumeRights: VolumeRights | undefined;
+  /** Kept with the first revision. */
+  readonly mark: DeploymentMark | undefined;
 }
 export declare const CreateServiceRequest: MessageType<CreateServiceRequest>;
 export declare function createCreateServiceRequest(init?: Partial<CreateServiceRequest>): CreateServiceRequest;
@@ -2432,6 +2434,8 @@ export interface UpdateServiceRequest {
   readonly restoredRevision: number;
   /** Absent for an admin. */
   readonly volumeRights: VolumeRights | undefined;
+  /** Kept with the revision, if the update makes one. Ignored with PREVIOUS. */
+  readonly mark: DeploymentMark | undefined;
 }
 export declare const UpdateServiceRequest: MessageType<UpdateServiceRequest>;
 export declare function createUpdateServiceRequest(init?: Partial<UpdateServiceRequest>): UpdateServiceRequest;
@@ -3362,6 +3366,7 @@ export interface ServiceRevision {
   readonly hasFailed: boolean;
   /** The release that this revision started, without its preview token. */
   readonly release: ReleaseStatus | undefined;
+  readonly mark: DeploymentMark | undefined;
 }
 export declare const ServiceRevision: MessageType<ServiceRevision>;
 export declare function createServiceRevision(init?: Partial<ServiceRevision>): ServiceRevision;
@@ -3479,71 +3484,6 @@ export declare function createServiceProblemHint(init?: Partial<ServiceProblemHi
 export declare function readServiceProblemHint(reader: Reader, end: number): ServiceProblemHint;
 export declare function writeServiceProblemHint(message: ServiceProblemHint, writer: Writer): Writer;
 
-/** The current or last release of a service: a start-first update that holds at each step, while the new tasks (the canary) run beside the stable ones. Until the release has ended, the service's `previous_spec` is the stable spec, whatever updates come: stable tasks are created from it, and an abort restores it. */
-export interface ReleaseStatus {
-  readonly state: ReleaseStatusState;
-  /** The canary's number in `service history`. It identifies the release. */
-  readonly revision: number;
-  /** Tasks with this version or a later one belong to the canary. */
-  readonly canarySpecVersion: Version | undefined;
-  /** Tasks with a version between this one and the canary's belong to a canary that was replaced. */
-  readonly stableSpecVersion: Version | undefined;
-  readonly stableRevision: number;
-  /** Counts from 0. */
-  readonly step: number;
-  /** The canary's share of the traffic at present. */
-  readonly percent: number;
-  /** When the canary began to get the traffic of this step; absent while its tasks start. After a blue-green release was promoted, the time of the swap. */
-  readonly stepStartedAt: Timestamp | undefined;
-  /** What the release waits for, or why it was aborted. */
-  readonly message: string;
-  /** Requests with this value in the header `Shoal-Preview` go to the canary. */
-  readonly previewToken: string;
-  /** The last comparison of the canary with the stable tasks. */
-  readonly verdict: ReleaseVerdict | undefined;
-  /** Every slot has its stable task: during the steps, and while a promoted blue-green release keeps the old tasks. If it is set after an abort, the canary stops at once. */
-  readonly isSideBySide: boolean;
-  /** Tasks with an earlier version were kept by the blue-green release before this one. */
-  readonly oldestSpecVersion: Version | undefined;
-  /** The version of the spec that aborted the release. */
-  readonly abortSpecVersion: Version | undefined;
-  /** The version of the service when the last step was passed. A promotion must have seen a later one. */
-  readonly stepVersion: Version | undefined;
-}
-export declare const ReleaseStatus: MessageType<ReleaseStatus>;
-export declare function createReleaseStatus(init?: Partial<ReleaseStatus>): ReleaseStatus;
-export declare function readReleaseStatus(reader: Reader, end: number): ReleaseStatus;
-export declare function writeReleaseStatus(message: ReleaseStatus, writer: Writer): Writer;
-
-/** What the leader has concluded from the traffic of one step. The orchestrator acts on it. */
-export interface ReleaseVerdict {
-  readonly result: ReleaseVerdictResult;
-  /** A verdict on another step does not count. */
-  readonly step: number;
-  /** A sentence with the figures. */
-  readonly message: string;
-  readonly canary: ReleaseFigures | undefined;
-  readonly stable: ReleaseFigures | undefined;
-  /** The result is undecided because the canary looks worse, and not for lack of requests. */
-  readonly isSuspect: boolean;
-}
-export declare const ReleaseVerdict: MessageType<ReleaseVerdict>;
-export declare function createReleaseVerdict(init?: Partial<ReleaseVerdict>): ReleaseVerdict;
-export declare function readReleaseVerdict(reader: Reader, end: number): ReleaseVerdict;
-export declare function writeReleaseVerdict(message: ReleaseVerdict, writer: Writer): Writer;
-
-export interface ReleaseFigures {
-  readonly requests: number;
-  readonly errors: number;
-  readonly meanLatencyMs: number;
-  /** Further requests, whose clients gave up or still wait. */
-  readonly unanswered: number;
-}
-export declare const ReleaseFigures: MessageType<ReleaseFigures>;
-export declare function createReleaseFigures(init?: Partial<ReleaseFigures>): ReleaseFigures;
-export declare function readReleaseFigures(reader: Reader, end: number): ReleaseFigures;
-export declare function writeReleaseFigures(message: ReleaseFigures, writer: Writer): Writer;
-
 /** What the store keeps about every object. */
 export interface Meta {
   /** The version of the transaction that last changed the object. An update names the version that it was based on. */
@@ -3624,11 +3564,27 @@ export interface Service {
   readonly follow: FollowStatus | undefined;
   /** Shoal only. The actor that created the service, for the first revision of its history. */
   readonly creator: string;
+  /** Shoal only. The deployment that created the service, for the first revision of its history. */
+  readonly creationMark: DeploymentMark | undefined;
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
 export declare function readService(reader: Reader, end: number): Service;
 export declare function writeService(message: Service, writer: Writer): Writer;
+
+/** Shoal only. Says which run of `shoal stack deploy` or `rollback` has made a revision. It is no part of the spec, and only clients interpret it. */
+export interface DeploymentMark {
+  /** Counts from 1 in each stack. */
+  readonly number: number;
+  /** The deployment to which a rollback returned. */
+  readonly restored: number;
+  /** Services that the deployment removed. Their history is gone with them. */
+  readonly removed: readonly string[];
+}
+export declare const DeploymentMark: MessageType<DeploymentMark>;
+export declare function createDeploymentMark(init?: Partial<DeploymentMark>): DeploymentMark;
+export declare function readDeploymentMark(reader: Reader, end: number): DeploymentMark;
+export declare function writeDeploymentMark(message: DeploymentMark, writer: Writer): Writer;
 
 /** Shoal only. See the label `shoal.depends-on`. */
 export interface DependenciesMet {
@@ -4199,6 +4155,71 @@ export declare const FollowStatus: MessageType<FollowStatus>;
 export declare function createFollowStatus(init?: Partial<FollowStatus>): FollowStatus;
 export declare function readFollowStatus(reader: Reader, end: number): FollowStatus;
 export declare function writeFollowStatus(message: FollowStatus, writer: Writer): Writer;
+
+/** The current or last release of a service: a start-first update that holds at each step, while the new tasks (the canary) run beside the stable ones. Until the release has ended, the service's `previous_spec` is the stable spec, whatever updates come: stable tasks are created from it, and an abort restores it. */
+export interface ReleaseStatus {
+  readonly state: ReleaseStatusState;
+  /** The canary's number in `service history`. It identifies the release. */
+  readonly revision: number;
+  /** Tasks with this version or a later one belong to the canary. */
+  readonly canarySpecVersion: Version | undefined;
+  /** Tasks with a version between this one and the canary's belong to a canary that was replaced. */
+  readonly stableSpecVersion: Version | undefined;
+  readonly stableRevision: number;
+  /** Counts from 0. */
+  readonly step: number;
+  /** The canary's share of the traffic at present. */
+  readonly percent: number;
+  /** When the canary began to get the traffic of this step; absent while its tasks start. After a blue-green release was promoted, the time of the swap. */
+  readonly stepStartedAt: Timestamp | undefined;
+  /** What the release waits for, or why it was aborted. */
+  readonly message: string;
+  /** Requests with this value in the header `Shoal-Preview` go to the canary. */
+  readonly previewToken: string;
+  /** The last comparison of the canary with the stable tasks. */
+  readonly verdict: ReleaseVerdict | undefined;
+  /** Every slot has its stable task: during the steps, and while a promoted blue-green release keeps the old tasks. If it is set after an abort, the canary stops at once. */
+  readonly isSideBySide: boolean;
+  /** Tasks with an earlier version were kept by the blue-green release before this one. */
+  readonly oldestSpecVersion: Version | undefined;
+  /** The version of the spec that aborted the release. */
+  readonly abortSpecVersion: Version | undefined;
+  /** The version of the service when the last step was passed. A promotion must have seen a later one. */
+  readonly stepVersion: Version | undefined;
+}
+export declare const ReleaseStatus: MessageType<ReleaseStatus>;
+export declare function createReleaseStatus(init?: Partial<ReleaseStatus>): ReleaseStatus;
+export declare function readReleaseStatus(reader: Reader, end: number): ReleaseStatus;
+export declare function writeReleaseStatus(message: ReleaseStatus, writer: Writer): Writer;
+
+/** What the leader has concluded from the traffic of one step. The orchestrator acts on it. */
+export interface ReleaseVerdict {
+  readonly result: ReleaseVerdictResult;
+  /** A verdict on another step does not count. */
+  readonly step: number;
+  /** A sentence with the figures. */
+  readonly message: string;
+  readonly canary: ReleaseFigures | undefined;
+  readonly stable: ReleaseFigures | undefined;
+  /** The result is undecided because the canary looks worse, and not for lack of requests. */
+  readonly isSuspect: boolean;
+}
+export declare const ReleaseVerdict: MessageType<ReleaseVerdict>;
+export declare function createReleaseVerdict(init?: Partial<ReleaseVerdict>): ReleaseVerdict;
+export declare function readReleaseVerdict(reader: Reader, end: number): ReleaseVerdict;
+export declare function writeReleaseVerdict(message: ReleaseVerdict, writer: Writer): Writer;
+
+export interface ReleaseFigures {
+  readonly requests: number;
+  readonly errors: number;
+  readonly meanLatencyMs: number;
+  /** Further requests, whose clients gave up or still wait. */
+  readonly unanswered: number;
+}
+export declare const ReleaseFigures: MessageType<ReleaseFigures>;
+export declare function createReleaseFigures(init?: Partial<ReleaseFigures>): ReleaseFigures;
+export declare function readReleaseFigures(reader: Reader, end: number): ReleaseFigures;
+export declare function writeReleaseFigures(message: ReleaseFigures, writer: Writer): Writer;
 
 /** Shoal only. The number of replicas of an autoscaled service. It is not part of the spec, so a change makes no new revision. */
 export interface AutoscaleStatus {

@@ -240,19 +240,6 @@ export const ServiceRevisionCause = globalThis.Object.freeze({
   AUTO_ROLLBACK: 4,
 });
 
-export const ReleaseStatusState = globalThis.Object.freeze({
-  HOLDING: 0,
-  PROMOTED: 1,
-  COMPLETED: 2,
-  ABORTED: 3,
-});
-
-export const ReleaseVerdictResult = globalThis.Object.freeze({
-  UNDECIDED: 0,
-  PASSING: 1,
-  FAILED: 2,
-});
-
 export const AssignmentChangeAssignmentAction = globalThis.Object.freeze({
   UPDATE: 0,
   REMOVE: 1,
@@ -280,6 +267,19 @@ export const VolumePublishStatusState = globalThis.Object.freeze({
   PUBLISHED: 1,
   PENDING_NODE_UNPUBLISH: 2,
   PENDING_UNPUBLISH: 3,
+});
+
+export const ReleaseStatusState = globalThis.Object.freeze({
+  HOLDING: 0,
+  PROMOTED: 1,
+  COMPLETED: 2,
+  ABORTED: 3,
+});
+
+export const ReleaseVerdictResult = globalThis.Object.freeze({
+  UNDECIDED: 0,
+  PASSING: 1,
+  FAILED: 2,
 });
 
 export const RebalanceStatusState = globalThis.Object.freeze({
@@ -6360,11 +6360,12 @@ export function readListServicesResponse(r, end) {
 export const ListServicesResponse = messageType('docker.swarmkit.v1.ListServicesResponse', createListServicesResponse, writeListServicesResponse, readListServicesResponse);
 
 export function createCreateServiceRequest(init) {
-  return { spec: undefined, volumeRights: undefined, ...init };
+  return { spec: undefined, volumeRights: undefined, mark: undefined, ...init };
 }
 export function writeCreateServiceRequest(m, w) {
   if (m.spec !== undefined) writeServiceSpec(m.spec, w.uint32(10).fork()).ldelim();
   if (m.volumeRights !== undefined) writeVolumeRights(m.volumeRights, w.uint32(8162).fork()).ldelim();
+  if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(8290).fork()).ldelim();
   return w;
 }
 export function readCreateServiceRequest(r, end) {
@@ -6378,6 +6379,10 @@ export function readCreateServiceRequest(r, end) {
       }
       case 1020: {
         m.volumeRights = readVolumeRights(r, readEnd(r));
+        break;
+      }
+      case 1036: {
+        m.mark = readDeploymentMark(r, readEnd(r));
         break;
       }
       default:
@@ -6413,7 +6418,7 @@ export function readCreateServiceResponse(r, end) {
 export const CreateServiceResponse = messageType('docker.swarmkit.v1.CreateServiceResponse', createCreateServiceResponse, writeCreateServiceResponse, readCreateServiceResponse);
 
 export function createUpdateServiceRequest(init) {
-  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, volumeRights: undefined, ...init };
+  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, volumeRights: undefined, mark: undefined, ...init };
 }
 export function writeUpdateServiceRequest(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -6423,6 +6428,7 @@ export function writeUpdateServiceRequest(m, w) {
   if (m.registryAuthFrom !== 0) w.uint32(8000).int32(m.registryAuthFrom);
   if (m.restoredRevision !== 0) writeUint64(w.uint32(8008), m.restoredRevision);
   if (m.volumeRights !== undefined) writeVolumeRights(m.volumeRights, w.uint32(8162).fork()).ldelim();
+  if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(8290).fork()).ldelim();
   return w;
 }
 export function readUpdateServiceRequest(r, end) {
@@ -6456,6 +6462,10 @@ export function readUpdateServiceRequest(r, end) {
       }
       case 1020: {
         m.volumeRights = readVolumeRights(r, readEnd(r));
+        break;
+      }
+      case 1036: {
+        m.mark = readDeploymentMark(r, readEnd(r));
         break;
       }
       default:
@@ -9159,7 +9169,7 @@ export function readGetRouteAuthorityResponse(r, end) {
 export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
 
 export function createServiceRevision(init) {
-  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: emptyMap, rollout: undefined, hasFailed: false, release: undefined, ...init };
+  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: emptyMap, rollout: undefined, hasFailed: false, release: undefined, mark: undefined, ...init };
 }
 export function writeServiceRevision(m, w) {
   if (m.number !== 0) writeUint64(w.uint32(8), m.number);
@@ -9178,6 +9188,7 @@ export function writeServiceRevision(m, w) {
   if (m.rollout !== undefined) writeUpdateStatus(m.rollout, w.uint32(82).fork()).ldelim();
   if (m.hasFailed !== false) w.uint32(88).bool(m.hasFailed);
   if (m.release !== undefined) writeReleaseStatus(m.release, w.uint32(98).fork()).ldelim();
+  if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(226).fork()).ldelim();
   return w;
 }
 export function readServiceRevision(r, end) {
@@ -9240,6 +9251,10 @@ export function readServiceRevision(r, end) {
       }
       case 12: {
         m.release = readReleaseStatus(r, readEnd(r));
+        break;
+      }
+      case 28: {
+        m.mark = readDeploymentMark(r, readEnd(r));
         break;
       }
       default:
@@ -9598,188 +9613,6 @@ export function readServiceProblemHint(r, end) {
 }
 export const ServiceProblemHint = messageType('docker.swarmkit.v1.ServiceProblem.Hint', createServiceProblemHint, writeServiceProblemHint, readServiceProblemHint);
 
-export function createReleaseStatus(init) {
-  return { state: 0, revision: 0, canarySpecVersion: undefined, stableSpecVersion: undefined, stableRevision: 0, step: 0, percent: 0, stepStartedAt: undefined, message: '', previewToken: '', verdict: undefined, isSideBySide: false, oldestSpecVersion: undefined, abortSpecVersion: undefined, stepVersion: undefined, ...init };
-}
-export function writeReleaseStatus(m, w) {
-  if (m.state !== 0) w.uint32(8).int32(m.state);
-  if (m.revision !== 0) writeUint64(w.uint32(16), m.revision);
-  if (m.canarySpecVersion !== undefined) writeVersion(m.canarySpecVersion, w.uint32(26).fork()).ldelim();
-  if (m.stableSpecVersion !== undefined) writeVersion(m.stableSpecVersion, w.uint32(34).fork()).ldelim();
-  if (m.stableRevision !== 0) writeUint64(w.uint32(40), m.stableRevision);
-  if (m.step !== 0) w.uint32(48).uint32(m.step);
-  if (m.percent !== 0) w.uint32(56).uint32(m.percent);
-  if (m.stepStartedAt !== undefined) writeTimestamp(m.stepStartedAt, w.uint32(66).fork()).ldelim();
-  if (m.message !== '') w.uint32(74).string(m.message);
-  if (m.previewToken !== '') w.uint32(82).string(m.previewToken);
-  if (m.verdict !== undefined) writeReleaseVerdict(m.verdict, w.uint32(90).fork()).ldelim();
-  if (m.isSideBySide !== false) w.uint32(96).bool(m.isSideBySide);
-  if (m.oldestSpecVersion !== undefined) writeVersion(m.oldestSpecVersion, w.uint32(106).fork()).ldelim();
-  if (m.abortSpecVersion !== undefined) writeVersion(m.abortSpecVersion, w.uint32(114).fork()).ldelim();
-  if (m.stepVersion !== undefined) writeVersion(m.stepVersion, w.uint32(122).fork()).ldelim();
-  return w;
-}
-export function readReleaseStatus(r, end) {
-  const m = createReleaseStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.state = r.int32();
-        break;
-      }
-      case 2: {
-        m.revision = readUint64(r);
-        break;
-      }
-      case 3: {
-        m.canarySpecVersion = readVersion(r, readEnd(r));
-        break;
-      }
-      case 4: {
-        m.stableSpecVersion = readVersion(r, readEnd(r));
-        break;
-      }
-      case 5: {
-        m.stableRevision = readUint64(r);
-        break;
-      }
-      case 6: {
-        m.step = r.uint32();
-        break;
-      }
-      case 7: {
-        m.percent = r.uint32();
-        break;
-      }
-      case 8: {
-        m.stepStartedAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 9: {
-        m.message = r.string();
-        break;
-      }
-      case 10: {
-        m.previewToken = r.string();
-        break;
-      }
-      case 11: {
-        m.verdict = readReleaseVerdict(r, readEnd(r));
-        break;
-      }
-      case 12: {
-        m.isSideBySide = r.bool();
-        break;
-      }
-      case 13: {
-        m.oldestSpecVersion = readVersion(r, readEnd(r));
-        break;
-      }
-      case 14: {
-        m.abortSpecVersion = readVersion(r, readEnd(r));
-        break;
-      }
-      case 15: {
-        m.stepVersion = readVersion(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ReleaseStatus = messageType('docker.swarmkit.v1.ReleaseStatus', createReleaseStatus, writeReleaseStatus, readReleaseStatus);
-
-export function createReleaseVerdict(init) {
-  return { result: 0, step: 0, message: '', canary: undefined, stable: undefined, isSuspect: false, ...init };
-}
-export function writeReleaseVerdict(m, w) {
-  if (m.result !== 0) w.uint32(8).int32(m.result);
-  if (m.step !== 0) w.uint32(16).uint32(m.step);
-  if (m.message !== '') w.uint32(26).string(m.message);
-  if (m.canary !== undefined) writeReleaseFigures(m.canary, w.uint32(34).fork()).ldelim();
-  if (m.stable !== undefined) writeReleaseFigures(m.stable, w.uint32(42).fork()).ldelim();
-  if (m.isSuspect !== false) w.uint32(48).bool(m.isSuspect);
-  return w;
-}
-export function readReleaseVerdict(r, end) {
-  const m = createReleaseVerdict();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.result = r.int32();
-        break;
-      }
-      case 2: {
-        m.step = r.uint32();
-        break;
-      }
-      case 3: {
-        m.message = r.string();
-        break;
-      }
-      case 4: {
-        m.canary = readReleaseFigures(r, readEnd(r));
-        break;
-      }
-      case 5: {
-        m.stable = readReleaseFigures(r, readEnd(r));
-        break;
-      }
-      case 6: {
-        m.isSuspect = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ReleaseVerdict = messageType('docker.swarmkit.v1.ReleaseVerdict', createReleaseVerdict, writeReleaseVerdict, readReleaseVerdict);
-
-export function createReleaseFigures(init) {
-  return { requests: 0, errors: 0, meanLatencyMs: 0, unanswered: 0, ...init };
-}
-export function writeReleaseFigures(m, w) {
-  if (m.requests !== 0) writeUint64(w.uint32(8), m.requests);
-  if (m.errors !== 0) writeUint64(w.uint32(16), m.errors);
-  if (m.meanLatencyMs !== 0) w.uint32(25).double(m.meanLatencyMs);
-  if (m.unanswered !== 0) writeUint64(w.uint32(32), m.unanswered);
-  return w;
-}
-export function readReleaseFigures(r, end) {
-  const m = createReleaseFigures();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.requests = readUint64(r);
-        break;
-      }
-      case 2: {
-        m.errors = readUint64(r);
-        break;
-      }
-      case 3: {
-        m.meanLatencyMs = r.double();
-        break;
-      }
-      case 4: {
-        m.unanswered = readUint64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ReleaseFigures = messageType('docker.swarmkit.v1.ReleaseFigures', createReleaseFigures, writeReleaseFigures, readReleaseFigures);
-
 export function createMeta(init) {
   return { version: undefined, createdAt: undefined, updatedAt: undefined, createdVersion: 0, ...init };
 }
@@ -9909,7 +9742,7 @@ export function readNode(r, end) {
 export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', creationMark: undefined, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -9935,6 +9768,7 @@ export function writeService(m, w) {
   if (m.release !== undefined) writeReleaseStatus(m.release, w.uint32(8242).fork()).ldelim();
   if (m.follow !== undefined) writeFollowStatus(m.follow, w.uint32(8322).fork()).ldelim();
   if (m.creator !== '') w.uint32(8402).string(m.creator);
+  if (m.creationMark !== undefined) writeDeploymentMark(m.creationMark, w.uint32(8530).fork()).ldelim();
   return w;
 }
 export function readService(r, end) {
@@ -10021,6 +9855,10 @@ export function readService(r, end) {
         m.creator = r.string();
         break;
       }
+      case 1066: {
+        m.creationMark = readDeploymentMark(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -10028,6 +9866,40 @@ export function readService(r, end) {
   return m;
 }
 export const Service = messageType('docker.swarmkit.v1.Service', createService, writeService, readService);
+
+export function createDeploymentMark(init) {
+  return { number: 0, restored: 0, removed: emptyList, ...init };
+}
+export function writeDeploymentMark(m, w) {
+  if (m.number !== 0) w.uint32(8).uint32(m.number);
+  if (m.restored !== 0) w.uint32(16).uint32(m.restored);
+  if (m.removed !== emptyList) for (const v of m.removed) w.uint32(26).string(v);
+  return w;
+}
+export function readDeploymentMark(r, end) {
+  const m = createDeploymentMark();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.number = r.uint32();
+        break;
+      }
+      case 2: {
+        m.restored = r.uint32();
+        break;
+      }
+      case 3: {
+        m.removed = withElement(m.removed, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const DeploymentMark = messageType('docker.swarmkit.v1.DeploymentMark', createDeploymentMark, writeDeploymentMark, readDeploymentMark);
 
 export function createDependenciesMet(init) {
   return { at: undefined, jobIteration: undefined, ...init };
@@ -11751,6 +11623,188 @@ export function readFollowStatus(r, end) {
   return m;
 }
 export const FollowStatus = messageType('docker.swarmkit.v1.FollowStatus', createFollowStatus, writeFollowStatus, readFollowStatus);
+
+export function createReleaseStatus(init) {
+  return { state: 0, revision: 0, canarySpecVersion: undefined, stableSpecVersion: undefined, stableRevision: 0, step: 0, percent: 0, stepStartedAt: undefined, message: '', previewToken: '', verdict: undefined, isSideBySide: false, oldestSpecVersion: undefined, abortSpecVersion: undefined, stepVersion: undefined, ...init };
+}
+export function writeReleaseStatus(m, w) {
+  if (m.state !== 0) w.uint32(8).int32(m.state);
+  if (m.revision !== 0) writeUint64(w.uint32(16), m.revision);
+  if (m.canarySpecVersion !== undefined) writeVersion(m.canarySpecVersion, w.uint32(26).fork()).ldelim();
+  if (m.stableSpecVersion !== undefined) writeVersion(m.stableSpecVersion, w.uint32(34).fork()).ldelim();
+  if (m.stableRevision !== 0) writeUint64(w.uint32(40), m.stableRevision);
+  if (m.step !== 0) w.uint32(48).uint32(m.step);
+  if (m.percent !== 0) w.uint32(56).uint32(m.percent);
+  if (m.stepStartedAt !== undefined) writeTimestamp(m.stepStartedAt, w.uint32(66).fork()).ldelim();
+  if (m.message !== '') w.uint32(74).string(m.message);
+  if (m.previewToken !== '') w.uint32(82).string(m.previewToken);
+  if (m.verdict !== undefined) writeReleaseVerdict(m.verdict, w.uint32(90).fork()).ldelim();
+  if (m.isSideBySide !== false) w.uint32(96).bool(m.isSideBySide);
+  if (m.oldestSpecVersion !== undefined) writeVersion(m.oldestSpecVersion, w.uint32(106).fork()).ldelim();
+  if (m.abortSpecVersion !== undefined) writeVersion(m.abortSpecVersion, w.uint32(114).fork()).ldelim();
+  if (m.stepVersion !== undefined) writeVersion(m.stepVersion, w.uint32(122).fork()).ldelim();
+  return w;
+}
+export function readReleaseStatus(r, end) {
+  const m = createReleaseStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.state = r.int32();
+        break;
+      }
+      case 2: {
+        m.revision = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.canarySpecVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.stableSpecVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.stableRevision = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.step = r.uint32();
+        break;
+      }
+      case 7: {
+        m.percent = r.uint32();
+        break;
+      }
+      case 8: {
+        m.stepStartedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 9: {
+        m.message = r.string();
+        break;
+      }
+      case 10: {
+        m.previewToken = r.string();
+        break;
+      }
+      case 11: {
+        m.verdict = readReleaseVerdict(r, readEnd(r));
+        break;
+      }
+      case 12: {
+        m.isSideBySide = r.bool();
+        break;
+      }
+      case 13: {
+        m.oldestSpecVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      case 14: {
+        m.abortSpecVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      case 15: {
+        m.stepVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReleaseStatus = messageType('docker.swarmkit.v1.ReleaseStatus', createReleaseStatus, writeReleaseStatus, readReleaseStatus);
+
+export function createReleaseVerdict(init) {
+  return { result: 0, step: 0, message: '', canary: undefined, stable: undefined, isSuspect: false, ...init };
+}
+export function writeReleaseVerdict(m, w) {
+  if (m.result !== 0) w.uint32(8).int32(m.result);
+  if (m.step !== 0) w.uint32(16).uint32(m.step);
+  if (m.message !== '') w.uint32(26).string(m.message);
+  if (m.canary !== undefined) writeReleaseFigures(m.canary, w.uint32(34).fork()).ldelim();
+  if (m.stable !== undefined) writeReleaseFigures(m.stable, w.uint32(42).fork()).ldelim();
+  if (m.isSuspect !== false) w.uint32(48).bool(m.isSuspect);
+  return w;
+}
+export function readReleaseVerdict(r, end) {
+  const m = createReleaseVerdict();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.result = r.int32();
+        break;
+      }
+      case 2: {
+        m.step = r.uint32();
+        break;
+      }
+      case 3: {
+        m.message = r.string();
+        break;
+      }
+      case 4: {
+        m.canary = readReleaseFigures(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.stable = readReleaseFigures(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.isSuspect = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReleaseVerdict = messageType('docker.swarmkit.v1.ReleaseVerdict', createReleaseVerdict, writeReleaseVerdict, readReleaseVerdict);
+
+export function createReleaseFigures(init) {
+  return { requests: 0, errors: 0, meanLatencyMs: 0, unanswered: 0, ...init };
+}
+export function writeReleaseFigures(m, w) {
+  if (m.requests !== 0) writeUint64(w.uint32(8), m.requests);
+  if (m.errors !== 0) writeUint64(w.uint32(16), m.errors);
+  if (m.meanLatencyMs !== 0) w.uint32(25).double(m.meanLatencyMs);
+  if (m.unanswered !== 0) writeUint64(w.uint32(32), m.unanswered);
+  return w;
+}
+export function readReleaseFigures(r, end) {
+  const m = createReleaseFigures();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.requests = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.errors = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.meanLatencyMs = r.double();
+        break;
+      }
+      case 4: {
+        m.unanswered = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReleaseFigures = messageType('docker.swarmkit.v1.ReleaseFigures', createReleaseFigures, writeReleaseFigures, readReleaseFigures);
 
 export function createAutoscaleStatus(init) {
   return { replicas: 0, scaledAt: undefined, reason: '', problem: '', ...init };

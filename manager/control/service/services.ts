@@ -9,11 +9,11 @@ import { randomName } from '#lib/text/random-name';
 import { removeRevisions } from '#manager/history/storage';
 import {
   Annotations,
+  type CreateServiceRequest,
   type ListServicesRequestFilters,
   Service,
   type ServiceSpec,
   type TaskSpec,
-  type VolumeRights,
 } from '#proto/gen/swarm';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { newJobStatus } from '#proto/model/schedule/status';
@@ -55,7 +55,7 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
       const spec = withName(request.spec, store.view, random);
       validateServiceSpec(spec);
       await awaitVolumeReports(deps, spec);
-      const service = await createService(deps, request.spec ?? spec, request.volumeRights);
+      const service = await createService(deps, request.spec ?? spec, request);
       return { service: redactService(service) };
     },
     removeService: async ({ serviceId }) => {
@@ -82,7 +82,7 @@ function withName<T extends ServiceSpec | undefined>(spec: T, view: ReadTx, rand
 function createService(
   deps: ControlDeps,
   sent: ServiceSpec,
-  rights: VolumeRights | undefined,
+  { volumeRights: rights, mark }: CreateServiceRequest,
 ): Promise<Service> {
   const { store, random, clock } = deps;
   const id = newId(random);
@@ -95,7 +95,7 @@ function createService(
     const specVersion = { index: 0 };
     const jobStatus = newJobStatus(spec, clock.now());
     const init = { id, specVersion, jobStatus, creator: tx.actor, ...withAutoscaling(attached) };
-    return tx.create('service', Service.create(init));
+    return tx.create('service', Service.create({ ...init, creationMark: mark }));
   });
 }
 

@@ -101,7 +101,7 @@ async function replaceSpec(
     if (updated === service && isCurrent(service, seen)) return service;
     const after = tx.update('service', { ...withLogin(updated, loginOf(spec.task)), meta: seen });
     const cause = restored === 0 ? ServiceRevisionCause.UPDATE : ServiceRevisionCause.ROLLBACK;
-    recordChange(tx, { before: service, after, cause, restored });
+    recordChange(tx, { before: service, after, cause, restored, mark: request.mark });
     return after;
   });
 }
