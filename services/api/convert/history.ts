@@ -2,6 +2,7 @@
 
 import {
   ServiceRevisionCause as Cause,
+  type DeploymentMark,
   type ReleaseStatus,
   type ServiceProblem,
   type ServiceRevision,
@@ -65,6 +66,10 @@ function releaseSummaryJson({ state, step, message, verdict }: ReleaseStatus) {
   };
 }
 
+function markJson({ number, restored, removed }: DeploymentMark) {
+  return { Number: number, ...ifSet('Restored', restored), Removed: removed };
+}
+
 /** `all` is the whole history, oldest first. */
 export function revisionJson(revision: ServiceRevision, all: readonly ServiceRevision[]) {
   const { createdAt, actor, restored } = revision;
@@ -85,6 +90,8 @@ export function revisionJson(revision: ServiceRevision, all: readonly ServiceRev
     ...(hasStopped && { Message: revision.rollout?.message ?? '' }),
     // The release that the revision started.
     ...ifSet('Release', revision.release && releaseSummaryJson(revision.release)),
+    // The run of `shoal stack deploy` or `rollback` that made the revision.
+    ...ifSet('Deployment', revision.mark && markJson(revision.mark)),
     Image: revision.spec?.task?.container?.image ?? '',
     /** Null if the spec before it is not known. */
     Changes: changesOf(revision, all[all.indexOf(revision) - 1]),

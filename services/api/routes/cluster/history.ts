@@ -4,6 +4,7 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { type Service, UpdateServiceRequest } from '#proto/gen/swarm';
 import { requireRevision } from '#proto/model/revision/history';
+import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
 import { changesJson, problemJson, revisionJson, specJson } from '../../convert/history.ts';
 import { json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
@@ -60,6 +61,7 @@ export async function rollback({ deps, control, request, service }: Call) {
     serviceVersion,
     spec: withRequestAuth(spec, request),
     restoredRevision: query.revision,
+    mark: parseMark(request.header(markHeader)),
   });
   const copy = request.flag('dryRun') ? await dryRunBackend(deps, request) : undefined;
   await (copy?.swarm.control() ?? control).updateService(update, callOptions(request));

@@ -18,6 +18,7 @@ import { hasRole } from '#proto/model/access/roles';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
 import { droppedKeptWarnings } from '#proto/model/volumes/kept';
+import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
 import { followWarnings } from '../../convert/follow.ts';
 import { ifSet } from '../../convert/meta.ts';
 import { releaseWithTokenJson } from '../../convert/release.ts';
@@ -104,7 +105,7 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const read = withSwapSettings(await readServiceSpec(deps, control, request), request);
   const spec = withRequestAuth(read, request);
   await refuseIgnoredFeatures(control, request, spec);
-  const query = CreateServiceRequest.create({ spec });
+  const query = CreateServiceRequest.create({ spec, mark: parseMark(request.header(markHeader)) });
   const { service } = await control.createService(query, callOptions(request));
   const { id } = must(service, 'control returns the created service');
   return json(
@@ -163,6 +164,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     spec: withRequestAuth(sent, request),
     registryAuthFrom: registryAuthSource(request, current),
     rollback,
+    mark: parseMark(request.header(markHeader)),
   });
   const { service } = await control.updateService(query, callOptions(request));
   if (routed === undefined) return json({ Warnings: null });

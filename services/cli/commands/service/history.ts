@@ -38,7 +38,7 @@ function shorten(line: string): string {
   return short.startsWith('Image: ') ? short : ellipsis(short, lineCharsMax);
 }
 
-function detailLines(revision: RevisionJson, trunc: boolean): string[] {
+export function detailLines(revision: RevisionJson, trunc: boolean): string[] {
   const lines = changeLines(revision);
   if (trunc && lines.length > linesMax) {
     const hidden = lines.splice(linesMax - 1);

@@ -17,6 +17,7 @@ import { DryRunClient, ReadingClient } from './dry-run.ts';
 import { awaitRemovals } from './networks.ts';
 import { checkStackName } from './objects.ts';
 import { type ImageWork, planImages } from './own-images.ts';
+import { markingNext } from './past.ts';
 import { idsUsedBy, pruneOthers } from './prune.ts';
 import { warnOfReinterpreted } from './reinterpreted.ts';
 import type { DeployFlags } from './service-deployer.ts';
@@ -118,7 +119,8 @@ export async function deployStack(
   if (flags.dryRun === true) {
     return showPlan(context, { ...deployment, ownImages: await work.finish() });
   }
-  const applied = await applyStack(context, await prepare(context, deployment, work));
+  const prepared = await prepare(context, deployment, work);
+  const applied = await applyStack(await markingNext(context, prepared), prepared);
   if (flags.detach === true) notePaused(context, applied.services);
   else await waitForStack(context, applied.services, flags);
   await prune(context, applied, flags);

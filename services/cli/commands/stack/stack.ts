@@ -17,6 +17,7 @@ import { findServices, type ListFlags, printServices } from '../service/show.ts'
 import { printTasks, type TaskFlags } from '../tasks.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { deployStack } from './deploy.ts';
+import { addHistoryCommand } from './history.ts';
 import { checkStackName, stackFilter } from './objects.ts';
 import { removeStacks } from './remove.ts';
 import type { DeployFlags } from './service-deployer.ts';
@@ -145,6 +146,7 @@ export function stackCommand(context: Context): Command {
   addComposeCommands(stack, context);
   addListCommands(stack, context);
   addLogsCommand(stack, context);
+  addHistoryCommand(stack, context);
   stack
     .command('rm')
     .aliases(['remove', 'down'])

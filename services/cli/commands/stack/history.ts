@@ -1,0 +1,79 @@
+/** `shoal stack history`: the deployments of a stack, with what each has changed. */
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { type FormatFlags, formatOption } from '../../output/format-option.ts';
+import { ago } from '../../output/human.ts';
+import { renderTable } from '../../output/table.ts';
+import { detailLines } from '../service/history.ts';
+import { isRollback, type PastDeployment } from './deployments.ts';
+import { requirePast } from './past.ts';
+
+interface HistoryFlags extends FormatFlags {
+  readonly trunc: boolean;
+}
+
+const heads = ['DEPLOYMENT', 'CREATED', 'BY', 'CAUSE', 'SERVICE', 'ROLLOUT', 'CHANGES'];
+
+function causeOf(deployment: PastDeployment): string {
+  if (isRollback(deployment)) return 'rollback';
+  return deployment.mark === undefined ? 'other' : 'deploy';
+}
+
+function jsonOf(deployment: PastDeployment): object {
+  const { number, mark, changes } = deployment;
+  const { CreatedAt, Actor } = changes[0].revision;
+  return {
+    Deployment: number,
+    CreatedAt,
+    Actor,
+    Cause: causeOf(deployment),
+    Restored: mark?.Restored,
+    Services: changes.map(({ name, revision: { Deployment: _, ...revision } }) => ({
+      Name: name,
+      ...revision,
+    })),
+    Removed: mark?.Removed ?? [],
+  };
+}
+
+/** Has `cells` in front of the first row, and empty ones in front of the others. */
+function headed(cells: readonly string[], rows: readonly (readonly string[])[]): string[][] {
+  return rows.map((row, index) => [...cells.map((cell) => (index === 0 ? cell : '')), ...row]);
+}
+
+function rowsOf(deployment: PastDeployment, trunc: boolean, nowMs: number): string[][] {
+  const { number, mark, changes } = deployment;
+  const { CreatedAt = '', Actor = '' } = changes[0].revision;
+  const created = trunc && CreatedAt !== '' ? ago(nowMs, CreatedAt) : CreatedAt;
+  const cause = causeOf(deployment) + (mark?.Restored ? ` to ${mark.Restored}` : '');
+  const changed = changes.flatMap(({ name, revision }) => {
+    const state = revision.Cause === 'create' ? 'created' : (revision.State ?? '');
+    return headed(
+      [name, state],
+      detailLines(revision, trunc).map((line) => [line]),
+    );
+  });
+  const removed = (mark?.Removed ?? []).map((name) => [name, 'removed', '']);
+  return headed([String(number ?? '-'), created, Actor, cause], [...changed, ...removed]);
+}
+
+async function history(context: Context, stack: string, flags: HistoryFlags): Promise<void> {
+  const { deployments } = await requirePast(context, stack);
+  if (flags.format === 'json') {
+    context.print(deployments.map((each) => `${JSON.stringify(jsonOf(each))}\n`).join(''));
+    return;
+  }
+  const rows = deployments.flatMap((each) => rowsOf(each, flags.trunc, context.nowMs()));
+  context.print(renderTable(heads, rows));
+}
+
+export function addHistoryCommand(stack: ShoalCommand, context: Context): void {
+  stack
+    .command('history')
+    .description('Show who deployed a stack, and what changed in its services')
+    .argument('<stack>')
+    .option('--no-trunc', 'Show long values in full')
+    .addOption(formatOption('How to print the deployments'))
+    .examples('shoal stack history shop')
+    .action((name: string, flags: HistoryFlags) => history(context, name, flags));
+}
