@@ -28,7 +28,7 @@ async function resume(context: Context, id: string): Promise<void> {
   await sendService(context, service, service.Spec, query);
 }
 
-function targetOf(context: Context, deployed: Deployed): Target {
+function targetOf(context: Context, deployed: Deployed & Pick<Target, 'isRollback'>): Target {
   const { id, spec, unchanged } = deployed;
   return {
     id,
@@ -36,6 +36,7 @@ function targetOf(context: Context, deployed: Deployed): Target {
     isOfStack: true,
     isUnchanged: unchanged !== undefined,
     isRollback: unchanged !== undefined && continuesRollback(unchanged, unchanged.Spec),
+    ...(deployed.isRollback === true ? { isRollback: true } : {}),
     ...(isPaused(deployed) ? { resume: () => resume(context, id) } : {}),
   };
 }
