@@ -25,7 +25,8 @@ describe('dry runs', () => {
       const route = routeTable.find(
         (one) => one.verb === covered.verb && one.pattern === covered.pattern,
       );
-      const { verb, pattern, handle, role, ...more } = route ?? assert.fail(covered.pattern);
+      const { verb, pattern, handle, role, description, ...more } =
+        route ?? assert.fail(covered.pattern);
       assert.deepEqual([role === 'admin', more], [false, {}], `${verb} ${pattern}`);
     }
   });
@@ -64,6 +65,8 @@ describe('dry runs', () => {
     await operator.refused(403, /a mount of the node/, create, serviceOf('shop', 'a', { Mounts }));
     await operator.refused(403, /needs the label/, create, serviceOf('bank', 'b'));
     await operator.refused(404, /not found/, `DELETE ${run}/services/bank_app`);
+    const rollback = `POST ${run}/shoal/v1/services/bank_app/rollback?to=1`;
+    await operator.refused(404, /service bank_app not found/, rollback);
     await operator.ok(create, using(key.ID, 'shop_k'));
     for (const list of ['services', 'networks', 'secrets', 'configs']) {
       assert.doesNotMatch((await operator.call(`GET ${run}/${list}`)).text, /bank/);

@@ -29,6 +29,7 @@ export const coveredRoutes: readonly Pattern[] = [
   ...['/services', '/secrets', '/configs'].map(
     (list): Pattern => ({ verb: 'POST', pattern: `${list}/{id}/update` }),
   ),
+  { verb: 'POST', pattern: '/shoal/v1/services/{id}/rollback' },
 ];
 
 async function open(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

@@ -1,6 +1,6 @@
 /**
  * Derives the deployments of a stack from the revisions of its services. Pure. Revisions with the
- * same mark are one deployment. Those of other clients have no mark, and are grouped by user and time.
+ * same mark are one deployment. Those of other clients have none, and are grouped by user and time.
  */
 import type { RevisionJson } from '#services/api-types/history';
 
@@ -101,4 +101,45 @@ export function nextNumber(deployments: readonly PastDeployment[]): number {
 
 export function isRollback({ changes }: PastDeployment): boolean {
   return changes[0].revision.Cause === 'rollback';
+}
+
+/**
+ * The number of the deployment before the last one. Rollbacks of single services are not undone,
+ * which would deploy what they have removed. After a rollback of the stack it is the same target
+ * again, so that the command can be repeated.
+ */
+export function usualTarget(deployments: readonly PastDeployment[]): number | undefined {
+  const last = deployments.findLastIndex((each) => each.mark !== undefined || !isRollback(each));
+  const earlier = deployments.slice(0, Math.max(0, last));
+  return deployments[last]?.mark?.Restored ?? earlier.findLast(({ number }) => number)?.number;
+}
+
+/** What a return to a deployment means for one service. */
+export type Return =
+  /** No later deployment has changed it. */
+  | { readonly kind: 'unchanged' }
+  /** A later deployment has created it. */
+  | { readonly kind: 'added' }
+  /** Its revision of that time is no longer kept. */
+  | { readonly kind: 'dropped' }
+  | { readonly kind: 'changed'; readonly revision: number; readonly keepsReplicas: boolean };
+
+/** The service returns to the spec that the `later` deployments have replaced. */
+export function returnOf(
+  { revisions }: ServiceHistory,
+  earlier: readonly PastDeployment[],
+  later: readonly PastDeployment[],
+): Return {
+  const revisionsOf = (deployments: readonly PastDeployment[]): ReadonlySet<RevisionJson> =>
+    new Set(deployments.flatMap(({ changes }) => changes.map(({ revision }) => revision)));
+  const [kept, undone] = [revisionsOf(earlier), revisionsOf(later)];
+  const from = revisions.findLastIndex((revision) => kept.has(revision)) + 1;
+  const changes = revisions.slice(from).filter((revision) => undone.has(revision));
+  const [first] = changes;
+  if (first === undefined) return { kind: 'unchanged' };
+  const target = revisions[revisions.indexOf(first) - 1];
+  if (target === undefined) return { kind: first.Cause === 'create' ? 'added' : 'dropped' };
+  const fields = changes.flatMap(({ Changes }) => Changes ?? []);
+  const keepsReplicas = fields.every(({ Field }) => Field !== 'Replicas');
+  return { kind: 'changed', revision: target.Revision, keepsReplicas };
 }

@@ -1,13 +1,20 @@
 /** `stack history` and `stack rollback` against the checks of the daemon. */
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
-let harness: Harness;
+const { UPDATING, ROLLBACK_STARTED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
 
-const run = (words: string, input = ''): Promise<Outcome> =>
-  shoal(words.split(' '), { socket: harness.socketPath, input });
+let harness: Harness;
+let clock: FakeClock;
+
+function run(words: string, input = ''): Promise<Outcome> {
+  clock.advance(1_000);
+  return shoal(words.split(' '), { socket: harness.socketPath, input });
+}
 
 async function succeed(words: string, input = ''): Promise<Outcome> {
   const outcome = await run(words, input);
@@ -17,7 +24,10 @@ async function succeed(words: string, input = ''): Promise<Outcome> {
 
 /** `services` are in flow style, and `rest` has the other sections of the file. */
 const deploy = (services: string, flags = '', rest = ''): Promise<Outcome> =>
-  succeed(`stack deploy -d --resolve-image=never -c -${flags} s`, `services: {${services}}\n${rest}`);
+  succeed(
+    `stack deploy -d --resolve-image=never -c -${flags} s`,
+    `services: {${services}}\n${rest}`,
+  );
 
 /** Each deployment as `NUMBER CAUSE SERVICES`. */
 async function listed(): Promise<string[]> {
@@ -33,7 +43,8 @@ async function listed(): Promise<string[]> {
 
 function withDaemon(): void {
   beforeEach(async () => {
-    harness = await Harness.start();
+    clock = new FakeClock();
+    harness = await Harness.start(clock);
   });
   afterEach(() => harness.stop());
 }
@@ -59,10 +70,174 @@ describe('stack history', () => {
 
   test('a malformed mark → refused', async () => {
     const body = { Name: 'a', TaskTemplate: { ContainerSpec: { Image: 'a' } } };
-    for (const mark of ['7', 'number=0', 'number=1e3', 'number=2&restored=2', 'number=1&removed=a+b']) {
+    for (const mark of [
+      '7',
+      'number=0',
+      'number=1e3',
+      'number=2&restored=2',
+      'number=1&removed=a+b',
+    ]) {
       const headers = { 'shoal-deployment': mark };
       const { status, text } = await harness.call('POST', '/services/create', { body, headers });
       assert.deepEqual([status, /invalid header/.test(text)], [400, true], mark);
     }
+  });
+});
+
+async function fieldsOf(field: (spec: Loose) => unknown): Promise<unknown[]> {
+  const specs: Loose[] = (await harness.get('/services')).map(({ Spec }: Loose) => Spec);
+  return specs.sort((a, b) => (a.Name < b.Name ? -1 : 1)).map(field);
+}
+
+const images = (): Promise<unknown[]> => fieldsOf((spec) => spec.TaskTemplate.ContainerSpec.Image);
+const pair = (tag: number): string => `a: {image: "a:${tag}"}, b: {image: "b:${tag}"}`;
+
+async function refuse(flags: string, reason: RegExp): Promise<void> {
+  const { version } = harness.backend.store;
+  const { code, out, err } = await run(`stack rollback -d${flags} s`);
+  assert.match(err, reason);
+  assert.deepEqual([code, out, harness.backend.store.version], [1, '', version]);
+}
+
+describe('stack rollback', () => {
+  withDaemon();
+
+  test('→ all services return; repeated → no change; --to goes back and forth', async () => {
+    await deploy(pair(1));
+    await refuse('', /has no earlier deployment/);
+    for (const tag of [2, 3]) await deploy(pair(tag));
+    await refuse(' --to x', /has no deployment x: "shoal stack history s"/);
+    const { out } = await succeed('stack rollback --dry-run s');
+    assert.match(out, /^Returning service s_a to revision 2\n {2}Image: a:3 → a:2\nReturning/);
+    assert.deepEqual(await images(), ['a:3', 'b:3']);
+    await succeed('stack rollback -d s');
+    assert.equal((await succeed('stack rollback -d s')).out, '');
+    assert.deepEqual(await images(), ['a:2', 'b:2']);
+    for (const tag of [1, 3]) {
+      await succeed(`stack rollback -d --to ${tag} s`);
+      assert.deepEqual(await images(), [`a:${tag}`, `b:${tag}`]);
+    }
+    assert.match((await succeed('stack history s')).out, /^4 .* rollback to 2 +s_a /m);
+  });
+
+  test('interrupted after one service, or begun by hand → the command finishes it', async () => {
+    const begins = [
+      () => succeed('service rollback -d s_a'),
+      () => {
+        const headers = { 'shoal-deployment': 'number=3&restored=1' };
+        return harness.call('POST', '/shoal/v1/services/s_a/rollback?to=1', { headers });
+      },
+    ];
+    for (const begin of begins) {
+      for (const tag of [1, 2]) await deploy(pair(tag));
+      await begin();
+      assert.equal(
+        (await succeed('stack rollback -d s')).out,
+        'Returning service s_b to revision 1\n',
+      );
+      assert.deepEqual(await images(), ['a:1', 'b:1']);
+      await succeed('stack rm s');
+    }
+  });
+
+  test('deployed without marks, as by docker → grouped, and returned together', async () => {
+    for (const name of ['a', 'b']) {
+      const label = 'com.docker.stack.namespace=s';
+      await succeed(`service create -d --no-resolve-image --name s_${name} -l ${label} ${name}:1`);
+    }
+    for (const name of ['a', 'b']) {
+      await succeed(`service update -d --no-resolve-image --image ${name}:2 s_${name}`);
+    }
+    await succeed('stack rollback -d s');
+    assert.deepEqual(await images(), ['a:1', 'b:1']);
+    assert.deepEqual(await listed(), ['1 other s_a,s_b', '2 other s_a,s_b', '3 rollback s_a,s_b']);
+  });
+
+  test('scaled or restarted since → kept; replicas that the deployment set → returned', async () => {
+    await deploy(`${pair(1)}, c: {image: c}`);
+    await deploy('a: {image: "a:2"}, b: {image: "b:1", scale: 2}, c: {image: c}');
+    await succeed('service scale -d s_a=5');
+    await succeed('service update -d --force s_c');
+    assert.doesNotMatch((await succeed('stack rollback -d s')).out, /s_c/);
+    assert.deepEqual(await fieldsOf((spec) => spec.Mode.Replicated.Replicas), [5, 1, 1]);
+  });
+
+  test('migrations → neither run nor waited for, unless asked; a scheduled job returns', async () => {
+    const file = (tag: number): string =>
+      `a: {image: "a:${tag}", scale: 0, deploy: {update_config: {monitor: 1ms}}, ` +
+      'depends_on: {once: {condition: service_completed_successfully}}}, ' +
+      `cron: {image: "c:${tag}", ` +
+      'deploy: {mode: replicated-job, labels: {shoal.schedule: "@daily"}}}, ' +
+      `job: {image: "j:${tag}", deploy: {mode: replicated-job}}, once: {image: "o:${tag}"}`;
+    for (const tag of [1, 2]) await deploy(file(tag));
+    const { store } = harness.backend;
+    const runs = (): unknown => store.view.service.all().map((one) => one.jobStatus?.jobIteration);
+    const before = runs();
+    // This cluster has no orchestrator.
+    const complete = (): Promise<void> =>
+      store.update((tx) => {
+        for (const service of tx.service.all()) {
+          if (service.updateStatus?.state !== ROLLBACK_STARTED) continue;
+          const updateStatus = { ...service.updateStatus, state: ROLLBACK_COMPLETED };
+          tx.update('service', { ...service, updateStatus });
+        }
+      });
+    store.watch(() => void complete());
+    const { err } = await succeed('stack rollback s');
+    assert.match(
+      err,
+      /job s_job stays as it is: --run-jobs.*\njob s_once stays.*s_a: .*converged/s,
+    );
+    assert.deepEqual([await images(), runs()], [['a:1', 'c:1', 'j:2', 'o:2'], before]);
+    await succeed('stack rollback -d --run-jobs s');
+    assert.deepEqual(await images(), ['a:1', 'c:1', 'j:1', 'o:1']);
+  });
+
+  test('two deployments have waited for a migration → the first of them is refused', async () => {
+    const needs = 'depends_on: {job: {condition: service_completed_successfully}}';
+    const job = 'job: {image: j, deploy: {mode: replicated-job}}';
+    for (const tag of [1, 2, 3]) {
+      await deploy(`a: {image: "a:${tag}", ${needs}}, ${job}`);
+      if (tag === 1) continue;
+      await harness.backend.store.update((tx) => {
+        const updateStatus = UpdateStatus.create({ state: UPDATING });
+        for (const one of tx.service.where('name', 's_a'))
+          tx.update('service', { ...one, updateStatus });
+      });
+    }
+    await refuse('', /s_a to revision 2 never finished, and s_job may have failed/);
+    await succeed('stack rollback -d --to 1 s');
+    assert.deepEqual(await images(), ['a:1', 'j:latest']);
+  });
+
+  test('a service was added, and one pruned → refused; with --skip-removed the new one stays', async () => {
+    await deploy(pair(1));
+    await deploy('a: {image: "a:2"}, c: {image: "c:2"}', ' --prune');
+    await refuse('', /service s_b cannot return: deployment 2 removed it.*--skip-removed/);
+    const { err } = await succeed('stack rollback -d --skip-removed s');
+    assert.match(err, /service s_c was added later and stays/);
+    assert.deepEqual(await images(), ['a:1', 'c:2']);
+  });
+
+  test('a secret has new data → the old ones; it is gone → no service changes', async () => {
+    const file = (tag: number): string => `a: {image: "a:${tag}"}, b: {image: b, secrets: [k]}`;
+    const secrets = (): Promise<unknown[]> =>
+      fieldsOf((spec) => spec.TaskTemplate.ContainerSpec.Secrets?.[0].SecretID);
+    await deploy(file(1), '', 'secrets: {k: {content: one}}');
+    const first = await secrets();
+    await deploy(file(2), '', 'secrets: {k: {content: two}}');
+    await succeed('stack rollback -d s');
+    assert.deepEqual(await secrets(), first);
+    await deploy(file(3), '', 'secrets: {k: {content: three}}');
+    await succeed(`secret rm ${first[1]}`);
+    await refuse('', /roll back service s_b: .*secret s_k was replaced; --replace-missing/);
+    await succeed('stack rollback -d --replace-missing s');
+    assert.equal((await images())[0], 'a:1');
+  });
+
+  test('a port has moved to an earlier service → returned in the order that works', async () => {
+    await deploy('a: {image: a, ports: ["80:80"]}, b: {image: b, ports: ["81:80"]}');
+    await deploy('a: {image: a, ports: ["82:80"]}, b: {image: b, ports: ["80:80"]}');
+    assert.match((await succeed('stack rollback -d s')).out, /^.*s_b.*\n.*s_a.*\n$/);
   });
 });

@@ -20,6 +20,7 @@ import { deployStack } from './deploy.ts';
 import { addHistoryCommand } from './history.ts';
 import { checkStackName, stackFilter } from './objects.ts';
 import { removeStacks } from './remove.ts';
+import { addRollbackCommand } from './rollback.ts';
 import type { DeployFlags } from './service-deployer.ts';
 
 type StackRow = readonly [name: string, services: number];
@@ -147,6 +148,7 @@ export function stackCommand(context: Context): Command {
   addListCommands(stack, context);
   addLogsCommand(stack, context);
   addHistoryCommand(stack, context);
+  addRollbackCommand(stack, context);
   stack
     .command('rm')
     .aliases(['remove', 'down'])

@@ -58,7 +58,7 @@ async function deployObjects(
 }
 
 /** Tries refused services again after the others: a later one may give up their port or route. */
-async function deployServices(
+export async function deployServices(
   specs: readonly ServiceSpecJson[],
   deploy: (spec: ServiceSpecJson) => Promise<Deployed>,
   isChecked: boolean,

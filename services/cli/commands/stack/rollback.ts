@@ -1,0 +1,133 @@
+/**
+ * `shoal stack rollback`: tries the rollbacks of all services in one dry run of the daemon, makes
+ * them, and waits as a deployment does.
+ */
+import { must } from '#lib/assert';
+import type { RollbackJson } from '#services/api-types/history';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import { changeText } from '#services/service-spec/changes';
+import { path } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { ago } from '../../output/human.ts';
+import { type WaitFlags, waitTimeoutOption } from '../../wait/wait.ts';
+import { noteAddresses } from '../route/addresses.ts';
+import { attempt } from './attempt.ts';
+import { nextNumber } from './deployments.ts';
+import { DryRunClient } from './dry-run.ts';
+import { marking, requirePast } from './past.ts';
+import {
+  findTarget,
+  type PlanFlags,
+  type PlannedService,
+  planRollback,
+  type RollbackPlan,
+} from './rollback-plan.ts';
+import type { Deployed } from './service-deployer.ts';
+import { deployServices } from './steps.ts';
+import { notePaused, waitForStack } from './wait.ts';
+
+interface RollbackFlags extends PlanFlags, WaitFlags {
+  readonly dryRun?: boolean;
+  readonly replaceMissing?: boolean;
+}
+
+async function returnService(
+  context: Context,
+  { service, spec, change }: PlannedService,
+  flags: RollbackFlags,
+): Promise<Deployed & { readonly isRollback?: boolean }> {
+  const { ID: id } = service;
+  if (change === undefined) return { id, spec, unchanged: service };
+  const query = {
+    to: String(change.revision),
+    version: String(service.Version.Index),
+    keepReplicas: change.keepsReplicas,
+    replaceMissing: flags.replaceMissing,
+  };
+  const answer = await attempt(`roll back service ${spec.Name}`, () =>
+    context.client().post<RollbackJson>(path`/shoal/v1/services/${id}/rollback`, { query }),
+  );
+  if (answer.Unchanged === true) return { id, spec, unchanged: service };
+  context.print(`Returning service ${spec.Name} to revision ${change.revision}\n`);
+  for (const each of flags.dryRun === true ? answer.Changes : []) {
+    context.print(`  ${changeText(each)}\n`);
+  }
+  return { id, spec, isRollback: true };
+}
+
+/** Throws all that the daemon would refuse. Returns the services in the order that it accepts. */
+async function check(
+  context: Context,
+  plan: RollbackPlan,
+  flags: RollbackFlags,
+): Promise<PlannedService[]> {
+  const client = await DryRunClient.start(context.client());
+  if (client === undefined) {
+    throw new Error('a rollback needs the role operator, and a daemon that makes dry runs');
+  }
+  const dry = {
+    ...context,
+    client: () => client,
+    ...(flags.dryRun === true ? {} : { print: () => {} }),
+  };
+  const bySpec = new Map(plan.services.map((planned) => [planned.spec, planned]));
+  const plannedFor = (spec: ServiceSpecJson): PlannedService =>
+    must(bySpec.get(spec), 'it is planned');
+  try {
+    const deploy = (spec: ServiceSpecJson): Promise<Deployed> =>
+      returnService(dry, plannedFor(spec), flags);
+    const { services, errors } = await deployServices([...bySpec.keys()], deploy, false);
+    const failures = [...plan.refusals, ...errors];
+    if (failures.length > 0 || flags.dryRun === true) context.note('Nothing was changed.\n');
+    if (failures.length > 0) throw new AggregateError(failures, 'not all could be done');
+    return services.map(({ spec }) => plannedFor(spec));
+  } finally {
+    await client.end();
+  }
+}
+
+async function rollback(context: Context, stack: string, flags: RollbackFlags): Promise<void> {
+  const past = await requirePast(context, stack);
+  const target = findTarget(stack, past, flags.to);
+  const restored = must(target.number, 'it was found by its number');
+  const { CreatedAt, Actor } = target.changes[0].revision;
+  const origin =
+    CreatedAt && Actor ? `, made ${ago(context.nowMs(), CreatedAt).toLowerCase()} by ${Actor}` : '';
+  context.note(`Returning stack ${stack} to deployment ${restored}${origin}\n`);
+  const plan = await planRollback(context.client(), past, target, flags);
+  for (const note of plan.notes) context.note(`${note}\n`);
+  const checked = await check(context, plan, flags);
+  if (flags.dryRun === true) return;
+  const marked = marking(context, { number: nextNumber(past.deployments), restored, removed: [] });
+  const services: Deployed[] = [];
+  try {
+    for (const planned of checked) services.push(await returnService(marked, planned, flags));
+  } catch (error) {
+    context.note('The rollback is incomplete. Repeat the command to finish it.\n');
+    throw error;
+  }
+  if (services.every(({ unchanged }) => unchanged !== undefined)) {
+    context.note('No service needs a change. --to chooses another deployment.\n');
+  }
+  if (flags.detach === true) notePaused(context, services);
+  else await waitForStack(context, services, flags);
+  await noteAddresses(context, services, flags);
+}
+
+export function addRollbackCommand(stack: ShoalCommand, context: Context): void {
+  stack
+    .command('rollback')
+    .description('Return all services of a stack to an earlier deployment')
+    .argument('<stack>')
+    .option('--to <deployment>', 'A number of "stack history" (default: the one before the last)')
+    .option('--dry-run', 'Only check the rollback, and print what would change')
+    .option('--run-jobs', 'Also return jobs and migrations, which runs them again')
+    .option('--replace-missing', 'Find removed secrets, configs and networks by name')
+    .option('--skip-removed', 'Go on without services that a later deployment has removed')
+    .option('-d, --detach', 'Do not wait for the services to converge')
+    .option('-q, --quiet', 'Do not show progress')
+    .addOption(waitTimeoutOption())
+    .examples('shoal stack rollback shop', 'shoal stack rollback --to 3 --dry-run shop')
+    .action((name: string, flags: RollbackFlags) => rollback(context, name, flags));
+}
