@@ -9,6 +9,7 @@ import { refusals } from '../cluster/refusals.ts';
 import { imagesFromRegistry, noRegistry } from '../cluster/registry.ts';
 import { secrets } from '../cluster/secrets.ts';
 import { stack } from '../cluster/stack.ts';
+import { stackRollback } from '../cluster/stack-rollback.ts';
 import { imagesOfNodes } from '../images/node-images.ts';
 import { runOptions } from '../runtime/run-options.ts';
 import { registryFlags } from '../support/lab.ts';
@@ -40,6 +41,7 @@ describe('one manager and two workers', () => {
   describe('jobs', jobs);
   describe('secrets and configs', secrets);
   describe('a stack', stack);
+  describe('the rollback of a stack', stackRollback);
   describe('a stack with builds', stackBuilds);
   describe('keys of Compose files', composeKeys);
   describe('service logs', serviceLogs);
