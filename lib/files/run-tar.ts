@@ -23,8 +23,8 @@ export interface TarProcess {
 }
 
 /**
- * Gives a file, or a directory whose paths begin with a dot, another name in the archive or on the
- * disk. Targets of symbolic links stay.
+ * Gives a file, or a directory whose paths begin with a dot, another name in the archive.
+ * Targets of symbolic links stay.
  */
 export function renameOption(isDirectory: boolean, name: string): string {
   const old = isDirectory ? '^\\.' : '.*';

@@ -1,13 +1,13 @@
 /** What `shoal build` sends: the secrets, and the context as a tar archive. */
 
-import { open, readFile, stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { unlessMissing } from '#lib/errors';
 import { isArchive, tarHeaderBytes } from '#lib/files/decompress';
 import { ignoreFileName, keptPaths, parseIgnoreFile } from '#lib/files/dockerignore';
-import { packPaths } from '#lib/files/pack';
+import { filesBelow, packPortably } from '#lib/files/pack-portably';
 import { readTextFile } from '#lib/files/read-text';
 import { codeOf } from '#lib/files/walk';
 import { decodeText } from '#lib/text/text-file';
@@ -32,22 +32,13 @@ async function readFirst(paths: readonly string[]): Promise<string | undefined> 
   return undefined;
 }
 
-async function* packDirectory(path: string, paths: readonly string[]): AsyncGenerator<Uint8Array> {
-  const directory = await open(path);
-  try {
-    yield* packPaths(directory, paths, new AbortController().signal);
-  } finally {
-    await directory.close();
-  }
-}
-
 /** The first of `ignoreFiles` that exists replaces the .dockerignore of the directory. */
 export async function packContext(
   path: string,
   ignoreFiles: readonly string[],
 ): Promise<AsyncIterable<Uint8Array>> {
   const patterns = await readFirst([...ignoreFiles, join(path, ignoreFileName)]);
-  return packDirectory(path, await keptPaths(path, parseIgnoreFile(patterns ?? '')));
+  return packPortably(filesBelow(path, await keptPaths(path, parseIgnoreFile(patterns ?? ''))));
 }
 
 export async function requireDirectory(path: string): Promise<string> {

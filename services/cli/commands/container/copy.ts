@@ -2,10 +2,11 @@
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
 import { messageOf } from '#lib/errors';
+import { unpackPortably } from '#lib/files/unpack-portably';
 import { chunksOf, hasStatus, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { isLocalDirectory, localTarget, packLocal, unpackLocal } from './copy-local.ts';
+import { isLocalDirectory, localTarget, packLocal } from './copy-local.ts';
 import { type CopyTarget, planCopy, sourceName } from './copy-plan.ts';
 
 export interface CopyFlags {
@@ -104,7 +105,8 @@ async function copyOut(
   const name = sourceName(source, posix.resolve('/', source));
   const plan = planCopy({ name, isDirectory }, await localTarget(target));
   const archive = files.read(isDirectory ? `${real}/.` : real);
-  await unpackLocal(archive, plan, isDirectory);
+  const warn = (text: string): void => context.note(`WARNING: ${text}\n`);
+  await unpackPortably(archive, { ...plan, isDirectory }, warn);
 }
 
 async function remoteTarget(files: RemoteFiles, path: string): Promise<CopyTarget> {

@@ -1,12 +1,12 @@
 /** `shoal plugin install`, `upgrade`, `create` and `push`: the commands that move files. */
 import { open } from 'node:fs/promises';
 import { explain, unlessMissing } from '#lib/errors';
-import { pack } from '#lib/files/pack';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import type { PluginJson, PrivilegeJson } from '#services/api-types/plugins';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { confirms } from '../confirm.ts';
+import { packLocal } from '../container/copy-local.ts';
 import { showMessages } from '../image/messages.ts';
 import { registryHeaders } from '../stack/registry-auth.ts';
 
@@ -104,14 +104,9 @@ export async function create(context: Context, name: string, folder: string): Pr
     throw new Error(`${folder} has no config.json: give a directory with config.json and rootfs/`);
   }
   await config.close();
-  const directory = await open(folder);
-  try {
-    const stream = pack({ directory, name: '.' }, undefined, new AbortController().signal);
-    const headers = { 'content-type': 'application/x-tar' };
-    await context.client().post('/plugins/create', { query: { name }, stream, headers });
-  } finally {
-    await directory.close();
-  }
+  const stream = packLocal(folder, '.', true, false);
+  const headers = { 'content-type': 'application/x-tar' };
+  await context.client().post('/plugins/create', { query: { name }, stream, headers });
   context.print(`${name}\n`);
 }
 

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
+import { pack } from 'tar-stream';
 import type { ContextMeta, ContextPaths } from '../../connection/contexts.ts';
 import { saveFile } from '../../save-file.ts';
 
@@ -26,38 +27,36 @@ export async function writeContext(
   await saveFile(paths.metaFile, Readable.from([JSON.stringify(meta)]));
 }
 
-/** Runs a program in a private folder with the files of the context, and saves its output. */
-async function convert(
-  context: UserContext,
+/** Writes the archive that `context import` reads. */
+export function exportContext({ meta, pems }: UserContext, file: string): Promise<void> {
+  const tar = pack();
+  tar.entry({ name: 'meta.json', mode: 0o600 }, JSON.stringify(meta));
+  for (const name of ['tls', 'tls/docker']) tar.entry({ name, type: 'directory', mode: 0o700 }, '');
+  for (const [name, pem] of Object.entries(pems)) {
+    tar.entry({ name: `tls/docker/${name}.pem`, mode: 0o600 }, pem);
+  }
+  tar.finalize();
+  return saveFile(file, tar as unknown as AsyncIterable<Uint8Array>);
+}
+
+/** Runs openssl in a private folder with the certificates. */
+export async function exportPkcs12(
+  { pems }: UserContext,
   file: string,
-  command: string,
-  password = '',
+  password: string,
 ): Promise<void> {
   const cwd = await mkdtemp(join(tmpdir(), 'shoal-user-'));
   try {
-    await writeContext(
-      { metaFile: join(cwd, 'meta.json'), tlsFolder: join(cwd, 'tls/docker') },
-      context,
-    );
-    await writeFile(join(cwd, 'password'), password);
-    const [program = '', ...args] = command.split(' ');
-    const { stdout } = await promisify(execFile)(program, args, { cwd, encoding: 'buffer' });
+    for (const [name, text] of Object.entries({ ...pems, password })) {
+      await writeFile(join(cwd, name), text);
+    }
+    const args = 'pkcs12 -export -in cert -inkey key -certfile ca -passout file:password';
+    const options = { cwd, encoding: 'buffer' } as const;
+    const { stdout } = await promisify(execFile)('openssl', args.split(' '), options);
     await saveFile(file, Readable.from([stdout]));
   } finally {
     await rm(cwd, { recursive: true, force: true });
   }
-}
-
-/** The archive that `docker context import` reads. */
-export function exportContext(context: UserContext, file: string): Promise<void> {
-  return convert(context, file, 'tar -cf - meta.json tls');
-}
-
-export function exportPkcs12(context: UserContext, file: string, password: string): Promise<void> {
-  const command =
-    'openssl pkcs12 -export -in tls/docker/cert.pem -inkey tls/docker/key.pem ' +
-    '-certfile tls/docker/ca.pem -passout file:password';
-  return convert(context, file, command, password);
 }
 
 export async function requireOpenssl(): Promise<void> {

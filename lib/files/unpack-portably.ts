@@ -1,0 +1,166 @@
+/**
+ * Unpacks an archive among the user's own files with Node.js alone, on any system. Nothing is written
+ * outside the target: no name may contain `..`, no path leads through a link, and a file is
+ * replaced instead of overwritten. A directory is never replaced, so it is checked only once.
+ */
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { extract, type Header } from 'tar-stream';
+import { ShoalError } from '../errors.ts';
+
+/** The files belong to the user now, so a set-ID bit would grant that user's rights. */
+const keptModeBits = 0o1777;
+/** tar-stream puts this in place of bytes that are not UTF-8. */
+const replacement = '\uFFFD';
+
+export interface UnpackTarget {
+  /** It exists, and stays as it is. */
+  readonly directory: string;
+  /** The name of the archive's file or top directory in `directory`; `.` for `directory` itself. */
+  readonly name: string;
+  /** Whether the archive has the content of a directory, instead of one file with any name. */
+  readonly isDirectory: boolean;
+}
+
+function refusal(name: string, why: string): ShoalError {
+  return new ShoalError('invalid_argument', `cannot unpack ${JSON.stringify(name)}: ${why}`);
+}
+
+function entryAt(path: string): fs.Stats | undefined {
+  return fs.lstatSync(path, { throwIfNoEntry: false });
+}
+
+interface Directory {
+  readonly isNew: boolean;
+  /** A new directory gets its mode and time at the end. */
+  header?: Header;
+}
+
+class Unpacker {
+  readonly #target: UnpackTarget;
+  readonly #warn: (text: string) => void;
+  /** The paths that are known to be real directories. */
+  readonly #directories = new Map<string, Directory>();
+  readonly #renamed = new Set<string>();
+
+  constructor(target: UnpackTarget, warn: (text: string) => void) {
+    this.#target = target;
+    this.#warn = warn;
+    this.#directories.set(target.directory, { isNew: false });
+  }
+
+  async add(header: Header, body: AsyncIterable<Uint8Array>): Promise<void> {
+    const { name, type, linkname, mtime } = header;
+    if (name.includes(replacement)) this.#noteRenamed(name);
+    const path = this.#pathOf(name);
+    if (type === 'directory') {
+      this.#enter(path, name, true).header = header;
+    } else if (type === 'file' || type === 'contiguous-file') {
+      this.#clear(path, name);
+      await writeFile(path, header, body);
+    } else if (type === 'symlink') {
+      this.#clear(path, name);
+      fs.symlinkSync(linkname, path);
+      fs.lutimesSync(path, mtime, mtime);
+    } else if (type === 'link') {
+      const first = this.#pathOf(linkname);
+      this.#clear(path, name);
+      // On some systems, link(2) follows a symbolic link.
+      if (fs.lstatSync(first).isSymbolicLink()) fs.symlinkSync(fs.readlinkSync(first), path);
+      else fs.linkSync(first, path);
+    } else {
+      this.#warn(`${name} is left out, because it is a device or a pipe`);
+    }
+  }
+
+  /** Children come first, because a mode may close their parent. */
+  finish(): void {
+    for (const [path, { isNew, header }] of [...this.#directories].reverse()) {
+      if (!isNew || header === undefined) continue;
+      fs.utimesSync(path, header.mtime, header.mtime);
+      fs.chmodSync(path, header.mode & keptModeBits);
+    }
+  }
+
+  #noteRenamed(name: string): void {
+    if (this.#renamed.has(name)) {
+      throw refusal(name, 'several names are not UTF-8; copy to "-" to get them as an archive');
+    }
+    this.#renamed.add(name);
+    this.#warn(`${name} has got this name, because its own is not UTF-8`);
+  }
+
+  /** Returns the place of a name, after making sure that all its parents are real directories. */
+  #pathOf(name: string): string {
+    const { directory, name: top, isDirectory } = this.#target;
+    const inside = isDirectory ? name.split(process.platform === 'win32' ? /[/\\]/ : '/') : [];
+    if (inside.includes('..')) throw refusal(name, 'it leads out of the directory');
+    let path = directory;
+    for (const part of [top, ...inside].filter((each) => each !== '' && each !== '.')) {
+      this.#enter(path, name, false);
+      path = join(path, part);
+    }
+    return path;
+  }
+
+  #enter(path: string, name: string, mayReplace: boolean): Directory {
+    const known = this.#directories.get(path);
+    if (known !== undefined) return known;
+    const stats = entryAt(path);
+    const isNew = stats?.isDirectory() !== true;
+    if (isNew && stats !== undefined) {
+      if (!mayReplace) throw refusal(name, `${path} is not a directory`);
+      fs.unlinkSync(path);
+    }
+    // It stays private until `finish` gives it the mode of its header.
+    if (isNew) fs.mkdirSync(path, mayReplace ? 0o700 : 0o777);
+    const entered = { isNew };
+    this.#directories.set(path, entered);
+    return entered;
+  }
+
+  #clear(path: string, name: string): void {
+    const stats = entryAt(path);
+    if (this.#directories.has(path) || stats?.isDirectory() === true) {
+      throw refusal(name, `it would replace the directory ${path}`);
+    }
+    if (stats !== undefined) fs.unlinkSync(path);
+  }
+}
+
+async function writeFile(
+  path: string,
+  { mode, mtime }: Header,
+  body: AsyncIterable<Uint8Array>,
+): Promise<void> {
+  const file = fs.openSync(path, 'wx', 0o600);
+  try {
+    for await (const chunk of body) fs.writeFileSync(file, chunk);
+    fs.fchmodSync(file, mode & keptModeBits);
+    fs.futimesSync(file, mtime, mtime);
+  } finally {
+    fs.closeSync(file);
+  }
+}
+
+/** `warn` hears of files that were left out or renamed. Errors: invalid_argument, system errors. */
+export async function unpackPortably(
+  archive: AsyncIterable<Uint8Array>,
+  target: UnpackTarget,
+  warn: (text: string) => void,
+): Promise<void> {
+  const unpacker = new Unpacker(target, warn);
+  const tar = extract();
+  const source = Readable.from(archive, { objectMode: false });
+  source.on('error', (error) => tar.destroy(error)).pipe(tar);
+  try {
+    for await (const entry of tar) {
+      await unpacker.add(entry.header, entry as unknown as AsyncIterable<Uint8Array>);
+      entry.resume();
+    }
+  } finally {
+    source.destroy();
+  }
+  unpacker.finish();
+}
