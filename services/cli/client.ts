@@ -49,7 +49,7 @@ export interface CallOptions {
 
 /** A connection with a process. */
 export interface Talk {
-  readonly output: AsyncIterable<Uint8Array>;
+  readonly output: Readable;
   /** Undefined if the daemon only sends. */
   readonly input: Writable | undefined;
 }

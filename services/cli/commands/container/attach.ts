@@ -1,9 +1,10 @@
 /** Attaches the user to a container's main process, and `shoal attach`. */
 
+import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import type { Command } from 'commander';
 import type { ContainerJson } from '#services/api-types/node';
-import { path } from '../../client.ts';
+import { path, type Talk } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { TerminalSize } from '../../console.ts';
 import type { Context } from '../../context.ts';
@@ -42,14 +43,34 @@ export async function attachUser(
   start: () => Promise<void> = async () => undefined,
 ): Promise<number> {
   const client = context.client();
-  const console = context.console();
-  const { hasTerminal, hasInput, detachKeys } = options;
+  const { hasInput, detachKeys } = options;
   const streams = { stream: '1', stdout: '1', stderr: '1', ...(hasInput ? { stdin: '1' } : {}) };
   const query = { ...streams, detachKeys };
   const talk = await client.talk(path`/containers/${id}/attach`, { query });
   const condition = options.isRemoved ? 'removed' : 'next-exit';
-  const ended = await client.open('POST', path`/containers/${id}/wait`, { query: { condition } });
-  await start();
+  let ended: IncomingMessage | undefined;
+  try {
+    ended = await client.open('POST', path`/containers/${id}/wait`, { query: { condition } });
+    await start();
+    return await follow(context, id, options, talk, ended);
+  } finally {
+    // An open connection would keep this program alive.
+    talk.output.destroy();
+    ended?.destroy();
+  }
+}
+
+/** `ended` is the answer that tells the exit code. */
+async function follow(
+  context: Context,
+  id: string,
+  options: AttachOptions,
+  talk: Talk,
+  ended: IncomingMessage,
+): Promise<number> {
+  const client = context.client();
+  const console = context.console();
+  const { hasTerminal, hasInput } = options;
   const resize = (size: TerminalSize) =>
     client.post(path`/containers/${id}/resize`, { query: sizeQuery(size) });
   const endResize = followSize(console, { hasTerminal, resize });
@@ -61,10 +82,7 @@ export async function attachUser(
   const endInterrupt = options.passesSignals ? context.onInterrupt(interrupt) : () => undefined;
   try {
     await connectUser(console, talk, { hasTerminal, hasInput, resize });
-    if (hasTerminal && (await isStillRunning(context, id))) {
-      ended.destroy();
-      return 0;
-    }
+    if (hasTerminal && (await isStillRunning(context, id))) return 0;
     const { StatusCode } = (await json(ended)) as { StatusCode: number };
     if (failures.length > 0) throw failures[0];
     return StatusCode;

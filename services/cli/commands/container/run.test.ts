@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
@@ -110,6 +112,28 @@ describe('shoal run', () => {
     );
     const { Cmd } = (seen[0]?.body ?? {}) as { readonly Cmd?: unknown };
     assert.deepEqual(Cmd, ['ls', '-l']);
+  });
+
+  test('the start fails → no connection stays open', { timeout: 10_000 }, async (t) => {
+    const folder = await mkdtemp(join(tmpdir(), 'shoal-run-'));
+    const socket = join(folder, 's');
+    const closed: Promise<unknown>[] = [];
+    const server = createServer(({ url = '' }, response) => {
+      if (url.includes('/create')) response.end(JSON.stringify({ Id: id }));
+      else if (url.includes('/start')) response.writeHead(400).end('no such file');
+      else {
+        response.flushHeaders();
+        closed.push(once(response, 'close'));
+      }
+    });
+    await once(server.listen(socket), 'listening');
+    t.after(async () => {
+      server.close().closeAllConnections();
+      await rm(folder, { recursive: true });
+    });
+    const { code, err } = await shoal(['run', 'busybox', '/nope'], { socket });
+    assert.deepEqual([code, err], [125, 'Error response from daemon: no such file\n']);
+    assert.equal((await Promise.all(closed)).length, 2);
   });
 
   test('limits and access → fields of HostConfig; warnings → standard error', async () => {
