@@ -95,6 +95,14 @@ function machineParts(context: Context, version: string): Part[] {
   ];
 }
 
+function clientParts(context: Context): Part[] {
+  return [
+    part(['login', 'logout'], async () =>
+      (await import('./commands/login/login.ts')).loginCommands(context),
+    ),
+  ];
+}
+
 /** Starts a group in the help. */
 function heading(text: string): Part {
   return { names: [], add: async (parent) => void parent.commandsGroup(text) };
@@ -107,6 +115,8 @@ export function programParts(context: Context, program: Command, version: string
     heading('Commands for this node:'),
     ...containerParts(context),
     ...machineParts(context, version),
+    heading('Commands for this client:'),
+    ...clientParts(context),
     // It describes all other commands, so its name must load them too.
     part([], async () =>
       (await import('./reference/completion.ts')).completionCommand(context, program),

@@ -1,4 +1,4 @@
-/** `shoal image pull`, `push` and `search`. They use the credentials of `docker login`. */
+/** `shoal image pull`, `push` and `search`. They use the user's registry logins. */
 
 import { explain } from '#lib/errors';
 import type { FoundImageJson } from '#services/api-types/node';

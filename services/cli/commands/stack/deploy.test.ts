@@ -263,9 +263,9 @@ test("--with-registry-auth → sends the login of the image's registry; unreadab
   const login = { username: 'me', password: 'a:b', serveraddress: 'registry.test:5000' };
   assert.deepEqual(JSON.parse(Buffer.from(logins[0] ?? '', 'base64url').toString()), login);
   assert.equal(logins[1], '');
-  await writeFile(config, '{"credsStore": "pass"}');
+  await writeFile(config, '{"credsStore": "absent"}');
   const refused = await shoal(['stack', 'deploy', ...flags, 's'], options);
-  assert.match(refused.err, /the credential store "pass", which shoal does not read/);
+  assert.match(refused.err, /docker-credential-absent is not in the PATH/);
   await rm(folder, { recursive: true });
 });
 

@@ -1,0 +1,95 @@
+/** `shoal login` and `logout`. The daemon checks a login, because the nodes will use it. */
+import { createInterface } from 'node:readline';
+import { buffer } from 'node:stream/consumers';
+import type { Command } from 'commander';
+import { decodeText } from '#lib/text/text-file';
+import { ShoalCommand } from '../../command.ts';
+import { configFile } from '../../connection/docker-config.ts';
+import type { Context } from '../../context.ts';
+import { isTyped, readSecret } from '../unlock.ts';
+import { dockerHub, type Login, Logins, serverOf } from './logins.ts';
+
+interface LoginFlags {
+  readonly username?: string;
+  readonly password?: string;
+  readonly passwordStdin?: boolean;
+}
+
+/** An empty address is usually a variable that is not set, and must not mean Docker Hub. */
+function chosenServer(address: string | undefined): string {
+  const server = serverOf(address ?? dockerHub);
+  if (/^\S+$/.test(server)) return server;
+  throw new Error(`invalid server "${address}": want HOST[:PORT], or leave it out for Docker Hub`);
+}
+
+async function askUsername(context: Context): Promise<string> {
+  context.note('Username: ');
+  const lines = createInterface({ input: context.input() });
+  try {
+    for await (const line of lines) return line.trim();
+    return '';
+  } finally {
+    lines.close();
+  }
+}
+
+async function passwordOf(context: Context, flags: LoginFlags): Promise<string> {
+  if (flags.passwordStdin === true) {
+    return decodeText(await buffer(context.input()), 'the password').replace(/\r?\n$/, '');
+  }
+  if (flags.password === undefined) return readSecret(context, 'Password: ');
+  context.note('WARNING: other users of this machine can see --password: use --password-stdin\n');
+  return flags.password;
+}
+
+async function readLogin(context: Context, server: string, flags: LoginFlags): Promise<Login> {
+  const isPiped = flags.passwordStdin === true;
+  if (isPiped && flags.password !== undefined) {
+    throw new Error('conflicting options: give either --password or --password-stdin, not both');
+  }
+  const isWhole = flags.username !== undefined && (isPiped || flags.password !== undefined);
+  if (!isWhole && (isPiped || !isTyped(context))) {
+    throw new Error('cannot ask for the login: give --username and --password-stdin');
+  }
+  const username = flags.username ?? (await askUsername(context));
+  if (username === '') throw new Error('the user name is empty');
+  const password = await passwordOf(context, flags);
+  if (password === '') throw new Error('the password is empty');
+  return { username, password, serveraddress: server };
+}
+
+async function login(context: Context, server: string, flags: LoginFlags): Promise<void> {
+  const logins = await Logins.read(context);
+  const body = await readLogin(context, server, flags);
+  const answer = await context.client().post<{ IdentityToken?: string }>('/auth', { body });
+  await logins.save(answer.IdentityToken ? { ...body, identitytoken: answer.IdentityToken } : body);
+  if (logins.helperOf(server) === undefined) {
+    const advice = '"credsStore" in that file can name a credential helper';
+    context.note(`The login is stored unencrypted in ${configFile(logins.folder)}; ${advice}.\n`);
+  }
+  context.print('Login Succeeded\n');
+}
+
+async function logout(context: Context, server: string): Promise<void> {
+  await (await Logins.read(context)).remove(server);
+  context.print(`Removed the login for ${server}\n`);
+}
+
+export function loginCommands(context: Context): Command[] {
+  const entering = new ShoalCommand('login')
+    .description('Log in to a registry, by default Docker Hub')
+    .argument('[server]')
+    .option('-p, --password <string>', 'Password or token')
+    .option('--password-stdin', 'Read the password or token from STDIN')
+    .option('-u, --username <string>', 'User name')
+    .examples('shoal login -u ana --password-stdin registry.example.com < token.txt')
+    .action((address: string | undefined, flags: LoginFlags) =>
+      login(context, chosenServer(address), flags),
+    );
+  const leaving = new ShoalCommand('logout')
+    .description('Remove the login for a registry from this machine')
+    .argument('[server]')
+    .examples('shoal logout registry.example.com')
+    .action((address: string | undefined) => logout(context, chosenServer(address)));
+  return [entering, leaving];
+}

@@ -1,0 +1,154 @@
+/** The user's registry logins, which are in Docker's `config.json` or in its credential helpers. */
+import {
+  askCredentialHelper,
+  credentialHelperProgram,
+  eraseFromCredentialHelper,
+  identityTokenUser,
+  type RunHelper,
+  storeInCredentialHelper,
+} from '#lib/credential-helper';
+import { type Fields, isObject } from '#lib/objects';
+import { configFolder } from '../../connection/contexts.ts';
+import {
+  changeDockerConfig,
+  type DockerConfig,
+  readDockerConfig,
+} from '../../connection/docker-config.ts';
+import type { Context } from '../../context.ts';
+import { helperRunner } from './run-helper.ts';
+
+/** A login as the API takes it. */
+export interface Login {
+  readonly username: string;
+  readonly password: string;
+  readonly serveraddress: string;
+  readonly identitytoken?: string;
+}
+
+export const dockerHub = 'https://index.docker.io/v1/';
+
+/** The name under which Docker's client stores the login for a host or URL. */
+export function serverOf(address: string): string {
+  const [host = ''] = address.replace(/^https?:\/\//, '').split('/');
+  return /^(index\.|registry-1\.)?docker\.io$/.test(host) ? dockerHub : host;
+}
+
+/** Docker Desktop keeps tokens for other purposes below the address of Docker Hub. */
+function isLoginKey(key: string): boolean {
+  return !/\/(access|refresh)-token$/.test(key);
+}
+
+/** The keys of a table that mean the server, the usual spelling first. */
+function keysFor(table: object | null | undefined, server: string): string[] {
+  const keys = Object.keys(table ?? {}).filter(
+    (key) => isLoginKey(key) && serverOf(key) === server,
+  );
+  return keys.sort((a, b) => Number(b === server) - Number(a === server));
+}
+
+function loginIn(entry: Fields, serveraddress: string): Login | undefined {
+  const text = (key: string): string => (typeof entry[key] === 'string' ? entry[key] : '');
+  const [user, ...rest] = Buffer.from(text('auth'), 'base64').toString().split(':');
+  const username = user || text('username');
+  const password = rest.join(':') || text('password');
+  const identitytoken = text('identitytoken');
+  if (identitytoken !== '') return { username, password, serveraddress, identitytoken };
+  return username === '' ? undefined : { username, password, serveraddress };
+}
+
+export class Logins {
+  readonly folder: string;
+  readonly #config: DockerConfig;
+  readonly #run: RunHelper;
+  /** A helper may ask the user each time, so it is asked once for each server. */
+  readonly #found = new Map<string, Promise<Login | undefined>>();
+
+  private constructor(folder: string, config: DockerConfig, run: RunHelper) {
+    this.folder = folder;
+    this.#config = config;
+    this.#run = run;
+  }
+
+  static async read(context: Pick<Context, 'variable'>): Promise<Logins> {
+    const folder = configFolder(context.variable);
+    return new Logins(folder, await readDockerConfig(folder), helperRunner(context));
+  }
+
+  /** Undefined if the file itself holds the server's login. */
+  helperOf(server: string): string | undefined {
+    const { credHelpers, credsStore } = this.#config;
+    const [key] = keysFor(credHelpers, server);
+    return (key === undefined ? credsStore : credHelpers?.[key]) || undefined;
+  }
+
+  /** The servers that may have a login. */
+  async servers(): Promise<string[]> {
+    const { auths, credHelpers } = this.#config;
+    const keys = Object.keys({ ...auths, ...credHelpers, ...(await this.#listStore()) });
+    return [...new Set(keys.filter(isLoginKey).map(serverOf))];
+  }
+
+  /** Throws if the helper fails. */
+  find(server: string): Promise<Login | undefined> {
+    const login = this.#found.get(server) ?? this.#ask(server);
+    this.#found.set(server, login);
+    return login;
+  }
+
+  async save({ username, password, serveraddress: server, identitytoken }: Login): Promise<void> {
+    const helper = this.helperOf(server);
+    let entry: Fields = {};
+    if (helper !== undefined) {
+      const login = identitytoken
+        ? { username: identityTokenUser, secret: identitytoken }
+        : { username, secret: password };
+      await storeInCredentialHelper(this.#run, helper, server, login);
+    } else {
+      // The token replaces the password.
+      const auth = Buffer.from(`${username}:${identitytoken ? '' : password}`).toString('base64');
+      entry = identitytoken ? { auth, identitytoken } : { auth };
+    }
+    await changeDockerConfig(this.folder, (config) => ({
+      auths: { ...authsWithout(config, server), [server]: entry },
+    }));
+  }
+
+  async remove(server: string): Promise<void> {
+    if (keysFor(this.#config.auths, server).length > 0) {
+      await changeDockerConfig(this.folder, (config) => ({ auths: authsWithout(config, server) }));
+    }
+    const helper = this.helperOf(server);
+    if (helper !== undefined) await eraseFromCredentialHelper(this.#run, helper, server);
+  }
+
+  async #ask(server: string): Promise<Login | undefined> {
+    const helper = this.helperOf(server);
+    const held = helper && (await askCredentialHelper(this.#run, helper, server));
+    if (!held) {
+      const { auths } = this.#config;
+      const logins = keysFor(auths, server).map((key) => loginIn(auths?.[key] ?? {}, server));
+      return logins.find((login) => login !== undefined);
+    }
+    return held.username === identityTokenUser
+      ? { username: '', password: '', serveraddress: server, identitytoken: held.secret }
+      : { username: held.username, password: held.secret, serveraddress: server };
+  }
+
+  /** The user names by server. Not every helper can list them, and `find` reports a broken one. */
+  async #listStore(): Promise<Fields> {
+    const { credsStore } = this.#config;
+    if (!credsStore) return {};
+    try {
+      const { stdout } = await this.#run(credentialHelperProgram(credsStore), ['list'], '');
+      const listed: unknown = JSON.parse(stdout);
+      return isObject(listed) ? listed : {};
+    } catch {
+      return {};
+    }
+  }
+}
+
+function authsWithout({ auths }: DockerConfig, server: string): Record<string, Fields> {
+  const keys = keysFor(auths, server);
+  return Object.fromEntries(Object.entries(auths ?? {}).filter(([key]) => !keys.includes(key)));
+}
