@@ -97,6 +97,9 @@ function machineParts(context: Context, version: string): Part[] {
 
 function clientParts(context: Context): Part[] {
   return [
+    part(['context'], async () =>
+      (await import('./commands/context/context.ts')).contextCommand(context),
+    ),
     part(['login', 'logout'], async () =>
       (await import('./commands/login/login.ts')).loginCommands(context),
     ),

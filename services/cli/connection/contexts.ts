@@ -18,6 +18,8 @@ export interface Endpoint {
   /** `unix:///path`, `tcp://host[:port]` or `ssh://[user@]host[:port][/socket]`. */
   readonly host: string;
   readonly tls?: ClientTls | undefined;
+  /** Docker's current context, if the default socket was chosen instead. */
+  readonly ignoredContext?: string | undefined;
 }
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -25,9 +27,11 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 /** The content of `meta.json`. */
 export interface ContextMeta {
   readonly Name?: string;
-  /** `shoal user` adds the name of the user and the id of the swarm. */
   readonly Metadata?: {
     readonly Description?: string;
+    /** `shoal context` has made or chosen this context. */
+    readonly Shoal?: boolean;
+    /** `shoal user` adds the name of the user and the id of the swarm. */
     readonly ShoalUser?: string;
     readonly ShoalCluster?: string;
   };
@@ -70,15 +74,21 @@ function readJson<T>(file: string): T | undefined {
   }
 }
 
+export function readMetaFile(file: string): ContextMeta | undefined {
+  return readJson(file);
+}
+
 export function readContextMeta(folder: string, name: string): ContextMeta | undefined {
-  return readJson(contextPaths(folder, name).metaFile);
+  return readMetaFile(contextPaths(folder, name).metaFile);
+}
+
+export function missingContext(folder: string, name: string): Error {
+  return new Error(`context "${name}" not found in ${folder}: see "shoal context ls"`);
 }
 
 export function readContext(folder: string, name: string): Endpoint {
   const { Host: host, SkipTLSVerify } = readContextMeta(folder, name)?.Endpoints?.docker ?? {};
-  if (typeof host !== 'string') {
-    throw new Error(`context "${name}" not found in ${folder}: see "docker context ls"`);
-  }
+  if (typeof host !== 'string') throw missingContext(folder, name);
   const [ca, cert, key] = ['ca.pem', 'cert.pem', 'key.pem']
     .map((file) => join(contextPaths(folder, name).tlsFolder, file))
     .map((file) => (existsSync(file) ? readPem(file) : undefined));
@@ -88,13 +98,15 @@ export function readContext(folder: string, name: string): Endpoint {
 }
 
 /**
- * The context of `docker context use`, if it is that of a Shoal user. Any other may name a Docker
- * Engine that runs beside Shoal.
+ * The context of `context use`. Unless it is Shoal's own, it may name a Docker Engine that runs
+ * beside Shoal.
  */
-export function currentOwnContext(folder: string): string | undefined {
+export function currentContext(folder: string): { name: string; isOwn: boolean } | undefined {
   try {
     const name = readJson<{ currentContext?: string }>(join(folder, 'config.json'))?.currentContext;
-    return name && readContextMeta(folder, name)?.Metadata?.ShoalUser ? name : undefined;
+    if (!name || name === 'default') return undefined;
+    const { Shoal, ShoalUser } = readContextMeta(folder, name)?.Metadata ?? {};
+    return { name, isOwn: Boolean(Shoal || ShoalUser) };
   } catch {
     // Docker's client also goes on without a file that it cannot read.
     return undefined;

@@ -58,7 +58,7 @@ function hintAt({ host, tls }: Endpoint, { code = '', message }: NodeJS.ErrnoExc
 
 /** Says why a connection failed and what may help. */
 export function connectionError(endpoint: Endpoint, cause: NodeJS.ErrnoException): Error {
-  const { host } = endpoint;
+  const { host, ignoredContext: name } = endpoint;
   // A name with several addresses fails with one error for each.
   if (cause.syscall !== 'connect' && !(cause instanceof AggregateError)) {
     return new Error(`${host}: ${cause.message.trim()}${hintAt(endpoint, cause)}`, { cause });
@@ -66,5 +66,9 @@ export function connectionError(endpoint: Endpoint, cause: NodeJS.ErrnoException
   const flag = host.startsWith('tcp://') ? ' with -H tcp://' : '';
   const why =
     cause.code === 'EACCES' ? 'permission denied (are you root?)' : `is shoald running${flag}?`;
-  return new Error(`cannot connect to ${host}: ${why}`, { cause });
+  const hint =
+    name === undefined
+      ? ''
+      : ` If Docker's current context names a daemon of Shoal, run "shoal context use ${name}"`;
+  return new Error(`cannot connect to ${host}: ${why}${hint}`, { cause });
 }

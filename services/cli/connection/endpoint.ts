@@ -2,8 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Lookup } from '#services/parse/env-file';
 import type { ClientTls, Endpoint, Environment } from './contexts.ts';
-import { configFolder, currentOwnContext, readContext, readPem } from './contexts.ts';
+import { configFolder, currentContext, readContext, readPem } from './contexts.ts';
 
 export const defaultHost = 'unix:///run/shoal/docker.sock';
 
@@ -32,20 +33,31 @@ function tlsOf(flags: ConnectionFlags, env: Environment): ClientTls | undefined 
   };
 }
 
+export function hostOf(flags: ConnectionFlags, variable: Lookup): string | undefined {
+  return flags.host ?? (variable('SHOAL_HOST') || variable('DOCKER_HOST') || undefined);
+}
+
+/** Undefined if commands go to the address of `hostOf`, or to the default socket. */
+export function contextNameOf(flags: ConnectionFlags, variable: Lookup): string | undefined {
+  if (flags.context !== undefined || hostOf(flags, variable) !== undefined) return flags.context;
+  const current = currentContext(configFolder(variable));
+  return variable('DOCKER_CONTEXT') || (current?.isOwn === true ? current.name : undefined);
+}
+
 /**
  * The first of: --context, -H, SHOAL_HOST, DOCKER_HOST, DOCKER_CONTEXT, Docker's current context if
- * `shoal user` made it, and the default socket.
+ * `shoal` has made or chosen it, and the default socket.
  */
 export function endpointOf(flags: ConnectionFlags, env: Environment): Endpoint {
   if (flags.context !== undefined && flags.host !== undefined) {
     throw new Error('conflicting options: give either --host or --context, not both');
   }
-  const host = flags.host ?? (env.SHOAL_HOST || env.DOCKER_HOST || undefined);
-  const folder = configFolder((key) => env[key]);
-  const context =
-    flags.context ??
-    (host === undefined ? env.DOCKER_CONTEXT || currentOwnContext(folder) : undefined);
+  const variable: Lookup = (key) => env[key];
+  const folder = configFolder(variable);
+  const context = contextNameOf(flags, variable);
   if (context !== undefined && context !== 'default') return readContext(folder, context);
+  const host = hostOf(flags, variable);
   if (host?.startsWith('tcp://')) return { host, tls: tlsOf(flags, env) };
-  return { host: host ?? defaultHost };
+  if (host !== undefined || context !== undefined) return { host: host ?? defaultHost };
+  return { host: defaultHost, ignoredContext: currentContext(folder)?.name };
 }

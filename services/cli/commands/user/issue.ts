@@ -13,14 +13,9 @@ import type { IssuedJson } from '#services/api-types/users';
 import type { Json } from '../../client.ts';
 import { configFolder, contextPaths, readContextMeta } from '../../connection/contexts.ts';
 import { dialerOf } from '../../connection/dial.ts';
+import { isContextName, type StoredContext, writeContext } from '../../connection/save-context.ts';
 import type { Context } from '../../context.ts';
-import {
-  exportContext,
-  exportPkcs12,
-  requireOpenssl,
-  type UserContext,
-  writeContext,
-} from './save.ts';
+import { exportContext, exportPkcs12, requireOpenssl } from './save.ts';
 
 export interface IssueFlags {
   readonly expiry?: string;
@@ -38,7 +33,6 @@ interface Target {
 }
 
 const daySeconds = 86_400;
-const contextNamePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.+-]+$/;
 
 function secondsOf(expiry: string): number {
   const [, count, unit] = /^(\d{1,4})(d|h)$/.exec(expiry) ?? [];
@@ -78,7 +72,7 @@ async function requireWritable(file: string): Promise<void> {
 async function prepare(context: Context, user: string, flags: IssueFlags): Promise<Target> {
   const folder = configFolder(context.variable);
   const name = flags.contextName ?? user.replace(/[^\w.-]/g, '-');
-  if (!contextNamePattern.test(name) || name === 'default') {
+  if (!isContextName(name)) {
     throw new Error(`"${name}" cannot be the name of a context: choose one with --context-name`);
   }
   const host = flags.address === undefined ? undefined : tcpHost(flags.address);
@@ -98,7 +92,7 @@ async function prepare(context: Context, user: string, flags: IssueFlags): Promi
 
 async function save(
   context: Context,
-  made: UserContext,
+  made: StoredContext,
   { folder, name }: Target,
   { output, p12 }: IssueFlags,
 ): Promise<void> {
@@ -106,12 +100,12 @@ async function save(
   if (output === undefined) {
     await writeContext(contextPaths(folder, name), made);
     context.note(
-      `The context "${name}" connects to ${host}. Try:\n\n    docker --context ${name} service ls\n\n`,
+      `The context "${name}" connects to ${host}. Try:\n\n    shoal --context ${name} service ls\n\n`,
     );
   } else {
     await exportContext(made, output);
     context.note(`${output} has the private key for ${host}. The user runs:\n\n`);
-    context.note(`    docker context import ${name} ${basename(output)}\n\n`);
+    context.note(`    shoal context import ${name} ${basename(output)}\n\n`);
   }
   if (p12 === undefined) return;
   const password = newId(systemRandom);

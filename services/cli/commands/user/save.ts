@@ -1,34 +1,16 @@
-/** Writes a user's certificate: as a context of Docker's client, as its export, and for browsers. */
+/** Writes a user's certificate to a file: as an exported context, or for browsers. */
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { pack } from 'tar-stream';
-import type { ContextMeta, ContextPaths } from '../../connection/contexts.ts';
+import type { StoredContext } from '../../connection/save-context.ts';
 import { saveFile } from '../../save-file.ts';
 
-export interface UserContext {
-  readonly meta: ContextMeta;
-  readonly pems: { readonly ca: string; readonly cert: string; readonly key: string };
-}
-
-export async function writeContext(
-  paths: ContextPaths,
-  { meta, pems }: UserContext,
-): Promise<void> {
-  await mkdir(paths.tlsFolder, { recursive: true, mode: 0o700 });
-  for (const [name, pem] of Object.entries(pems)) {
-    await saveFile(join(paths.tlsFolder, `${name}.pem`), Readable.from([pem]));
-  }
-  // The context exists once this file does.
-  await mkdir(dirname(paths.metaFile), { recursive: true });
-  await saveFile(paths.metaFile, Readable.from([JSON.stringify(meta)]));
-}
-
 /** Writes the archive that `context import` reads. */
-export function exportContext({ meta, pems }: UserContext, file: string): Promise<void> {
+export function exportContext({ meta, pems }: StoredContext, file: string): Promise<void> {
   const tar = pack();
   tar.entry({ name: 'meta.json', mode: 0o600 }, JSON.stringify(meta));
   for (const name of ['tls', 'tls/docker']) tar.entry({ name, type: 'directory', mode: 0o700 }, '');
@@ -41,7 +23,7 @@ export function exportContext({ meta, pems }: UserContext, file: string): Promis
 
 /** Runs openssl in a private folder with the certificates. */
 export async function exportPkcs12(
-  { pems }: UserContext,
+  { pems }: StoredContext,
   file: string,
   password: string,
 ): Promise<void> {

@@ -58,6 +58,13 @@ describe('shoal user', () => {
     assert.throws(() => endpointOf({ context: 'nope' }, env), /context "nope" not found/);
   });
 
+  test('user add -o, then context import → connects as the user', async () => {
+    const file = join(env.DOCKER_CONFIG, 'bo.tar');
+    await prints(`add bo --role viewer -o ${file}`, /shoal context import bo bo.tar/);
+    assert.equal((await shoal(['context', 'import', 'prod', file], { env })).out, 'prod\n');
+    assert.equal((await whoami({ context: 'prod' })).Name, 'bo');
+  });
+
   test('user add: a context that cannot be saved → no user', async () => {
     for (const [flags, reason] of [
       ['--context-name ana', /another user or swarm/],

@@ -101,7 +101,7 @@ function withIssueFlags(command: ShoalCommand): ShoalCommand {
     .option('--expiry <duration>', 'Validity of the certificate (default 365d)')
     .option('--address <string>', 'HOST[:PORT] for the context (default: this manager)')
     .option('--context-name <string>', "Name of the context (default: the user's)")
-    .option('-o, --output <file>', 'Write the context to a file for "docker context import"')
+    .option('-o, --output <file>', 'Write the context to a file for "context import"')
     .option('--p12 <file>', 'Also write the certificate for a browser');
 }
 
