@@ -26,7 +26,9 @@ NEEDRESTART_FILE=/etc/needrestart/conf.d/shoal.conf
 install_launcher() {
   local command=$BIN_DIR/$1
   # npm refuses the next upgrade if its link has been replaced.
-  [[ $(realpath -m "$command") != "$INFRA_DIR/commands/$1" ]] || return 0
+  case $(realpath -m "$command") in
+  "$INFRA_DIR/commands/$1" | "$INFRA_DIR/commands/$1.js") return 0 ;;
+  esac
   step "$command"
   cat >"$command.new" <<EOF
 #!/bin/sh

@@ -45,7 +45,8 @@ function fileOf({ name, source, folder, flags }: ScriptOptions): CacheFile | und
   const variant = JSON.stringify([source.path, source.part, process.execPath, flags]);
   try {
     // Unlike the path, this link leads to the running Node.js even after an upgrade of it.
-    const node = stampOf(statSync('/proc/self/exe', { bigint: true }));
+    const running = statSync('/proc/self/exe', { bigint: true, throwIfNoEntry: false });
+    const node = stampOf(running ?? statSync(process.execPath, { bigint: true }));
     const origin = `${variant} ${process.version} ${node} ${source.stamp} ${crc32(source.text)}`;
     return { path: join(folder, cacheName(name, variant)), origin, uid };
   } catch {

@@ -1,7 +1,7 @@
 /** Packs the checkout with npm, installs the package elsewhere and runs its commands. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { architectures, nativeBinary } from '#infra/bundle-native';
 
 const root = join(import.meta.dirname, '..', '..');
-/** The package has 30 files and 4.0 MB. More means that something has slipped in. */
+/** The package has 31 files and 4.0 MB. More means that something has slipped in. */
 const filesMax = 36;
 const packageBytesMax = 4_400_000;
 const commandDeadlineMs = 60_000;
@@ -49,6 +49,18 @@ describe('npm package', () => {
     assert.deepEqual(binaries, ['dist/native/koffi-arm64.node', 'dist/native/koffi-x64.node']);
     assert.ok(files.length <= filesMax, `${files.length} files: ${files.join(' ')}`);
     assert.ok(statSync(tarball).size <= packageBytesMax, `${statSync(tarball).size} bytes`);
+  });
+
+  test('shoal: no program but Node.js → runs', async () => {
+    const bin = mkdtempSync(join(folder, 'bin-'));
+    symlinkSync(process.execPath, join(bin, 'node'));
+    const output = await run('env', [
+      `PATH=${bin}`,
+      join(prefix, 'bin', 'shoal'),
+      'context',
+      'show',
+    ]);
+    assert.equal(output, 'default\n');
   });
 
   for (const [command, option, expected] of [

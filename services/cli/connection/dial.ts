@@ -1,4 +1,5 @@
 /** Opens connections to a daemon: on a unix socket, over TCP with or without TLS, or through ssh. */
+import { existsSync, readFileSync } from 'node:fs';
 import { connect, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { SecureContext } from 'node:tls';
@@ -19,8 +20,17 @@ function urlOf(host: string): URL {
   throw new Error(`host "${host}": want unix:///path, tcp://host:port or ssh://user@host`);
 }
 
-function secureContextOf({ ca, cert, key }: ClientTls): SecureContext {
+/** The list built into Node.js lacks the authorities that were added to this machine. */
+function machineAuthorities(): string[] | undefined {
+  const { SSL_CERT_FILE: chosen, NODE_EXTRA_CA_CERTS: extra = '' } = process.env;
+  const file = chosen || '/etc/ssl/certs/ca-certificates.crt';
+  if (!existsSync(file)) return undefined;
+  return [file, extra].filter(existsSync).map((each) => readFileSync(each, 'utf8'));
+}
+
+function secureContextOf({ ca: given, cert, key }: ClientTls): SecureContext {
   try {
+    const ca = given ?? machineAuthorities();
     // As for Docker's client, ca.pem may hold an intermediate certificate.
     return loadTls().createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
   } catch (error) {

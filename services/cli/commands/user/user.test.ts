@@ -1,6 +1,6 @@
 /** `shoal user` against the real API, and connections with the contexts that it writes. */
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
@@ -46,6 +46,20 @@ describe('shoal user', () => {
     assert.equal((await whoami({ host }, variables)).Name, 'ana');
     await assert.rejects(whoami({ host }), /expects TLS/);
     await assert.rejects(whoami({ host, tlsverify: true }), /another swarm/);
+  });
+
+  test("no ca.pem → the machine's authorities are trusted", async (t) => {
+    const { tlsFolder } = contextPaths(env.DOCKER_CONFIG, 'ana');
+    const moved = join(env.DOCKER_CONFIG, 'machine.pem');
+    await rename(join(tlsFolder, 'ca.pem'), moved);
+    await assert.rejects(whoami({ context: 'ana' }), /another swarm/);
+    const before = process.env.SSL_CERT_FILE;
+    t.after(() => {
+      if (before === undefined) delete process.env.SSL_CERT_FILE;
+      else process.env.SSL_CERT_FILE = before;
+    });
+    process.env.SSL_CERT_FILE = moved;
+    assert.equal((await whoami({ context: 'ana' })).Name, 'ana');
   });
 
   test("Docker's current context: only that of a user → followed, after the variables", async () => {
