@@ -43,6 +43,12 @@ export class ShoalCommand extends Command {
     return this;
   }
 
+  /** Gives the command the last word of `now` as its name, and writes its examples with `now`. */
+  respell(before: string, now: string): this {
+    this.#examples = this.#examples.map((line) => line.replace(before, now));
+    return this.name(now.slice(now.lastIndexOf(' ') + 1));
+  }
+
   /** Adds an option that may be repeated. Its value is the list of all that were given. */
   listOption(flags: string, description: string): this {
     return this.option(flags, description, collect, []);

@@ -54,13 +54,14 @@ function containerParts(context: Context): Part[] {
     part(['attach'], async () =>
       (await import('./commands/container/attach.ts')).attachCommands(context),
     ),
-    part(['start', 'stop', 'rm', 'pause', 'unpause', 'rename'], async () =>
-      (await import('./commands/container/life.ts')).lifeCommands(context),
+    part(
+      ['start', 'stop', 'restart', 'kill', 'wait', 'rm', 'pause', 'unpause', 'rename'],
+      async () => (await import('./commands/container/life.ts')).lifeCommands(context),
     ),
     part(['stats', 'update'], async () =>
       (await import('./commands/container/resources.ts')).resourceCommands(context),
     ),
-    part(['ps', 'logs'], async () =>
+    part(['ps', 'logs', 'port'], async () =>
       (await import('./commands/container/lists.ts')).containerCommands(context),
     ),
   ];
@@ -68,6 +69,18 @@ function containerParts(context: Context): Part[] {
 
 function machineParts(context: Context, version: string): Part[] {
   return [
+    part(['container'], async () =>
+      (await import('./commands/container/group.ts')).containerCommand(
+        context,
+        containerParts(context),
+      ),
+    ),
+    part(['inspect'], async () =>
+      (await import('./commands/inspect-any.ts')).inspectCommand(context),
+    ),
+    part(['images', 'pull', 'push', 'save', 'load', 'tag', 'rmi'], async () =>
+      (await import('./commands/image/image.ts')).shortImageCommands(context),
+    ),
     part(['image'], async () => {
       const { imageCommand } = await import('./commands/image/image.ts');
       const { buildCommand } = await import('./commands/build/build.ts');

@@ -1,10 +1,10 @@
-/** `shoal start`, `stop`, `rm`, `pause`, `unpause` and `rename`: containers of this node. */
+/** `shoal start`, `stop`, `kill`, `rm` and the other commands for the state of containers. */
 import type { Command } from 'commander';
 import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { Exit } from '../../exit.ts';
-import { changeEach } from '../each.ts';
+import { changeEach, forEachName } from '../each.ts';
 import { attachUser, readContainer } from './attach.ts';
 import { requireKeyboard } from './session.ts';
 
@@ -37,14 +37,43 @@ async function start(
   );
 }
 
-async function stop(
-  context: Context,
-  names: readonly string[],
-  { time }: { readonly time?: string },
-): Promise<void> {
-  await changeEach(context, names, (name) =>
-    context.client().post(path`/containers/${name}/stop`, { query: { t: time } }),
-  );
+function stopCommand(context: Context, verb: 'stop' | 'restart', description: string): Command {
+  return new ShoalCommand(verb)
+    .description(description)
+    .argument('<container...>')
+    .option('-t, --time <int>', 'How many seconds a container may take to stop')
+    .examples(`shoal ${verb} --time 30 web`)
+    .action((names: string[], { time }: { time?: string }) =>
+      changeEach(context, names, (name) =>
+        context.client().post(path`/containers/${name}/${verb}`, { query: { t: time } }),
+      ),
+    );
+}
+
+function killCommand(context: Context): Command {
+  return new ShoalCommand('kill')
+    .description('Send a signal to containers')
+    .argument('<container...>')
+    .option('-s, --signal <string>', 'The signal, in place of KILL')
+    .examples('shoal kill --signal HUP web')
+    .action((names: string[], { signal }: { signal?: string }) =>
+      changeEach(context, names, (name) =>
+        context.client().post(path`/containers/${name}/kill`, { query: { signal } }),
+      ),
+    );
+}
+
+function waitCommand(context: Context): Command {
+  return new ShoalCommand('wait')
+    .description('Wait until containers have stopped, and print their exit codes')
+    .argument('<container...>')
+    .examples('shoal wait import')
+    .action((names: string[]) =>
+      forEachName(names, async (name) => {
+        const { StatusCode } = await context.client().post(path`/containers/${name}/wait`);
+        context.print(`${StatusCode}\n`);
+      }),
+    );
 }
 
 interface RemoveFlags {
@@ -95,12 +124,6 @@ export function lifeCommands(context: Context): Command[] {
     .option('-i, --interactive', 'Like --attach, and also send it STDIN')
     .examples('shoal start web', 'shoal start -ai shell')
     .action((names: string[], flags: StartFlags) => start(context, names, flags));
-  const stopping = new ShoalCommand('stop')
-    .description('Ask containers to stop, and kill those that take too long')
-    .argument('<container...>')
-    .option('-t, --time <int>', 'How many seconds a container may take to stop')
-    .examples('shoal stop --time 30 web')
-    .action((names: string[], flags: { time?: string }) => stop(context, names, flags));
   const removing = new ShoalCommand('rm')
     .description('Remove containers')
     .argument('<container...>')
@@ -110,7 +133,10 @@ export function lifeCommands(context: Context): Command[] {
     .action((names: string[], flags: RemoveFlags) => remove(context, names, flags));
   return [
     starting,
-    stopping,
+    stopCommand(context, 'stop', 'Ask containers to stop, and kill those that take too long'),
+    stopCommand(context, 'restart', 'Stop containers and start them again'),
+    killCommand(context),
+    waitCommand(context),
     removing,
     simpleCommand(context, 'pause', 'Freeze the processes of containers'),
     simpleCommand(context, 'unpause', 'Let paused containers continue'),

@@ -1,4 +1,4 @@
-/** `shoal ps` and `shoal logs`: the containers of this node and their output. */
+/** `shoal ps`, `logs` and `port`: the containers of this node, their output and their ports. */
 
 import type { Command } from 'commander';
 import type { ContainerSummaryJson } from '#services/api-types/node';
@@ -62,6 +62,30 @@ async function logs(context: Context, name: string, flags: LogFlags): Promise<vo
   await printLogs(context, path`/containers/${name}/logs`, query);
 }
 
+interface PortsJson {
+  readonly NetworkSettings: {
+    readonly Ports: Readonly<
+      Record<string, readonly { HostIp: string; HostPort: string }[] | null>
+    > | null;
+  };
+}
+
+async function port(context: Context, name: string, wanted: string | undefined): Promise<void> {
+  const { NetworkSettings } = await context.client().get<PortsJson>(path`/containers/${name}/json`);
+  const lines = Object.entries(NetworkSettings.Ports ?? {})
+    .filter(([key]) => wanted === undefined || key === wanted || key === `${wanted}/tcp`)
+    .flatMap(([key, bindings]) =>
+      (bindings ?? []).map(({ HostIp: ip, HostPort }) => {
+        const address = `${ip.includes(':') ? `[${ip}]` : ip}:${HostPort}\n`;
+        return wanted === undefined ? `${key} -> ${address}` : address;
+      }),
+    );
+  if (wanted !== undefined && lines.length === 0) {
+    throw new Error(`container ${name} does not publish port ${wanted}`);
+  }
+  context.print(lines.join(''));
+}
+
 export function containerCommands(context: Context): Command[] {
   const list = new ShoalCommand('ps')
     .description('List containers')
@@ -80,5 +104,11 @@ export function containerCommands(context: Context): Command[] {
     .examples('shoal logs --follow --tail 100 web')
     .action((name: string, flags: LogFlags) => logs(context, name, flags));
   addLogFlags(output);
-  return [list, output];
+  const ports = new ShoalCommand('port')
+    .description("Show where a container's ports are published")
+    .argument('<container>')
+    .argument('[port[/protocol]]')
+    .examples('shoal port web 80')
+    .action((name: string, wanted: string | undefined) => port(context, name, wanted));
+  return [list, output, ports];
 }

@@ -1,7 +1,6 @@
 /** Builds the API request of `shoal run` and `create` from the flags. Pure. */
 import { parsePairs } from '#lib/text/units';
 import type { MountJson } from '#services/api-types/specs';
-import { envEntry, type Lookup } from '../../../parse/env-file.ts';
 import { parseMount } from '../../../parse/mount.ts';
 import { parsePublish } from '../../../parse/port.ts';
 import type { TerminalSize } from '../../console.ts';
@@ -9,9 +8,14 @@ import { hostFieldsOf } from './host-flags.ts';
 
 export interface ContainerFlags {
   readonly addHost: readonly string[];
+  readonly dns: readonly string[];
+  readonly dnsOption: readonly string[];
+  readonly dnsSearch: readonly string[];
   readonly entrypoint?: string;
   readonly env: readonly string[];
+  readonly envFile: readonly string[];
   readonly hostname?: string;
+  readonly init?: boolean;
   readonly interactive?: boolean;
   readonly ip?: string;
   readonly ip6?: string;
@@ -28,6 +32,7 @@ export interface ContainerFlags {
   readonly restart: string;
   readonly rm?: boolean;
   readonly securityOpt?: readonly string[];
+  readonly tmpfs: readonly string[];
   readonly tty?: boolean;
   readonly user?: string;
   readonly volume: readonly string[];
@@ -68,6 +73,12 @@ function portsOf(publish: readonly string[]) {
   return bindings;
 }
 
+/** Parses `PATH[:OPTIONS]`. */
+function tmpfsOf(text: string): readonly [string, string] {
+  const [target = '', ...options] = text.split(':');
+  return [target, options.join(':')];
+}
+
 /** Aliases need a network: without one no other container can look them up. */
 function endpointsOf({
   network,
@@ -90,7 +101,8 @@ function endpointsOf({
 }
 
 export interface CreateSettings {
-  readonly lookup: Lookup;
+  /** The variables of `--env-file` and `--env`. */
+  readonly env: readonly string[];
   /** Whether a user is attached from the start. Then the input ends when that user leaves. */
   readonly isAttached: boolean;
   /** The size of the user's terminal. */
@@ -102,14 +114,14 @@ export function createBody(
   image: string,
   command: readonly string[],
   flags: ContainerFlags,
-  { lookup, isAttached, size }: CreateSettings,
+  { env, isAttached, size }: CreateSettings,
 ): CreateBody {
   const Mounts: MountJson[] = flags.mount.map(parseMount);
   return {
     Image: image,
     ...(command.length === 0 ? {} : { Cmd: command }),
     ...(flags.entrypoint === undefined ? {} : { Entrypoint: [flags.entrypoint] }),
-    Env: flags.env.map((text) => envEntry(text, lookup)),
+    Env: env,
     Hostname: flags.hostname ?? '',
     ...(flags.interactive === true
       ? { OpenStdin: true, AttachStdin: isAttached, StdinOnce: isAttached }
@@ -126,7 +138,11 @@ export function createBody(
       ...(flags.tty === true && size !== undefined
         ? { ConsoleSize: [size.rows, size.columns] }
         : {}),
+      ...(flags.dns.length === 0 ? {} : { Dns: flags.dns }),
+      ...(flags.dnsOption.length === 0 ? {} : { DnsOptions: flags.dnsOption }),
+      ...(flags.dnsSearch.length === 0 ? {} : { DnsSearch: flags.dnsSearch }),
       ...(flags.addHost.length === 0 ? {} : { ExtraHosts: flags.addHost }),
+      ...(flags.init === undefined ? {} : { Init: flags.init }),
       ...(flags.link.length === 0 ? {} : { Links: flags.link }),
       Mounts,
       NetworkMode: flags.network[0] ?? 'default',
@@ -134,6 +150,7 @@ export function createBody(
       ...(flags.publishAll === true ? { PublishAllPorts: true } : {}),
       ReadonlyRootfs: flags.readOnly === true,
       RestartPolicy: parseRestart(flags.restart),
+      ...(flags.tmpfs.length === 0 ? {} : { Tmpfs: Object.fromEntries(flags.tmpfs.map(tmpfsOf)) }),
     },
     NetworkingConfig: { EndpointsConfig: endpointsOf(flags) },
   };

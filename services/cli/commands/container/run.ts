@@ -8,6 +8,7 @@ import { readTextFile } from '#lib/files/read-text';
 import { hasStatus, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { readEnvironment } from '../../environment.ts';
 import { Exit } from '../../exit.ts';
 import { pull } from '../image/registry.ts';
 import { attachUser } from './attach.ts';
@@ -63,7 +64,8 @@ async function run(
   const hasTerminal = flags.tty === true;
   const hasInput = flags.interactive === true;
   if (!isDetached) requireKeyboard(console, hasInput, hasTerminal);
-  const settings = { lookup: context.variable, isAttached: !isDetached, size: console.size() };
+  const env = await readEnvironment(context, flags.envFile, flags.env);
+  const settings = { env, isAttached: !isDetached, size: console.size() };
   const body = createBody(image, command, await withProfiles(flags), settings);
   let code = 0;
   try {
@@ -91,7 +93,8 @@ async function createOnly(
   command: readonly string[],
   flags: ContainerFlags,
 ): Promise<void> {
-  const settings = { lookup: context.variable, isAttached: true, size: undefined };
+  const env = await readEnvironment(context, flags.envFile, flags.env);
+  const settings = { env, isAttached: true, size: undefined };
   const body = createBody(image, command, await withProfiles(flags), settings);
   context.print(`${await create(context, body, flags.name)}\n`);
 }
@@ -114,7 +117,9 @@ function addFlags(command: ShoalCommand): ShoalCommand {
     .optionsGroup('Container options:')
     .option('--entrypoint <string>', "Program to run in place of the image's ENTRYPOINT")
     .listOption('-e, --env <list>', 'Set a variable in the environment (NAME=VALUE)')
+    .listOption('--env-file <list>', 'Read variables from a file of this machine')
     .option('-h, --hostname <string>', 'Hostname that the container sees')
+    .option('--init', 'Start the command under an init that reaps processes')
     .listOption('-l, --label <list>', 'Set a label on the container (KEY=VALUE)')
     .option('-u, --user <string>', 'Run as this user (USER[:GROUP], names or numbers)')
     .option('-w, --workdir <string>', 'Directory in which the command starts')
@@ -124,6 +129,7 @@ function addFlags(command: ShoalCommand): ShoalCommand {
       'Mount a volume, a path of the node or a tmpfs (type=volume,src=data,dst=/data)',
     )
     .listOption('-v, --volume <list>', 'Mount a volume or a path of the node (SOURCE:TARGET[:ro])')
+    .listOption('--tmpfs <list>', 'Mount a file system in memory (TARGET[:OPTIONS])')
     .option('--read-only', "Forbid writes to the container's own files; mounts are not affected")
     .optionsGroup('Network options:')
     .listOption('--network <network>', 'Put the container on this network')
@@ -133,6 +139,9 @@ function addFlags(command: ShoalCommand): ShoalCommand {
     .option('--mac-address <string>', 'MAC address on the first network')
     .listOption('--link <list>', 'Add a name for another container (name:alias)')
     .listOption('--add-host <list>', 'Add a line to /etc/hosts (NAME:IP)')
+    .listOption('--dns <list>', 'Ask this DNS server for outside names')
+    .listOption('--dns-option <list>', 'Add an option to /etc/resolv.conf')
+    .listOption('--dns-search <list>', 'Search this domain for short names')
     .option('-P, --publish-all', 'Give each port that the image exposes a free port of the node')
     .listOption('-p, --publish <list>', 'Publish a port on this node (8080:80)');
   addHostFlags(command.optionsGroup('Limits:'), limitFlags);
@@ -147,7 +156,7 @@ export function runCommands(context: Context): Command[] {
     .option('--detach-keys <string>', 'Keys that detach the terminal, in place of ctrl-p,ctrl-q')
     .examples(
       'shoal run -it --rm --network backend alpine sh',
-      'shoal run -d --name web -p 8080:80 -v site:/usr/share/nginx/html nginx',
+      'shoal run -d -p 8080:80 -v site:/usr/share/nginx/html nginx',
     );
   addFlags(running).action((image: string, command: string[], flags: RunFlags) =>
     run(context, image, command, flags),

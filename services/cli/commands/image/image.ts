@@ -156,3 +156,24 @@ export function imageCommand(context: Context): Command {
     .action((flags: PruneFlags) => pruneImages(context, flags));
   return image;
 }
+
+const shortNames: Readonly<Record<string, string>> = {
+  ls: 'images',
+  pull: 'pull',
+  push: 'push',
+  save: 'save',
+  load: 'load',
+  tag: 'tag',
+  rm: 'rmi',
+};
+
+/** The commands of `image` that Docker also has at the top level. */
+export function shortImageCommands(context: Context): Command[] {
+  return imageCommand(context).commands.flatMap((command) => {
+    const name = command.name();
+    const short = shortNames[name];
+    if (short === undefined || !(command instanceof ShoalCommand)) return [];
+    command.summary(`Short for "image ${name}"`);
+    return command.respell(`shoal image ${name}`, `shoal ${short}`);
+  });
+}

@@ -1,4 +1,4 @@
-/** `shoal image prune` and `shoal system prune`. */
+/** The `prune` commands of containers, images, volumes and `system`. */
 import type { InfoJson, RemovedJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
@@ -32,6 +32,12 @@ export function removedLine(entry: string | RemovedJson): string {
   return 'Untagged' in entry ? `Untagged: ${entry.Untagged}` : `Deleted: ${entry.Deleted}`;
 }
 
+const containerStep: Step = {
+  kind: 'Containers',
+  path: '/containers/prune',
+  what: 'stopped containers',
+};
+
 function imageStep({ all = false, filter }: PruneFlags): Step {
   const what = all ? 'images that no container uses' : 'unused images without a tag';
   const query = { filters: filtersParameter([...filter, `dangling=${!all}`]) };
@@ -57,6 +63,10 @@ async function prune(
   context.print(`Total reclaimed space: ${humanSize(bytes)}\n`);
 }
 
+export function pruneContainers(context: Context, flags: PruneFlags): Promise<void> {
+  return prune(context, [containerStep], flags);
+}
+
 export function pruneImages(context: Context, flags: PruneFlags): Promise<void> {
   return prune(context, [imageStep(flags)], flags);
 }
@@ -69,7 +79,7 @@ export function pruneSystem(context: Context, flags: PruneFlags): Promise<void> 
   }
   const query = { all: String(all), filters: filtersParameter(filter) };
   const steps: readonly Step[] = [
-    { kind: 'Containers', path: '/containers/prune', what: 'stopped containers' },
+    containerStep,
     { kind: 'Networks', path: '/networks/prune', what: 'unused networks' },
     { kind: 'Volumes', path: '/volumes/prune', what: 'unused anonymous volumes' },
     imageStep(flags),
