@@ -19,10 +19,11 @@ function branch({ path, children, options, names }: CommandEntry): string {
 
 function choicesBranches({ path, options }: CommandEntry): string[] {
   return options
-    .filter(({ choices }) => choices.length > 0)
-    .map(({ names, choices }) => {
+    .filter(({ choices, list }) => choices.length > 0 || list !== undefined)
+    .map(({ names, choices, list }) => {
       const patterns = names.map((name) => quote(`${path} ${name}`)).join(' | ');
-      return `    ${patterns}) choices=${quote(choices.join(' '))} ;;`;
+      const words = list === undefined ? quote(choices.join(' ')) : `$(_shoal_names ${list})`;
+      return `    ${patterns}) choices=${words} ;;`;
     });
 }
 
@@ -34,17 +35,24 @@ export function bashCompletion(program: CommandEntry): string {
   return `# Completion of shoal for bash, written by 'shoal completion bash'.
 _shoal_names() {
   case $1 in
-${lists.map(([kind, command]) => `    ${kind}) shoal ${command} 2>/dev/null ;;`).join('\n')}
+${lists.map(([kind, command]) => `    ${kind}) shoal \${context:+--context "$context"} ${command} 2>/dev/null ;;`).join('\n')}
   esac
 }
 
 _shoal() {
   local current=\${COMP_WORDS[COMP_CWORD]} previous=\${COMP_WORDS[COMP_CWORD - 1]} path=shoal word
-  local commands='' options='' valued='' names='' choices=''
+  local commands='' options='' valued='' names='' choices='' context='' last=''
   # bash splits --mode=global into three words.
   [[ $current != = ]] || current=''
   [[ $previous != = ]] || previous=\${COMP_WORDS[COMP_CWORD - 2]}
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD - 1}"; do
+    [[ $word != = ]] || continue
+    case "$path $last" in
+    'shoal -c' | 'shoal --context')
+      context=$word last=''
+      continue ;;
+    esac
+    last=$word
     case "$path $word" in
     ${below.join(' | \\\n    ')})
       path+=" $word" ;;

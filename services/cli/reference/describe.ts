@@ -6,6 +6,7 @@ import { ShoalCommand } from '../command.ts';
 export const nameLists = {
   config: "config ls --format '{{.Name}}'",
   container: "ps --all --format '{{.Names}}'",
+  'context-name': 'context ls --quiet',
   image: "image ls --format '{{.Repository}}:{{.Tag}}'",
   network: "network ls --format '{{.Name}}'",
   node: "node ls --format '{{.Hostname}}'",
@@ -22,6 +23,8 @@ export interface OptionEntry {
   /** The kind of value, such as `uint`; undefined for a switch. */
   readonly value: string | undefined;
   readonly choices: readonly string[];
+  /** What the value names; undefined for other values, which may be files. */
+  readonly list: NameList | undefined;
   readonly description: string;
   /** With choices and default, as in the help text. */
   readonly fullDescription: string;
@@ -58,6 +61,7 @@ function describeOption(option: Option, fullDescription: string): OptionEntry {
     names,
     value: /<(.+)>$/.exec(option.flags)?.[1],
     choices: option.argChoices ?? [],
+    list: option.long === '--context' ? 'context-name' : undefined,
     description: option.description,
     fullDescription,
   };

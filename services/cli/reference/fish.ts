@@ -11,11 +11,12 @@ import {
 const quote = (text: string): string => `'${text.replace(/['\\]/g, '\\$&')}'`;
 
 function optionLine(condition: string, option: OptionEntry): string {
-  const { names, value, choices, description } = option;
+  const { names, value, choices, list, description } = option;
   const flags = names.map((name) =>
     name.startsWith('--') ? ` -l ${name.slice(2)}` : ` -s ${name.slice(1)}`,
   );
-  const words = choices.length > 0 ? ` -x -a ${quote(choices.join(' '))}` : ' -r -F';
+  const offered = list === undefined ? choices.join(' ') : `(__shoal_names ${list})`;
+  const words = offered === '' ? ' -r -F' : ` -x -a ${quote(offered)}`;
   return `${condition}${flags.join('')}${value === undefined ? '' : words} -d ${quote(description)}`;
 }
 
@@ -45,8 +46,11 @@ function __shoal_at -d 'Whether the command line has reached this command'
 end
 
 function __shoal_names
+  set -l line (string join ' ' -- (commandline -opc))
+  set -l found (string match -r -- '^\\S+(?: --stale)? (?:-c|--context)[ =](\\S+)' "$line")
+  set -l context --context=$found[2]
   switch $argv[1]
-${lists.map(([kind, command]) => `    case ${kind}\n      shoal ${command} 2>/dev/null`).join('\n')}
+${lists.map(([kind, command]) => `    case ${kind}\n      shoal $context ${command} 2>/dev/null`).join('\n')}
   end
 end
 

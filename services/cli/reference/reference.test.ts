@@ -9,11 +9,11 @@ import { commandPages } from './man.ts';
 
 const program = describeCommand((await makeProgram({ version: '1.2.3' })).command);
 
-/** What bash offers at the end of the line; `shoal` itself answers each call with two names. */
+/** What bash offers at the end of the line; `shoal` itself answers with made-up names. */
 function complete(...lines: readonly string[]): string[] {
   const tries = lines.map((line) => `try ${line}`).join('\n');
   const script = `${bashCompletion(program)}
-shoal() { printf '%s\\n' web db; }
+shoal() { if [ "$1" = --context ]; then echo "of-$2"; else printf '%s\\n' web db; fi; }
 compopt() { COMPREPLY=(FILES); }
 try() {
   COMP_WORDS=(shoal "$@") COMP_CWORD=$# COMPREPLY=()
@@ -48,6 +48,12 @@ describe('completion', () => {
         'web db',
         'web db',
       ].concat(['FILES', 'FILES']),
+    );
+  });
+  test('bash: a context → its names are offered, and it is asked for other names', () => {
+    assert.deepEqual(
+      complete("-c ''", "context use ''", "-c prod service rm ''", "--context = node stack rm ''"),
+      ['web db', 'web db', 'of-prod', 'of-node'],
     );
   });
   for (const shell of ['bash', 'zsh', 'fish']) {

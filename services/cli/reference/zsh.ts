@@ -12,8 +12,9 @@ import { quote } from './quote.ts';
 const escaped = (text: string): string => text.replace(/[[\]:\\]/g, '\\$&');
 
 /** Repeatable options have a value, and zsh offers an option with a value only once without `*`. */
-function optionSpecs({ names, value, choices, description }: OptionEntry): string[] {
-  const action = choices.length > 0 ? `(${choices.join(' ')})` : '_files';
+function optionSpecs({ names, value, choices, list, description }: OptionEntry): string[] {
+  const other = list === undefined ? '_files' : ` _shoal_names ${list}`;
+  const action = choices.length > 0 ? `(${choices.join(' ')})` : other;
   const tail = value === undefined ? '' : `:${escaped(value)}:${action}`;
   return names.map((name) => {
     const sign = value !== undefined && name.startsWith('--') ? '=' : '';
@@ -45,16 +46,21 @@ export function zshCompletion(program: CommandEntry): string {
 _shoal_names() {
   local -a names
   case $1 in
-${lists.map(([kind, command]) => `    ${kind}) names=(\${(f)"$(shoal ${command} 2>/dev/null)"}) ;;`).join('\n')}
+${lists.map(([kind, command]) => `    ${kind}) names=(\${(f)"$(shoal $_shoal_context ${command} 2>/dev/null)"}) ;;`).join('\n')}
   esac
   compadd -a names
 }
 
 _shoal() {
   local path_of_command=shoal
+  local -a _shoal_context
   integer at start=1
   for ((at = 2; at < CURRENT; at++)); do
     case "$path_of_command $words[at]" in
+    ('shoal -c'|'shoal --context')
+      ((++at < CURRENT)) && _shoal_context=(--context $words[at]) ;;
+    ('shoal --context='*)
+      _shoal_context=($words[at]) ;;
     (${below.join('|\\\n    ')})
       path_of_command+=" $words[at]"
       start=at ;;
