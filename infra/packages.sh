@@ -38,6 +38,11 @@ packages_test() {
     faketime:faketime
 }
 
+# Only for the story of a remote client.
+packages_stories() {
+  printf '%s\n' bsdtar:libarchive-tools sshd:openssh-server
+}
+
 # Only for a lab with Docker Engines: what the unpacked dockerd needs.
 packages_engine() {
   printf '%s\n' iptables:iptables dmsetup:dmsetup tini-static:tini
@@ -87,6 +92,7 @@ ensure_packages() { packages_needed | install_missing; }
 ensure_node_packages() { packages_node | install_missing; }
 ensure_build_packages() { packages_build | install_missing && packages_buildah | install_missing; }
 ensure_test_packages() { packages_test | install_missing; }
+ensure_story_packages() { packages_stories | install_missing; }
 ensure_engine_packages() { packages_engine | install_missing; }
 ensure_bench_packages() { packages_bench | install_missing; }
 ensure_system_packages() { printf '%s\n' mmdebstrap:mmdebstrap | install_missing; }

@@ -11,6 +11,8 @@ source "$ROOT/infra/node.sh"
 
 ensure_packages
 ensure_test_packages
+ensure_build_packages
+ensure_story_packages
 ensure_node_modules
 for recipe in test/e2e/apps/images/*/; do
   test/e2e/apps/images/build.sh "$(basename "$recipe")"
