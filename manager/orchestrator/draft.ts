@@ -7,6 +7,7 @@ import {
   type Service,
   type Task,
   type TaskDeparture,
+  TaskReplacement,
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
@@ -111,11 +112,22 @@ export class Draft {
     if (tasks.length > 0) this.#steps.push(this.#desireAll(tasks, desired));
   }
 
-  /** Adds a step: sets `retired` to the desired state `to` and adds a new task. */
-  replace(retired: readonly Task[], to: TaskState, key: SlotKey, desired: TaskState): void {
+  /**
+   * Adds a step: sets `retired` to the desired state `to` and adds a new task. That one is held while
+   * `old` is active.
+   */
+  replace(
+    retired: readonly Task[],
+    to: TaskState,
+    key: SlotKey,
+    desired: TaskState,
+    old?: Task,
+  ): void {
     const changes = this.#desireAll(retired, to);
-    const first = this.#waitReason === '' ? desired : TaskState.READY;
-    changes.push(this.#create(key, newTask(this.info, this.#service, key, first)));
+    const first = this.#waitReason === '' && old === undefined ? desired : TaskState.READY;
+    const task = newTask(this.info, this.#service, key, first);
+    const replacement = old && TaskReplacement.create({ oldTaskId: old.id });
+    changes.push(this.#create(key, replacement ? { ...task, replacement } : task));
     this.#steps.push(changes);
   }
 

@@ -48,7 +48,7 @@ export type ServicePatch = Partial<
   >
 >;
 
-export type Adoption = Partial<Pick<Task, 'spec' | 'endpoint' | 'routePorts'>>;
+export type Adoption = Partial<Pick<Task, 'spec' | 'endpoint' | 'routePorts' | 'replacement'>>;
 
 export type Change =
   | { readonly kind: 'create-task'; readonly task: Task }

@@ -1,7 +1,6 @@
 /**
  * A slot is one replica over time: the tasks with this number (replicated services) or on this node
- * (global services), oldest first. Only a start-first update, a move or a drain has two active tasks
- * in a slot.
+ * (global services), oldest first. Only an update, a move or a drain has two active tasks in a slot.
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
@@ -72,10 +71,16 @@ export function successorOf({ tasks }: Slot, old: Task): Task | undefined {
   return tasks.find((task) => task.id === old.departure?.successorId && isActive(task));
 }
 
-/** When the task became one of the slot's own: at its creation, or when it took over in a drain. */
+/** Whether a stop-first update holds the task because the one that it replaces is still active. */
+export function isPreparing({ tasks }: Slot, { replacement }: Task): boolean {
+  return tasks.some((old) => old.id === replacement?.oldTaskId && isActive(old));
+}
+
+/** When the task became one of the slot's own: at its creation, or when it took over from another. */
 export function enteredAtMs({ tasks }: Slot, task: Task, nowMs: number): number {
   const old = tasks.find(({ departure }) => departure?.successorId === task.id);
-  return Math.max(createdAtMs(task, nowMs), msOfTimestamp(old?.departure?.handedOverAt));
+  const handedOverAt = old?.departure?.handedOverAt ?? task.replacement?.handedOverAt;
+  return Math.max(createdAtMs(task, nowMs), msOfTimestamp(handedOverAt));
 }
 
 /**

@@ -53,8 +53,13 @@ export class StoredTimes {
     const reported = task.status?.appliedAt === undefined ? 'timestamp' : 'appliedAt';
     const status = this.#translate(task.status, reported);
     const departure = this.#translate(this.#translate(task.departure, 'beganAt'), 'handedOverAt');
-    const isRight = meta === task.meta && status === task.status && departure === task.departure;
-    return isRight ? task : { ...task, meta, status, departure };
+    const replacement = this.#translate(task.replacement, 'handedOverAt');
+    const isRight =
+      meta === task.meta &&
+      status === task.status &&
+      departure === task.departure &&
+      replacement === task.replacement;
+    return isRight ? task : { ...task, meta, status, departure, replacement };
   }
 
   service(service: Service): Service {

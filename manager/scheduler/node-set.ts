@@ -25,6 +25,11 @@ export class NodeSet {
     return this.#infos.get(nodeId);
   }
 
+  /** Undefined unless the task occupies a known node. */
+  task(taskId: string): Task | undefined {
+    return this.#infos.get(this.#nodeOfTask.get(taskId) ?? '')?.task(taskId);
+  }
+
   all(): Iterable<NodeInfo> {
     return this.#infos.values();
   }

@@ -15,6 +15,7 @@ import { type FormerNodes, planByFormerNodes } from './former-nodes.ts';
 import type { NodeSet } from './node-set.ts';
 import { Pipeline } from './pipeline.ts';
 import { inheritsRoom, notePredecessors } from './predecessors.ts';
+import { planReplacements } from './replacements.ts';
 import { makePicker } from './spread.ts';
 import { type Homes, noHomes } from './volumes/homes.ts';
 import { keepsRoom, withKeptRoom } from './volumes/kept-room.ts';
@@ -105,7 +106,7 @@ export function planSchedule(
   allowed: readonly Permission[] = [],
   formerNodes: FormerNodes = () => undefined,
 ): Decision[] {
-  const plan = (tasks: readonly Task[]): Decision[] => {
+  const place = (tasks: readonly Task[]): Decision[] => {
     const decisions: Decision[] = [];
     const unplaced: Task[] = [];
     for (const task of tasks) {
@@ -119,6 +120,10 @@ export function planSchedule(
       decisions.push(...planGroup(group, nodes, now, homes, formerNodes));
     }
     return decisions;
+  };
+  const plan = (tasks: readonly Task[]): Decision[] => {
+    const { decisions, left } = planReplacements(tasks, nodes, (task) => place([task]));
+    return [...decisions, ...place(left)];
   };
   const parts = groupBy([...pending], (task) => keepsRoom(task, homes));
   const [interrupted = [], others = []] = [parts.get(true), parts.get(false)];

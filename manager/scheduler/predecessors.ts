@@ -93,6 +93,8 @@ export function notePredecessors(
     const { task, reason } = decision;
     // The cluster's policy refuses a task on every node.
     if (!reason.startsWith('no suitable node')) return decision;
+    // The room of its old task has been counted already.
+    if (task.replacement !== undefined) return decision;
     const revision = `${task.serviceId}@${task.specVersion?.index}`;
     const predecessors = byRevision.get(revision) ?? new Predecessors(task.serviceId, nodes, homes);
     byRevision.set(revision, predecessors);

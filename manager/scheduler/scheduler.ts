@@ -191,7 +191,9 @@ function requireRoom(tx: WriteTx, task: Task, node: Node): void {
   const filter = resourceFilter(task);
   if (filter === undefined) return;
   const info = new NodeInfo(node);
-  for (const other of tx.task.where('node', node.id)) if (occupies(other)) info.set(other);
+  for (const other of tx.task.where('node', node.id)) {
+    if (occupies(other) && other.id !== task.replacement?.oldTaskId) info.set(other);
+  }
   if (filter.lacks(info) === undefined) return;
   throw new ShoalError('aborted', `node ${node.id} no longer has room for task ${task.id}`);
 }

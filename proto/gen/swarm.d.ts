@@ -3667,11 +3667,24 @@ export interface Task {
   readonly departure: TaskDeparture | undefined;
   /** Shoal only. The id of the `VolumeOperation` that needs the task's volumes to rest. The task is replaced, whatever its restart policy says. */
   readonly stoppedFor: string;
+  /** Shoal only. Set if a stop-first update prepares the task while the old one still runs. */
+  readonly replacement: TaskReplacement | undefined;
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;
 export declare function readTask(reader: Reader, end: number): Task;
 export declare function writeTask(message: Task, writer: Writer): Writer;
+
+/** The task does not start while the old one is wanted, so both may have the same room on a node. */
+export interface TaskReplacement {
+  readonly oldTaskId: string;
+  /** When the old task was told to stop. */
+  readonly handedOverAt: Timestamp | undefined;
+}
+export declare const TaskReplacement: MessageType<TaskReplacement>;
+export declare function createTaskReplacement(init?: Partial<TaskReplacement>): TaskReplacement;
+export declare function readTaskReplacement(reader: Reader, end: number): TaskReplacement;
+export declare function writeTaskReplacement(message: TaskReplacement, writer: Writer): Writer;
 
 /** How far a running task is in leaving its drained node. */
 export interface TaskDeparture {

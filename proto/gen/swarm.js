@@ -9994,7 +9994,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -10026,6 +10026,7 @@ export function writeTask(m, w) {
   }
   if (m.departure !== undefined) writeTaskDeparture(m.departure, w.uint32(8882).fork()).ldelim();
   if (m.stoppedFor !== '') w.uint32(8962).string(m.stoppedFor);
+  if (m.replacement !== undefined) writeTaskReplacement(m.replacement, w.uint32(8970).fork()).ldelim();
   return w;
 }
 export function readTask(r, end) {
@@ -10142,6 +10143,10 @@ export function readTask(r, end) {
         m.stoppedFor = r.string();
         break;
       }
+      case 1121: {
+        m.replacement = readTaskReplacement(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -10149,6 +10154,35 @@ export function readTask(r, end) {
   return m;
 }
 export const Task = messageType('docker.swarmkit.v1.Task', createTask, writeTask, readTask);
+
+export function createTaskReplacement(init) {
+  return { oldTaskId: '', handedOverAt: undefined, ...init };
+}
+export function writeTaskReplacement(m, w) {
+  if (m.oldTaskId !== '') w.uint32(10).string(m.oldTaskId);
+  if (m.handedOverAt !== undefined) writeTimestamp(m.handedOverAt, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readTaskReplacement(r, end) {
+  const m = createTaskReplacement();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.oldTaskId = r.string();
+        break;
+      }
+      case 2: {
+        m.handedOverAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TaskReplacement = messageType('docker.swarmkit.v1.TaskReplacement', createTaskReplacement, writeTaskReplacement, readTaskReplacement);
 
 export function createTaskDeparture(init) {
   return { beganAt: undefined, successorId: '', handedOverAt: undefined, problem: '', isStuck: false, ...init };

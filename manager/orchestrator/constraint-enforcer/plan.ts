@@ -33,13 +33,15 @@ export function planEviction(
   const capacity = node.description?.resources;
   // A node reports its resources with its first session. Until then, keep its tasks.
   const stock = capacity && stockOf(capacity);
-  return tasks
-    .filter(isJudged)
-    .sort(compareAge)
-    .flatMap((task) => {
-      const reason = unmetConstraint(placementOf(task), node) ?? (stock && draw(stock, task));
-      return reason === undefined ? [] : { task, reason };
-    });
+  const judged = tasks.filter(isJudged).sort(compareAge);
+  const ids = new Set(judged.map(({ id }) => id));
+  return judged.flatMap((task) => {
+    // A held replacement needs its resources only after the old task has stopped.
+    const sharesRoom = ids.has(task.replacement?.oldTaskId ?? '');
+    const unmet = unmetConstraint(placementOf(task), node);
+    const reason = unmet ?? (stock && !sharesRoom ? draw(stock, task) : undefined);
+    return reason === undefined ? [] : { task, reason };
+  });
 }
 
 /** The scheduler decides whether a task that is not assigned yet can run here. */

@@ -18,6 +18,7 @@ import {
   type NodeLookup,
   reportedAtMs,
   shutdownDeadlineMs,
+  specVersionOf,
 } from '../task.ts';
 
 type DelayInput = Pick<PlanInput, 'service' | 'nodeOf' | 'nowMs'>;
@@ -50,6 +51,8 @@ export function delayEndMs(task: Task, slot: Slot, info: DelayInput): number {
   const predecessor = predecessorOf(task, slot.tasks);
   if (predecessor === undefined || !hasEnded(predecessor)) return createdMs;
   if (observedState(predecessor) === TaskState.SHUTDOWN) return createdMs;
+  // The slot's old task still ran, so an end with another revision is no reason to wait.
+  if (task.replacement && specVersionOf(predecessor) !== specVersionOf(task)) return createdMs;
   if (endedAfterCreation(predecessor, task, nowMs)) return createdMs;
   return createdMs + delayAfter(predecessor, task, info);
 }

@@ -2,12 +2,13 @@
  * The restart part of a plan: replaces tasks that have ended or must leave their node, and starts
  * held replacements when they are due.
  */
-import { type Task, TaskState, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
+import { type Task, TaskState } from '#proto/gen/swarm';
 import { explainHeldTasks } from '../depends-on/hold.ts';
 import type { Draft } from '../draft.ts';
-import { activeTasks, compareAge, type Slot, type SlotKey } from '../slot.ts';
+import { activeTasks, compareAge, isPreparing, type Slot, type SlotKey } from '../slot.ts';
 import { endedByItself, hasEnded, mustLeave, runState } from '../task.ts';
-import { updateConfig } from '../update/config.ts';
+import { stopsFirst } from '../update/config.ts';
+import { noteHandOver, taskToReplace } from '../update/stop-first.ts';
 import {
   delayAfter,
   delayEndMs,
@@ -60,10 +61,10 @@ function retire(draft: Draft, key: SlotKey, task: Task, mayReplace: boolean): vo
   const next = { ...task, spec: draft.service.spec?.task };
   const delayMs = hasEnded(task) ? delayAfter(task, next, draft.info) : 0;
   const desired = firstDesiredState({ key, tasks }, draft.info, delayMs);
-  // A stop-first update retires the older tasks later in this plan, so `startHeldTasks` decides.
-  const isStopFirst = updateConfig(draft.service).order === UpdateConfigUpdateOrder.STOP_FIRST;
-  const isHeld = isStopFirst && others.length > 0;
-  draft.replace([task], TaskState.SHUTDOWN, key, isHeld ? TaskState.READY : desired);
+  // A stop-first update has yet to retire the older tasks, so `startHeldTasks` decides.
+  const isHeld = stopsFirst(draft.service) && others.length > 0;
+  const old = taskToReplace(draft, key, [task]);
+  draft.replace([task], TaskState.SHUTDOWN, key, isHeld ? TaskState.READY : desired, old);
 }
 
 /** Retires these tasks of the slot and adds one, which starts once they have stopped. */
@@ -74,7 +75,7 @@ export function replaceTasks(draft: Draft, key: SlotKey, retired: readonly Task[
       retired.includes(task) ? { ...task, desiredState: TaskState.SHUTDOWN } : task,
     );
   const desired = firstDesiredState({ key, tasks }, draft.info, 0);
-  draft.replace(retired, TaskState.SHUTDOWN, key, desired);
+  draft.replace(retired, TaskState.SHUTDOWN, key, desired, taskToReplace(draft, key, retired));
 }
 
 /**
@@ -82,6 +83,7 @@ export function replaceTasks(draft: Draft, key: SlotKey, retired: readonly Task[
  * waits for another one.
  */
 export function startHeldTasks(draft: Draft, key: SlotKey): void {
+  noteHandOver(draft, key);
   explainHeldTasks(draft, key);
   if (draft.waitReason !== '') return;
   const slot = draft.slotAt(key);
@@ -89,7 +91,7 @@ export function startHeldTasks(draft: Draft, key: SlotKey): void {
 }
 
 export function startWhenDue(draft: Draft, slot: Slot, task: Task): void {
-  if (task.desiredState !== TaskState.READY || hasEnded(task)) return;
+  if (task.desiredState !== TaskState.READY || hasEnded(task) || isPreparing(slot, task)) return;
   const { nodeOf, nowMs } = draft.info;
   const delayMs = delayEndMs(task, slot, draft.info);
   const waits = stoppingTasks(slot, nodeOf, nowMs).length > 0;

@@ -214,6 +214,7 @@ describe('a node returns', () => {
     const { cluster, first } = await setUp({ replicas: 1, task: pinned });
     cluster.stopMs = 10_000;
     await cluster.updateService('db', { image: 'b' });
+    await cluster.run(500);
     await lose(cluster);
     await cluster.returnNode('n1', new Set([first.id]));
     assert.equal(cluster.store.view.task.get(first.id)?.desiredState, TaskState.SHUTDOWN);

@@ -13,6 +13,7 @@ import type { Draft } from '../draft.ts';
 import { placementCheck } from '../placement.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
 import { mustDrain } from '../task.ts';
+import { taskToReplace } from '../update/stop-first.ts';
 
 /**
  * Whether the task has reached a node that refuses to start it. Its state does not tell, because the
@@ -35,8 +36,10 @@ export function isStranded(draft: Draft, task: Task): boolean {
 export function moveStrandedTasks(draft: Draft, key: SlotKey): void {
   if (key.nodeId !== '') return;
   for (const task of activeTasks(draft.slotAt(key))) {
-    // The new task is held until the node has given up the old one.
-    if (isStranded(draft, task)) draft.replace([task], TaskState.REMOVE, key, TaskState.READY);
+    if (!isStranded(draft, task)) continue;
+    // The new task is held until the node has given up the stranded one.
+    const old = taskToReplace(draft, key, [task]);
+    draft.replace([task], TaskState.REMOVE, key, TaskState.READY, old);
   }
 }
 

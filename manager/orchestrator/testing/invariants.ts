@@ -1,7 +1,7 @@
 /**
  * Checks the invariants of a service's tasks after every commit: desired states only move forward,
- * there are no more tasks than requested, a slot has one active task except during a start-first
- * update, a release or a move, and a task does not start while its predecessor may still run.
+ * there are no more tasks than requested, a slot has one active task except during an update, a
+ * release or a move, and a task does not start while its predecessor may still run.
  */
 
 import { assert, must } from '#lib/assert';
@@ -14,7 +14,7 @@ import { isBetweenRuns } from '#proto/model/schedule/status';
 import { rollbackConfigOf, serviceModeOf, updateConfigOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { stopWaitMs } from '../limits.ts';
-import { activeTasks, groupSlots, type Slot } from '../slot.ts';
+import { activeTasks, groupSlots, isPreparing, type Slot } from '../slot.ts';
 import { createdAtMs, isActive, mayStillRun } from '../task.ts';
 
 export function checkCommit(view: ReadTx, commit: Commit, nowMs: number): void {
@@ -81,8 +81,12 @@ function checkJob(service: Service, tasks: readonly Task[], commit: Commit): voi
   assert(mayRun.every(isWanted), 'a job keeps TotalCompletions');
 }
 
+function isHeldBeside(slot: Slot, task: Task): boolean {
+  return task.desiredState === TaskState.READY && isPreparing(slot, task);
+}
+
 function checkSlot(slot: Slot, startsFirst: boolean): void {
-  const wanted = activeTasks(slot).length;
+  const wanted = activeTasks(slot).filter((task) => !isHeldBeside(slot, task)).length;
   assert(wanted <= (startsFirst ? 2 : 1), 'a slot has one active task');
 }
 

@@ -276,7 +276,9 @@ export class TestCluster {
     const isAllowed = placementCheck(task.spec?.placement);
     const reservedOf = ({ spec }: Task): number => spec?.resources?.reservations?.memoryBytes ?? 0;
     const hasRoom = ({ id, description }: Node): boolean => {
-      const others = tx.task.where('node', id).filter((other) => occupies(other));
+      const others = tx.task
+        .where('node', id)
+        .filter((other) => occupies(other) && other.id !== task.replacement?.oldTaskId);
       const taken = others.reduce((sum, other) => sum + reservedOf(other), reservedOf(task));
       return reservedOf(task) === 0 || taken <= (description?.resources?.memoryBytes ?? 0);
     };

@@ -173,9 +173,8 @@ describe('adoption of a new spec', () => {
         const before = new Set(ids());
         await cluster.updateService('web', change);
         await cluster.run(30_000);
-        // If no node fits, the update waits for its first task.
-        const kept = cluster.running('web').filter(({ id }) => before.has(id));
-        assert.ok(kept.length < before.size);
+        // If no node fits, the first new task waits beside the old ones.
+        assert.ok(cluster.tasks('web').some(({ id }) => !before.has(id)));
       });
     });
   }

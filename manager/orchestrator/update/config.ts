@@ -24,15 +24,25 @@ export function isRollback(service: Service): boolean {
  * abort are start-first, and any failure aborts a release.
  */
 export function updateConfig(service: Service): EffectiveUpdateConfig {
-  const order = UpdateConfigUpdateOrder.START_FIRST;
-  if (isRollback(service)) {
-    const config = rollbackConfigOf(service.spec);
-    return abortsRelease(service) ? { ...config, order } : config;
-  }
+  if (isRollback(service)) return rollbackConfig(service);
   const config = updateConfigOf(service.spec);
   if (openRelease(service) === undefined) return config;
+  const order = UpdateConfigUpdateOrder.START_FIRST;
   const failureAction = UpdateConfigFailureAction.ROLLBACK;
   return { ...config, order, failureAction, maxFailureRatio: 0 };
+}
+
+/** Whether an old task stops before its replacement starts. A paused rollback keeps its order. */
+export function stopsFirst(service: Service): boolean {
+  const isPaused = service.updateStatus?.state === UpdateStatusUpdateState.ROLLBACK_PAUSED;
+  const { order } = isPaused ? rollbackConfig(service) : updateConfig(service);
+  return order === UpdateConfigUpdateOrder.STOP_FIRST;
+}
+
+function rollbackConfig(service: Service): EffectiveUpdateConfig {
+  const config = rollbackConfigOf(service.spec);
+  const order = UpdateConfigUpdateOrder.START_FIRST;
+  return abortsRelease(service) ? { ...config, order } : config;
 }
 
 /** False if the user has asked for start-first, by the order or by a release. */

@@ -3,7 +3,7 @@
  * revision are the update's attempts. So a new leader continues where the previous one stopped. A
  * slot counts towards the parallelism until its attempt runs or has failed.
  */
-import { type Task, TaskState, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
+import { type Task, TaskState } from '#proto/gen/swarm';
 import { type EffectiveUpdateConfig, stopGraceMs } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
@@ -19,13 +19,14 @@ import {
   specVersionOf,
 } from '../task.ts';
 import { isDirty } from './dirty.ts';
+import { stopsBefore } from './stop-first.ts';
 
 export type Progress =
   /** The slot has the current spec, or its attempt was given up. */
   | { readonly kind: 'done' }
   /** The slot has an old task and no attempt yet. */
   | { readonly kind: 'pending'; readonly old: readonly Task[] }
-  /** The slot has the task to keep, and the others must stop. */
+  /** The slot has a task to keep, and these must stop. */
   | { readonly kind: 'finish'; readonly extra: readonly Task[] }
   /** The attempt is starting. `replaces` tells whether an old task runs until then. */
   | {
@@ -64,8 +65,7 @@ export function progressOf(draft: Draft, slot: Slot, config: EffectiveUpdateConf
   }
   const runs = observedState(best) === TaskState.RUNNING;
   const extra = clean.filter((task) => task !== best);
-  const stopFirst = config.order === UpdateConfigUpdateOrder.STOP_FIRST;
-  if (runs || stopFirst) extra.push(...dirty);
+  extra.push(...(runs ? dirty : stopsBefore(draft, slot, best, dirty)));
   if (extra.length > 0) return { kind: 'finish', extra };
   // The delay counts from the first end, or a task that keeps crashing would hold up the update.
   if (attempts.some(hasEnded)) return afterEnd(draft, attempts, config);

@@ -150,14 +150,14 @@ test('update: only the replicas change → no update status, no task is replaced
   });
 });
 
-test('update: a new task does not start → paused, the other slots keep the old image', async () => {
+test('update: a new task does not start → paused, all slots keep the old image', async () => {
   await withService({ replicas: 3, update: config({}) }, async (cluster) => {
     cluster.behave = (task) => (imageOf(task) === 'bad' ? 'rejects' : 'healthy');
     await cluster.updateService('web', { image: 'bad' });
     await untilState(cluster, updateState.PAUSED);
     assert.match(messageOf(cluster), /^update paused due to failure or early termination of task /);
     await cluster.run(20_000);
-    assert.equal(running(cluster, 'old'), 2);
+    assert.equal(running(cluster, 'old'), 3);
     assert.equal(stateOf(cluster), updateState.PAUSED);
   });
 });
@@ -245,7 +245,7 @@ test('update: no node can run the new task → the status says so, and the updat
     const tookMs = cluster.clock.now() - startMs;
     assert.ok(Math.abs(tookMs - updateProgressDeadlineMs) < 2_000, `after ${tookMs} ms`);
     assert.match(messageOf(cluster), /not running after 10 minutes: no suitable node$/);
-    assert.equal(running(cluster, 'old'), 1);
+    assert.equal(running(cluster, 'old'), 2);
   });
 });
 

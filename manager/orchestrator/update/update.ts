@@ -26,6 +26,7 @@ import {
   started,
   waitingPatch,
 } from './status.ts';
+import { taskToReplace } from './stop-first.ts';
 
 /**
  * Pauses or rolls back an update with too many failures. This must be the first part of a plan.
@@ -66,18 +67,11 @@ function handleFailure(
 /** Advances the update in these slots, and records when it starts and completes. */
 export function advanceUpdate(draft: Draft, keys: readonly SlotKey[]): void {
   const config = updateConfig(draft.service);
-  if (isPaused(draft.service)) {
-    // If an attempt runs after all, the slot has two tasks until the old one is retired.
-    finishSlots(
-      draft,
-      slotStates(draft, keys, { ...config, order: UpdateConfigUpdateOrder.START_FIRST }),
-    );
-    return;
-  }
   const states = slotStates(draft, keys, config);
-  if (!isUnderWay(draft.service) && states.some(hasWork)) {
+  if (!isUnderWay(draft.service) && !isPaused(draft.service) && states.some(hasWork)) {
     draft.patchService(started(draft.info.nowMs));
   }
+  // Also in a paused update, an attempt may succeed after all.
   finishSlots(draft, states);
   if (!isUnderWay(draft.service)) return;
   const after = slotStates(draft, keys, config);
@@ -139,7 +133,7 @@ function startPending(
     if (progress.kind !== 'pending' || awaitedDrain(draft, key) !== '') continue;
     if (!startFirst && blockingNode(draft, key) !== '') continue;
     // After an interrupted update a slot may have two old tasks, of which only one is needed.
-    const stays = startFirst ? preferred(progress.old) : undefined;
+    const stays = startFirst ? preferred(progress.old) : taskToReplace(draft, key, []);
     const retired = progress.old.filter((task) => task !== stays);
     replaceTasks(draft, key, retired);
     busy++;
@@ -160,10 +154,11 @@ function awaitedDrain(draft: Draft, key: SlotKey): string {
  */
 function reportWaiting(draft: Draft, states: readonly SlotState[], awaited: string): void {
   let reason = awaited;
-  for (const { progress } of states) {
+  for (const { key, progress } of states) {
     if (progress.kind !== 'starting' || reason !== '') continue;
     const err = progress.task.status?.err ?? '';
     if (err !== '') reason = `task ${progress.task.id}: ${err}`;
+    else if (progress.task.replacement !== undefined) reason = blockingNode(draft, key);
   }
   for (const { key } of states.filter(isPending))
     reason ||= awaitedDrain(draft, key) || blockingNode(draft, key);

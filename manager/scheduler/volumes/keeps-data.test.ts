@@ -108,10 +108,10 @@ describe('a replica with data waits for its node', () => {
   });
 
   story(
-    'a lower limit per node → one replica waits',
+    'a lower limit per node → a new task waits, and both replicas run on',
     async (cluster) => {
       await cluster.deploy({ maxReplicas: 1 });
-      assert.match(await outcome(cluster), /^- .*as many replicas as are allowed.*\na$/);
+      assert.match(await outcome(cluster), /^- .*as many replicas as are allowed.*\na\na$/);
     },
     { replicas: 2, sources: ['db-{{.Task.Slot}}'] },
   );

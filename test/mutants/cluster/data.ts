@@ -150,12 +150,4 @@ export const mutants: readonly Mutant[] = [
     replace: '',
     by: 'cluster',
   },
-  {
-    name: 'an update stops a database that cannot start again on its full disk',
-    needs: ['full disk of a database'],
-    path: 'manager/orchestrator/restart/unfit-node.ts',
-    search: "const isBound = key.nodeId !== '' || nodeBoundSources(spec).length > 0;",
-    replace: "const isBound = key.nodeId !== '';",
-    by: 'cluster',
-  },
 ];

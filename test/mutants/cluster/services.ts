@@ -71,6 +71,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     by,
+    name: 'stop-first retires the old task while the new one still pulls its image',
+    needs: ['services'],
+    path: `${orchestrator}/update/stop-first.ts`,
+    search: 'observedState(next) < TaskState.READY || hasEnded(next)',
+    replace: 'observedState(next) < TaskState.ASSIGNED || hasEnded(next)',
+  },
+  {
+    by,
     name: 'an update completes without its monitor period',
     needs: ['services'],
     path: `${orchestrator}/update/update.ts`,

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   RestartPolicyRestartCondition,
   type Service,
+  type Task,
   TaskState,
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
@@ -19,7 +20,7 @@ import { observedState } from '#proto/model/task-state';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import { objectionTo, unmetConstraint } from '../support/placement.ts';
-import { nameOf } from '../support/services.ts';
+import { nameOf, taskIdOf } from '../support/services.ts';
 import { hasFailedAttempt, hasSpecOf, isPaused, isUpdating } from '../support/settled.ts';
 import {
   describe,
@@ -35,7 +36,8 @@ import {
   taskLog,
 } from '../support/task-log.ts';
 
-const { COMPLETED, ROLLBACK_COMPLETED, ROLLBACK_STARTED } = UpdateStatusUpdateState;
+const { COMPLETED, ROLLBACK_COMPLETED, ROLLBACK_STARTED, ROLLBACK_PAUSED } =
+  UpdateStatusUpdateState;
 const { CONTINUE, ROLLBACK } = UpdateConfigFailureAction;
 /** Clocks count whole milliseconds. */
 const slackMs = 5;
@@ -50,7 +52,8 @@ function hasReleases({ release }: Service): boolean {
 }
 
 function configOf(service: Service): EffectiveUpdateConfig {
-  return isRollback(service) ? rollbackConfigOf(service.spec) : updateConfigOf(service.spec);
+  const rollsBack = isRollback(service) || service.updateStatus?.state === ROLLBACK_PAUSED;
+  return rollsBack ? rollbackConfigOf(service.spec) : updateConfigOf(service.spec);
 }
 
 /** Whether the container has failed by itself within the monitor period, whatever the store says. */
@@ -81,25 +84,30 @@ class UpdateJudge {
   readonly #log: TaskLog;
   /** The new tasks for which an update has taken a running one away, or will once they run. */
   readonly #attempts = new WeakSet<TaskRecord>();
+  /** The ids of the tasks whose containers were created, which takes their images. */
+  readonly #created = new Set<string>();
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
     this.#log = taskLog(cluster);
+    cluster.on('container', (_host, _event, request) => this.#created.add(taskIdOf(request)));
   }
 
   /** `before` is the service before the commit. */
   judgeTask(service: Service, before: Service, change: TaskChange, all: readonly TaskChange[]) {
     const { record } = change;
     const config = configOf(isUpdating(service) ? service : before);
-    if (change.before !== undefined) {
-      const isRetired = isWanted(change.before) && record.task.desiredState === TaskState.SHUTDOWN;
-      if (isRetired && this.#serves(service, record))
-        this.#checkOrder(isUpdating(service) ? service : before, record);
-      return;
-    }
     const wasWanted = (it: TaskRecord): boolean =>
       isWanted(all.find((other) => other.record === it)?.before ?? it.task);
     const others = record.slot.filter((it) => it !== record && it.isStored && wasWanted(it));
+    if (change.before !== undefined) {
+      const isRetired = isWanted(change.before) && record.task.desiredState === TaskState.SHUTDOWN;
+      if (!isRetired || !this.#serves(service, record)) return;
+      const updated = isUpdating(service) ? service : before;
+      if (config.order === UpdateConfigUpdateOrder.START_FIRST) this.#checkOrder(updated, record);
+      else if (isRunning(change.before)) this.#checkPreparation(updated, record.task, others);
+      return;
+    }
     const isMove = record.task.slot !== 0 && record.task.nodeId !== '';
     if (isMove || others.length !== 1 || !others.every((it) => this.#serves(service, it))) return;
     this.#checkPace(service, record, config);
@@ -153,7 +161,6 @@ class UpdateJudge {
 
   #checkOrder(service: Service, record: TaskRecord): void {
     const { task, slot } = record;
-    if (configOf(service).order !== UpdateConfigUpdateOrder.START_FIRST) return;
     this.#cluster.count('tasks replaced start-first');
     if (slot.some((other) => isWanted(other.task) && isRunning(other.task))) return;
     if (this.#mustMakeRoom(service, record)) {
@@ -162,6 +169,21 @@ class UpdateJudge {
     }
     const facts = `${labelOf(task)} was retired, and no other task of its slot runs`;
     this.#cluster.fail('start-first keeps the old task until the new one runs', facts);
+  }
+
+  #checkPreparation(service: Service, task: Task, mates: readonly TaskRecord[]): void {
+    const cluster = this.#cluster;
+    // Moves of volumes and restarts after another service are no updates.
+    if (task.stoppedFor !== '' || (hasSpecOf(service, task) && !isUpdating(service))) return;
+    const others = mates.map((it) => it.task);
+    const lacksAddress = ({ status }: Task): boolean => /no free address/.test(status?.err ?? '');
+    if (others.some((next) => this.#created.has(next.id) || lacksAddress(next))) {
+      cluster.count('tasks replaced stop-first');
+      return;
+    }
+    const next = others.map(describe).join(', ') || 'no replacement';
+    const facts = `${labelOf(task)} was retired with ${next}`;
+    cluster.fail('stop-first keeps the old task until the new one has its image', facts);
   }
 
   #checkPace(service: Service, next: TaskRecord, config: EffectiveUpdateConfig): void {
@@ -257,6 +279,7 @@ export const feature: Feature = {
     'completed updates',
     'paused updates',
     'tasks replaced start-first',
+    'tasks replaced stop-first',
     'updates completed with tolerated failures',
   ],
   start,

@@ -25,7 +25,8 @@ const replicasMaxOf = ({ spec }: Task): number => spec?.placement?.maxReplicas |
 /**
  * Why the task does not fit on the node beside the others there; undefined if it does. `together`
  * are the tasks that the same commit has assigned. Those with a higher limit of replicas do not
- * count against this task's limit, because the scheduler may have placed them after it.
+ * count against this task's limit, because the scheduler may have placed them after it. The new task
+ * of a stop-first update may have the room of its old one.
  */
 export function objectionTo(
   view: ReadTx,
@@ -35,9 +36,12 @@ export function objectionTo(
 ): string | undefined {
   const unmet = unmetConstraint(task.spec, node);
   if (unmet !== undefined) return `it does not meet ${unmet}`;
-  const others = view.task
+  const present = view.task
     .where('node', node.id)
     .filter((it) => it.id !== task.id && observedState(it) >= TaskState.ASSIGNED && !hasEnded(it));
+  const sharesRoom = ({ id, replacement }: Task): boolean =>
+    together.some((it) => it.id === id) && present.some((it) => it.id === replacement?.oldTaskId);
+  const others = present.filter((it) => it.id !== task.replacement?.oldTaskId && !sharesRoom(it));
   const replicasMax = replicasMaxOf(task);
   const later = together.filter((it) => replicasMaxOf(it) > replicasMax).map(({ id }) => id);
   const replicas = others.filter(

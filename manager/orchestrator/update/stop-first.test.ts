@@ -1,0 +1,153 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { must } from '#lib/assert';
+import {
+  Annotations,
+  Network,
+  NetworkAttachment,
+  NetworkSpec,
+  ResourceRequirements,
+  Resources,
+  type Task,
+  TaskState,
+  TaskStatus,
+  UpdateConfig,
+  UpdateConfigFailureAction,
+  UpdateConfigUpdateOrder,
+} from '#proto/gen/swarm';
+import { observedState } from '#proto/model/task-state';
+import { stopWaitMs } from '../limits.ts';
+import { isActive } from '../task.ts';
+import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
+
+const { PAUSE, CONTINUE, ROLLBACK } = UpdateConfigFailureAction;
+
+function imageOf({ spec }: Task): string {
+  return spec?.container?.image ?? '';
+}
+
+async function start(t: TestContext, change: ServiceChange): Promise<TestCluster> {
+  const cluster = new TestCluster();
+  t.after(() => cluster.stop());
+  await cluster.addNodes('n1', 'n2');
+  await cluster.createService('web', { image: 'old', ...change });
+  await cluster.run(500);
+  return cluster;
+}
+
+function newTask(cluster: TestCluster): Task {
+  const found = cluster.tasks('web').find((task) => imageOf(task) === 'new' && isActive(task));
+  return must(found, 'the update has created a task');
+}
+
+function images(cluster: TestCluster): string {
+  return cluster.running('web').map(imageOf).join();
+}
+
+for (const [mode, change] of Object.entries({ replicated: { replicas: 2 }, global: {} })) {
+  for (const [failureAction, message] of [
+    [PAUSE, /^update paused .*: no such image$/],
+    [ROLLBACK, /^rollback completed$/],
+    [CONTINUE, /^update completed$/],
+  ] as const) {
+    test(`stop-first: ${mode}, no such image → the old tasks run on, ${message.source}`, async (t) => {
+      const update = UpdateConfig.create({ parallelism: 1, failureAction });
+      const cluster = await start(t, { ...change, spec: { update } });
+      const before = cluster.running('web').map(({ id }) => id);
+      cluster.behave = (task) => (imageOf(task) === 'new' ? 'rejects' : 'healthy');
+      await cluster.updateService('web', { image: 'new' });
+      await cluster.run(20_000, 200);
+      assert.match(cluster.service('web').updateStatus?.message ?? '', message);
+      const after = cluster.running('web').map(({ id }) => id);
+      assert.deepEqual([after.length, after.sort()], [2, before.sort()]);
+    });
+  }
+}
+
+test('stop-first: the image appears during the pause → the slot changes over, never running twice', async (t) => {
+  const cluster = await start(t, { replicas: 1 });
+  cluster.behave = (task) => (imageOf(task) === 'new' ? 'rejects' : 'healthy');
+  await cluster.updateService('web', { image: 'new' });
+  await cluster.run(1_000);
+  cluster.behave = () => 'healthy';
+  cluster.stopMs = 1_000;
+  await cluster.runUntil(() => {
+    const started = cluster
+      .tasks('web')
+      .filter((task) => observedState(task) === TaskState.RUNNING);
+    assert.ok(started.length <= 1);
+    return images(cluster) === 'new';
+  }, 15_000);
+});
+
+test('stop-first: a long pull → the old task serves, and then has all its time to stop', async (t) => {
+  const cluster = await start(t, { replicas: 1 });
+  await cluster.updateService('web', { image: 'new' });
+  await cluster.runUntil(() =>
+    cluster.tasks('web').some((task) => observedState(task) === TaskState.PREPARING),
+  );
+  await cluster.clock.advanceAsync(2 * stopWaitMs);
+  assert.equal(images(cluster), 'old');
+  cluster.stopMs = 20_000;
+  await cluster.run(15_000, 500);
+  assert.deepEqual([images(cluster), newTask(cluster).desiredState], ['', TaskState.READY]);
+  await cluster.run(8_000, 500);
+  assert.equal(images(cluster), 'new');
+});
+
+test('stop-first: each task fills its node → the new ones are prepared in the room of the old ones', async (t) => {
+  const reservations = Resources.create({ memoryBytes: 600 });
+  const task = { resources: ResourceRequirements.create({ reservations }) };
+  const cluster = await start(t, { replicas: 2, task });
+  await cluster.updateService('web', { image: 'new' });
+  await cluster.runUntil(() =>
+    cluster.tasks('web').some((task) => observedState(task) === TaskState.PREPARING),
+  );
+  // A new leader checks the reservations of all nodes.
+  await cluster.restartLeader();
+  await cluster.runUntil(() => images(cluster) === 'new,new', 2_000);
+  assert.equal(cluster.tasks('web').length, 4, 'none was evicted');
+});
+
+test('stop-first: changed to start-first while a task is held → the old one stays until a new one runs', async (t) => {
+  const cluster = await start(t, { replicas: 1 });
+  await cluster.updateService('web', { image: 'new' });
+  await cluster.step();
+  const update = UpdateConfig.create({ order: UpdateConfigUpdateOrder.START_FIRST });
+  await cluster.updateService('web', { spec: { update } });
+  await cluster.runUntil(() => {
+    assert.notEqual(images(cluster), '');
+    return images(cluster) === 'new';
+  }, 2_000);
+});
+
+test('stop-first: chosen while a start-first task has no node → a held task takes its place', async (t) => {
+  const update = UpdateConfig.create({ order: UpdateConfigUpdateOrder.START_FIRST });
+  const cluster = await start(t, { replicas: 1, spec: { update } });
+  cluster.behave = () => 'stuck';
+  await cluster.updateService('web', { image: 'new' });
+  await cluster.run(200);
+  await cluster.updateService('web', { spec: { update: UpdateConfig.create() } });
+  await cluster.run(200);
+  assert.deepEqual([images(cluster), newTask(cluster).desiredState], ['old', TaskState.READY]);
+});
+
+for (const [name, left] of [
+  ['tiny', ''],
+  ['other', 'old'],
+]) {
+  test(`stop-first: network ${name} is full → the old task stops only if it has an address there`, async (t) => {
+    const cluster = await start(t, { replicas: 1 });
+    const spec = NetworkSpec.create({ annotations: Annotations.create({ name: 'tiny' }) });
+    const networks = [NetworkAttachment.create({ network: Network.create({ spec }) })];
+    await cluster.updateService('web', { image: 'new' });
+    await cluster.clock.advanceAsync(0);
+    const err = `network ${name} (10.9.0.0/30) has no free address: all 1 are in use`;
+    await cluster.store.update((tx) => {
+      tx.update('task', { ...must(cluster.running('web')[0], 'the old task runs'), networks });
+      tx.update('task', { ...newTask(cluster), status: TaskStatus.create({ err }) });
+    });
+    await cluster.clock.advanceAsync(100);
+    assert.equal(images(cluster), left);
+  });
+}

@@ -1,0 +1,86 @@
+/**
+ * A stop-first update prepares the new task while the old one runs, and stops the old one only when
+ * the new one has its image and its container. So a new task that cannot be prepared harms nothing.
+ */
+import { NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
+import { networkName } from '#proto/model/network';
+import { refusalOf } from '#proto/model/node/conditions';
+import { observedState } from '#proto/model/task-state';
+import { timestampOfMs } from '#proto/model/time';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import type { Draft } from '../draft.ts';
+import { drainPollMs } from '../limits.ts';
+import { delayEndMs } from '../restart/delay.ts';
+import { activeTasks, isPreparing, type Slot, type SlotKey } from '../slot.ts';
+import { hasEnded } from '../task.ts';
+import { stopsFirst } from './config.ts';
+import { isDirty } from './dirty.ts';
+import { isPaused } from './status.ts';
+
+function isRunning(task: Task): boolean {
+  return observedState(task) === TaskState.RUNNING;
+}
+
+/** The outdated task that runs on while the slot's next one is prepared, if the order is stop-first. */
+export function taskToReplace(
+  draft: Draft,
+  key: SlotKey,
+  retired: readonly Task[],
+): Task | undefined {
+  if (!stopsFirst(draft.service)) return undefined;
+  return activeTasks(draft.slotAt(key)).find(
+    (task) => !retired.includes(task) && isRunning(task) && isDirty(draft, task),
+  );
+}
+
+/** The tasks that must stop before `next` runs. `dirty` are the slot's outdated tasks. */
+export function stopsBefore(
+  draft: Draft,
+  slot: Slot,
+  next: Task,
+  dirty: readonly Task[],
+): readonly Task[] {
+  const isStopFirst = stopsFirst(draft.service);
+  const old = dirty.find(isRunning);
+  if (old === undefined) return isStopFirst ? dirty : [];
+  // If the user has changed the order and the task cannot have started, the slot begins again.
+  const waits = next.desiredState === TaskState.READY || observedState(next) < TaskState.ASSIGNED;
+  if (waits && isStopFirst !== (next.replacement?.oldTaskId === old.id)) return [next];
+  if (!isStopFirst) return [];
+  // A replica must not leave its data because its node has begun to refuse tasks.
+  const isBound = nodeBoundSources(old.spec).length > 0;
+  if (isBound && refusalOf(draft.info.nodeOf(old.nodeId)) !== undefined) return [];
+  const mayStop = isPrepared(draft, slot, next) || needsAddressOf(draft, next, old);
+  return mayStop ? dirty : dirty.filter((task) => task !== old);
+}
+
+/** Whether the task can start as soon as its predecessor has stopped. */
+function isPrepared(draft: Draft, slot: Slot, next: Task): boolean {
+  const { nodeOf, nowMs } = draft.info;
+  if (observedState(next) < TaskState.READY || hasEnded(next)) return false;
+  const node = nodeOf(next.nodeId);
+  // The last report of a node without a session may be outdated.
+  const isFit = node?.status?.state === NodeStatusState.READY && refusalOf(node) === undefined;
+  const dueMs = isFit ? delayEndMs(next, slot, draft.info) : nowMs + drainPollMs;
+  if (dueMs > nowMs) draft.wakeAt(dueMs);
+  return dueMs <= nowMs;
+}
+
+/** In a full network, the new task gets an address only after the old one has released its own. */
+function needsAddressOf(draft: Draft, next: Task, old: Task): boolean {
+  const [, name] = /^network (\S+) .* has no free address: all /.exec(next.status?.err ?? '') ?? [];
+  if (name === undefined || isPaused(draft.service)) return false;
+  return old.networks.some(({ network }) => network && networkName(network) === name);
+}
+
+/** Notes when the old task was retired, for whatever reason. The wait for its end counts from then. */
+export function noteHandOver(draft: Draft, key: SlotKey): void {
+  const slot = draft.slotAt(key);
+  for (const task of activeTasks(slot)) {
+    const { replacement } = task;
+    if (replacement === undefined || replacement.handedOverAt !== undefined) continue;
+    if (isPreparing(slot, task) || hasEnded(task)) continue;
+    const handedOverAt = timestampOfMs(draft.info.nowMs);
+    draft.adopt(task, { replacement: { ...replacement, handedOverAt } });
+  }
+}
