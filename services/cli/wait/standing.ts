@@ -51,8 +51,12 @@ export interface Standing {
 const noTasksText = 'waiting for tasks: no node takes any yet';
 const startingStates = ['assigned', 'accepted', 'preparing', 'starting'];
 
-/** Whether the task may start now. One that should be ready waits for a delay or a service. */
-function isReleased({ DesiredState }: TaskJson): boolean {
+/**
+ * Whether the task may go on now. One that should be ready is placed and prepared, as in a stop-first
+ * update, and then waits for a delay, a service or the old task.
+ */
+function isReleased({ DesiredState, Status: { State = '' } }: TaskJson): boolean {
+  if (DesiredState === 'ready') return ['new', 'pending', 'preparing'].includes(State);
   return DesiredState === 'running' || DesiredState === 'complete';
 }
 
