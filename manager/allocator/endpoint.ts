@@ -10,6 +10,7 @@ import {
   type Network,
   type Service,
 } from '#proto/gen/swarm';
+import { specInForce } from '#proto/model/depends-on';
 import { deepEqual } from '#proto/model/equal';
 import { attachmentsOf, isLan, isNodeLocal, networkName } from '#proto/model/network';
 import { isTerminal, observedState } from '#proto/model/task-state';
@@ -25,7 +26,8 @@ export type EndpointOutcome =
  * The ids of the networks in which the service needs a virtual address. On a LAN, nothing would
  * balance connections to one, so names resolve to the tasks there.
  */
-function vipNetworks(view: ReadTx, { spec }: Service): string[] {
+function vipNetworks(view: ReadTx, service: Service): string[] {
+  const spec = specInForce(service);
   if (spec?.endpoint?.mode === EndpointSpecResolutionMode.DNSRR) return [];
   const targets = attachmentsOf(spec?.task, spec).map(({ target }) => target);
   return [...new Set(targets)].filter((id) => {
@@ -39,7 +41,8 @@ function vipNetworks(view: ReadTx, { spec }: Service): string[] {
  * more: virtual addresses in networks that its older tasks still use.
  */
 export function isAllocated(view: ReadTx, service: Service): boolean {
-  const { endpoint, spec } = service;
+  const { endpoint } = service;
+  const spec = specInForce(service);
   const networks = vipNetworks(view, service);
   if (endpoint === undefined) return spec?.endpoint === undefined && networks.length === 0;
   const ports = arePortsComplete(spec?.endpoint?.ports ?? [], endpoint.ports);
@@ -64,7 +67,7 @@ function neededVips(
   requested: readonly string[],
 ): readonly EndpointVirtualIP[] {
   const all = service.endpoint?.virtualIps ?? [];
-  if (service.spec?.endpoint?.mode === EndpointSpecResolutionMode.DNSRR) return [];
+  if (specInForce(service)?.endpoint?.mode === EndpointSpecResolutionMode.DNSRR) return [];
   const surplus = all.filter(({ networkId }) => !requested.includes(networkId));
   if (surplus.length === 0) return all;
   const used = new Set(
@@ -83,7 +86,7 @@ export function allocateEndpoint(
   index: AddressIndex,
   allocator: AddressAllocator,
 ): EndpointOutcome {
-  const spec = service.spec?.endpoint;
+  const spec = specInForce(service)?.endpoint;
   const requested = vipNetworks(view, service);
   if (spec === undefined && requested.length === 0 && service.endpoint === undefined) {
     return { kind: 'endpoint', endpoint: undefined };

@@ -27,8 +27,10 @@ function redactServiceSpec(spec: ServiceSpec | undefined): ServiceSpec | undefin
 }
 
 export function redactService(service: Service): Service {
+  const earlier = service.earlierRevision;
   return {
     ...service,
+    earlierRevision: earlier && { ...earlier, spec: redactServiceSpec(earlier.spec) },
     spec: redactServiceSpec(service.spec),
     previousSpec: redactServiceSpec(service.previousSpec),
   };

@@ -33,7 +33,8 @@ export function listRevisions(view: ReadTx, service: Service): readonly ServiceR
   const revisions = storedRevisions(view, service.id).map((one) => serviceRevisions.of(one));
   revisions.push(...unrecorded(view, service, revisions.at(-1)));
   const current = must(revisions.pop(), 'the current spec is a revision');
-  revisions.push({ ...current, rollout: service.updateStatus ?? current.rollout });
+  const hasWaited = service.earlierRevision !== undefined;
+  revisions.push({ ...current, rollout: service.updateStatus ?? current.rollout, hasWaited });
   const { release } = service;
   return revisions.map((each) =>
     each.number === release?.revision ? withRelease(each, release) : each,
@@ -77,7 +78,9 @@ function closeLast(tx: WriteTx, { before, after, cause }: SpecChange): ServiceRe
   const last = must(missing.at(-1) ?? stored, 'the replaced spec is a revision');
   const hasFailed = cause === Cause.AUTO_ROLLBACK;
   const rollout = hasFailed ? after.updateStatus : before.updateStatus;
-  if (rollout !== undefined) putRevision(tx, before.id, { ...last, rollout, hasFailed });
+  const hasWaited = before.earlierRevision !== undefined;
+  if (rollout !== undefined) putRevision(tx, before.id, { ...last, rollout, hasFailed, hasWaited });
+  else if (hasWaited !== last.hasWaited) putRevision(tx, before.id, { ...last, hasWaited });
   return last;
 }
 

@@ -26,6 +26,7 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { specInForce } from '#proto/model/depends-on';
 import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
 import { drainMsOf, isRouted, servedRoutesOf } from '#proto/model/edge/routes';
 import { hostnameBytesMax } from '#proto/model/limits';
@@ -273,7 +274,8 @@ function commonPart({ id, spec }: Service): Partial<TableService> {
   return { serviceId: id, name, affinity: hasAffinity(spec), drainMs: drainMsOf(spec) };
 }
 
-function attachmentOf({ spec }: Service, networkId: string) {
+function attachmentOf(service: Service, networkId: string) {
+  const spec = specInForce(service);
   return attachmentsOf(spec?.task, spec).find(({ target }) => target === networkId);
 }
 

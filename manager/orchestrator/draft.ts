@@ -179,7 +179,8 @@ export class Draft {
       Object.keys(patch).length > 0
         ? [[{ kind: 'patch-service', patch }], ...this.#steps]
         : this.#steps;
-    const mayWait = this.#waitReason !== '' || isUnderWay(this.#service);
+    const isUpdating = isUnderWay(this.#service) || this.#service.earlierRevision !== undefined;
+    const mayWait = this.#waitReason !== '' || isUpdating;
     const waitsFor = dependenciesOf(this.#service.spec)
       .filter(({ restarts }) => mayWait || restarts)
       .map(({ service }) => service);

@@ -14,6 +14,7 @@ export function planHeldService(info: PlanInput): Plan {
   const { service } = info;
   const isGlobal = serviceModeOf(service.spec).startsWith('global');
   const draft = new Draft(info, isGlobal ? 'by-node' : 'by-number');
+  if (service.earlierRevision !== undefined) draft.patchService({ earlierRevision: undefined });
   const endedInDocker = new Set(service.dockerTaskIds);
   for (const { tasks } of draft.slots()) {
     const present = tasks.filter((task) => task.desiredState < TaskState.REMOVE);

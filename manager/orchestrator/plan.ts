@@ -45,6 +45,7 @@ export type ServicePatch = Partial<
     | 'rebalance'
     | 'release'
     | 'dependenciesMet'
+    | 'earlierRevision'
   >
 >;
 

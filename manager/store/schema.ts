@@ -42,9 +42,10 @@ function configIds(spec: TaskSpec | undefined): string[] {
   return [...(container?.configs ?? []).map((reference) => reference.configId), credentials];
 }
 
-/** During a release, a service also creates tasks from its stable spec. */
+/** A service also creates tasks from the stable spec of a release, and from an earlier revision. */
 function usedBy(idsOf: (spec: ServiceSpec | undefined) => readonly string[]): KeysOf<'service'> {
-  return (service) => distinct([...idsOf(service.spec), ...idsOf(stableSpecOf(service))]);
+  return (service) =>
+    distinct([service.spec, stableSpecOf(service), service.earlierRevision?.spec].flatMap(idsOf));
 }
 
 const ownName = (object: Objects['resource' | 'extension']): readonly string[] =>

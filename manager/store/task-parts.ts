@@ -3,6 +3,7 @@
  * these objects; this lets decoded tasks share them too, which saves most of their memory.
  */
 import { type Network, NetworkAttachment, type Service, Task } from '#proto/gen/swarm';
+import { specInForce } from '#proto/model/depends-on';
 import { deepEqual } from '#proto/model/equal';
 import type { Tables } from './state.ts';
 
@@ -25,7 +26,12 @@ export function withSharedParts(task: Task, tables: Tables, seen?: Map<string, N
   };
   return Task.create({
     ...task,
-    spec: shared(task.spec, service.spec?.task, service.previousSpec?.task),
+    spec: shared(
+      task.spec,
+      service.spec?.task,
+      service.previousSpec?.task,
+      specInForce(service)?.task,
+    ),
     serviceAnnotations: shared(task.serviceAnnotations, service.spec?.annotations),
     endpoint: shared(task.endpoint, service.endpoint),
     networks: task.networks.map((each) =>

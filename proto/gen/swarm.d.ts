@@ -3366,6 +3366,8 @@ export interface ServiceRevision {
   readonly hasFailed: boolean;
   /** The release that this revision started, without its preview token. */
   readonly release: ReleaseStatus | undefined;
+  /** It was still waiting for a job when it was replaced, so it has never run. */
+  readonly hasWaited: boolean;
   readonly mark: DeploymentMark | undefined;
 }
 export declare const ServiceRevision: MessageType<ServiceRevision>;
@@ -3564,6 +3566,8 @@ export interface Service {
   readonly follow: FollowStatus | undefined;
   /** Shoal only. The actor that created the service, for the first revision of its history. */
   readonly creator: string;
+  /** Shoal only. Set while `spec` waits for a job to complete. New tasks get this revision until then. */
+  readonly earlierRevision: EarlierRevision | undefined;
   /** Shoal only. The deployment that created the service, for the first revision of its history. */
   readonly creationMark: DeploymentMark | undefined;
 }
@@ -3571,6 +3575,18 @@ export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
 export declare function readService(reader: Reader, end: number): Service;
 export declare function writeService(message: Service, writer: Writer): Writer;
+
+/** The revision that ran before an update. */
+export interface EarlierRevision {
+  readonly spec: ServiceSpec | undefined;
+  readonly specVersion: Version | undefined;
+  /** Its number in the history; 0 if that is no longer kept. */
+  readonly number: number;
+}
+export declare const EarlierRevision: MessageType<EarlierRevision>;
+export declare function createEarlierRevision(init?: Partial<EarlierRevision>): EarlierRevision;
+export declare function readEarlierRevision(reader: Reader, end: number): EarlierRevision;
+export declare function writeEarlierRevision(message: EarlierRevision, writer: Writer): Writer;
 
 /** Shoal only. Says which run of `shoal stack deploy` or `rollback` has made a revision. It is no part of the spec, and only clients interpret it. */
 export interface DeploymentMark {

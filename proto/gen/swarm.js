@@ -9169,7 +9169,7 @@ export function readGetRouteAuthorityResponse(r, end) {
 export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
 
 export function createServiceRevision(init) {
-  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: emptyMap, rollout: undefined, hasFailed: false, release: undefined, mark: undefined, ...init };
+  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: emptyMap, rollout: undefined, hasFailed: false, release: undefined, hasWaited: false, mark: undefined, ...init };
 }
 export function writeServiceRevision(m, w) {
   if (m.number !== 0) writeUint64(w.uint32(8), m.number);
@@ -9188,7 +9188,8 @@ export function writeServiceRevision(m, w) {
   if (m.rollout !== undefined) writeUpdateStatus(m.rollout, w.uint32(82).fork()).ldelim();
   if (m.hasFailed !== false) w.uint32(88).bool(m.hasFailed);
   if (m.release !== undefined) writeReleaseStatus(m.release, w.uint32(98).fork()).ldelim();
-  if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(226).fork()).ldelim();
+  if (m.hasWaited !== false) w.uint32(104).bool(m.hasWaited);
+  if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(114).fork()).ldelim();
   return w;
 }
 export function readServiceRevision(r, end) {
@@ -9253,7 +9254,11 @@ export function readServiceRevision(r, end) {
         m.release = readReleaseStatus(r, readEnd(r));
         break;
       }
-      case 28: {
+      case 13: {
+        m.hasWaited = r.bool();
+        break;
+      }
+      case 14: {
         m.mark = readDeploymentMark(r, readEnd(r));
         break;
       }
@@ -9742,7 +9747,7 @@ export function readNode(r, end) {
 export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', creationMark: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -9768,7 +9773,8 @@ export function writeService(m, w) {
   if (m.release !== undefined) writeReleaseStatus(m.release, w.uint32(8242).fork()).ldelim();
   if (m.follow !== undefined) writeFollowStatus(m.follow, w.uint32(8322).fork()).ldelim();
   if (m.creator !== '') w.uint32(8402).string(m.creator);
-  if (m.creationMark !== undefined) writeDeploymentMark(m.creationMark, w.uint32(8530).fork()).ldelim();
+  if (m.earlierRevision !== undefined) writeEarlierRevision(m.earlierRevision, w.uint32(8410).fork()).ldelim();
+  if (m.creationMark !== undefined) writeDeploymentMark(m.creationMark, w.uint32(8418).fork()).ldelim();
   return w;
 }
 export function readService(r, end) {
@@ -9855,7 +9861,11 @@ export function readService(r, end) {
         m.creator = r.string();
         break;
       }
-      case 1066: {
+      case 1051: {
+        m.earlierRevision = readEarlierRevision(r, readEnd(r));
+        break;
+      }
+      case 1052: {
         m.creationMark = readDeploymentMark(r, readEnd(r));
         break;
       }
@@ -9866,6 +9876,40 @@ export function readService(r, end) {
   return m;
 }
 export const Service = messageType('docker.swarmkit.v1.Service', createService, writeService, readService);
+
+export function createEarlierRevision(init) {
+  return { spec: undefined, specVersion: undefined, number: 0, ...init };
+}
+export function writeEarlierRevision(m, w) {
+  if (m.spec !== undefined) writeServiceSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.specVersion !== undefined) writeVersion(m.specVersion, w.uint32(18).fork()).ldelim();
+  if (m.number !== 0) writeUint64(w.uint32(24), m.number);
+  return w;
+}
+export function readEarlierRevision(r, end) {
+  const m = createEarlierRevision();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readServiceSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.specVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.number = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EarlierRevision = messageType('docker.swarmkit.v1.EarlierRevision', createEarlierRevision, writeEarlierRevision, readEarlierRevision);
 
 export function createDeploymentMark(init) {
   return { number: 0, restored: 0, removed: emptyList, ...init };

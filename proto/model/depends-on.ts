@@ -1,5 +1,5 @@
 /** The services that must run or have completed before a service starts. */
-import type { ServiceSpec } from '#proto/gen/swarm';
+import type { Service, ServiceSpec } from '#proto/gen/swarm';
 import { isJob } from './revision/iteration.ts';
 import type { Dependency } from './settings/dependencies.ts';
 import { forStored, invalidLabel, read } from './settings/read.ts';
@@ -31,4 +31,9 @@ export function dependenciesIn(labels: Labels | undefined): readonly Dependency[
 
 export function dependenciesOf(spec: ServiceSpec | undefined): readonly Dependency[] {
   return dependenciesIn(spec?.annotations?.labels);
+}
+
+/** The spec that has the service's networks and ports: the earlier one while an update waits. */
+export function specInForce({ earlierRevision, spec }: Service): ServiceSpec | undefined {
+  return earlierRevision?.spec ?? spec;
 }

@@ -61,19 +61,22 @@ export function withRelease(scope: ReleaseScope, before: Service, after: Service
   return open === undefined ? after : overtaken(before, after, open);
 }
 
-function hasSameContainer(view: ReadTx, left = noSpec, right = noSpec): boolean {
+export function hasSameContainer(view: ReadTx, left = noSpec, right = noSpec): boolean {
   return makesSameContainer(left, right, view.cluster.all()[0]?.spec?.taskDefaults?.logDriver);
 }
 
 /** The spec that serves now. Undefined if no task runs: then there is no traffic to protect. */
-function stableOf(view: ReadTx, service: Service): Stable | undefined {
+export function stableOf(view: ReadTx, service: Service): Stable | undefined {
   const { previousSpec, previousSpecVersion } = service;
   const previous = { previousSpec, previousSpecVersion };
-  const current = { previousSpec: service.spec, previousSpecVersion: service.specVersion };
+  // A spec that waits for a job has not run yet.
+  const { spec, specVersion } = service.earlierRevision ?? service;
+  const current = { previousSpec: spec, previousSpecVersion: specVersion };
   const open = openRelease(service);
   if (open !== undefined) return open.state === HOLDING ? previous : current;
   const running = view.task.where('service', service.id).filter(isServing);
   if (running.length === 0) return undefined;
+  if (service.earlierRevision !== undefined) return current;
   const { UPDATING, PAUSED } = UpdateStatusUpdateState;
   const state = service.updateStatus?.state;
   if (previousSpec === undefined || (state !== UPDATING && state !== PAUSED)) return current;

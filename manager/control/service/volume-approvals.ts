@@ -28,8 +28,9 @@ function stillMounted(
   const waiting = tx.task
     .where('service', serviceId)
     .filter((task) => observedState(task) < TaskState.ASSIGNED);
-  const previous = tx.service.get(serviceId)?.previousSpec?.task;
-  const specs = new Set([previous, before, after, ...waiting.map(({ spec }) => spec)]);
+  const { previousSpec, earlierRevision } = tx.service.get(serviceId) ?? {};
+  const former = [previousSpec?.task, earlierRevision?.spec?.task];
+  const specs = new Set([...former, before, after, ...waiting.map(({ spec }) => spec)]);
   const mounted = new Set(sourceKeysOf([...specs].flatMap(namedVolumeMounts)));
   return sources.filter((source) => mounted.has(source));
 }

@@ -69,6 +69,6 @@ export class ConstraintEnforcer implements Planner {
 
 /** Whether the task has an older spec and a running or paused update will replace it. */
 function awaitsUpdate(task: Task, service: Service): boolean {
-  const isUnfinished = isUnderWay(service) || isPaused(service);
+  const isUnfinished = isUnderWay(service) || isPaused(service) || !!service.earlierRevision;
   return isUnfinished && specVersionOf(task) !== specVersionOf(service);
 }

@@ -10,10 +10,27 @@ import { volumeInUse } from '../restart/shared-volume.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
 import { createdAtMs, hasEnded } from '../task.ts';
 import { isDirty } from '../update/dirty.ts';
-import { awaitedBy, hasStarted, isStarvingOthers, reservesResources, wasReleased } from './wait.ts';
+import {
+  awaitedBy,
+  awaitedByUpdate,
+  hasStarted,
+  isStarvingOthers,
+  reservesResources,
+  wasReleased,
+} from './wait.ts';
 
-/** Must be the first part of a plan. Holds the service back, or notes that it may start. */
+/** Must be the first part of a plan. Holds the service back, or notes that its spec may start. */
 export function checkDependencies(draft: Draft): void {
+  checkFirstStart(draft);
+  const { service, info, waitReason } = draft;
+  if (service.earlierRevision === undefined) return;
+  // Before its first start, a service has nothing that could go on running.
+  if (waitReason !== '' || awaitedByUpdate(service, info.others) === '') {
+    draft.patchService({ earlierRevision: undefined });
+  }
+}
+
+function checkFirstStart(draft: Draft): void {
   const { service, info } = draft;
   if (serviceModeOf(service.spec) === 'replicated' && replicasOf(service.spec) === 0) {
     // When the service is scaled up again, it waits for its dependencies again.

@@ -5,12 +5,14 @@
 
 import { type Node, NodeSpecAvailability, type Task, TaskState } from '#proto/gen/swarm';
 import { outlastsReplicas } from '#proto/model/volumes/drain';
+import { runEarlierRevision } from '../depends-on/earlier.ts';
 import { checkDependencies } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
 import { isFilled } from '../filled.ts';
 import { drainPollMs } from '../limits.ts';
 import { placementCheck } from '../placement.ts';
 import type { Plan, PlanInput } from '../plan.ts';
+import { keepOne } from '../release/sides.ts';
 import { firstDesiredState } from '../restart/delay.ts';
 import { restartTasks, startHeldTasks } from '../restart/restart.ts';
 import type { SlotKey } from '../slot.ts';
@@ -23,18 +25,37 @@ export function planGlobal(info: PlanInput): Plan {
   const draft = new Draft(info, 'by-node');
   checkDependencies(draft);
   adoptSpec(draft);
-  // Only constraints matter here. The scheduler checks whether the node has enough resources.
-  const fits = placementCheck(info.service.spec?.task?.placement);
-  const allowed = info.nodes().filter((node) => !mustDrain(node) && fits(node));
+  if (draft.service.earlierRevision !== undefined) {
+    runEarlierRevision(draft, keepWithoutUpdate);
+    return draft.finish();
+  }
+  const allowed = allowedNodes(draft);
   const open = allowed.filter((node) => !isPaused(node)).map(slotKeyOn);
   if (draft.waitReason === '' && stopFailedUpdate(draft, open)) return draft.finish();
-  retireElsewhere(draft, new Set(allowed.map(({ id }) => id)));
-  for (const node of allowed) restartTasks(draft, slotKeyOn(node), !isPaused(node));
-  for (const key of open) fill(draft, key);
+  fillNodes(draft, allowed);
   rollOut(draft, open);
   // After the update, which may retire the tasks that a held one replaces.
   for (const node of allowed) startHeldTasks(draft, slotKeyOn(node));
   return draft.finish();
+}
+
+function keepWithoutUpdate(side: Draft): void {
+  const allowed = allowedNodes(side);
+  for (const node of allowed) keepOne(side, slotKeyOn(node));
+  fillNodes(side, allowed);
+  for (const node of allowed) startHeldTasks(side, slotKeyOn(node));
+}
+
+/** Only constraints matter here. The scheduler checks whether the node has enough resources. */
+function allowedNodes({ service, info }: Draft): Node[] {
+  const fits = placementCheck(service.spec?.task?.placement);
+  return info.nodes().filter((node) => !mustDrain(node) && fits(node));
+}
+
+function fillNodes(draft: Draft, allowed: readonly Node[]): void {
+  retireElsewhere(draft, new Set(allowed.map(({ id }) => id)));
+  for (const node of allowed) restartTasks(draft, slotKeyOn(node), !isPaused(node));
+  for (const node of allowed) if (!isPaused(node)) fill(draft, slotKeyOn(node));
 }
 
 /** A paused node keeps its tasks, but gets no new ones and no restarts. */

@@ -4,6 +4,7 @@
  */
 
 import { type Cluster, type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { specInForce } from '#proto/model/depends-on';
 import { isSideBySide } from '#proto/model/release/release';
 import {
   defaultTaskHistoryLimit,
@@ -55,7 +56,7 @@ export function planOrphans(tasks: readonly Task[], nodeOf: NodeLookup): Reaping
  * policy allows, plus the one before them.
  */
 export function historyLimit(service: Service | undefined, cluster: Cluster | undefined): number {
-  const { maxAttempts } = restartPolicyOf(service?.spec?.task);
+  const { maxAttempts } = restartPolicyOf(service && specInForce(service)?.task);
   if (service !== undefined && isSideBySide(service)) {
     // Only the stable tasks are restarted, and a canary shares their slot.
     const stableAttempts = restartPolicyOf(service.previousSpec?.task).maxAttempts;

@@ -34,9 +34,10 @@ export function unusedVersions(view: ReadTx): readonly string[] {
   const use = (spec: TaskSpec | undefined): void => {
     for (const id of dataIdsOf(spec)) used.add(id);
   };
-  for (const { spec, previousSpec } of view.service.all()) {
+  for (const { spec, previousSpec, earlierRevision } of view.service.all()) {
     use(spec?.task);
     use(previousSpec?.task);
+    use(earlierRevision?.spec?.task);
   }
   for (const task of view.task.all()) if (!hasEnded(task)) use(task.spec);
   return versions.map(({ id }) => id).filter((id) => !used.has(id));

@@ -48,19 +48,28 @@ export function keepStable(stable: Draft, canary: Draft, replicas: number): read
   for (const task of stable.slots().flatMap(activeTasks)) {
     if (!hasEnded(task)) extendRoutes(stable, task, canary.service.spec);
   }
-  advanceDrains(stable);
-  for (const { key } of stable.slots()) {
-    keepOne(stable, key);
-    restartTasks(stable, key, true);
-  }
   const hasCanary = ({ key }: Slot): boolean => activeTasks(canary.slotAt(key)).length > 0;
-  const keys = scale(stable, replicas, hasCanary);
-  for (const key of keys) startHeldTasks(stable, key);
+  return keepReplicas(stable, replicas, hasCanary);
+}
+
+/** Drains, restarts and scales, but updates nothing. Returns the slots; pinned ones go last. */
+export function keepReplicas(
+  side: Draft,
+  replicas: number,
+  isPinned?: (slot: Slot) => boolean,
+): readonly SlotKey[] {
+  advanceDrains(side);
+  for (const { key } of side.slots()) {
+    keepOne(side, key);
+    restartTasks(side, key, true);
+  }
+  const keys = scale(side, replicas, isPinned);
+  for (const key of keys) startHeldTasks(side, key);
   return keys;
 }
 
-/** The update or move that the release has interrupted may have left two tasks in the slot. */
-function keepOne(side: Draft, key: SlotKey): void {
+/** An update or a move that was interrupted may have left two tasks in the slot. */
+export function keepOne(side: Draft, key: SlotKey): void {
   const active = activeTasks(side.slotAt(key));
   if (active.length < 2) return;
   const current = active.filter((task) => isServing(task) && !isDirty(side, task));

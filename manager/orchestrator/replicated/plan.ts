@@ -5,12 +5,13 @@
 
 import { isSideBySide } from '#proto/model/release/release';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
+import { runEarlierRevision } from '../depends-on/earlier.ts';
 import { checkDependencies } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
 import type { Plan, PlanInput } from '../plan.ts';
 import { abortFailedRelease } from '../release/abort.ts';
 import { holdRelease } from '../release/hold.ts';
-import { retireDiscarded } from '../release/sides.ts';
+import { keepReplicas, retireDiscarded } from '../release/sides.ts';
 import { restartTasks, startHeldTasks } from '../restart/restart.ts';
 import { adoptSpec } from '../update/adopt.ts';
 import { rollOut } from '../update/roll-out.ts';
@@ -30,6 +31,11 @@ export function planReplicated(info: PlanInput): Plan {
     return draft.finish();
   }
   adoptSpec(draft);
+  if (draft.service.earlierRevision !== undefined) {
+    dropMoves(draft);
+    runEarlierRevision(draft, (side) => keepReplicas(side, desiredReplicas(draft.service)));
+    return draft.finish();
+  }
   advanceDrains(draft);
   const moving = advanceMoves(draft);
   const before = draft.slots().map(({ key }) => key);

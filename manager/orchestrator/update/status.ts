@@ -89,6 +89,7 @@ export function rolledBack(service: Service, cause: string, nowMs: number): Serv
     specVersion: service.meta?.version,
     previousSpec: undefined,
     previousSpecVersion: undefined,
+    earlierRevision: undefined,
     updateStatus: UpdateStatus.create({
       state: UpdateStatusUpdateState.ROLLBACK_STARTED,
       startedAt: timestampOfMs(nowMs),

@@ -3,6 +3,14 @@ import type { Mutant } from '../mutant.ts';
 
 export const mutants: readonly Mutant[] = [
   {
+    name: 'new tasks get the revision that waits for its migration',
+    needs: ['migrations'],
+    path: 'manager/orchestrator/depends-on/earlier.ts',
+    search: 'withLoginOf(spec.task, service.spec?.task)',
+    replace: 'service.spec?.task',
+    by: 'cluster',
+  },
+  {
     name: 'a job does not count the tasks that it starts in the same plan',
     needs: ['jobs'],
     path: 'manager/orchestrator/jobs/replicated-job.ts',

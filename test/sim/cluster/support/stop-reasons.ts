@@ -60,6 +60,13 @@ function hasRival(view: ReadTx, task: Task): boolean {
   });
 }
 
+/** While an update waits for a job, a new task has the earlier spec. */
+function serviceOf(view: ReadTx, { serviceId, spec: task }: Task): Service | undefined {
+  const service = view.service.get(serviceId);
+  if (service?.earlierRevision?.spec === undefined) return service;
+  return { ...service, spec: { ...service.earlierRevision.spec, task } };
+}
+
 function placeOf(view: ReadTx, nodeId: string): unknown {
   const node = view.node.get(nodeId);
   return node && [node.role, node.spec?.annotations?.labels];
@@ -111,7 +118,7 @@ export class StopReasons {
     for (const { table, kind, object } of changes) {
       if (table !== 'task') continue;
       const known = this.#tasks.get(object.id) ?? {
-        ...{ task: object, isDeleted: false, service: view.service.get(object.serviceId) },
+        ...{ task: object, isDeleted: false, service: serviceOf(view, object) },
         ...{ place: undefined, startedMs: undefined, returnedMs: undefined, reason: undefined },
         ...{ isRestarted: false, hadRival: false },
       };

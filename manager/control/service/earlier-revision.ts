@@ -1,0 +1,55 @@
+/**
+ * Keeps the revision that ran before, if a new spec may have to wait for a job such as a migration.
+ * `manager/orchestrator/depends-on/earlier.ts` runs it, and drops it when the jobs have completed.
+ */
+import { isShoalError } from '#lib/errors';
+import { listRevisions } from '#manager/history/revisions';
+import type { ReadTx } from '#manager/store/types';
+import type { EarlierRevision, Service, ServiceSpec } from '#proto/gen/swarm';
+import { dependenciesOf } from '#proto/model/depends-on';
+import { attachmentsOf } from '#proto/model/network';
+import { isJob } from '#proto/model/revision/iteration';
+import { refusePortConflicts } from './ports.ts';
+import { refuseMissingData } from './references.ts';
+import { hasSameContainer, type ReleaseScope, stableOf } from './release.ts';
+
+/** The earlier revision of the stored `service` once it has `spec`. */
+export function earlierRevisionOf(
+  { view, isRollback }: ReleaseScope,
+  service: Service,
+  spec: ServiceSpec,
+): EarlierRevision | undefined {
+  const needsJob = dependenciesOf(spec).some(({ condition }) => condition === 'completed');
+  if (!needsJob || isJob(spec)) return undefined;
+  const isLike = (other: ServiceSpec | undefined): boolean =>
+    other !== undefined && hasSameContainer(view, other.task, spec.task);
+  if (isLike(service.spec)) return service.earlierRevision;
+  const revisions = listRevisions(view, service);
+  // A rollback does not wait, unless its revision has never run.
+  if (isRollback && revisions.some((one) => !one.hasWaited && isLike(one.spec))) return undefined;
+  const ran = service.earlierRevision ?? lastRun(view, service);
+  if (isLike(ran.spec)) return undefined;
+  const index = ran.specVersion?.index ?? 0;
+  const number = revisions.findLast(({ specVersion }) => specVersion <= index)?.number ?? 0;
+  return { ...ran, number };
+}
+
+function lastRun(view: ReadTx, service: Service): Omit<EarlierRevision, 'number'> {
+  const { previousSpec, previousSpecVersion } = stableOf(view, service) ?? {};
+  return previousSpec !== undefined && isComplete(view, service.id, previousSpec)
+    ? { spec: previousSpec, specVersion: previousSpecVersion }
+    : { spec: service.spec, specVersion: service.specVersion };
+}
+
+/** Nothing has protected the networks, ports, secrets and configs of a previous spec. */
+function isComplete(view: ReadTx, serviceId: string, spec: ServiceSpec): boolean {
+  try {
+    refuseMissingData(view, spec);
+    refusePortConflicts(view, serviceId, spec);
+  } catch (error) {
+    if (isShoalError(error)) return false;
+    throw error;
+  }
+  const networks = attachmentsOf(spec.task, spec).map(({ target }) => view.network.get(target));
+  return networks.every((network) => network?.pendingDelete === false);
+}
