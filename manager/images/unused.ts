@@ -67,7 +67,7 @@ export function unusedImages(
     const message = `a node may ask about ${unusedQueryNamesMax} names of images at once, not ${count}`;
     throw new ShoalError('invalid_argument', message);
   }
-  const specs = services.flatMap(({ spec, previousSpec }) => [spec, previousSpec]);
+  const specs = services.flatMap((one) => [one.spec, one.previousSpec, one.earlierRevision?.spec]);
   const named: Named = { keys: new Set(), fragments: new Set() };
   for (const text of new Set(specs.flatMap(referencesOf))) addReference(named, text);
   return images.filter((image) => !isNamed(image, named)).map(({ id }) => id);
