@@ -103,6 +103,10 @@ async function ps(context: Context, names: readonly string[], flags: TaskFlags):
     if (problem && flags.quiet !== true) context.note(`${name}: autoscaling: ${problem}\n`);
     const unfollowed = service.FollowStatus?.Problem;
     if (unfollowed && flags.quiet !== true) context.note(`${name}: following: ${unfollowed}\n`);
+    const update = service.UpdateStatus?.Message ?? '';
+    if (update.includes('; waiting for service ') && flags.quiet !== true) {
+      context.note(`${name}: ${update}\n`);
+    }
     const schedule = service.JobStatus?.Schedule;
     if (schedule !== undefined && found.length === 0 && flags.quiet !== true) {
       context.note(`${name}: no tasks; the job ${nextRunText(schedule)}\n`);
