@@ -598,7 +598,7 @@ export function createCheckTaskPortsResponse(init) {
 export function writeCheckTaskPortsResponse(m, w) {
   if (m.closedPort !== 0) w.uint32(8).uint32(m.closedPort);
   if (m.advice !== '') w.uint32(18).string(m.advice);
-  if (m.instead !== '') w.uint32(106).string(m.instead);
+  if (m.instead !== '') w.uint32(26).string(m.instead);
   return w;
 }
 export function readCheckTaskPortsResponse(r, end) {
@@ -614,7 +614,7 @@ export function readCheckTaskPortsResponse(r, end) {
         m.advice = r.string();
         break;
       }
-      case 13: {
+      case 3: {
         m.instead = r.string();
         break;
       }
@@ -2040,7 +2040,7 @@ export function writePullTaskImagesRequest(m, w) {
   if (m.mountedImages !== emptyList) for (const v of m.mountedImages) w.uint32(26).string(v);
   if (m.registryAuth !== '') w.uint32(34).string(m.registryAuth);
   if (m.bindSources !== emptyList) for (const v of m.bindSources) w.uint32(42).string(v);
-  if (m.stack !== '') w.uint32(90).string(m.stack);
+  if (m.stack !== '') w.uint32(50).string(m.stack);
   return w;
 }
 export function readPullTaskImagesRequest(r, end) {
@@ -2068,7 +2068,7 @@ export function readPullTaskImagesRequest(r, end) {
         m.bindSources = withElement(m.bindSources, r.string());
         break;
       }
-      case 11: {
+      case 6: {
         m.stack = r.string();
         break;
       }

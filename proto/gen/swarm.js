@@ -6365,7 +6365,7 @@ export function createCreateServiceRequest(init) {
 export function writeCreateServiceRequest(m, w) {
   if (m.spec !== undefined) writeServiceSpec(m.spec, w.uint32(10).fork()).ldelim();
   if (m.volumeRights !== undefined) writeVolumeRights(m.volumeRights, w.uint32(8162).fork()).ldelim();
-  if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(8290).fork()).ldelim();
+  if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(8170).fork()).ldelim();
   return w;
 }
 export function readCreateServiceRequest(r, end) {
@@ -6381,7 +6381,7 @@ export function readCreateServiceRequest(r, end) {
         m.volumeRights = readVolumeRights(r, readEnd(r));
         break;
       }
-      case 1036: {
+      case 1021: {
         m.mark = readDeploymentMark(r, readEnd(r));
         break;
       }
@@ -6428,7 +6428,7 @@ export function writeUpdateServiceRequest(m, w) {
   if (m.registryAuthFrom !== 0) w.uint32(8000).int32(m.registryAuthFrom);
   if (m.restoredRevision !== 0) writeUint64(w.uint32(8008), m.restoredRevision);
   if (m.volumeRights !== undefined) writeVolumeRights(m.volumeRights, w.uint32(8162).fork()).ldelim();
-  if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(8290).fork()).ldelim();
+  if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(8170).fork()).ldelim();
   return w;
 }
 export function readUpdateServiceRequest(r, end) {
@@ -6464,7 +6464,7 @@ export function readUpdateServiceRequest(r, end) {
         m.volumeRights = readVolumeRights(r, readEnd(r));
         break;
       }
-      case 1036: {
+      case 1021: {
         m.mark = readDeploymentMark(r, readEnd(r));
         break;
       }
