@@ -76,7 +76,7 @@ function awaitedBy({ Labels }: ServiceSpecJson): string[] {
     .map(({ service }) => service.toLowerCase());
 }
 
-/** A rollback does not wait for a migration, so it must not finish an update that has waited for one. */
+/** Such a rollback would wait for the migration again or, under a leader of 0.3.0, run without it. */
 function unmigrated({ services }: Past, { service, spec, change }: PlannedService): string[] {
   const { revisions = [] } = services.find((each) => each.service === service) ?? {};
   const { Cause, State } = revisions.find(({ Revision }) => Revision === change?.revision) ?? {};
