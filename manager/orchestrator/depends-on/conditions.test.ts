@@ -10,6 +10,7 @@ import {
   ReplicatedService,
   Service,
   ServiceSpec,
+  TaskReplacement,
   TaskState,
 } from '#proto/gen/swarm';
 import type { Condition } from '#proto/model/settings/dependencies';
@@ -110,6 +111,18 @@ describe('conditions of a dependency', () => {
       assert.deepEqual(holds, expected);
     });
   }
+
+  test('a stop-first update prepares a task → the old one counts only if that is given up', () => {
+    const service = Service.create({ id: 'web', spec: ServiceSpec.create(replicated(1)) });
+    const replacement = TaskReplacement.create({ oldTaskId: 'old' });
+    const dependency = { service: 'web', isOptional: false, restarts: false };
+    const results = [TaskState.READY, SHUTDOWN].map((desired) => {
+      const next = { ...makeTask({ state: PREPARING, desired, createdMs: 1 }), replacement };
+      const tasks = [makeTask({ id: 'old' }), next];
+      return isMet({ ...dependency, condition: 'healthy' }, { service, tasks }, nodeOf);
+    });
+    assert.deepEqual(results, [false, true]);
+  });
 
   test('a missing or failed service → holds up others, unless it is optional', () => {
     const service = Service.create({ id: 'web', spec: ServiceSpec.create(replicated(1)) });

@@ -35,10 +35,16 @@ export function isMet(
   const { STARTING, RUNNING, COMPLETE } = TaskState;
   // An agent reports RUNNING once the health check, if there is one, has succeeded.
   const from = condition === 'started' ? STARTING : RUNNING;
-  return slots.flatMap(representatives).some((task) => {
+  return slots.flatMap(stayingTasks).some((task) => {
     const state = observedState(task);
     return state === COMPLETE || (isActive(task) && state >= from && state <= RUNNING);
   });
+}
+
+/** Leaves out an old task that a stop-first update stops as soon as the new one is prepared. */
+function stayingTasks(slot: Slot): readonly Task[] {
+  const tasks = representatives(slot);
+  return tasks.filter(({ id }) => !tasks.some((next) => next.replacement?.oldTaskId === id));
 }
 
 function isScaledToZero({ spec }: Service): boolean {
