@@ -8,7 +8,8 @@ import type { Draft } from '../draft.ts';
 import { activeTasks, compareAge, isPreparing, type Slot, type SlotKey } from '../slot.ts';
 import { endedByItself, hasEnded, mustLeave, runState } from '../task.ts';
 import { stopsFirst } from '../update/config.ts';
-import { noteHandOver, taskToReplace } from '../update/stop-first.ts';
+import { isPaused } from '../update/status.ts';
+import { dropPausedReplacements, noteHandOver, taskToReplace } from '../update/stop-first.ts';
 import {
   delayAfter,
   delayEndMs,
@@ -22,6 +23,7 @@ import { moveStrandedTasks } from './unfit-node.ts';
 
 /** Retires tasks of the slot that have ended or must leave. Replaces them if `mayReplace`. */
 export function restartTasks(draft: Draft, key: SlotKey, mayReplace: boolean): void {
+  dropPausedReplacements(draft, key);
   if (mayReplace) moveStrandedTasks(draft, key);
   const { nodeOf } = draft.info;
   for (const task of activeTasks(draft.slotAt(key))) {
@@ -52,7 +54,13 @@ function retire(draft: Draft, key: SlotKey, task: Task, mayReplace: boolean): vo
   const hasSuccessor = others.some((other) => compareAge(task, other) < 0);
   // An operation on volumes only interrupts a task, so it is replaced even on a paused node.
   const isInterrupted = task.stoppedFor !== '' && !endedByItself(task);
-  if (hasSuccessor || !(isInterrupted || (mayReplace && shouldRestart(task, slot, nowMs)))) {
+  const old = taskToReplace(draft, key, [task]);
+  const keepsOld = old !== undefined && isPaused(draft.service);
+  if (
+    hasSuccessor ||
+    keepsOld ||
+    !(isInterrupted || (mayReplace && shouldRestart(task, slot, nowMs)))
+  ) {
     draft.setDesired([task], TaskState.SHUTDOWN);
     return;
   }
@@ -63,7 +71,6 @@ function retire(draft: Draft, key: SlotKey, task: Task, mayReplace: boolean): vo
   const desired = firstDesiredState({ key, tasks }, draft.info, delayMs);
   // A stop-first update has yet to retire the older tasks, so `startHeldTasks` decides.
   const isHeld = stopsFirst(draft.service) && others.length > 0;
-  const old = taskToReplace(draft, key, [task]);
   draft.replace([task], TaskState.SHUTDOWN, key, isHeld ? TaskState.READY : desired, old);
 }
 

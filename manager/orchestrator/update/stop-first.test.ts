@@ -64,12 +64,19 @@ for (const [mode, change] of Object.entries({ replicated: { replicas: 2 }, globa
   }
 }
 
-test('stop-first: the image appears during the pause → the slot changes over, never running twice', async (t) => {
+test('stop-first: the image appears during the pause → the slot changes over only once resumed', async (t) => {
   const cluster = await start(t, { replicas: 1 });
   cluster.behave = (task) => (imageOf(task) === 'new' ? 'rejects' : 'healthy');
   await cluster.updateService('web', { image: 'new' });
   await cluster.run(1_000);
   cluster.behave = () => 'healthy';
+  await cluster.run(12_000, 500);
+  const states = cluster.tasks('web').map((task) => [observedState(task), task.desiredState]);
+  assert.deepEqual(states.sort(), [
+    [TaskState.RUNNING, TaskState.RUNNING],
+    [TaskState.REJECTED, TaskState.SHUTDOWN],
+  ]);
+  await cluster.updateService('web', { image: 'new' });
   cluster.stopMs = 1_000;
   await cluster.runUntil(() => {
     const started = cluster
@@ -78,6 +85,20 @@ test('stop-first: the image appears during the pause → the slot changes over, 
     assert.ok(started.length <= 1);
     return images(cluster) === 'new';
   }, 15_000);
+});
+
+test('stop-first: paused while another slot is prepared → that slot keeps its old task', async (t) => {
+  const update = UpdateConfig.create({ parallelism: 2 });
+  const cluster = await start(t, { replicas: 2, spec: { update } });
+  cluster.behave = (task) => (imageOf(task) === 'new' && task.slot === 1 ? 'rejects' : 'healthy');
+  await cluster.updateService('web', { image: 'new' });
+  for (let step = 0; step < 10; step++) {
+    await cluster.step(({ slot }) => slot === 1);
+    await cluster.clock.advanceAsync(100);
+  }
+  assert.match(cluster.service('web').updateStatus?.message ?? '', /^update paused/);
+  await cluster.run(8_000, 200);
+  assert.deepEqual(cluster.tasks('web').filter(isActive).map(imageOf), ['old', 'old']);
 });
 
 test('stop-first: a long pull → the old task serves, and then has all its time to stop', async (t) => {

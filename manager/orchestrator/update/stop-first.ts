@@ -33,6 +33,20 @@ export function taskToReplace(
   );
 }
 
+/**
+ * A paused update gives up the tasks that it holds beside old ones. Their spec has failed, so they must
+ * not take over, and a leader of version 0.3.0 would start them beside the old ones.
+ */
+export function dropPausedReplacements(draft: Draft, key: SlotKey): void {
+  if (!isPaused(draft.service)) return;
+  const active = activeTasks(draft.slotAt(key));
+  for (const task of active) {
+    if (!active.some((old) => old.id === task.replacement?.oldTaskId && !hasEnded(old))) continue;
+    // A rejected task stays in the history, with its error.
+    draft.setDesired([task], hasEnded(task) ? TaskState.SHUTDOWN : TaskState.REMOVE);
+  }
+}
+
 /** The tasks that must stop before `next` runs. `dirty` are the slot's outdated tasks. */
 export function stopsBefore(
   draft: Draft,
@@ -50,7 +64,7 @@ export function stopsBefore(
   // A replica must not leave its data because its node has begun to refuse tasks.
   const isBound = nodeBoundSources(old.spec).length > 0;
   if (isBound && refusalOf(draft.info.nodeOf(old.nodeId)) !== undefined) return [];
-  const mayStop = isPrepared(draft, slot, next) || needsAddressOf(draft, next, old);
+  const mayStop = isPrepared(draft, slot, next) || needsAddressOf(next, old);
   return mayStop ? dirty : dirty.filter((task) => task !== old);
 }
 
@@ -67,9 +81,9 @@ function isPrepared(draft: Draft, slot: Slot, next: Task): boolean {
 }
 
 /** In a full network, the new task gets an address only after the old one has released its own. */
-function needsAddressOf(draft: Draft, next: Task, old: Task): boolean {
+function needsAddressOf(next: Task, old: Task): boolean {
   const [, name] = /^network (\S+) .* has no free address: all /.exec(next.status?.err ?? '') ?? [];
-  if (name === undefined || isPaused(draft.service)) return false;
+  if (name === undefined) return false;
   return old.networks.some(({ network }) => network && networkName(network) === name);
 }
 

@@ -301,6 +301,20 @@ describe('waiting: a paused update', () => {
     assert.deepEqual(errors, ['service update paused: why']);
   });
 
+  test('it has given up its tasks → resumed at once, and their errors do not count', async () => {
+    let isResumed = false;
+    const rejected: Task = { ID: 'r', Slot: 2, State: 'rejected', DesiredState: 'shutdown' };
+    const cluster: Cluster = (s) => ({
+      web: isResumed
+        ? { tasks: [rejected, s < 3 ? old : { ID: 'b', Slot: 2 }] }
+        : { update: s < 1 ? 'paused' : assert.fail('not resumed'), tasks: [rejected, old] },
+    });
+    const resume = async (): Promise<void> => {
+      isResumed = true;
+    };
+    assert.deepEqual((await wait(cluster, [{ name: 'web', resume }])).errors, []);
+  });
+
   test('its tasks run again → resumed once, and waited for', async () => {
     let resumed = 0;
     const cluster: Cluster = (s) => ({

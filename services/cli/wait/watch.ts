@@ -138,7 +138,10 @@ export class Watch {
   /** Whether the same tasks have been running for long enough. */
   #isStable(seen: Observation, standing: Standing, nowMs: number): boolean {
     if (isJob(seen.service)) return standing.isComplete;
-    const live = seen.tasks.filter((task) => !hasEnded(task) && task.DesiredState !== 'shutdown');
+    const wanted = seen.tasks.filter((task) => !['shutdown', 'remove'].includes(task.DesiredState));
+    // A paused stop-first update has given up its tasks, so only a new attempt can tell more.
+    if (this.#isPaused && wanted.length === 0) return standing.deadEnd === undefined;
+    const live = wanted.filter((task) => !hasEnded(task));
     // If the update went on while its tasks still fail, it would stop more of the old ones.
     const isReady = this.#isPaused
       ? standing.deadEnd === undefined && live.every(({ Status }) => Status.State === 'running')

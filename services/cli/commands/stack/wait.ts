@@ -14,7 +14,7 @@ function isPaused({ unchanged }: Deployed): boolean {
 /** For a deployment that does not wait, and so cannot tell whether an update may go on. */
 export function notePaused(context: Context, services: readonly Deployed[]): void {
   for (const { spec, unchanged } of services.filter(isPaused)) {
-    const advice = 'A deployment that waits resumes it once its new tasks run';
+    const advice = 'A deployment that waits resumes it unless its new tasks still fail';
     context.note(`${spec.Name}: ${unchanged?.UpdateStatus?.Message}. ${advice}.\n`);
   }
 }
