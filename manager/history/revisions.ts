@@ -124,9 +124,11 @@ function isScaling({ before: { spec: old }, after: { spec }, cause }: SpecChange
 function restoredBy(view: ReadTx, { before, after, cause, restored }: SpecChange): number {
   if (cause === Cause.UPDATE) return 0;
   if (restored !== undefined) return restored;
-  // The stable spec differs from its revision if the service was scaled during the release.
-  const stable = openRelease(before)?.stableRevision ?? 0;
   const revisions = storedRevisions(view, after.id).map((one) => serviceRevisions.of(one));
+  // The spec differs from its revision if the service was scaled during a release or a wait for a job.
+  const index = before.previousSpecVersion?.index ?? 0;
+  const previous = revisions.findLast(({ specVersion }) => specVersion <= index);
+  const stable = openRelease(before)?.stableRevision ?? previous?.number ?? 0;
   return revisions.findLast(({ spec }) => isSameSpec(spec, after.spec))?.number ?? stable;
 }
 

@@ -34,6 +34,25 @@ export function earlierRevisionOf(
   return { ...ran, number };
 }
 
+/**
+ * What a rollback of `spec` restores. If the stored spec still waits for its job, it has never run. It
+ * counts only if `spec` keeps its container or returns to the earlier one.
+ */
+export function previousOf(
+  { view }: ReleaseScope,
+  service: Service,
+  spec: ServiceSpec,
+): Pick<Service, 'previousSpec' | 'previousSpecVersion'> {
+  const { spec: ran, specVersion } = service.earlierRevision ?? {};
+  const isLike = (other: ServiceSpec | undefined): boolean =>
+    hasSameContainer(view, other?.task, spec.task);
+  if (ran === undefined || isLike(service.spec) || isLike(ran)) {
+    return { previousSpec: service.spec, previousSpecVersion: service.specVersion };
+  }
+  const previousSpec = { ...ran, replicated: service.spec?.replicated };
+  return { previousSpec, previousSpecVersion: specVersion };
+}
+
 function lastRun(view: ReadTx, service: Service): Omit<EarlierRevision, 'number'> {
   const { previousSpec, previousSpecVersion } = stableOf(view, service) ?? {};
   return previousSpec !== undefined && isComplete(view, service.id, previousSpec)

@@ -34,7 +34,7 @@ import { isCurrent, requireId, requireStored, requireVersion } from '../request.
 import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps } from '../types.ts';
 import { admit, type Cause, isAbort } from './admission.ts';
-import { earlierRevisionOf } from './earlier-revision.ts';
+import { earlierRevisionOf, previousOf } from './earlier-revision.ts';
 import { withFollowedImage } from './followed-image.ts';
 import { promoted, takePromotion } from './promotion.ts';
 import { type ReleaseScope, withRelease } from './release.ts';
@@ -195,8 +195,7 @@ function withNewSpec(scope: ReleaseScope, service: Service, spec: ServiceSpec): 
     ...service,
     ...withAutoscaling(spec, service),
     specVersion: service.meta?.version,
-    previousSpec: service.spec,
-    previousSpecVersion: service.specVersion,
+    ...previousOf(scope, service, spec),
     earlierRevision: earlierRevisionOf(scope, service, spec),
     jobStatus: updatedJobStatus(service, spec, nowMs),
     updateStatus: isRollback ? rollbackStarted(spec, nowMs) : undefined,

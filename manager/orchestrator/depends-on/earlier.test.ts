@@ -3,6 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
 import { isAllocated } from '#manager/allocator/endpoint';
 import { context } from '#manager/control/testing/fixture';
+import { listRevisions } from '#manager/history/revisions';
 import {
   Annotations,
   ContainerSpecPullOptions,
@@ -16,6 +17,9 @@ import {
   Secret,
   SecretReference,
   SecretSpec,
+  UpdateConfig,
+  UpdateConfigFailureAction,
+  UpdateServiceRequest,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
 import { type Edit, imageOf, ReleaseCluster } from '../release/testing/release-cluster.ts';
@@ -76,8 +80,11 @@ const events: Readonly<Record<string, (cluster: ReleaseCluster) => Promise<void>
     await crash(cluster);
   },
   'a rollback to a revision that waited': async (cluster) => {
+    const { spec } = cluster.web;
     await cluster.update({ image: 'app:3' });
-    await cluster.rollBack();
+    const serviceVersion = cluster.web.meta?.version;
+    const request = { serviceId: cluster.id, serviceVersion, spec, restoredRevision: 2 };
+    await cluster.control.updateService(UpdateServiceRequest.create(request), context);
     await crash(cluster);
   },
   'a rollback, and back again': async (cluster) => {
@@ -160,6 +167,22 @@ test('failed migration: the update before has failed, too → the revision that 
   await crash(cluster);
   await cluster.run(8_000, 200);
   assert.equal(cluster.picture, '2 app:1');
+});
+
+test('failed migration: the update that mends it fails → rolled back to the revision that ran', async (t) => {
+  const update = UpdateConfig.create({ failureAction: UpdateConfigFailureAction.ROLLBACK });
+  const cluster = await start(t, { replicas: 1, spec: { update } });
+  await cluster.update({ image: 'app:2', replicas: 2 });
+  await cluster.update({ image: 'app:3' });
+  await cluster.run(500);
+  cluster.behave = (task) => {
+    if (task.serviceId === 'migrate') return 'completes';
+    return imageOf(task) === 'app:3' ? 'rejects' : 'healthy';
+  };
+  await cluster.run(20_000, 200);
+  assert.equal(cluster.picture, '2 app:1');
+  const restored = listRevisions(cluster.store.view, cluster.web).map((one) => one.restored);
+  assert.deepEqual(restored, [0, 0, 0, 1]);
 });
 
 test('failed migration: scaled to 0 and back → no task starts', async (t) => {
