@@ -221,6 +221,7 @@ test('failed migration: the new spec drops a secret and a port → the earlier r
 
 for (const [image, login] of [
   ['app:2', 'new'],
+  ['other:2', 'old'],
   ['other.test/app:2', 'old'],
 ] as const) {
   test(`failed migration: ${image} brings a login → restarts use the ${login} one`, async (t) => {

@@ -3,9 +3,6 @@
  * moved and scaled, in a draft of its own. So no task gets a spec whose migration has not succeeded.
  */
 import { must } from '#lib/assert';
-import { unlessInvalid } from '#lib/errors';
-import type { ServiceSpec, TaskSpec } from '#proto/gen/swarm';
-import { parseImageReference } from '#proto/model/image-reference';
 import type { Draft } from '../draft.ts';
 import { activeTasks } from '../slot.ts';
 import { isUnderWay, started, waitingPatch } from '../update/status.ts';
@@ -15,11 +12,7 @@ import { awaitedByUpdate } from './wait.ts';
 export function runEarlierRevision(draft: Draft, keepFilled: (side: Draft) => void): void {
   const { service, info } = draft;
   const { spec, specVersion, number } = must(service.earlierRevision, 'an update waits');
-  const earlier: ServiceSpec | undefined = spec && {
-    ...spec,
-    task: withLoginOf(spec.task, service.spec?.task),
-    replicated: service.spec?.replicated,
-  };
+  const earlier = spec && { ...spec, replicated: service.spec?.replicated };
   const before = { ...service, spec: earlier, specVersion, updateStatus: undefined };
   const side = draft.side(before, () => true);
   keepFilled(side);
@@ -30,20 +23,4 @@ export function runEarlierRevision(draft: Draft, keepFilled: (side: Draft) => vo
   const reason = `${awaitedByUpdate(service, info.others)}; until then all tasks run ${revision}`;
   const patch = waitingPatch(draft.service, reason);
   if (patch !== undefined) draft.patchService(patch);
-}
-
-/** The earlier login may have expired. The current one must not reach another registry. */
-function withLoginOf(
-  task: TaskSpec | undefined,
-  current: TaskSpec | undefined,
-): TaskSpec | undefined {
-  const pullOptions = current?.container?.pullOptions;
-  if (task?.container === undefined || pullOptions === undefined) return task;
-  const registry = registryOf(task);
-  if (registry === undefined || registry !== registryOf(current)) return task;
-  return { ...task, container: { ...task.container, pullOptions } };
-}
-
-function registryOf(task: TaskSpec | undefined): string | undefined {
-  return unlessInvalid(() => parseImageReference(task?.container?.image ?? ''))?.domain;
 }

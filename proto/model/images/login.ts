@@ -31,15 +31,18 @@ function taskSpecWith(spec: TaskSpec | undefined, login: Login): TaskSpec | unde
   return { ...spec, container: { ...spec.container, pullOptions: { registryAuth } } };
 }
 
-/** Sets the login in the current and the previous spec. Returns `service` if nothing changes. */
+/** Sets the login in all specs of the service. Returns `service` if nothing changes. */
 export function withLogin(service: Service, login: Login): Service {
   const renewed = (old: ServiceSpec | undefined): ServiceSpec | undefined => {
     const task = taskSpecWith(old?.task, login);
     return old === undefined || task === old.task ? old : { ...old, task };
   };
   const [spec, previousSpec] = [renewed(service.spec), renewed(service.previousSpec)];
+  const earlier = service.earlierRevision;
+  const ran = renewed(earlier?.spec);
   const isSame = spec === service.spec && previousSpec === service.previousSpec;
-  return isSame ? service : { ...service, spec, previousSpec };
+  if (isSame && ran === earlier?.spec) return service;
+  return { ...service, spec, previousSpec, earlierRevision: earlier && { ...earlier, spec: ran } };
 }
 
 /** Returns `task` itself if its login is the one that its service has now. */

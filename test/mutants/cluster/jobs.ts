@@ -6,8 +6,8 @@ export const mutants: readonly Mutant[] = [
     name: 'new tasks get the revision that waits for its migration',
     needs: ['migrations'],
     path: 'manager/orchestrator/depends-on/earlier.ts',
-    search: 'withLoginOf(spec.task, service.spec?.task)',
-    replace: 'service.spec?.task',
+    search: '{ ...spec, replicated:',
+    replace: '{ ...spec, task: service.spec?.task, replicated:',
     by: 'cluster',
   },
   {
