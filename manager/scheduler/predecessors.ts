@@ -10,6 +10,7 @@ import type { Decision } from './decision.ts';
 import { isActive, NodeInfo } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';
 import { Pipeline } from './pipeline.ts';
+import { activeOldTask, findSwaps } from './swaps.ts';
 import type { Homes } from './volumes/homes.ts';
 import { hostnameOf } from './volumes/places.ts';
 import { awaitedVolume } from './volumes/volume-plan.ts';
@@ -81,6 +82,11 @@ class Predecessors {
   }
 }
 
+/** False also for a task that the cluster's policy refuses, which it does on every node. */
+function lacksNode(decision: Decision): decision is Extract<Decision, { kind: 'explain' }> {
+  return decision.kind === 'explain' && decision.reason.startsWith('no suitable node');
+}
+
 /** `nodes` must count the assignments among `decisions`. */
 export function notePredecessors(
   decisions: readonly Decision[],
@@ -88,13 +94,13 @@ export function notePredecessors(
   homes: Homes,
 ): Decision[] {
   const byRevision = new Map<string, Predecessors>();
+  const swaps = findSwaps(decisions.filter(lacksNode), nodes, homes);
   return decisions.map((decision) => {
-    if (decision.kind !== 'explain') return decision;
+    if (!lacksNode(decision)) return decision;
     const { task, reason } = decision;
-    // The cluster's policy refuses a task on every node.
-    if (!reason.startsWith('no suitable node')) return decision;
+    if (swaps.has(task)) return { ...decision, reason: reason + blockedByOldTask };
     // The room of its old task has been counted already.
-    if (task.replacement !== undefined) return decision;
+    if (activeOldTask(task, nodes) !== undefined) return decision;
     const revision = `${task.serviceId}@${task.specVersion?.index}`;
     const predecessors = byRevision.get(revision) ?? new Predecessors(task.serviceId, nodes, homes);
     byRevision.set(revision, predecessors);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GenericResource, type Task, TaskReplacement, TaskState } from '#proto/gen/swarm';
+import { blockedByOldTask } from '#proto/model/replacement';
 import { planSchedule } from './plan.ts';
 import { makeNode, makeSet, makeTask, type TaskInit } from './testing/objects.ts';
 
@@ -42,4 +43,16 @@ test('replacement: all tasks at once → spread as if the old ones had stopped',
   const running = [old(1, 'n1'), old(2, 'n1'), old(3, 'n1'), old(4, 'n1')];
   const chosen = places(running, next(1), next(2), next(3), next(4)).split(',');
   assert.deepEqual(chosen.sort(), ['n1', 'n1', 'n2', 'n2']);
+});
+
+test('replacement: each needs the port of another old task → marked, if all of them then fit', () => {
+  const running = [old(1, 'n1', { hostPort: 80 }), old(2, 'n1', { hostPort: 81 })];
+  const marks = (...pending: Task[]): boolean[] =>
+    planSchedule(pending, makeSet([makeNode('n1')], running), 0).map(
+      (one) => one.kind === 'explain' && one.reason.endsWith(blockedByOldTask),
+    );
+  const first = next(1, { hostPort: 81 });
+  assert.deepEqual(marks(first, next(2, { hostPort: 80 })), [true, true]);
+  assert.deepEqual(marks(first), [false]);
+  assert.deepEqual(marks(first, next(2, { hostPort: 80, reserve: { generic } })), [false, false]);
 });

@@ -4,8 +4,8 @@
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
 import type { Decision } from './decision.ts';
-import { isActive } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';
+import { activeOldTask } from './swaps.ts';
 
 /** Decides about each such task with `planOne`, and returns the other tasks in `left`. */
 export function planReplacements(
@@ -17,8 +17,8 @@ export function planReplacements(
   const left: Task[] = [];
   const replaced: Task[] = [];
   for (const task of tasks) {
-    const old = task.replacement && nodes.task(task.replacement.oldTaskId);
-    if (old === undefined || !isActive(old)) {
+    const old = activeOldTask(task, nodes);
+    if (old === undefined) {
       left.push(task);
       continue;
     }

@@ -10,6 +10,7 @@ import {
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
 import { refusalOf } from '#proto/model/node/conditions';
+import { blockedByOldTask } from '#proto/model/replacement';
 import {
   type EffectiveUpdateConfig,
   restartPolicyOf,
@@ -177,7 +178,15 @@ class UpdateJudge {
     if (task.stoppedFor !== '' || (hasSpecOf(service, task) && !isUpdating(service))) return;
     const others = mates.map((it) => it.task);
     const lacksAddress = ({ status }: Task): boolean => /no free address/.test(status?.err ?? '');
-    if (others.some((next) => this.#created.has(next.id) || lacksAddress(next))) {
+    // The scheduler has marked the new task, and the update of another slot holds one, too.
+    const swapsRoom = ({ id, status }: Task): boolean =>
+      status?.err.endsWith(blockedByOldTask) === true &&
+      cluster.view.task
+        .all()
+        .some((it) => it.id !== id && it.replacement && isWanted(it) && !isRunning(it));
+    if (
+      others.some((next) => this.#created.has(next.id) || lacksAddress(next) || swapsRoom(next))
+    ) {
       cluster.count('tasks replaced stop-first');
       return;
     }
