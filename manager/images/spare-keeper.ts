@@ -21,8 +21,8 @@ import {
   answersAboutImages,
   chooseTarget,
   copiesMin,
+  imageUsesOf,
   isSuitable,
-  pinnedImagesOf,
 } from './spare-plan.ts';
 
 /** Changes are collected for this long. A new image waits as long again, so its tasks come first. */
@@ -83,7 +83,7 @@ export class SpareKeeper extends ReconcileLoop {
   #follow(changes: readonly Change[]): void {
     const matters = (change: Change): boolean =>
       change.table === 'service'
-        ? this.#tracked.size > 0 || pinnedImagesOf(change.object).length > 0
+        ? this.#tracked.size > 0 || imageUsesOf(change.object).length > 0
         : change.table === 'node' && this.#tracked.size > 0;
     if (this.#scanAtMs !== never || !changes.some(matters)) return;
     this.#scanAtMs = this.#deps.clock.monotonic() + settleMs;
@@ -110,9 +110,7 @@ export class SpareKeeper extends ReconcileLoop {
 
   #scan(): void {
     const { store, clock } = this.#deps;
-    const uses = store.view.service
-      .all()
-      .flatMap((service) => pinnedImagesOf(service).map((reference) => ({ service, reference })));
+    const uses = store.view.service.all().flatMap(imageUsesOf);
     const known = this.#tracked;
     const dueAtMs = clock.monotonic() + (this.#scanAtMs === 0 ? firstCheckMs : settleMs);
     this.#tracked = new Map();

@@ -13,11 +13,26 @@ import { nodeMatches, parseConstraints } from '#proto/model/constraint';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { refusalOf } from '#proto/model/node/conditions';
 import { platformMatches } from '#proto/model/platform';
+import { stableSpecOf } from '#proto/model/release/release';
 
 export const copiesMin = 2;
 
+export interface ImageUse {
+  /** With the spec that names the image, whose constraints say who may hold a copy. */
+  readonly service: Service;
+  readonly reference: string;
+}
+
+/** The pinned images of all specs from which the service may start tasks. */
+export function imageUsesOf(stored: Service): readonly ImageUse[] {
+  return [stored.spec, stored.earlierRevision?.spec, stableSpecOf(stored)].flatMap((spec) => {
+    const service = { ...stored, spec };
+    return pinnedImagesOf(service).map((reference) => ({ service, reference }));
+  });
+}
+
 /** Returns full names. A copy has no tag, so it would be of no use to a service without a digest. */
-export function pinnedImagesOf({ spec, isHeld }: Service): readonly string[] {
+function pinnedImagesOf({ spec, isHeld }: Service): readonly string[] {
   const { image = '', mounts = [] } = spec?.task?.container ?? {};
   const mounted = mounts.filter(({ type }) => type === MountType.IMAGE).map(({ source }) => source);
   return (isHeld ? [] : [image, ...mounted])
