@@ -91,3 +91,20 @@ test('gateway: containers come and go during a round → neither repaired nor re
   assert.deepEqual(await round(), ['leftover dddddddddddd']);
   assert.deepEqual(await round(), ['endpoint cccccccccccc', 'leftover dddddddddddd']);
 });
+
+test('gateway: many containers → a full round looks into all, others into 16', async () => {
+  const ids = Array.from({ length: 20 }, (_, at) => String(100 + at).repeat(4));
+  const endpoints = ids.map((id) => ({ ...endpoint, containerId: id.padEnd(64, '0') }));
+  const namespaces = ids.map((id) => `shoal-c-${id}`);
+  const { gateway, reads } = bench(
+    { desired: () => ({ ...desired, endpoints }), exclusive: async () => [] as never },
+    namespaces,
+  );
+  const inspected = async (stampOf?: () => undefined): Promise<number> => {
+    reads.length = 0;
+    await gateway.round(stampOf);
+    return namespaces.filter((name) => reads.includes(name)).length;
+  };
+  assert.equal(await inspected(() => undefined), 16);
+  assert.equal(await inspected(), 20);
+});

@@ -33,8 +33,13 @@ import {
 } from './endpoint.ts';
 import { renderQueryLimit } from './rules.ts';
 
-/** Containers whose own namespace is checked per round. Each check takes two milliseconds. */
-export const containersPerRound = 16;
+/**
+ * How many containers a round looks into. Each takes two milliseconds, so only a full round, which
+ * has no `stampOf`, looks into all.
+ */
+export function containersPerRound(stampOf: StampOf | undefined): number {
+  return stampOf === undefined ? Number.POSITIVE_INFINITY : 16;
+}
 
 export interface GatewayOptions extends EndpointSettings {
   /** Whether the node's kernel supports IPv6 (see the probe). */
@@ -136,7 +141,10 @@ export class Gateway {
     if (failure !== undefined) throw failure;
     // List the endpoints before reading the kernel, so that later ones do not look broken.
     const { endpoints } = this.#deps.desired();
-    const { broken, leftovers } = await this.#findFaults(endpoints, isQuiet);
+    const start = stampOf && this.#nextContainer < endpoints.length ? this.#nextContainer : 0;
+    this.#nextContainer = start + containersPerRound(stampOf);
+    const inTurn = new Set(endpoints.slice(start, this.#nextContainer));
+    const { broken, leftovers } = await this.#findFaults(endpoints, inTurn, isQuiet);
     if (broken.length + leftovers.length === 0) this.#soundStamp = stamp;
     const remaining = faults.remaining.map(({ text }) => text);
     const repairs = await Promise.all([
@@ -212,13 +220,11 @@ export class Gateway {
 
   async #findFaults(
     endpoints: readonly Endpoint[],
+    inTurn: ReadonlySet<Endpoint>,
     isQuiet: boolean,
   ): Promise<{ broken: Endpoint[]; leftovers: string[] }> {
     const { kernel } = this.#deps;
     const reader = new KernelReader(kernel, ownership);
-    const start = this.#nextContainer < endpoints.length ? this.#nextContainer : 0;
-    this.#nextContainer = start + containersPerRound;
-    const inTurn = new Set(endpoints.slice(start, this.#nextContainer));
     if (isQuiet) {
       const broken: Endpoint[] = [];
       for (const endpoint of inTurn) {

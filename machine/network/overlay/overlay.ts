@@ -131,7 +131,7 @@ export class OverlayNetwork {
   async verify(stampOf?: StampOf): Promise<string> {
     const stamp = stampOf?.(this.#options.sandbox);
     const lines = [describeVerification(await this.reconciler.verify(stamp))];
-    for (const id of [...this.#joined].slice(0, containersPerRound)) {
+    for (const id of [...this.#joined].slice(0, containersPerRound(stampOf))) {
       if (!this.#joined.delete(id)) continue;
       // The next round begins with the other containers.
       this.#joined.add(id);
