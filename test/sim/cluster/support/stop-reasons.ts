@@ -258,6 +258,11 @@ function serviceReason({ task, service: first }: KnownTask, view: ReadTx): strin
   }
   if (service.isHeld) return 'its service has returned to Docker';
   if (isUpdated(first)(service)) return 'its service was updated';
+  // The share of a step needs fewer canaries after the user has lowered the replicas.
+  const isCanary = task.specVersion?.index === service.release?.canarySpecVersion?.index;
+  const hasFewer =
+    (service.spec?.replicated?.replicas ?? 0) < (first.spec?.replicated?.replicas ?? 0);
+  if (service.release?.isSideBySide && isCanary && hasFewer) return 'its release was scaled down';
   // A task takes over a spec that its node satisfies. By the time the user returns to the first
   // spec, other tasks may have taken its capacity.
   const isMoved = !isDeepStrictEqual(demandsOf(task.spec), demandsOf(service.spec?.task));
