@@ -17,6 +17,9 @@ export interface HelperLogin {
   readonly secret: string;
 }
 
+/** The name under which helpers know Docker Hub. */
+export const dockerHub = 'https://index.docker.io/v1/';
+
 /** With this user name, the secret is an identity token instead of a password. */
 export const identityTokenUser = '<token>';
 

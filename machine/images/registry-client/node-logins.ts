@@ -3,7 +3,12 @@
  * registry refuses it. Only the node's settings name the program and the stacks that may use it.
  */
 import type { Clock } from '#lib/clock';
-import { askCredentialHelper, identityTokenUser, type RunHelper } from '#lib/credential-helper';
+import {
+  askCredentialHelper,
+  dockerHub,
+  identityTokenUser,
+  type RunHelper,
+} from '#lib/credential-helper';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { abortable } from '#lib/signal';
 import type { RegistryAuth } from './credentials.ts';
@@ -43,8 +48,6 @@ interface Entry {
 
 /** Tokens last an hour or more, and a helper may call a service that limits requests. */
 export const keptMs = 5 * 60_000;
-/** The name under which helpers know Docker Hub. */
-const hubServer = 'https://index.docker.io/v1/';
 
 const isRefusal = (error: unknown): error is ShoalError => isShoalError(error, 'unauthenticated');
 
@@ -104,7 +107,7 @@ export class NodeLogins {
   }
 
   async #ask({ registry, helper }: CredentialHelperRule): Promise<Answer> {
-    const server = registry === hubDomain ? hubServer : registry;
+    const server = registry === hubDomain ? dockerHub : registry;
     try {
       const login = await askCredentialHelper(this.#deps.run, helper, server);
       if (login === undefined) return { auth: undefined };

@@ -2,12 +2,13 @@
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
 import type { Command } from 'commander';
+import { dockerHub } from '#lib/credential-helper';
 import { decodeText } from '#lib/text/text-file';
 import { ShoalCommand } from '../../command.ts';
 import { configFile } from '../../connection/docker-config.ts';
 import type { Context } from '../../context.ts';
 import { isTyped, readSecret } from '../unlock.ts';
-import { dockerHub, type Login, Logins, serverOf } from './logins.ts';
+import { type Login, Logins, serverOf } from './logins.ts';
 
 interface LoginFlags {
   readonly username?: string;

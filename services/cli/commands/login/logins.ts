@@ -2,6 +2,7 @@
 import {
   askCredentialHelper,
   credentialHelperProgram,
+  dockerHub,
   eraseFromCredentialHelper,
   identityTokenUser,
   type RunHelper,
@@ -24,8 +25,6 @@ export interface Login {
   readonly serveraddress: string;
   readonly identitytoken?: string;
 }
-
-export const dockerHub = 'https://index.docker.io/v1/';
 
 /** The name under which Docker's client stores the login for a host or URL. */
 export function serverOf(address: string): string {

@@ -1,7 +1,8 @@
 /** The headers that send the user's registry logins to the daemon. */
+import { dockerHub } from '#lib/credential-helper';
 import { messageOf } from '#lib/errors';
 import type { Context } from '../../context.ts';
-import { dockerHub, Logins, serverOf } from '../login/logins.ts';
+import { Logins, serverOf } from '../login/logins.ts';
 
 /** A command reads the logins once, however many images it has. */
 const read = new WeakMap<Context, Promise<Logins>>();
