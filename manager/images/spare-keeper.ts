@@ -29,7 +29,7 @@ import {
 export const settleMs = 3_000;
 /** A new leader waits until the nodes have found it, or it would miss their copies. */
 const firstCheckMs = 30_000;
-/** How soon a copy is replaced that somebody has removed by hand. */
+/** A copy that a user has removed is replaced within this time. */
 export const checkPeriodMs = 5 * 60_000;
 /** After a failed copy, or if no node has the image. */
 const retry = { firstMs: 10_000, capMs: 30 * 60_000 };

@@ -3588,7 +3588,7 @@ export declare function createEarlierRevision(init?: Partial<EarlierRevision>): 
 export declare function readEarlierRevision(reader: Reader, end: number): EarlierRevision;
 export declare function writeEarlierRevision(message: EarlierRevision, writer: Writer): Writer;
 
-/** Shoal only. Says which run of `shoal stack deploy` or `rollback` has made a revision. It is no part of the spec, and only clients interpret it. */
+/** Shoal only. Names the run of `shoal stack deploy` or `rollback` that made a revision. It is not part of the spec, and only clients interpret it. */
 export interface DeploymentMark {
   /** Counts from 1 in each stack. */
   readonly number: number;

@@ -51,7 +51,7 @@ export function delayEndMs(task: Task, slot: Slot, info: DelayInput): number {
   const predecessor = predecessorOf(task, slot.tasks);
   if (predecessor === undefined || !hasEnded(predecessor)) return createdMs;
   if (observedState(predecessor) === TaskState.SHUTDOWN) return createdMs;
-  // The slot's old task still ran, so an end with another revision is no reason to wait.
+  // A replacement does not wait for the failure of another revision, which is not its crash loop.
   if (task.replacement && specVersionOf(predecessor) !== specVersionOf(task)) return createdMs;
   if (endedAfterCreation(predecessor, task, nowMs)) return createdMs;
   return createdMs + delayAfter(predecessor, task, info);

@@ -48,7 +48,7 @@ export function findTarget(
 
 const restartsOf = ({ TaskTemplate }: ServiceSpecJson): number => TaskTemplate.ForceUpdate ?? 0;
 
-/** A restart or scaling since that time is no reason to replace tasks. */
+/** Compares a service with a spec. It ignores restarts and, with `keepsReplicas`, scaling. */
 function hasSpec({ Spec }: ServiceJson, spec: ServiceSpecJson, keepsReplicas: boolean): boolean {
   const TaskTemplate = { ...spec.TaskTemplate, ForceUpdate: restartsOf(Spec) };
   const Mode = keepsReplicas && Spec.Mode?.Replicated ? { Mode: Spec.Mode } : {};
