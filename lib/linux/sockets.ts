@@ -1,9 +1,10 @@
 /** Sockets that Node.js cannot open or ask. All functions throw `SystemError`. */
 import { closeSync } from 'node:fs';
+import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { nextTurn } from '../slices.ts';
 import { inNamespace } from './namespaces.ts';
-import { call, SystemError, tryCall } from './native.ts';
+import { call, checked, SystemError, tryCall } from './native.ts';
 import { addressBytes, inet, inet6 } from './netlink-format.ts';
 import { onReady } from './poll.ts';
 
@@ -44,16 +45,54 @@ export function openSocket(
   const purpose = `bind a ${protocol.toUpperCase()} socket`;
   const bytes = addressBytes(address);
   if (bytes?.length !== 4) throw new SystemError(purpose, constants.errno.EAFNOSUPPORT);
-  const name = Buffer.alloc(16);
-  name.writeUInt16LE(inet);
-  name.writeUInt16BE(port, 2);
-  name.set(bytes, 4);
+  const name = socketName(bytes, port);
   const fd = inNamespace(netnsPath, () => call(purpose, 'socket', inet, socketTypes[protocol], 0));
   return prepared(fd, () => {
     if (protocol === 'tcp')
       call(purpose, 'setsockopt', fd, socketLevel, option.reuseAddress, Int32Array.of(1), 4);
     call(purpose, 'bind', fd, name, name.length);
   });
+}
+
+/**
+ * Connects to an IPv4 or IPv6 address from inside a namespace. Node.js would create the socket
+ * later, outside of it. Each direction of the connection ends by itself.
+ */
+export async function connectTcp(
+  netnsPath: string | undefined,
+  { address, port }: Omit<SocketAddress, 'protocol'>,
+  signal: AbortSignal,
+): Promise<Socket> {
+  const purpose = `connect to port ${port} of ${address}`;
+  const bytes = addressBytes(address);
+  if (bytes === undefined) throw new SystemError(purpose, constants.errno.EAFNOSUPPORT);
+  const name = socketName(bytes, port);
+  const open = (): number => call(purpose, 'socket', name.readUInt16LE(), socketTypes.tcp, 0);
+  const fd = inNamespace(netnsPath, open);
+  try {
+    // Another call reports the result. Within a namespace, it is usually known at once.
+    for (;;) {
+      signal.throwIfAborted();
+      const result = tryCall('connect', fd, name, name.length);
+      if (result === -constants.errno.EALREADY) await untilWritable(fd, signal);
+      else if (result !== -constants.errno.EINPROGRESS) {
+        checked(purpose, result);
+        return new Socket({ fd, readable: true, writable: true, allowHalfOpen: true });
+      }
+    }
+  } catch (error) {
+    closeSync(fd);
+    throw error;
+  }
+}
+
+/** A `sockaddr_in` or `sockaddr_in6` for the 4 or 16 bytes of an address. */
+function socketName(address: Buffer, port: number): Buffer {
+  const name = Buffer.alloc(28);
+  name.writeUInt16LE(address.length === 4 ? inet : inet6);
+  name.writeUInt16BE(port, 2);
+  name.set(address, address.length === 4 ? 4 : 8);
+  return name;
 }
 
 export interface RawPacket {
@@ -76,9 +115,7 @@ export async function sendPackets(
       const open = (): number => call('open a raw socket', 'socket', family, type, protocol);
       const fd = sockets.get(family) ?? inNamespace(netnsPath, open);
       sockets.set(family, fd);
-      const name = Buffer.alloc(28);
-      name.writeUInt16LE(family);
-      name.set(receiver, family === inet ? 4 : 8);
+      const name = socketName(receiver, 0);
       tryCall('sendto', fd, data, data.length, 0, name, name.length);
       if ((index + 1) % packetsPerTurnMax === 0) await nextTurn();
     }
@@ -122,14 +159,19 @@ export async function sendDatagram(
     const result = tryCall('send', fd, data, data.length, noSignal);
     if (result >= 0) return;
     if (result !== -constants.errno.EAGAIN) throw new SystemError('send a datagram', -result);
-    await new Promise<void>((resolve) => {
-      const done = (): void => {
-        stop();
-        signal.removeEventListener('abort', done);
-        resolve();
-      };
-      const stop = onReady(fd, 'writable', done);
-      signal.addEventListener('abort', done);
-    });
+    await untilWritable(fd, signal);
   }
+}
+
+/** Also resolves when `signal` aborts. */
+function untilWritable(fd: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      stop();
+      signal.removeEventListener('abort', done);
+      resolve();
+    };
+    const stop = onReady(fd, 'writable', done);
+    signal.addEventListener('abort', done);
+  });
 }

@@ -4,6 +4,7 @@
  */
 
 import type { FileHandle } from 'node:fs/promises';
+import type { Duplex } from 'node:stream';
 import type { Driver } from '#proto/gen/swarm';
 import type { LogSettings } from '#proto/model/logging/log-driver';
 import type { ImageContent } from '../images/content/types.ts';
@@ -206,6 +207,14 @@ export interface Containers {
    * does not run, they are those of its next run. The output ends with the run.
    */
   attach(id: string, options?: AttachOptions): Promise<ProcessStreams>;
+  /**
+   * Opens a TCP connection to a port in the container's network namespace: on its loopback, or else
+   * on one of its own addresses. Each direction ends by itself. The caller handles the stream's
+   * errors and destroys it; `signal` only ends the attempt, which has no deadline. Errors: not_found,
+   * invalid_argument; failed_precondition if the container does not run or refuses the connection;
+   * unavailable if it is paused or the node has no socket left.
+   */
+  connect(id: string, port: number, signal: AbortSignal): Promise<Duplex>;
   /** Sets the size of the main process's terminal. Errors: not_found, failed_precondition. */
   resize(id: string, size: TerminalSize): Promise<void>;
   /** Freezes all processes of the container. Errors: not_found, failed_precondition. */

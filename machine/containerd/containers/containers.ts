@@ -3,6 +3,7 @@
  * crash the next process sees the same containers in the same state.
  */
 import { join } from 'node:path';
+import type { Duplex } from 'node:stream';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { abortable } from '#lib/signal';
@@ -41,6 +42,7 @@ import { ExecProcesses } from '../processes/exec-processes.ts';
 import { attach } from '../processes/main-process.ts';
 import { type OutputFiles, StalledOutput } from '../shims/stalled-output.ts';
 import { mountOf } from './cgroup.ts';
+import { connectToPort } from './connect.ts';
 import { Creator } from './creator.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import { ExecRunner } from './exec.ts';
@@ -225,6 +227,12 @@ export class ContainerdContainers implements Containers {
   attach(id: string, options: AttachOptions = {}): Promise<ProcessStreams> {
     const closeInput = (of: string): Promise<void> => this.#closeInput(of);
     return attach(id, options, { records: this.#records, logs: this.#deps.logs, closeInput });
+  }
+
+  async connect(id: string, port: number, signal: AbortSignal): Promise<Duplex> {
+    const container = await this.inspect(id);
+    if (container === undefined) throw new ShoalError('not_found', `No such container: ${id}`);
+    return connectToPort(container, port, signal);
   }
 
   async resize(id: string, { columns, rows }: TerminalSize): Promise<void> {

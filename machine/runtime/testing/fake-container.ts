@@ -1,9 +1,11 @@
 /** A container of the fake runtime: its state, its scripted program and its log. */
+import { Duplex, PassThrough } from 'node:stream';
 import { type Clock, type Timer, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { deferred, ignoreRejection, Wakeup } from '#lib/signal';
 import { sigkill, signalNumber } from '#proto/model/kernel/signals';
 import { Attachments } from '../../pipes/attachments.ts';
+import { refusedError, requireConnectable } from '../connection.ts';
 import type { ProcessStreams, TerminalSize } from '../process.ts';
 import type {
   ContainerInfo,
@@ -32,6 +34,8 @@ export interface FakeProgram {
   readonly exec?: (command: readonly string[]) => ExecResult & { readonly afterMs?: number };
   /** Plays a process that is started in the container. What it throws refuses the start. */
   readonly process?: (process: FakeProcess) => void;
+  /** The ports on which it listens. Each function gets the program's end of a connection. */
+  readonly ports?: Readonly<Record<number, (connection: Duplex) => void>>;
 }
 
 const signalCodeBase = 128;
@@ -57,6 +61,7 @@ export class FakeContainerState {
   readonly #changed = new Wakeup();
   #timer: Timer | undefined;
   readonly #attachments = new Attachments();
+  readonly #connections = new Set<Duplex>();
   /** What attached clients have written to the program. */
   readonly input = new FakeInput();
   readonly sizes: TerminalSize[] = [];
@@ -154,6 +159,20 @@ export class FakeContainerState {
     return { hasTerminal: tty, input: openStdin ? this.input : undefined, output };
   }
 
+  /** Both ends of the connection close when one is destroyed, and when the container ends. */
+  connect(port: number): Duplex {
+    requireConnectable(this.info(), port);
+    const accept = this.program.ports?.[port];
+    if (accept === undefined) throw refusedError(this.info(), port);
+    const [up, down] = [new PassThrough(), new PassThrough()];
+    const own = Duplex.from({ readable: up, writable: down });
+    // Programs of tests need not handle a client that leaves.
+    own.on('error', () => {}).on('close', () => this.#connections.delete(own));
+    this.#connections.add(own);
+    accept(own);
+    return Duplex.from({ readable: down, writable: up });
+  }
+
   signal(number: number): void {
     if (this.state !== 'running') return;
     const isIgnored = this.program.ignoresStopSignal === true && number !== sigkill;
@@ -181,6 +200,7 @@ export class FakeContainerState {
     this.isPaused = false;
     this.exit = exit;
     this.#end.resolve(this.exit);
+    for (const connection of this.#connections) connection.destroy();
     this.#attachments.ended('');
     this.#changed.signal();
     this.#onExit(this.exit);

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import type { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { it } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
@@ -69,4 +71,19 @@ it('fake container: ended by the test → the given exit code and OOM flag', asy
   const exit = await runtime.containers.wait('c', never);
   assert.equal(exit.code, 137);
   assert.equal(exit.oomKilled, true);
+});
+
+it('fake connection: half closed → the answer arrives; the container ends → it breaks', async () => {
+  const ports = { 7: (connection: Duplex) => connection.pipe(connection) };
+  const runtime = new FakeRuntime({ program: () => ({ ports }) }, { clock: new FakeClock() });
+  const { containers } = runtime;
+  runtime.addImage('web');
+  await containers.create(requestOf('c', 'web', ['x']));
+  await containers.start('c');
+  assert.equal(await text((await containers.connect('c', 7, never)).end('hello')), 'hello');
+  await assert.rejects(containers.connect('c', 8, never), /nothing listens on port 8/);
+  const reading = text(await containers.connect('c', 7, never));
+  runtime.end('c', 1);
+  await assert.rejects(reading);
+  await assert.rejects(containers.connect('c', 7, never), /is not running/);
 });

@@ -381,6 +381,7 @@ export class FakeRuntime implements Runtime {
         return process;
       },
       attach: async (id) => this.container(id).attach(),
+      connect: async (id, port) => this.container(id).connect(port),
       resize: async (id, size) => {
         this.container(id).sizes.push(size);
       },

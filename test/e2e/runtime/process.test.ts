@@ -1,9 +1,12 @@
 /** Processes in containers: streams, terminals, large data, restarts of the daemon. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
+import { createNamespace, deleteNamespace } from '#lib/linux/namespaces';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import type { ProcessRequest, ProcessStreams } from '#machine/runtime/process';
 import { ownId, requestOf, withCode } from '#machine/runtime/testing/runtime-suite';
@@ -82,6 +85,35 @@ describe('processes in containers', { skip: reason ?? false }, () => {
     await reading;
     assert.equal(await process.exit, 0);
     assert.equal(received.digest('hex'), sent.digest('hex'));
+  });
+
+  it('connect: a port on loopback, an own address or IPv6 → both directions, each with its end', async (t) => {
+    const { containers } = runtime;
+    const server = ownId('server');
+    const netnsPath = `/run/netns/${server}`;
+    await createNamespace(netnsPath);
+    t.after(() => deleteNamespace(netnsPath));
+    const input =
+      'link set lo up\naddr add 10.9.8.7/32 dev lo\naddr add fd00::7/128 dev lo nodad\n';
+    execFileSync('ip', ['-n', server, '-batch', '-'], { input });
+    const listeners = ['127.0.0.1:81', '10.9.8.7:82', '[::1]:83', '[fd00::7]:84'];
+    const script = listeners.map((at) => `httpd -p '${at}' -h /etc`).join('; ');
+    const command = ['sh', '-c', `${script}; nc -ll -p 85 -e wc -c`];
+    await containers.create(requestOf(server, image, command, { netnsPath }));
+    await assert.rejects(containers.connect(server, 81, never), /is not running/);
+    await containers.start(server);
+    const ask = async (port: number, request: string): Promise<string> =>
+      readText((await containers.connect(server, port, never)).end(request));
+    await until('it listens', () => ask(85, '').then(Boolean, () => false));
+    assert.equal(await ask(85, 'x'.repeat(megabyte)), `${megabyte}\n`);
+    for (const port of [81, 82, 83, 84])
+      assert.match(await ask(port, 'GET /passwd HTTP/1.0\r\n\r\n'), /^HTTP\/1.\d 200.*root:/s);
+    await assert.rejects(containers.connect(server, 86, never), /nothing listens on port 86/);
+    await assert.rejects(containers.connect(server, 0, never), withCode('invalid_argument'));
+    await containers.pause(server);
+    await assert.rejects(containers.connect(server, 81, never), withCode('unavailable'));
+    await containers.remove(server);
+    await assert.rejects(containers.connect(server, 81, never), withCode('not_found'));
   });
 
   it('exec: ended before its output is read → nothing is lost', async () => {
