@@ -4,27 +4,20 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Command } from 'commander';
 import { pause, systemClock } from '#lib/clock';
-import { visibleLines } from '#lib/text/visible';
 import type { MachineReader } from '#services/doctor/read/machine';
 import { Client } from './client.ts';
 import type { Environment } from './connection/contexts.ts';
 import { endpointOf } from './connection/endpoint.ts';
 import { type Console, systemConsole } from './console.ts';
+import { openOutput } from './output/open.ts';
+import type { Output } from './output/streams.ts';
 import { type RunWith, runWith } from './run-with.ts';
 
-export interface Context {
+export interface Context extends Output {
   client(): Client;
-  /**
-   * Prints results to standard output. On a terminal, control characters in strings are escaped.
-   */
-  print(text: string | Uint8Array): void;
   /** Writes a stream of any length to standard output, which must not be a terminal. */
   write(chunks: AsyncIterable<Uint8Array>): Promise<void>;
-  /** Prints progress, warnings and errors to standard error; strings as for `print`. */
-  note(text: string | Uint8Array): void;
   nowMs(): number;
-  /** Whether progress may overwrite its own line. */
-  readonly isTerminal: boolean;
   /** Resolves early, without an error, if the signal aborts. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;
   input(): Readable;
@@ -44,31 +37,30 @@ export interface Context {
 }
 
 /** With --stale, answers may be outdated, and each one is marked on standard error. */
-function staleOf(program: Command): ((note: string) => void) | undefined {
+function staleOf(program: Command, output: Output): ((note: string) => void) | undefined {
   const { stale } = program.opts<{ stale?: boolean }>();
-  if (stale !== true) return undefined;
-  return (note) => {
-    process.stderr.write(`this may be old: ${note}\n`);
-  };
+  return stale === true ? (note) => output.note(`this may be old: ${note}\n`) : undefined;
 }
 
-/** Escapes control characters on a terminal only; files and pipes get the text unchanged. */
-export function forStream(
-  text: string | Uint8Array,
-  { isTTY }: { readonly isTTY?: boolean },
-): string | Uint8Array {
-  return typeof text === 'string' && isTTY === true ? visibleLines(text) : text;
+/** After Ctrl-Z and `fg`, the next frame would otherwise erase what the shell has printed. */
+function eraseAtSuspension(live: NonNullable<Output['live']>): void {
+  process.once('SIGTSTP', () => {
+    live.erase();
+    process.kill(process.pid, 'SIGTSTP');
+    eraseAtSuspension(live);
+  });
 }
 
-export function makeContext(program: Command, env: Environment): Context {
+export async function makeContext(program: Command, env: Environment): Promise<Context> {
+  const { stdout, stderr } = process;
+  const output = await openOutput({ stdout, stderr, env }, systemClock);
+  if (output.live !== undefined) eraseAtSuspension(output.live);
   let client: Client | undefined;
   return {
+    ...output,
     client: () => {
-      client ??= new Client(endpointOf(program.opts(), env), staleOf(program));
+      client ??= new Client(endpointOf(program.opts(), env), staleOf(program, output));
       return client;
-    },
-    print: (text) => {
-      process.stdout.write(forStream(text, process.stdout));
     },
     write: async (chunks) => {
       if (process.stdout.isTTY === true) {
@@ -76,11 +68,7 @@ export function makeContext(program: Command, env: Environment): Context {
       }
       await pipeline(Readable.from(chunks), process.stdout, { end: false });
     },
-    note: (text) => {
-      process.stderr.write(forStream(text, process.stderr));
-    },
     nowMs: () => systemClock.now(),
-    isTerminal: process.stderr.isTTY === true,
     sleep: (ms, signal) => pause(systemClock, ms, signal),
     input: () => process.stdin,
     console: () => systemConsole,

@@ -45,7 +45,7 @@ export async function makeProgram(options: ProgramOptions): Promise<Program> {
     .version(`shoal version ${version}`, '-v, --version', 'Show the version')
     .enablePositionalOptions()
     .examples('shoal init', 'shoal service create --name web --replicas 3 -p 8080:80 nginx');
-  const shared = context ?? makeContext(program, env);
+  const shared = context ?? (await makeContext(program, env));
   await addParts(program, programParts(shared, program, version), args);
   hintAtHelp(program, 'shoal');
   return { command: program, context: shared };

@@ -73,8 +73,8 @@ async function follow(context: Context, quiet: boolean, interrupted: AbortSignal
   try {
     while (!interrupted.aborted) {
       const { line, isOver } = await readProgress(context);
+      if (isOver) return display.end(line);
       display.show(line);
-      if (isOver) return;
       await context.sleep(pollMs, interrupted);
     }
   } finally {

@@ -1,9 +1,11 @@
 /** The table of tasks that `service ps` and `node ps` print: newest first, failures indented. */
 
+import { groupBy } from '#lib/collections';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { Context } from '../context.ts';
+import { hasEnded } from '../output/convergence.ts';
 import { ago, capitalize, ellipsis, shortId } from '../output/human.ts';
-import { type Column, isTable, renderList } from '../output/list.ts';
+import { type Column, isTable, printList } from '../output/list.ts';
 import { compareNatural } from '../output/natural.ts';
 import { forEachName } from './each.ts';
 
@@ -24,32 +26,71 @@ interface Row {
 /** The docker client truncates errors to the same length, to keep one line per task. */
 const errorCharsMax = 30;
 
-function columns(nowMs: number, full: boolean): Column<Row>[] {
+/** Enough to tell images apart, and to find them in `service history`. */
+const digestChars = 7;
+
+function referenceOf({ Spec }: TaskJson): string {
+  return Spec.ContainerSpec?.Image ?? '';
+}
+
+/** Returns a function that keeps the start of the digest if the tasks have several for one tag. */
+function distinctImages(tasks: readonly TaskJson[]): (task: TaskJson) => string {
+  const byTag = groupBy([...new Set(tasks.map(referenceOf))], imageOf);
+  return (task) => {
+    const [tag = '', digest] = referenceOf(task).split('@sha256:');
+    const isAmbiguous = digest !== undefined && (byTag.get(tag)?.length ?? 0) > 1;
+    return isAmbiguous ? `${tag}@${digest.slice(0, digestChars)}` : tag;
+  };
+}
+
+function stateText({ Status }: TaskJson, nowMs: number): string {
+  return `${capitalize(Status.State)} ${ago(nowMs, Status.Timestamp).toLowerCase()}`;
+}
+
+/** Stands for both states, so it says when a task has yet to stop. */
+function briefStateText(task: TaskJson, nowMs: number): string {
+  const { Status, DesiredState } = task;
+  const isStopping = ['shutdown', 'remove'].includes(DesiredState) && !hasEnded(task);
+  if (!isStopping) return stateText(task, nowMs);
+  return `${capitalize(Status.State)} → ${capitalize(DesiredState)}`;
+}
+
+function columns(tasks: readonly TaskJson[], nowMs: number, full: boolean): Column<Row>[] {
   const cut = (text: string): string => {
     if (text === '') return '';
     return `"${full ? text : ellipsis(text, errorCharsMax)}"`;
   };
-  const image = ({ Spec }: TaskJson): string => {
-    const name = Spec.ContainerSpec?.Image ?? '';
-    return full ? name : imageOf(name);
-  };
+  const image = (task: TaskJson): string => (full ? referenceOf(task) : imageOf(referenceOf(task)));
+  const distinct = distinctImages(tasks);
   return [
     { head: 'ID', name: 'ID', cell: ({ task }) => shortId(task.ID, full) },
     { head: 'NAME', name: 'Name', cell: ({ name }) => name },
-    { head: 'IMAGE', name: 'Image', cell: ({ task }) => image(task) },
+    {
+      head: 'IMAGE',
+      name: 'Image',
+      cell: ({ task }) => image(task),
+      fitted: ({ task }) => distinct(task),
+      brief: { head: 'IMAGE', cell: ({ task }) => distinct(task).replace(':latest@', '@') },
+    },
     { head: 'NODE', name: 'Node', cell: ({ node }) => node },
     {
       head: 'DESIRED STATE',
       name: 'DesiredState',
       cell: ({ task }) => capitalize(task.DesiredState),
+      brief: false,
     },
     {
       head: 'CURRENT STATE',
       name: 'CurrentState',
-      cell: ({ task }) =>
-        `${capitalize(task.Status.State)} ${ago(nowMs, task.Status.Timestamp).toLowerCase()}`,
+      cell: ({ task }) => stateText(task, nowMs),
+      brief: { head: 'STATE', cell: ({ task }) => briefStateText(task, nowMs) },
     },
-    { head: 'ERROR', name: 'Error', cell: ({ task }) => cut(task.Status.Err ?? '') },
+    {
+      head: 'ERROR',
+      name: 'Error',
+      cell: ({ task }) => cut(task.Status.Err ?? ''),
+      fitted: ({ task }) => task.Status.Err ?? '',
+    },
     { head: 'PORTS', name: 'Ports', cell: ({ task }) => portsOf(task) },
   ];
 }
@@ -114,8 +155,8 @@ export async function printTasks(
     })
     .sort(order);
   const shown = isTable(flags) ? marked(rows) : rows;
-  const listed = columns(context.nowMs(), flags.trunc === false);
-  context.print(renderList(shown, listed, ({ task }) => task.ID, flags));
+  const listed = columns(tasks, context.nowMs(), flags.trunc === false);
+  printList(context, shown, listed, ({ task }) => task.ID, flags);
 }
 
 /** Prints the tasks of those names that were found, and then throws the errors of the others. */

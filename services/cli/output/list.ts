@@ -7,6 +7,7 @@ import { TemplateError } from '#lib/template/error';
 import { formatFunctions, headFunctions } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
+import type { Output, Table } from './streams.ts';
 import { renderTable } from './table.ts';
 
 /** One column: its head, its name in templates, and the value for an item. */
@@ -16,6 +17,10 @@ export interface Column<T> {
   readonly cell: (item: T) => string | boolean;
   /** The text in tables, if it differs from the value. */
   readonly shown?: (item: T) => string;
+  /** The text in a table that fits a terminal, if it differs from that in other tables. */
+  readonly fitted?: (item: T) => string;
+  /** The column in a terminal that is too narrow. `false` leaves it out. */
+  readonly brief?: false | { readonly head: string; readonly cell: (item: T) => string };
   /** Only for templates and JSON. */
   readonly hidden?: boolean;
 }
@@ -23,6 +28,7 @@ export interface Column<T> {
 export interface ListOptions {
   readonly quiet?: boolean | undefined;
   readonly format?: string | undefined;
+  readonly trunc?: boolean | undefined;
 }
 
 function fieldsOf<T>(columns: readonly Column<T>[], item: T): Record<string, string | boolean> {
@@ -54,6 +60,32 @@ export function renderList<T>(
     );
   }
   return renderRows(items, columns, format.replaceAll('\\t', '\t').replaceAll('\\n', '\n'));
+}
+
+function fittedTable<T>(items: readonly T[], columns: readonly Column<T>[]): Table {
+  const seen = columns
+    .filter(({ hidden }) => hidden !== true)
+    .map((column) => ({ ...column, cell: column.fitted ?? column.shown ?? column.cell }));
+  const tableOf = (chosen: readonly Pick<Column<T>, 'head' | 'cell'>[]): Table => ({
+    heads: chosen.map(({ head }) => head),
+    rows: items.map((item) => chosen.map(({ cell }) => String(cell(item)))),
+  });
+  const brief = seen.flatMap((column) => (column.brief === false ? [] : (column.brief ?? column)));
+  return { ...tableOf(seen), brief: tableOf(brief) };
+}
+
+/** On a terminal, the default table fits the width and has colours. */
+export function printList<T>(
+  output: Output,
+  items: readonly T[],
+  columns: readonly Column<T>[],
+  idOf: (item: T) => string,
+  options: ListOptions,
+): void {
+  const { quiet = false, format = 'table', trunc = true } = options;
+  if (output.printFitted === undefined || quiet || format !== 'table' || !trunc) {
+    output.print(renderList(items, columns, idOf, options));
+  } else output.printFitted(fittedTable(items, columns));
 }
 
 function refuseUnknown(known: readonly string[]) {

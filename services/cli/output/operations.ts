@@ -78,34 +78,31 @@ function lineOf({ text, amount = '' }: Step): string {
   return amount === '' ? text : `${text} (${amount})`;
 }
 
-/** A terminal gets one line that is overwritten, and a pipe a line for each change of a step. */
+/** A terminal gets a live line for each step, and a pipe a line for each change of one. */
 export class StepDisplay {
   readonly #context: Context;
   readonly #display: Display;
+  readonly #live: Context['live'];
   readonly #printed = new Map<string, { readonly text: string; readonly atMs: number }>();
 
   constructor(context: Context, isQuiet: boolean) {
     this.#context = context;
     this.#display = new Display(context, isQuiet);
+    this.#live = isQuiet ? undefined : context.live;
   }
 
   show(steps: readonly Step[]): void {
-    if (this.#context.isTerminal) this.#overwrite(steps);
-    else for (const step of steps) this.#append(step);
+    if (this.#live === undefined) for (const step of steps) this.#append(step);
+    else
+      this.#live.show(
+        steps.map((step) => ({ key: step.key, state: 'working', text: lineOf(step) })),
+      );
   }
 
   /** Call this before any other output. */
   leave(): void {
+    this.#live?.clear();
     this.#display.leave();
-  }
-
-  #overwrite(steps: readonly Step[]): void {
-    const first = steps.find(({ amount = '' }) => amount !== '') ?? steps[0];
-    if (first === undefined) return;
-    const line = `${lineOf(first)}${steps.length > 1 ? `, and ${steps.length - 1} more` : ''}`;
-    // A line that wraps cannot be overwritten. Its end has the news.
-    const room = (this.#context.console().size()?.columns || Infinity) - 1;
-    this.#display.show(line.length <= room ? line : `…${line.slice(1 - room)}`);
   }
 
   #append(step: Step): void {

@@ -4,7 +4,6 @@ import fc from 'fast-check';
 import { humanDuration } from '#lib/text/human-duration';
 import { humanMemory } from '#lib/text/memory';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
-import { forStream } from '../context.ts';
 import { readFrames } from './frames.ts';
 import { ago, ellipsis, humanSize, shortId } from './human.ts';
 import { type Column, renderList } from './list.ts';
@@ -12,6 +11,7 @@ import { compareNatural } from './natural.ts';
 import { meshPorts } from './ports.ts';
 import { renderNode } from './pretty-node.ts';
 import { renderService } from './pretty-service.ts';
+import { forStream } from './streams.ts';
 import { renderTable } from './table.ts';
 
 const secondMs = 1000;

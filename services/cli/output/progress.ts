@@ -16,7 +16,7 @@ export function nextRunText({ NextExecution }: JobScheduleJson): string {
   return NextExecution === undefined ? 'has no next run' : `runs next at ${NextExecution}`;
 }
 
-/** Progress display: one line that is overwritten on a terminal, separate lines elsewhere. */
+/** Shows one line of progress: redrawn on a terminal, and elsewhere once for each change. */
 export class Display {
   readonly #context: Context;
   readonly #quiet: boolean;
@@ -28,41 +28,31 @@ export class Display {
     this.#quiet = quiet;
   }
 
-  get overwrites(): boolean {
-    return this.#context.isTerminal;
-  }
-
   show(line: string): void {
     if (this.#quiet || line === this.#shown) return;
     this.#shown = line;
     this.#shownAtMs = this.#context.nowMs();
-    // Bytes are not escaped, so the control sequence reaches the terminal and clears the line.
-    const text = visible(line);
-    this.#context.note(this.#context.isTerminal ? Buffer.from(`\r\u001b[2K${text}`) : `${text}\n`);
+    const { live } = this.#context;
+    if (live === undefined) this.#context.note(`${visible(line)}\n`);
+    else live.show([{ key: '', state: 'working', text: line }]);
   }
 
-  /** Like `show`, but a log gets a line that has only new figures once in a period. */
+  /** Like `show`, but a line that has only new figures is shown once in a period. For logs. */
   update(line: string): void {
-    const isDue =
-      this.#context.isTerminal || this.#context.nowMs() - this.#shownAtMs >= pipePeriodMs;
+    const isDue = this.#context.nowMs() - this.#shownAtMs >= pipePeriodMs;
     if (isDue || withoutFigures(line) !== withoutFigures(this.#shown)) this.show(line);
   }
 
-  /** Shows the last line and moves the cursor below it. */
+  /** Shows the last line as a success. */
   end(line: string): void {
     this.show(line);
+    if (!this.#quiet) this.#context.live?.show([{ key: '', state: 'done', text: line }]);
     this.leave();
   }
 
-  /** Makes room for other text on a terminal. The next update shows the line below that. */
-  erase(): void {
-    if (!this.#context.isTerminal || this.#shown === '') return;
-    this.#context.note(Buffer.from('\r\u001b[2K'));
-    this.#shown = '';
-  }
-
+  /** Leaves the line as it is. */
   leave(): void {
-    if (!this.#quiet && this.#context.isTerminal && this.#shown !== '') this.#context.note('\n');
+    if (this.#shown !== '') this.#context.live?.keep();
     this.#shown = '';
   }
 }

@@ -7,10 +7,13 @@ import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { FakeClock } from '#lib/testing/fake-clock';
 import { fakeReader } from '#services/doctor/testing/machine';
 import type { Machine } from '#services/doctor/types';
 import { Client } from '../client.ts';
 import type { Context } from '../context.ts';
+import { openOutput } from '../output/open.ts';
+import type { Stream } from '../output/terminal/live.ts';
 import { makeProgram } from '../program.ts';
 import { run } from '../run.ts';
 import type { RunWith } from '../run-with.ts';
@@ -49,6 +52,8 @@ export interface RunOptions {
   readonly input?: string | Uint8Array;
   /** Standard error is a terminal; the input is still a pipe. */
   readonly isTerminal?: boolean;
+  /** Standard output is a terminal of this width. */
+  readonly columns?: number;
   readonly env?: Readonly<Record<string, string>>;
   /** The user is root on this machine. */
   readonly machine?: Machine;
@@ -100,21 +105,25 @@ export async function shoal(words: readonly string[], options: RunOptions = {}):
   let interrupt: (() => void) | undefined;
   const client = new Client(`unix://${options.socket ?? socket}`);
   const input = Readable.from([options.input ?? '']);
+  const clock = new FakeClock();
+  const streamOf = (isTTY: boolean, add: (text: string) => unknown): Stream => ({
+    isTTY,
+    rows: 30,
+    columns: options.columns ?? 90,
+    write: (text) => add(Buffer.from(text).toString()),
+  });
+  const stdout = streamOf(options.columns !== undefined, (text) => (out += text));
+  const stderr = streamOf(options.isTerminal === true, (text) => (err += text));
   const context: Context = {
+    ...(await openOutput({ stdout, stderr, env: options.env ?? {} }, clock)),
     client: () => client,
-    print: (text) => {
-      out += Buffer.from(text).toString();
-    },
     write: async (chunks) => {
       for await (const chunk of chunks) out += Buffer.from(chunk).toString();
     },
-    note: (text) => {
-      err += Buffer.from(text).toString();
-    },
     nowMs: () => nowMs,
-    isTerminal: options.isTerminal ?? false,
     sleep: async (ms) => {
       nowMs += ms;
+      clock.advance(ms);
       if (options.interrupt === true) interrupt?.();
     },
     input: () => input,

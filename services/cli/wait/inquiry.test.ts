@@ -146,12 +146,12 @@ test('a job → its output before its result, once if it fails, and none with --
   assert.deepEqual(err.match(/step \d|failed on node/g), ['step 1', 'step 2', 'failed on node']);
 });
 
-test('a job on a terminal → its output replaces the line of progress', async () => {
+test('a job on a terminal → its output above the line of progress', async () => {
   const polls = [[task('running')], [task('complete')]].map((body) => ({ body }));
   const answers = answersOf(job, [], { 'GET /tasks': polls, 'GET /tasks/t1/logs': log('one\n') });
   const words = ['service', 'create', '--no-resolve-image', 'a'];
-  const { err } = await shoal(words, { answers, isTerminal: true });
-  assert.ok(err.includes('1 running\r\u001b[2Ks_web.1 | one\n'), err);
+  const { err } = await shoal(words, { answers, isTerminal: true, env: { NO_COLOR: '1' } });
+  assert.match(err, /s_web\.1 \| one\n.*✔ \S+ {2}1\/1 completed +\S+\n$/s);
 });
 
 test('a job writes too much, or has many tasks → a note; if it fails, its last lines', async () => {

@@ -1,4 +1,7 @@
-/** Prints the progress of one service, and the reports about it, to standard error. */
+/**
+ * Prints the progress of one service, and the reports about it, to standard error. A terminal gets
+ * only the reports from here; `live-lines.ts` has its progress.
+ */
 import { visible } from '#lib/text/visible';
 import type { Context } from '../context.ts';
 import { problemLines } from '../output/explanation.ts';
@@ -7,7 +10,7 @@ import { withoutIds } from './failures.ts';
 import type { FailureReport, Report } from './report.ts';
 
 export interface PrinterOptions {
-  /** Begins each line if the command has several services. Progress is then not overwritten. */
+  /** Begins each line if the command has several services. */
   readonly name: string | undefined;
   readonly isQuiet: boolean;
 }
@@ -28,8 +31,7 @@ export class Printer {
     this.#isQuiet = isQuiet;
     this.#prefix = name === undefined ? '' : `${name}: `;
     const note: Context['note'] = (text) => context.note(`${this.#prefix}${text}`);
-    const own = name === undefined ? context : { ...context, note, isTerminal: false };
-    this.#display = new Display(own, isQuiet);
+    this.#display = new Display({ ...context, note }, isQuiet || context.live !== undefined);
   }
 
   progress(line: string): void {
@@ -39,7 +41,7 @@ export class Printer {
     this.#display.update(line);
   }
 
-  /** Shows a state that later reports must not erase. */
+  /** Shows a state in which the service does not wait. */
   result(line: string): void {
     this.#isWaiting = false;
     this.#display.show(line);
@@ -66,8 +68,7 @@ export class Printer {
   }
 
   #print(report: Report): void {
-    if (this.#isWaiting) this.#display.erase();
-    else this.leave();
+    if (!this.#isWaiting) this.leave();
     switch (report.kind) {
       case 'output':
         this.#quote(report.task, report.line);
@@ -89,8 +90,11 @@ export class Printer {
   }
 
   #printFailure({ task, taskId, node, reason, lines, unread, advice }: FailureReport): void {
-    if (!this.#display.overwrites) this.#sinceFailure ??= new Set();
-    this.#say(`task ${task} failed${node === '' ? '' : ` on node ${node}`}: ${reason}`);
+    this.#sinceFailure ??= new Set();
+    const head = `task ${task} failed${node === '' ? '' : ` on node ${node}`}:`;
+    const { live } = this.#context;
+    if (live === undefined) this.#say(`${head} ${reason}`);
+    else live.alert(`${this.#prefix}${head}`, reason);
     for (const line of lines) this.#quote(task, line);
     if (unread !== undefined) this.#say(`its output cannot be read: ${unread}`);
     else if (lines.length > 0) this.#say(`"shoal service logs ${taskId}" shows all its output`);
@@ -103,6 +107,8 @@ export class Printer {
 
   /** The prefix keeps a program from imitating the command's own lines. */
   #quote(task: string, line: string): void {
-    this.#context.note(`${visible(task)} | ${line}\n`);
+    const { live } = this.#context;
+    if (live === undefined) this.#context.note(`${visible(task)} | ${line}\n`);
+    else live.quote(`${task} |`, line);
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Waits until all services of a command run, or their jobs have completed, at the same moment. Ends
- * with an error as soon as one of them cannot get there. Prints a line for each change, and
- * the cause of each failure.
+ * with an error as soon as one of them cannot get there. Prints the cause of each failure, and
+ * the progress: on a terminal a live line for each service, and elsewhere a line for each change.
  */
 import { setMaxListeners } from 'node:events';
 import { InvalidArgumentError, Option } from 'commander';
@@ -14,6 +14,7 @@ import type { Context } from '../context.ts';
 import { Exit, interruptedCode, withInterrupt } from '../exit.ts';
 import { Dependencies } from './dependencies.ts';
 import { Inquiry } from './inquiry.ts';
+import { liveLineOf } from './live-lines.ts';
 import { Observer } from './observe.ts';
 import { judgeOldTasks, type OldTasks, oldTasksMsMax } from './old-tasks.ts';
 import { Printer } from './printer.ts';
@@ -73,10 +74,13 @@ interface Watched {
   verdict: Verdict;
   /** Whether an update or rollback has replaced tasks for this command. */
   hasReplaced?: boolean;
+  isStoppingOld?: boolean;
+  refusal?: Problem | undefined;
 }
 
 class Wait {
   readonly #context: Context;
+  readonly #live: Context['live'];
   readonly #timeoutMs: number | undefined;
   readonly #watched: readonly Watched[];
   readonly #dependencies: Dependencies;
@@ -84,6 +88,7 @@ class Wait {
 
   constructor(context: Context, targets: readonly Target[], flags: WaitFlags) {
     this.#context = context;
+    this.#live = flags.quiet === true ? undefined : context.live;
     this.#timeoutMs = flags.waitTimeout;
     const isPatient = flags.waitTimeout !== undefined;
     this.#dependencies = new Dependencies(isPatient);
@@ -117,6 +122,7 @@ class Wait {
           await this.#finishInquiries();
           this.#warn();
           await this.#warnOfOldTasks(startMs + (this.#timeoutMs ?? Infinity), interrupted);
+          this.#adviseBelow();
           return true;
         }
         const nowMs = this.#context.nowMs();
@@ -130,6 +136,7 @@ class Wait {
       return false;
     } finally {
       this.#over.abort();
+      this.#live?.keep();
       for (const { printer } of this.#watched) printer.leave();
     }
   }
@@ -157,8 +164,17 @@ class Wait {
         for (const line of verdict.line.split('\n')) printer.result(line);
       }
       watched.verdict = verdict;
+      this.#draw();
       if (verdict.kind === 'resume') await watched.target.resume?.();
     }
+  }
+
+  #draw(): void {
+    this.#live?.show(
+      this.#watched.map(({ target, watch, ...rest }) =>
+        liveLineOf(target.name, { ...rest, isMonitored: watch.isMonitoring }),
+      ),
+    );
   }
 
   async #finishInquiries(): Promise<void> {
@@ -169,22 +185,36 @@ class Wait {
     for (const { verdict, printer } of this.#watched) {
       printer.leave();
       for (const warning of verdict.warnings ?? []) printer.note(`warning: ${warning}`);
-      for (const advice of verdict.advice ?? []) printer.note(advice);
+      if (this.#live === undefined) for (const text of verdict.advice ?? []) printer.note(text);
+    }
+  }
+
+  /** On a terminal, what the user can do next comes last. */
+  #adviseBelow(): void {
+    if (this.#live === undefined) return;
+    this.#live.keep();
+    for (const { verdict, printer } of this.#watched) {
+      for (const text of verdict.advice ?? []) printer.note(text);
     }
   }
 
   async #warnOfOldTasks(deadlineMs: number, interrupted: AbortSignal): Promise<void> {
     const context = this.#context;
     const untilMs = Math.min(deadlineMs, context.nowMs() + oldTasksMsMax);
-    for (const { target, printer } of this.#watched.filter((it) => it.hasReplaced)) {
+    for (const watched of this.#watched.filter((it) => it.hasReplaced)) {
+      const { target, printer } = watched;
       const look = async (): Promise<OldTasks> =>
         judgeOldTasks(await new Observer(context.client()).observe(target.id, true));
       let old = await look();
       while (old.isStopping && context.nowMs() < untilMs && !interrupted.aborted) {
         printer.result('waiting for the old tasks to stop');
+        watched.isStoppingOld = true;
+        this.#draw();
         await context.sleep(pollMs, interrupted);
         old = await look();
       }
+      watched.isStoppingOld = false;
+      this.#draw();
       printer.leave();
       for (const warning of old.warnings) printer.note(`warning: ${warning}`);
     }
@@ -194,18 +224,21 @@ class Wait {
   async #refuse(problemOf: (verdict: Verdict) => Problem | undefined): Promise<void> {
     const problems = this.#watched.map(({ verdict }) => problemOf(verdict));
     if (problems.every((problem) => problem === undefined)) return;
-    for (const [index, { inquiry }] of this.#watched.entries()) {
-      const taskId = problems[index]?.taskId;
-      if (taskId !== undefined) inquiry.blame(taskId);
+    for (const [index, watched] of this.#watched.entries()) {
+      const problem = problems[index];
+      watched.refusal = problem;
+      if (problem?.taskId !== undefined) watched.inquiry.blame(problem.taskId);
     }
+    this.#draw();
     await this.#finishInquiries();
+    this.#live?.keep();
     const failures: Error[] = [];
     for (const [index, { target, verdict, printer }] of this.#watched.entries()) {
       const problem = problems[index];
       if (verdict.kind === 'done') continue;
       printer.reveal();
       if (problem === undefined) {
-        printer.note(`not waited for any longer: ${verdict.line}`);
+        if (this.#live === undefined) printer.note(`not waited for any longer: ${verdict.line}`);
         continue;
       }
       if (problem.advice !== undefined) printer.note(problem.advice);

@@ -45,6 +45,11 @@ export class Watch {
     this.#isPaused = goal.resumes === true;
   }
 
+  /** Whether the tasks ran at the last look, and only time is missing for a success. */
+  get isMonitoring(): boolean {
+    return this.#stable !== undefined;
+  }
+
   judge(seen: Observation, nowMs: number): Verdict {
     const { service } = seen;
     if (service.RunsInDocker) return this.#inDocker();

@@ -2,7 +2,7 @@
 import type { DockerFlags, FormatFlags } from '#services/cli/commands/takeover/flags';
 import type { Context } from '#services/cli/context';
 import { Exit } from '#services/cli/exit';
-import { renderTable } from '#services/cli/output/table';
+import { printTable } from '#services/cli/output/table';
 import {
   type GroupStatus,
   intruderText,
@@ -33,8 +33,9 @@ function nextStep(status: Status): string {
   return isDone ? 'Everything runs in Shoal. "shoal takeover finish" disables Docker.\n' : '';
 }
 
-function renderStatus(status: Status): string {
-  const groups = renderTable(
+function printStatus(context: Context, status: Status): void {
+  printTable(
+    context,
     ['GROUP', 'RUNS IN', 'SERVICES', 'CONTAINERS', 'TASKS IN DOCKER', 'TASKS IN SHOAL'],
     status.groups.map(({ name, phase, services, containers, tasks }) => [
       name,
@@ -43,7 +44,9 @@ function renderStatus(status: Status): string {
     ]),
   );
   const hasDocker = status.nodes.some(({ docker }) => docker !== 'absent');
-  const nodes = renderTable(
+  context.print('\n');
+  printTable(
+    context,
     ['NODE', 'DOCKER', 'SHOAL'],
     status.nodes.map(({ hostname, docker, shoal }) => [hostname, hasDocker ? docker : '-', shoal]),
   );
@@ -51,14 +54,15 @@ function renderStatus(status: Status): string {
     ...[...status.unknown, ...looseEnds(status)].map((text) => `Note: ${text}\n`),
     ...status.intruders.map((one) => `WARNING! TWO COPIES: ${intruderText(one)}\n`),
   ];
-  return [groups, nodes, notes.join('') + nextStep(status)].filter(Boolean).join('\n');
+  const end = notes.join('') + nextStep(status);
+  if (end !== '') context.print(`\n${end}`);
 }
 
 /** Exits with 1 if something runs in both systems, or if that cannot be ruled out. */
 export async function status(context: Context, flags: DockerFlags & FormatFlags): Promise<void> {
   const found = await withSystems(context, flags, readStatus);
   if (flags.format === 'json') context.print(renderJson(found));
-  else context.print(renderStatus(found));
+  else printStatus(context, found);
   if (found.intruders.length + found.unknown.length > 0) throw new Exit(1);
 }
 
@@ -76,7 +80,7 @@ export async function verify(
       subject,
       problem || 'ok',
     ]);
-    context.print(renderTable(['GROUP', 'SUBJECT', 'RESULT'], rows));
+    printTable(context, ['GROUP', 'SUBJECT', 'RESULT'], rows);
   }
   if (failed > 0) throw new Error(`${failed} of ${results.length} comparisons show a difference`);
 }

@@ -9,7 +9,7 @@ import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { Exit } from '../../exit.ts';
 import { ago, humanSize } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { backupId, backupTime } from '../../output/operations.ts';
 import { notEmpty } from '../not-empty.ts';
@@ -58,7 +58,7 @@ async function list(context: Context, volume: string | undefined, flags: ListFla
   const { Backups, Warnings } = await context.client().get<BackupsJson>('/shoal/v1/backups', query);
   const shown = Backups.filter(({ Hostname }) => (flags.node ?? Hostname) === Hostname);
   const idOf = (backup: BackupJson): string => (flags.trunc ? backupId(backup) : backup.ID);
-  context.print(renderList(shown, backupColumns(context.nowMs(), flags, shown), idOf, flags));
+  printList(context, shown, backupColumns(context.nowMs(), flags, shown), idOf, flags);
   for (const warning of Warnings) context.note(`WARNING: ${warning}\n`);
   // A script must not take the list for complete.
   if (Warnings.length > 0) throw new Exit(1);
@@ -104,7 +104,7 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
   const sorted = Volumes.toSorted(
     (a, b) => compareNatural(a.Name, b.Name) || compareNatural(a.Hostname, b.Hostname),
   );
-  context.print(renderList(sorted, statusColumns(context.nowMs()), ({ Name }) => Name, flags));
+  printList(context, sorted, statusColumns(context.nowMs()), ({ Name }) => Name, flags);
   for (const { Name, Warning } of Targets) {
     if (Warning !== undefined) context.note(`WARNING: target ${Name}: ${Warning}\n`);
   }

@@ -5,7 +5,7 @@ import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ago } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
@@ -84,7 +84,7 @@ function columns(nowMs: number, all: readonly BackupTargetJson[]): Column<Backup
 async function list(context: Context, flags: ListOptions): Promise<void> {
   const all = await context.client().get<BackupTargetJson[]>(targetsPath);
   all.sort((a, b) => compareNatural(a.Name, b.Name));
-  context.print(renderList(all, columns(context.nowMs(), all), ({ Name }) => Name, flags));
+  printList(context, all, columns(context.nowMs(), all), ({ Name }) => Name, flags);
 }
 
 function addSpecOptions(command: ShoalCommand, isNew: boolean): ShoalCommand {

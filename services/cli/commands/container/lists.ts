@@ -6,7 +6,7 @@ import { filtersParameter, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ellipsis, labelsText, secondsAgo, shortId } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
 import { imageOf } from '../tasks.ts';
 
@@ -27,8 +27,13 @@ function containerColumns(nowMs: number, full: boolean): Column<ContainerSummary
   return [
     { head: 'CONTAINER ID', name: 'ID', cell: ({ Id }) => shortId(Id, full) },
     { head: 'IMAGE', name: 'Image', cell: ({ Image }) => (full ? Image : imageOf(Image)) },
-    { head: 'COMMAND', name: 'Command', cell: ({ Command }) => `"${cut(Command)}"` },
-    { head: 'CREATED', name: 'RunningFor', cell: ({ Created }) => secondsAgo(nowMs, Created) },
+    { head: 'COMMAND', name: 'Command', cell: ({ Command }) => `"${cut(Command)}"`, brief: false },
+    {
+      head: 'CREATED',
+      name: 'RunningFor',
+      cell: ({ Created }) => secondsAgo(nowMs, Created),
+      brief: false,
+    },
     { head: 'STATUS', name: 'Status', cell: ({ Status }) => Status },
     { head: 'PORTS', name: 'Ports', cell: ({ Ports }) => (Ports ?? []).map(portText).join(', ') },
     { head: 'NAMES', name: 'Names', cell: (c) => c.Names.map((n) => n.slice(1)).join(',') },
@@ -54,7 +59,7 @@ async function ps(context: Context, flags: PsFlags): Promise<void> {
   const containers = await context.client().get<ContainerSummaryJson[]>('/containers/json', query);
   const full = flags.trunc === false;
   const columns = containerColumns(context.nowMs(), full);
-  context.print(renderList(containers, columns, ({ Id }) => shortId(Id, full), flags));
+  printList(context, containers, columns, ({ Id }) => shortId(Id, full), flags);
 }
 
 async function logs(context: Context, name: string, flags: LogFlags): Promise<void> {

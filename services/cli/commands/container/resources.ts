@@ -8,7 +8,7 @@ import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { shortId } from '../../output/human.ts';
-import { renderTable } from '../../output/table.ts';
+import { printTable } from '../../output/table.ts';
 import { forEachName } from '../each.ts';
 import { addHostFlags, changeableFlags, hostFieldsOf } from './host-flags.ts';
 import { parseRestart } from './request.ts';
@@ -69,7 +69,7 @@ async function stats(context: Context, names: readonly string[], flags: StatsFla
         : [[shortId(each.id, !flags.trunc), each.name.slice(1), ...usageRow(usageOf(each))]],
     );
     if (isLive) context.print(clearScreen);
-    context.print(renderTable(['CONTAINER ID', 'NAME', ...usageHeads], rows));
+    printTable(context, ['CONTAINER ID', 'NAME', ...usageHeads], rows, flags);
     if (ids.length === 0) await context.sleep(msPerSecond, new AbortController().signal);
   } while (flags.stream);
 }

@@ -4,7 +4,7 @@ import { parseTimestamp } from '../../../parse/timestamp.ts';
 import { linesOf, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import type { FormatFlags } from '../../output/format-option.ts';
-import { renderTable } from '../../output/table.ts';
+import { printTable } from '../../output/table.ts';
 import { usageHeads, usageRow } from './usage-table.ts';
 
 export interface HistoryFlags extends FormatFlags {
@@ -34,10 +34,10 @@ export async function printUsageHistory(
   }
   const rows: string[][] = [];
   for await (const line of lines) {
-    if (rows.length === tableRowsMax) context.print(renderTable(heads, rows.splice(0)));
+    if (rows.length === tableRowsMax) printTable(context, heads, rows.splice(0));
     const { Time, Task, Usage }: SampleJson = JSON.parse(line);
     const name = Task.Slot === 0 ? Task.Service : `${Task.Service}.${Task.Slot}`;
     rows.push([Time.replace(/\.\d+/, ''), name, Task.Node, ...usageRow(Usage)]);
   }
-  context.print(renderTable(heads, rows));
+  printTable(context, heads, rows);
 }

@@ -23,7 +23,7 @@ import {
   writeContext,
 } from '../../connection/save-context.ts';
 import type { Context } from '../../context.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { contextOfArchive, contextOfFlag } from './sources.ts';
@@ -117,7 +117,7 @@ async function list(context: Context, flags: ListOptions, current: string): Prom
     { head: 'CURRENT', name: 'Current', cell: ({ Name }) => Name === current, hidden: true },
   ];
   stored.sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
-  context.print(renderList([metaOf(context, 'default'), ...stored], columns, nameOf, flags));
+  printList(context, [metaOf(context, 'default'), ...stored], columns, nameOf, flags);
 }
 
 function addChanges(group: ShoalCommand, context: Context): void {

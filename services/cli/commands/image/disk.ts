@@ -5,7 +5,7 @@ import type { DiskUsageJson } from '#services/api-types/node';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { humanSize, shortId } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { type PruneFlags, pruneSystem } from './prune.ts';
 
 interface Item {
@@ -86,11 +86,8 @@ async function showUsage(
 ): Promise<void> {
   const groups = groupsOf(await context.client().get<DiskUsageJson>('/system/df'));
   const rows = groups.flatMap(({ type, items }) => items.map((item) => ({ ...item, type })));
-  context.print(
-    flags.verbose === true
-      ? renderList(rows, itemColumns, ({ name }) => name, flags)
-      : renderList(groups, groupColumns, ({ type }) => type, flags),
-  );
+  if (flags.verbose === true) printList(context, rows, itemColumns, ({ name }) => name, flags);
+  else printList(context, groups, groupColumns, ({ type }) => type, flags);
 }
 
 export function diskCommand(context: Context): Command {

@@ -6,7 +6,7 @@ import { filtersParameter } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ellipsis, humanSize, secondsAgo, shortId } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { addArchiveCommands } from './archives.ts';
@@ -52,7 +52,7 @@ async function list(context: Context, name: string | undefined, flags: ListFlags
   const rows = images.flatMap(rowsOf);
   const full = flags.trunc === false;
   const idOf = ({ image }: Row): string => shortId(image.Id, full);
-  context.print(renderList(rows, columns(context.nowMs(), full), idOf, flags));
+  printList(context, rows, columns(context.nowMs(), full), idOf, flags);
 }
 
 /** As in Docker. */
@@ -77,7 +77,7 @@ async function history(
     { head: 'SIZE', name: 'Size', cell: ({ Size }) => humanSize(Size) },
     { head: 'COMMENT', name: 'Comment', cell: ({ Comment }) => Comment },
   ];
-  context.print(renderList(steps, stepColumns, idOf, flags));
+  printList(context, steps, stepColumns, idOf, flags);
 }
 
 async function remove(

@@ -6,7 +6,7 @@ import { filtersParameter } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ellipsis } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { registryHeaders } from '../stack/registry-auth.ts';
 import { showMessages } from './messages.ts';
 import { imagePath, tagParameter } from './names.ts';
@@ -68,7 +68,7 @@ async function search(context: Context, term: string, flags: SearchFlags): Promi
     { head: 'STARS', name: 'StarCount', cell: (row) => String(row.star_count) },
     { head: 'OFFICIAL', name: 'IsOfficial', cell: (row) => (row.is_official ? '[OK]' : '') },
   ];
-  context.print(renderList(found, columns, ({ name }) => name, flags));
+  printList(context, found, columns, ({ name }) => name, flags);
 }
 
 export function addRegistryCommands(image: ShoalCommand, context: Context): void {

@@ -78,7 +78,6 @@ async function shoal(
         err += text;
       },
       nowMs: () => Date.UTC(2026, 0, 1, 0, 0, 30),
-      isTerminal: false,
       sleep: async () => {},
       input: () => Readable.from([Buffer.from(input)]),
       console: () => systemConsole,

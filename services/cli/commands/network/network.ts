@@ -7,7 +7,7 @@ import { filtersParameter, hasStatus, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { labelsText, shortId } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { confirms } from '../confirm.ts';
 import { forEachName } from '../each.ts';
@@ -15,7 +15,7 @@ import type { PruneFlags } from '../image/prune.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { addConnectCommands } from './connect.ts';
 import { type CreateFlags, networkBody } from './create.ts';
-import { complaintOf, renderVerification } from './verify.ts';
+import { complaintOf, printVerification } from './verify.ts';
 
 interface ListFlags extends ListOptions {
   readonly filter: readonly string[];
@@ -39,7 +39,7 @@ async function list(context: Context, flags: ListFlags): Promise<void> {
   const networks = await context.client().list<NetworkJson>('/networks', flags.filter);
   const sorted = networks.sort((a, b) => compareNatural(a.Name, b.Name));
   const full = !flags.trunc;
-  context.print(renderList(sorted, columns(full), ({ Id }) => shortId(Id, full), flags));
+  printList(context, sorted, columns(full), ({ Id }) => shortId(Id, full), flags);
 }
 
 async function create(context: Context, name: string, flags: CreateFlags): Promise<void> {
@@ -88,7 +88,7 @@ async function verify(
     .client()
     .get<VerifyJson>('/shoal/v1/networks/verify', { network: name });
   if (flags.format === 'json') context.print(`${JSON.stringify(report)}\n`);
-  else context.print(renderVerification(report, context.nowMs()));
+  else printVerification(context, report);
   const complaint = complaintOf(report);
   if (complaint !== undefined) throw new Error(complaint);
 }

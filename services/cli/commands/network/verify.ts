@@ -2,8 +2,9 @@
 
 import { parseDifferences } from '#proto/model/mesh/verification';
 import type { NetworkReportJson, NodeReportJson, VerifyJson } from '#services/api-types/cluster';
+import type { Context } from '../../context.ts';
 import { ago } from '../../output/human.ts';
-import { renderTable } from '../../output/table.ts';
+import { printTable } from '../../output/table.ts';
 
 function stateOf(node: NodeReportJson): string {
   if (!node.Current) return 'no answer';
@@ -41,12 +42,10 @@ function rowsOf(network: NetworkReportJson, nowMs: number): string[][] {
   });
 }
 
-export function renderVerification(report: VerifyJson, nowMs: number): string {
+export function printVerification(context: Context, report: VerifyJson): void {
   const heads = ['NETWORK', 'NODE', 'STATE', 'TABLE', 'REPORTED', 'DETAILS'];
-  return renderTable(
-    heads,
-    report.Networks.flatMap((network) => rowsOf(network, nowMs)),
-  );
+  const rows = report.Networks.flatMap((network) => rowsOf(network, context.nowMs()));
+  printTable(context, heads, rows);
 }
 
 /** One line that names the unhealthy networks; undefined if there are none. */

@@ -9,7 +9,7 @@ import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { markedVersion, newestVersion, versionOf } from '../../output/engine-version.ts';
 import { capitalize } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { renderNode } from '../../output/pretty-node.ts';
 import { changeEach, forEachName } from '../each.ts';
@@ -56,6 +56,7 @@ function columns(self: string, nodes: readonly NodeJson[]): Column<NodeJson>[] {
       name: 'EngineVersion',
       cell: versionOf,
       shown: (node) => markedVersion(versionOf(node), newest),
+      brief: { head: 'VERSION', cell: (node) => markedVersion(versionOf(node), newest) },
     },
     {
       head: 'CONDITIONS',
@@ -80,7 +81,7 @@ async function list(context: Context, flags: ListOptions & { filter: string[] })
   const sorted = nodes.sort((a, b) =>
     compareNatural(a.Description.Hostname ?? '', b.Description.Hostname ?? ''),
   );
-  context.print(renderList(sorted, columns(self, nodes), ({ ID }) => ID, flags));
+  printList(context, sorted, columns(self, nodes), ({ ID }) => ID, flags);
 }
 
 interface UpdateFlags {

@@ -5,7 +5,7 @@ import { linesOf, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ellipsis } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { create, type InstallFlags, install, push, type UpgradeFlags, upgrade } from './install.ts';
@@ -33,7 +33,7 @@ async function list(context: Context, flags: ListFlags): Promise<void> {
     { head: 'ENABLED', name: 'Enabled', cell: ({ Enabled }) => Enabled },
     { head: 'IMAGE', name: 'PluginReference', cell: (row) => row.PluginReference, hidden: true },
   ];
-  context.print(renderList(plugins, columns, idOf, flags));
+  printList(context, plugins, columns, idOf, flags);
   for (const { Name, Problem } of plugins) {
     if (Problem !== undefined) context.note(`WARNING: plugin ${Name} is down: ${Problem}\n`);
   }

@@ -14,7 +14,7 @@ import { filtersParameter, hasStatus } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ellipsis } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 
 interface ListFlags extends ListOptions {
   readonly filter: readonly string[];
@@ -54,6 +54,7 @@ function columnsAt(nowMs: number, trunc: boolean): readonly Column<RouteJson>[] 
       name: 'Error',
       cell: (route) => route.Error ?? '',
       shown: (route) => (trunc ? ellipsis(route.Error ?? '', errorCharsMax) : (route.Error ?? '')),
+      fitted: (route) => route.Error ?? '',
     },
     { head: 'HOST', name: 'Host', cell: ({ Host }) => Host, hidden },
     { head: 'PATH', name: 'Path', cell: ({ Path }) => Path, hidden },
@@ -99,7 +100,7 @@ async function list(context: Context, flags: ListFlags): Promise<void> {
     .client()
     .get<RoutesJson>('/shoal/v1/routes', { filters: filtersParameter(flags.filter) })
     .catch(explainUnknownPath);
-  context.print(renderList(Routes, columnsAt(context.nowMs(), flags.trunc), routeName, flags));
+  printList(context, Routes, columnsAt(context.nowMs(), flags.trunc), routeName, flags);
   if (flags.quiet === true) return;
   const isCut = flags.trunc && (flags.format ?? 'table') === 'table';
   const errors = isCut ? cutErrors(Routes) : [];

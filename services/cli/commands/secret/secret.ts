@@ -9,7 +9,7 @@ import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ago, labelsText, timeText } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { labelLines, lines, section } from '../../output/pretty.ts';
 import { type WaitFlags, waitTimeoutOption } from '../../wait/wait.ts';
@@ -70,7 +70,7 @@ async function list(
 ): Promise<void> {
   const found = await context.client().list<DataJson>(`/${kind}s`, flags.filter);
   const sorted = found.sort((a, b) => compareNatural(a.Spec.Name, b.Spec.Name));
-  context.print(renderList(sorted, columns(kind, context.nowMs()), ({ ID }) => ID, flags));
+  printList(context, sorted, columns(kind, context.nowMs()), ({ ID }) => ID, flags);
 }
 
 /** Data that is not text stays as it is, in bytes. */

@@ -7,8 +7,8 @@ import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ago, ellipsis } from '../../output/human.ts';
 import { printInspected } from '../../output/inspect.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
-import { renderTable } from '../../output/table.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { printTable } from '../../output/table.ts';
 
 interface HistoryFlags extends ListOptions {
   readonly trunc: boolean;
@@ -75,12 +75,16 @@ function columnsAt(nowMs: number, trunc: boolean): readonly Column<RevisionJson>
   ];
 }
 
-function render(revisions: readonly RevisionJson[], flags: HistoryFlags, nowMs: number): string {
+function print(context: Context, revisions: readonly RevisionJson[], flags: HistoryFlags): void {
   const { format = 'table', quiet = false, trunc } = flags;
-  if (format === 'json') return revisions.map((one) => `${JSON.stringify(one)}\n`).join('');
-  const all = columnsAt(nowMs, trunc);
+  if (format === 'json') {
+    context.print(revisions.map((one) => `${JSON.stringify(one)}\n`).join(''));
+    return;
+  }
+  const all = columnsAt(context.nowMs(), trunc);
   if (quiet || format !== 'table') {
-    return renderList(revisions, all, ({ Revision }) => String(Revision), flags);
+    printList(context, revisions, all, ({ Revision }) => String(Revision), flags);
+    return;
   }
   // Each change gets a line of its own.
   const columns = all.filter(({ hidden }) => hidden !== true);
@@ -90,14 +94,14 @@ function render(revisions: readonly RevisionJson[], flags: HistoryFlags, nowMs: 
       line,
     ]),
   );
-  return renderTable([...columns.map(({ head }) => head), 'CHANGES'], rows);
+  printTable(context, [...columns.map(({ head }) => head), 'CHANGES'], rows, flags);
 }
 
 async function history(context: Context, name: string, flags: HistoryFlags): Promise<void> {
   const client = context.client();
   if (flags.revision === undefined) {
     const revisions = await client.get<RevisionJson[]>(path`/shoal/v1/services/${name}/history`);
-    context.print(render(revisions, flags, context.nowMs()));
+    print(context, revisions, flags);
     return;
   }
   if (flags.revision === '') throw new Error('--revision needs the number of a revision');

@@ -9,7 +9,7 @@ import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { Exit, interruptedCode, withInterrupt } from '../../exit.ts';
 import { Display } from '../../output/progress.ts';
-import { renderTable } from '../../output/table.ts';
+import { printTable } from '../../output/table.ts';
 import { changeEach, forEachName } from '../each.ts';
 
 const pollMs = 200;
@@ -56,7 +56,7 @@ async function preview(context: Context, names: readonly string[]): Promise<void
       if (Truncated) context.note(`${name}: only the first ${Moves.length} moves are shown\n`);
     });
   } finally {
-    if (rows.length > 0) context.print(renderTable(['NAME', 'FROM', 'TO'], rows));
+    if (rows.length > 0) printTable(context, ['NAME', 'FROM', 'TO'], rows);
   }
 }
 

@@ -8,7 +8,7 @@ import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { isJob } from '../../output/convergence.ts';
 import { shortId } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { meshPorts } from '../../output/ports.ts';
 import { nextRunText } from '../../output/progress.ts';
@@ -44,7 +44,7 @@ function releaseNote({ ReleaseStatus: release }: ServiceJson): string {
 }
 
 const columns: readonly Column<ServiceJson>[] = [
-  { head: 'ID', name: 'ID', cell: ({ ID }) => shortId(ID) },
+  { head: 'ID', name: 'ID', cell: ({ ID }) => shortId(ID), brief: false },
   { head: 'NAME', name: 'Name', cell: ({ Spec }) => Spec.Name },
   { head: 'MODE', name: 'Mode', cell: modeOf },
   { head: 'REPLICAS', name: 'Replicas', cell: replicasOf },
@@ -81,7 +81,7 @@ export function printServices(
   const hasRoutes = services.some(({ Spec }) => routesText(Spec) !== '');
   const isTemplate = !['table', 'json'].includes(flags.format ?? 'table');
   const all = hasRoutes || isTemplate ? [...columns, routesColumn] : columns;
-  context.print(renderList(sorted, all, ({ ID }) => shortId(ID), flags));
+  printList(context, sorted, all, ({ ID }) => shortId(ID), flags);
 }
 
 async function list(context: Context, flags: ListFlags): Promise<void> {

@@ -3,7 +3,7 @@ import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type FormatFlags, formatOption } from '../../output/format-option.ts';
 import { ago } from '../../output/human.ts';
-import { renderTable } from '../../output/table.ts';
+import { printTable } from '../../output/table.ts';
 import { detailLines } from '../service/history.ts';
 import { isRollback, type PastDeployment } from './deployments.ts';
 import { requirePast } from './past.ts';
@@ -64,7 +64,7 @@ async function history(context: Context, stack: string, flags: HistoryFlags): Pr
     return;
   }
   const rows = deployments.flatMap((each) => rowsOf(each, flags.trunc, context.nowMs()));
-  context.print(renderTable(heads, rows));
+  printTable(context, heads, rows, flags);
 }
 
 export function addHistoryCommand(stack: ShoalCommand, context: Context): void {

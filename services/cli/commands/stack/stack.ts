@@ -9,7 +9,7 @@ import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { waitTimeoutOption } from '../../wait/wait.ts';
 import { addTaskLogFlags, printTaskLogs, type ServiceLogFlags } from '../service/logs.ts';
@@ -35,7 +35,7 @@ async function list(context: Context, flags: ListOptions): Promise<void> {
   const counts = new Map<string, number>();
   for (const { Spec } of services) addCount(counts, Spec.Labels?.[stackLabel] ?? '', 1);
   const rows = [...counts].sort(([a], [b]) => compareNatural(a, b));
-  context.print(renderList(rows, columns, ([name]) => name, flags));
+  printList(context, rows, columns, ([name]) => name, flags);
 }
 
 async function ps(context: Context, stack: string, flags: TaskFlags): Promise<void> {

@@ -6,7 +6,7 @@ import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { printObject } from '../../output/inspect.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { confirms } from '../confirm.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
@@ -53,7 +53,7 @@ async function list(context: Context, flags: ListOptions): Promise<void> {
     { head: 'EXPIRES', name: 'Expires', cell: (user) => expiryText(user, context.nowMs()) },
   ];
   const users = await context.client().get<UserJson[]>('/shoal/v1/users');
-  context.print(renderList(users, columns, ({ Name }) => Name, flags));
+  printList(context, users, columns, ({ Name }) => Name, flags);
 }
 
 async function update(context: Context, name: string, flags: UpdateFlags): Promise<void> {

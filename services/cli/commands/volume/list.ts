@@ -3,7 +3,7 @@ import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/api-types/n
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { ago, labelsText } from '../../output/human.ts';
-import { type Column, isTable, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, isTable, type ListOptions, printList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 
 interface VolumesJson<T> {
@@ -111,7 +111,7 @@ export async function listVolumes(context: Context, flags: ListFlags): Promise<v
   if (isLocal) {
     const volumes = await read<VolumeJson>('/volumes');
     const sorted = volumes.sort((a, b) => compareNatural(a.Name, b.Name));
-    context.print(renderList(sorted, localColumns, ({ Name }) => Name, flags));
+    printList(context, sorted, localColumns, ({ Name }) => Name, flags);
     return;
   }
   const local = localFilters.find((name) => flags.filter.some((text) => text.startsWith(name)));
@@ -123,7 +123,7 @@ export async function listVolumes(context: Context, flags: ListFlags): Promise<v
     (a, b) => compareNatural(a.Name, b.Name) || compareNatural(a.Hostname, b.Hostname),
   );
   const columns = clusterColumns(context.nowMs(), sorted);
-  context.print(renderList(sorted, columns, ({ Name }) => Name, flags));
+  printList(context, sorted, columns, ({ Name }) => Name, flags);
   if (flags.quiet === true || !isTable(flags)) return;
   for (const { Name, Hostname, Backups } of sorted) {
     if (Backups?.Warning) context.note(`WARNING: ${Name} on ${Hostname}: ${Backups.Warning}\n`);

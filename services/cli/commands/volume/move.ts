@@ -4,7 +4,7 @@ import { path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ago, shortId } from '../../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { bytesText, isEnded, namesText, operationText, stepOf } from '../../output/operations.ts';
 import {
   type FollowFlags,
@@ -62,7 +62,7 @@ function columns(nowMs: number): readonly Column<OperationJson>[] {
 async function list(context: Context, flags: ListOptions & { all?: boolean }): Promise<void> {
   const all = await context.client().get<OperationJson[]>(operationsPath);
   const shown = all.filter((operation) => flags.all === true || !isEnded(operation));
-  context.print(renderList(shown, columns(context.nowMs()), ({ ID }) => ID, flags));
+  printList(context, shown, columns(context.nowMs()), ({ ID }) => ID, flags);
 }
 
 /** A volume of that name wins over an id that begins with it. */

@@ -10,7 +10,7 @@ import { path } from '../../../client.ts';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';
 import { Display } from '../../../output/progress.ts';
-import { renderTable } from '../../../output/table.ts';
+import { printTable } from '../../../output/table.ts';
 import { confirms } from '../../confirm.ts';
 import { unlockKeyOption } from '../../takeover/flags.ts';
 import { readSecret } from '../../unlock.ts';
@@ -77,22 +77,22 @@ async function askUnlockKey(context: Context, { unlockKeyFile }: Flags): Promise
   throw new Error('that is not the unlock key of the swarm: "shoal swarm unlock-key" shows it');
 }
 
-function renderPlan({ steps }: Plan): string {
+function printPlan(context: Context, { steps }: Plan): void {
   const roleOf = ({ ManagerStatus }: NodeJson): string => {
     if (ManagerStatus === undefined) return 'worker';
     return ManagerStatus.Leader === true ? 'leader' : 'manager';
   };
   const rows = steps.map(({ node, text }) => [nameOf(node), roleOf(node), text]);
-  return renderTable(['NODE', 'ROLE', 'PLAN'], rows);
+  printTable(context, ['NODE', 'ROLE', 'PLAN'], rows);
 }
 
 function upkeepOf(context: Context, flags: Flags): Upkeep {
   // Each step keeps its line, because ssh and the drain write to the terminal, too.
-  const display = new Display({ ...context, isTerminal: false }, false);
+  const display = new Display({ ...context, live: undefined }, false);
   let unlockKey = '';
   const agree = async (plan: Plan): Promise<boolean> => {
     const warning = plan.warnings.join('\n');
-    if (plan.steps.length > 0) context.print(renderPlan(plan));
+    if (plan.steps.length > 0) printPlan(context, plan);
     if (warning !== '' && (flags.yes === true || flags.dryRun === true)) {
       context.note(`WARNING! ${warning}\n`);
     } else if (warning !== '' && !(await confirms(context, warning))) {

@@ -1,0 +1,42 @@
+/** The standard streams, and what a command can do with them. */
+import { visibleLines } from '#lib/text/visible';
+import type { Live, Stream } from './terminal/live.ts';
+
+export interface Streams {
+  readonly stdout: Stream;
+  readonly stderr: Stream;
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+export interface Table {
+  readonly heads: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+  /** The same rows in fewer words, for a terminal that is too narrow. */
+  readonly brief?: Table;
+}
+
+export interface Output {
+  /**
+   * Prints results to standard output. On a terminal, control characters in strings are escaped.
+   */
+  print(text: string | Uint8Array): void;
+  /** Prints progress, warnings and errors to standard error; strings as for `print`. */
+  note(text: string | Uint8Array): void;
+  /** Exists if standard output is a terminal. Commands use `printTable` or `printList`. */
+  readonly printFitted?: ((table: Table) => void) | undefined;
+  /** Exists if standard error is a terminal. */
+  readonly live?: Live | undefined;
+}
+
+/** Escapes control characters on a terminal only; files and pipes get the text unchanged. */
+export function forStream(
+  text: string | Uint8Array,
+  { isTTY }: { readonly isTTY?: boolean },
+): string | Uint8Array {
+  return typeof text === 'string' && isTTY === true ? visibleLines(text) : text;
+}
+
+/** Whether the stream is a terminal that moves its cursor and has a size. Those of CI may not. */
+export function isScreen({ isTTY, rows, columns }: Stream, env: Streams['env']): boolean {
+  return isTTY === true && rows > 0 && columns > 0 && env.TERM !== 'dumb';
+}
