@@ -7,7 +7,8 @@
 import { type BigIntStats, closeSync, lstatSync, openSync, readlinkSync, readSync } from 'node:fs';
 import { type Header, type Pack, pack } from 'tar-stream';
 import { ShoalError } from '../errors.ts';
-import { fromBytes, toBytes } from './walk.ts';
+import { encodeNames } from './byte-names.ts';
+import { toBytes } from './walk.ts';
 
 const chunkBytes = 64 * 1024;
 /** tar-stream writes no larger ids into a header, and no later times. */
@@ -16,7 +17,7 @@ const modifiedMsMax = (2 ** 31 - 1) * 1000;
 
 export interface PackedFile {
   readonly path: Buffer;
-  /** Its name in the archive. */
+  /** Its name in the archive, as a byte string. */
   readonly name: string;
 }
 
@@ -26,7 +27,7 @@ type Entry = Partial<Header> & Pick<Header, 'name'>;
 export function filesBelow(root: string, paths: readonly string[], prefix = ''): PackedFile[] {
   return paths.map((path) => ({
     path: Buffer.from(`${toBytes(root)}/${path}`, 'latin1'),
-    name: `${prefix}${fromBytes(path)}`,
+    name: `${toBytes(prefix)}${path}`,
   }));
 }
 
@@ -38,7 +39,8 @@ function kindOf(
 ): Entry | undefined {
   if (stats.isSocket()) return undefined;
   if (stats.isDirectory()) return { name: `${name}/`, type: 'directory' };
-  if (stats.isSymbolicLink()) return { name, type: 'symlink', linkname: readlinkSync(path) };
+  if (stats.isSymbolicLink())
+    return { name, type: 'symlink', linkname: readlinkSync(path, 'latin1') };
   if (stats.isFIFO()) return { name, type: 'fifo' };
   if (!stats.isFile()) {
     const type = stats.isBlockDevice() ? 'block-device' : 'character-device';
@@ -83,7 +85,9 @@ function* contentOf(path: Buffer, size: number): Generator<Uint8Array> {
 async function addEntry(tar: Pack, entry: Entry, path: Buffer): Promise<void> {
   let wake = (): void => undefined;
   let isDone = false;
-  const sink = tar.entry(entry, () => {
+  const { header, records } = encodeNames(entry);
+  for (const record of records) tar.push(record);
+  const sink = tar.entry(header, () => {
     isDone = true;
     wake();
   });

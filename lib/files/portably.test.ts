@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, type TestContext, test } from 'node:test';
 import fc from 'fast-check';
@@ -40,7 +41,7 @@ async function listing(root: string): Promise<unknown[]> {
   const paths = (await keptPaths(root, parseIgnoreFile(''))).sort();
   return filesBelow(root, paths).map(({ path, name }) => {
     const stats = fs.lstatSync(path);
-    const link = stats.isSymbolicLink() ? fs.readlinkSync(path) : '';
+    const link = stats.isSymbolicLink() ? fs.readlinkSync(path, 'latin1') : '';
     const content = stats.isFile() ? fs.readFileSync(path, 'base64') : link;
     return [name, stats.mode, stats.nlink, Math.floor(stats.mtimeMs / 1000), content];
   });
@@ -56,11 +57,20 @@ function sampleTree(t: TestContext): string {
   fs.utimesSync(join(root, 'run.sh'), 1_000, 1_000);
   fs.linkSync(join(root, 'run.sh'), join(root, 'same.sh'));
   fs.symlinkSync(`/nowhere/${'l'.repeat(120)}`, join(root, 'link'));
+  const latin1 = (name: string): Buffer => Buffer.from(`${root}/${name}`, 'latin1');
+  fs.mkdirSync(latin1('caf\xe9'));
+  for (const name of ['\xe8', '\xe9', `\xff\n${'n'.repeat(200)}`]) {
+    fs.writeFileSync(latin1(`caf\xe9/${name}`), name);
+  }
+  fs.linkSync(latin1('caf\xe9/\xe8'), latin1('same\xe8'));
+  fs.symlinkSync(Buffer.from('caf\xe9', 'latin1'), join(root, 'to-café'));
+  // The owner needs a pax record beside the record of the name.
+  if (process.getuid?.() === 0) fs.chownSync(latin1('caf\xe9/\xe9'), 1_000_000, 0);
   return root;
 }
 
 describe('packPortably', () => {
-  test('links, long names, large and empty files → tar(1) unpacks the same tree', async (t) => {
+  test('links, long names, names that are not UTF-8, large and empty files → tar(1) unpacks the same tree', async (t) => {
     const [root, copy] = [sampleTree(t), folderOf(t)];
     execFileSync('tar', ['-xpf', '-', '-C', copy], { input: await buffer(await packed(root)) });
     assert.deepEqual(await listing(copy), await listing(root));
@@ -87,20 +97,31 @@ describe('unpackPortably', () => {
     assert.equal(fs.statSync(join(directory, 'copy', 'same.sh')).nlink, 2);
   });
 
-  test('a set-user-ID file and a pipe → no such bit, and a warning', async (t) => {
+  test('archives of tar(1) with names that are not UTF-8 → the same tree', async (t) => {
+    const root = sampleTree(t);
+    for (const format of ['posix', 'gnu']) {
+      const directory = join(folderOf(t), 'Zoë');
+      fs.mkdirSync(directory);
+      const archive = execFileSync('tar', [`--format=${format}`, '-cf', '-', '-C', root, '.']);
+      const target = { directory, name: '.', isDirectory: true };
+      await unpackPortably(Readable.from([archive]), target, assert.fail);
+      assert.deepEqual(await listing(directory), await listing(root));
+    }
+  });
+
+  test('a set-user-ID file and a pipe → the bit stays, and a warning', async (t) => {
     const folder = folderOf(t);
     const entries: Entry[] = [
       { name: 'su', mode: 0o4755 },
       { name: 'pipe', type: 'fifo' },
     ];
     assert.match((await unpack(entries, folder)).join(), /^pipe is left out/);
-    assert.equal(fs.statSync(join(folder, 'su')).mode & 0o7777, 0o755);
+    assert.equal(fs.statSync(join(folder, 'su')).mode & 0o7777, 0o4755);
   });
 
-  test('a file in place of a directory, or two undecodable names → refused', async (t) => {
+  test('a file in place of a directory → refused', async (t) => {
     const folder = folderOf(t);
     await assert.rejects(unpack([{ name: 'a/b' }, { name: 'a' }], folder), /replace the directory/);
-    await assert.rejects(unpack([{ name: '\uFFFD' }, { name: '\uFFFD' }], folder), /not UTF-8/);
   });
 
   test('any names and links → nothing outside the directory changes', async (t) => {

@@ -2,17 +2,19 @@
  * Unpacks an archive among the user's own files with Node.js alone, on any system. Nothing is written
  * outside the target: no name may contain `..`, no path leads through a link, and a file is
  * replaced instead of overwritten. A directory is never replaced, so it is checked only once.
+ *
+ * Names need not be valid UTF-8. Names and paths are byte strings here: one character for each byte.
  */
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { extract, type Header } from 'tar-stream';
+import type { Header } from 'tar-stream';
 import { ShoalError } from '../errors.ts';
+import { extractByteNames } from './byte-names.ts';
+import { fromBytes, toBytes } from './walk.ts';
 
-/** The files belong to the user now, so a set-ID bit would grant that user's rights. */
-const keptModeBits = 0o1777;
-/** tar-stream puts this in place of bytes that are not UTF-8. */
-const replacement = '\uFFFD';
+/** The set-ID bits stay, as with `docker cp`. */
+const keptModeBits = 0o7777;
 
 export interface UnpackTarget {
   /** It exists, and stays as it is. */
@@ -24,11 +26,16 @@ export interface UnpackTarget {
 }
 
 function refusal(name: string, why: string): ShoalError {
-  return new ShoalError('invalid_argument', `cannot unpack ${JSON.stringify(name)}: ${why}`);
+  const message = `cannot unpack ${JSON.stringify(fromBytes(name))}: ${fromBytes(why)}`;
+  return new ShoalError('invalid_argument', message);
+}
+
+function raw(path: string): Buffer {
+  return Buffer.from(path, 'latin1');
 }
 
 function entryAt(path: string): fs.Stats | undefined {
-  return fs.lstatSync(path, { throwIfNoEntry: false });
+  return fs.lstatSync(raw(path), { throwIfNoEntry: false });
 }
 
 interface Directory {
@@ -42,17 +49,15 @@ class Unpacker {
   readonly #warn: (text: string) => void;
   /** The paths that are known to be real directories. */
   readonly #directories = new Map<string, Directory>();
-  readonly #renamed = new Set<string>();
 
   constructor(target: UnpackTarget, warn: (text: string) => void) {
-    this.#target = target;
+    this.#target = { ...target, directory: toBytes(target.directory), name: toBytes(target.name) };
     this.#warn = warn;
-    this.#directories.set(target.directory, { isNew: false });
+    this.#directories.set(this.#target.directory, { isNew: false });
   }
 
   async add(header: Header, body: AsyncIterable<Uint8Array>): Promise<void> {
     const { name, type, linkname, mtime } = header;
-    if (name.includes(replacement)) this.#noteRenamed(name);
     const path = this.#pathOf(name);
     if (type === 'directory') {
       this.#enter(path, name, true).header = header;
@@ -61,16 +66,17 @@ class Unpacker {
       await writeFile(path, header, body);
     } else if (type === 'symlink') {
       this.#clear(path, name);
-      fs.symlinkSync(linkname, path);
-      fs.lutimesSync(path, mtime, mtime);
+      fs.symlinkSync(raw(linkname), raw(path));
+      fs.lutimesSync(raw(path), mtime, mtime);
     } else if (type === 'link') {
-      const first = this.#pathOf(linkname);
+      const first = raw(this.#pathOf(linkname));
       this.#clear(path, name);
       // On some systems, link(2) follows a symbolic link.
-      if (fs.lstatSync(first).isSymbolicLink()) fs.symlinkSync(fs.readlinkSync(first), path);
-      else fs.linkSync(first, path);
+      if (fs.lstatSync(first).isSymbolicLink())
+        fs.symlinkSync(fs.readlinkSync(first, 'buffer'), raw(path));
+      else fs.linkSync(first, raw(path));
     } else {
-      this.#warn(`${name} is left out, because it is a device or a pipe`);
+      this.#warn(`${fromBytes(name)} is left out, because it is a device or a pipe`);
     }
   }
 
@@ -78,17 +84,9 @@ class Unpacker {
   finish(): void {
     for (const [path, { isNew, header }] of [...this.#directories].reverse()) {
       if (!isNew || header === undefined) continue;
-      fs.utimesSync(path, header.mtime, header.mtime);
-      fs.chmodSync(path, header.mode & keptModeBits);
+      fs.utimesSync(raw(path), header.mtime, header.mtime);
+      fs.chmodSync(raw(path), header.mode & keptModeBits);
     }
-  }
-
-  #noteRenamed(name: string): void {
-    if (this.#renamed.has(name)) {
-      throw refusal(name, 'several names are not UTF-8; copy to "-" to get them as an archive');
-    }
-    this.#renamed.add(name);
-    this.#warn(`${name} has got this name, because its own is not UTF-8`);
   }
 
   /** Returns the place of a name, after making sure that all its parents are real directories. */
@@ -111,10 +109,10 @@ class Unpacker {
     const isNew = stats?.isDirectory() !== true;
     if (isNew && stats !== undefined) {
       if (!mayReplace) throw refusal(name, `${path} is not a directory`);
-      fs.unlinkSync(path);
+      fs.unlinkSync(raw(path));
     }
     // It stays private until `finish` gives it the mode of its header.
-    if (isNew) fs.mkdirSync(path, mayReplace ? 0o700 : 0o777);
+    if (isNew) fs.mkdirSync(raw(path), mayReplace ? 0o700 : 0o777);
     const entered = { isNew };
     this.#directories.set(path, entered);
     return entered;
@@ -125,7 +123,7 @@ class Unpacker {
     if (this.#directories.has(path) || stats?.isDirectory() === true) {
       throw refusal(name, `it would replace the directory ${path}`);
     }
-    if (stats !== undefined) fs.unlinkSync(path);
+    if (stats !== undefined) fs.unlinkSync(raw(path));
   }
 }
 
@@ -134,7 +132,7 @@ async function writeFile(
   { mode, mtime }: Header,
   body: AsyncIterable<Uint8Array>,
 ): Promise<void> {
-  const file = fs.openSync(path, 'wx', 0o600);
+  const file = fs.openSync(raw(path), 'wx', 0o600);
   try {
     for await (const chunk of body) fs.writeFileSync(file, chunk);
     fs.fchmodSync(file, mode & keptModeBits);
@@ -144,14 +142,14 @@ async function writeFile(
   }
 }
 
-/** `warn` hears of files that were left out or renamed. Errors: invalid_argument, system errors. */
+/** `warn` hears of files that were left out. Errors: invalid_argument, system errors. */
 export async function unpackPortably(
   archive: AsyncIterable<Uint8Array>,
   target: UnpackTarget,
   warn: (text: string) => void,
 ): Promise<void> {
   const unpacker = new Unpacker(target, warn);
-  const tar = extract();
+  const tar = extractByteNames();
   const source = Readable.from(archive, { objectMode: false });
   source.on('error', (error) => tar.destroy(error)).pipe(tar);
   try {

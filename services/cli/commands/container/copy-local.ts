@@ -3,6 +3,7 @@ import { lstat, realpath, stat } from 'node:fs/promises';
 import { unlessMissing } from '#lib/errors';
 import { keptPaths, parseIgnoreFile } from '#lib/files/dockerignore';
 import { filesBelow, packPortably } from '#lib/files/pack-portably';
+import { toBytes } from '#lib/files/walk';
 import { type CopyTarget, isDirectoryPath } from './copy-plan.ts';
 
 export async function isLocalDirectory(path: string, followsLink: boolean): Promise<boolean> {
@@ -24,6 +25,6 @@ export async function* packLocal(
 ): AsyncGenerator<Uint8Array> {
   const real = followsLink ? await realpath(path) : path;
   const paths = isDirectory ? await keptPaths(real, parseIgnoreFile('')) : [];
-  const top = { path: Buffer.from(isDirectory ? `${real}/.` : real), name };
+  const top = { path: Buffer.from(isDirectory ? `${real}/.` : real), name: toBytes(name) };
   yield* packPortably([top, ...filesBelow(real, paths, `${name}/`)]);
 }
