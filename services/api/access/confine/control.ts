@@ -15,6 +15,7 @@ import {
   VolumeRights,
 } from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
+import { isActive } from '#proto/model/task-state';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { ownRoutes } from './routes.ts';
@@ -130,7 +131,10 @@ export function enteringControl(scope: Scope, control: Control): Control {
     },
     listTasks: async (request, options) => {
       const response = await control.listTasks(request, options);
-      const running = response.tasks.filter((task) => task.desiredState === TaskState.RUNNING);
+      // The desired state of a job's task is COMPLETE.
+      const running = response.tasks.filter(
+        ({ desiredState }) => desiredState >= TaskState.RUNNING && isActive(desiredState),
+      );
       const keyOf = (task: Task): string => JSON.stringify([task.serviceId, task.spec]);
       // Replicas mostly share one spec object, which may be too large to print for each of them.
       const samples = [...new Map(running.map((task) => [task.spec, task])).values()];
