@@ -17,6 +17,7 @@ import type { LocalVolumes } from '#machine/volumes/volumes';
 import { AgentService, type CallNotice } from '#proto/gen/shoal';
 import type { Node, NodeDescription, Task } from '#proto/gen/swarm';
 import { AssignmentsMessageType, createAssignmentsMessage } from '#proto/gen/swarm';
+import { isOneOff } from '#proto/model/one-off';
 import { managerCalls } from './calls/manager-calls.ts';
 import { Relay } from './calls/relay.ts';
 import { bootIdOf } from './description/boot-id.ts';
@@ -33,6 +34,8 @@ import { NodeTables } from './tables/tables.ts';
 import { AttachmentExecutor, isAttachment } from './task/executor/attachment-executor.ts';
 import { containerIdOf } from './task/executor/container-request.ts';
 import { ContainerExecutor } from './task/executor/executor.ts';
+import { OneOffExecutor } from './task/executor/one-off-executor.ts';
+import { OneOffUsers } from './task/executor/one-off-users.ts';
 import { inUseBy } from './task/in-use.ts';
 import { runningTasks } from './task/running-tasks.ts';
 import type { AgentDeps, AgentOptions } from './types.ts';
@@ -71,6 +74,7 @@ export class Agent {
   /** Undefined until `start` has probed the machine. */
   #abilities: NetworkAbilities | undefined;
   readonly #tables: NodeTables;
+  readonly #oneOffUsers = new OneOffUsers();
   readonly #relay: Relay<typeof AgentService>;
   #parts: Parts | undefined;
   #starting: Promise<void> | undefined;
@@ -319,13 +323,15 @@ export class Agent {
       join(this.#options.dataRoot, 'worker', 'tasks'),
       deps.log,
     );
-    const executor = new ContainerExecutor({
+    const executorDeps = {
       ...deps,
       taskFiles: deps.machine.taskFiles,
       network: networks,
       dependencies: this.#dependencies,
       describeNode: () => this.description,
-    });
+    };
+    const executor = new ContainerExecutor(executorDeps);
+    const oneOffs = new OneOffExecutor({ ...executorDeps, users: this.#oneOffUsers });
     const reporter = new Reporter({
       ...deps,
       send: (updates, signal) => this.#session.report(updates, signal),
@@ -336,7 +342,8 @@ export class Agent {
       network: networks,
       standalone: deps.machine.standalone.presence,
     });
-    const executorOf = (task: Task) => (isAttachment(task) ? attachments : executor);
+    const executorOf = (task: Task) =>
+      isAttachment(task) ? attachments : isOneOff(task) ? oneOffs : executor;
     const tables = this.#tables;
     const isRefused = (): boolean => this.#session.wasRefused;
     const parts = {
@@ -446,6 +453,7 @@ export class Agent {
         ...this.#deps,
         tables: this.#tables,
         edge: this.edge,
+        oneOffUsers: this.#oneOffUsers,
         networks: () => this.networks,
         tasks: () => this.tasks(),
         whenStarted: (signal) => abortable(this.#started.promise, signal),

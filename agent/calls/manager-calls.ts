@@ -12,10 +12,12 @@ import { taskImageCalls } from '../images/task-images.ts';
 import { logCalls } from '../logs/log-calls.ts';
 import type { NodeTables } from '../tables/tables.ts';
 import { containerIdOf } from '../task/executor/container-request.ts';
+import type { OneOffUsers } from '../task/executor/one-off-users.ts';
 import type { AgentDeps } from '../types.ts';
 import { transferCalls } from '../volumes/transfer-calls.ts';
 import { workCalls } from '../volumes/work-calls.ts';
 import type { AssignedTask } from '../worker/worker.ts';
+import { portCalls } from './port-calls.ts';
 import { taskCalls } from './task-calls.ts';
 import { verifyCalls } from './verify-calls.ts';
 import { archiveCalls } from './volume-calls.ts';
@@ -24,6 +26,7 @@ export interface ManagerCallsDeps extends AgentDeps {
   readonly runtime: Runtime;
   readonly tables: NodeTables;
   readonly edge: Pick<NodeEdge, 'serve'>;
+  readonly oneOffUsers: OneOffUsers;
   readonly networks: () => ContainerNetworks | undefined;
   readonly tasks: () => readonly AssignedTask[];
   /** Resolves when the agent has resumed its tasks. */
@@ -48,6 +51,7 @@ export function managerCalls(
     ...taskImageCalls({ ...deps, hasBindSource }),
     ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
     ...taskCalls({ ...deps, containerIdOf, nodeId }),
+    ...portCalls({ ...deps, containerIdOf, nodeId }),
     ...fileCalls({ ...deps, containerIdOf, files: containers.files }),
     ...verifyCalls(deps),
     serveEdge: (updates, context) => deps.edge.serve(updates, context),

@@ -5,12 +5,13 @@ import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { RunCommand } from '#lib/process/command';
 import type { Handlers } from '#lib/rpc/types';
-import { type ExecOrigin, recordExec } from '#machine/containers/exec-record';
+import { abortable } from '#lib/signal';
+import { type Requester, recordExec } from '#machine/containers/exec-record';
 import { usageRate } from '#machine/containers/stats/usage-rate';
 import { type UsageDeps, watchUsage } from '#machine/containers/stats/watch-usage';
 import { listProcesses } from '#machine/containers/top';
 import type { ContainerUsage } from '#machine/containers/usage';
-import type { ContainerProcess, ProcessRequest } from '#machine/runtime/process';
+import type { ContainerProcess, ProcessRequest, TerminalSize } from '#machine/runtime/process';
 import {
   type AgentService,
   createCheckTaskPortsResponse,
@@ -24,10 +25,13 @@ import {
   type TaskUsage,
 } from '#proto/gen/shoal';
 import { findClosedPort } from '../task/executor/listening.ts';
+import type { OneOffUsers } from '../task/executor/one-off-users.ts';
 
 /** A task without routes runs before it listens. It gets this time from its start to open a port. */
 const startUpMs = 5_000;
 const lookAgainMs = 100;
+/** 128 plus the number of SIGKILL. */
+const killedCode = 137;
 
 type Calls = Pick<
   Handlers<typeof AgentService>,
@@ -39,6 +43,7 @@ export interface TaskCallsDeps extends UsageDeps {
   /** The id of this node. */
   readonly nodeId: string;
   readonly runCommand: RunCommand;
+  readonly oneOffUsers: Pick<OneOffUsers, 'join'>;
   containerIdOf(taskId: string): string;
 }
 
@@ -49,10 +54,37 @@ function processRequestOf(start: TaskCommand): ProcessRequest {
   return { command, env, workingDirectory, user, hasTerminal, size, isPrivileged, streams };
 }
 
-function originOf({ execId, requester }: TaskCommand, managerId: string): ExecOrigin {
-  const { pid, uid, loginUid } = requester ?? {};
+export function requesterOf(sent: TaskCommand['requester'], managerId: string): Requester {
+  const { pid, uid, loginUid } = sent ?? {};
   const known = Object.entries({ pid, uid, loginUid }).filter((entry) => entry[1] !== undefined);
-  return { execId, requester: { ...Object.fromEntries(known), managerId } };
+  return { ...Object.fromEntries(known), managerId };
+}
+
+/** Starts the container of a one-off task, which ends when the call does. */
+async function startMainProcess(
+  taskId: string,
+  deps: TaskCallsDeps,
+  call: AbortSignal,
+): Promise<ContainerProcess> {
+  const { containers } = deps.runtime;
+  const id = deps.containerIdOf(taskId);
+  const streams = await containers.attach(id);
+  try {
+    call.throwIfAborted();
+    const user = deps.oneOffUsers.join(taskId);
+    call.addEventListener('abort', user.leave, { once: true });
+    const pid = await abortable(user.started, call);
+    // The record needs the exit code also after the user is gone.
+    const exit = containers.wait(id, new AbortController().signal).then(
+      ({ code }) => code,
+      () => killedCode,
+    );
+    const resize = (size: TerminalSize): Promise<void> => containers.resize(id, size);
+    return { ...streams, pid, exit, resize, hangUp: user.leave };
+  } catch (error) {
+    streams.output.close();
+    throw error;
+  }
 }
 
 /** Passes on input until the user leaves the process, the call ends or the caller goes away. */
@@ -127,10 +159,18 @@ export function taskCalls(deps: TaskCallsDeps): Calls {
       const containerId = deps.containerIdOf(taskId);
       const place = { nodeId: deps.nodeId, taskId, containerId };
       const request = processRequestOf(start);
-      const process = await recordExec(place, originOf(start, peer.nodeId), request, deps, () =>
-        containers.startProcess(containerId, request),
-      );
-      yield* runProcess(process, inputs, signal);
+      const origin = { execId: start.execId, requester: requesterOf(start.requester, peer.nodeId) };
+      const over = new AbortController();
+      try {
+        const process = await recordExec(place, origin, request, deps, () =>
+          start.isMain
+            ? startMainProcess(taskId, deps, AbortSignal.any([signal, over.signal]))
+            : containers.startProcess(containerId, request),
+        );
+        yield* runProcess(process, inputs, signal);
+      } finally {
+        over.abort();
+      }
     },
     async listTaskProcesses({ taskId, psArgs }) {
       const pids = await containers.processIds(deps.containerIdOf(taskId));

@@ -86,6 +86,7 @@ export function describeNode(
     networkTables: true,
     imageMounts: true,
     hostAccess: true,
+    oneOffTasks: true,
     hostname: machine.hostname,
     platform: createPlatform({ architecture: machine.machine, os: machine.os }),
     resources: createResources({

@@ -14,6 +14,7 @@ import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
 import { networkHandlers } from './networks.ts';
 import { nodeHandlers } from './node/nodes.ts';
+import { oneOffHandlers } from './one-off.ts';
 import { RemovedTasks } from './removed-tasks.ts';
 import { routeListHandlers } from './route-list.ts';
 import { historyHandlers } from './service/history.ts';
@@ -50,6 +51,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(routeListHandlers),
     ...group(networkHandlers),
     ...group((own) => taskHandlers(own, removedTasks)),
+    ...group(oneOffHandlers),
     ...group(auditHandlers),
     ...group(clusterHandlers),
     ...group(dataHandlers),

@@ -1,7 +1,9 @@
 /** Lists tasks, and removes single ones. */
+
 import { slices } from '#lib/slices';
 import type { ReadTx } from '#manager/store/types';
 import { type ListTasksRequestFilters, ReleaseStatusState, type Task } from '#proto/gen/swarm';
+import { isOneOff, oneOffRuntime } from '#proto/model/one-off';
 import { matchesSpec } from '#proto/model/revision/revision';
 import { taskName } from '#proto/model/task-name';
 import { emptyOrIncludes, emptyOrSome, matchesFilters } from './filters.ts';
@@ -65,7 +67,7 @@ function matches(view: ReadTx, filters: ListTasksRequestFilters | undefined, tas
     emptyOrIncludes(filters.serviceIds, task.serviceId) &&
     emptyOrIncludes(filters.nodeIds, task.nodeId) &&
     emptyOrSome(filters.desiredStates, (state) => state === task.desiredState) &&
-    emptyOrIncludes(filters.runtimes, runtimeOf(task.spec)) &&
+    emptyOrIncludes(filters.runtimes, isOneOff(task) ? oneOffRuntime : runtimeOf(task.spec)) &&
     (!filters.upToDate || isUpToDate(view, task))
   );
 }

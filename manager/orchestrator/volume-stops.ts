@@ -2,9 +2,11 @@
  * Marks the tasks whose volumes must rest for a move, a restore or a backup. The orchestrators
  * replace them, and the scheduler holds the new ones until the operation lets go.
  */
+
 import type { Planner } from '#manager/loop/leader-loop';
 import type { Commit, ReadTx, Store, WriteTx } from '#manager/store/types';
 import { type Task, VolumeOperationPhase } from '#proto/gen/swarm';
+import { runsToItsEnd } from '#proto/model/one-off';
 import { volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
 import { volumeUsers } from '#proto/model/volumes/users';
 import { isActive } from './task.ts';
@@ -36,7 +38,7 @@ export class VolumeStops implements Planner {
   }
 }
 
-/** Returns the tasks with their marks. The tasks of jobs run to their end. */
+/** Returns the tasks with their marks. Jobs and one-off tasks run to their end. */
 function tasksToMark(view: ReadTx): Task[] {
   return volumeOperations
     .all(view)
@@ -44,7 +46,7 @@ function tasksToMark(view: ReadTx): Task[] {
     .flatMap((operation) =>
       [...new Set([operation.fromNodeId, operation.toNodeId])]
         .flatMap((nodeId) => volumeUsers(view, nodeId, volumeNamesOf(operation)))
-        .filter((task) => isActive(task) && task.stoppedFor === '' && !task.jobIteration)
+        .filter((task) => isActive(task) && task.stoppedFor === '' && !runsToItsEnd(task))
         .map((task) => ({ ...task, stoppedFor: operation.id })),
     );
 }

@@ -6,6 +6,7 @@
 import type { NetworkAttachmentConfig, ServiceSpec, TaskSpec } from '#proto/gen/swarm';
 import { hostKeysOf } from '#proto/model/edge/host-index';
 import { portsOf } from '#proto/model/mesh/service-ports';
+import { oneOffOf } from '#proto/model/one-off';
 import { stableSpecOf } from '#proto/model/release/release';
 import { taskName } from '#proto/model/task-name';
 import { type Indexes, type Objects, slotKey, type TableName } from './types.ts';
@@ -78,6 +79,7 @@ export const schema: { readonly [T in TableName]: TableSchema<T> } = {
     indexes: {
       name: (task) => nameKey(taskName(task)),
       service: (task) => keysOfText(task.serviceId),
+      oneOff: (task) => keysOfText(oneOffOf(task)?.serviceId),
       node: (task) => keysOfText(task.nodeId),
       slot: (task) => (task.serviceId === '' ? [] : [slotKey(task.serviceId, task.slot)]),
       state: (task) => [String(task.status?.state ?? 0)],

@@ -43,7 +43,15 @@ export interface Indexes {
    */
   readonly service: 'name' | 'network' | 'secret' | 'config' | 'port' | 'host';
   /** `slot` keys are made by `slotKey`; `state` and `desiredState` keys are decimal numbers. */
-  readonly task: 'name' | 'service' | 'node' | 'slot' | 'state' | 'desiredState' | 'network';
+  readonly task:
+    | 'name'
+    | 'service'
+    | 'node'
+    | 'slot'
+    | 'state'
+    | 'desiredState'
+    | 'network'
+    | 'oneOff';
   readonly network: 'name';
   readonly cluster: 'name';
   readonly secret: 'name';

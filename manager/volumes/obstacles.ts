@@ -1,4 +1,5 @@
 /** Finds what keeps an operation from going on, in the state of the cluster. Pure. */
+
 import { ShoalError } from '#lib/errors';
 import { drainMsOf } from '#manager/orchestrator/task';
 import { chooseDestination } from '#manager/scheduler/volumes/destination';
@@ -11,9 +12,11 @@ import {
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
+import { isOneOff } from '#proto/model/one-off';
 import { openRelease } from '#proto/model/release/release';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { stopGraceMs } from '#proto/model/spec-defaults';
+import { taskName } from '#proto/model/task-name';
 import { observedState } from '#proto/model/task-state';
 import { holderOf, volumeNamesOf } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -78,6 +81,7 @@ export function obstacleOf(view: ReadTx, operation: VolumeOperation): Obstacle |
     if (task.desiredState > TaskState.COMPLETE) continue;
     // A job that is stopped would have to begin again.
     if (task.jobIteration !== undefined) return { awaited: `job ${nameOfTask(task)} to end` };
+    if (isOneOff(task)) return { awaited: `the command in ${taskName(task)} to end` };
     const obstacle = updateObstacle(view, task, operation);
     if (obstacle !== undefined) return obstacle;
   }

@@ -1,4 +1,5 @@
 /** Changes which data replicas use, without copying or deleting any. */
+
 import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { isPending } from '#manager/scheduler/mirror';
@@ -20,6 +21,7 @@ import {
   type UseVolumeRequest,
   type VolumePlace,
 } from '#proto/gen/swarm';
+import { runsToItsEnd } from '#proto/model/one-off';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
@@ -110,7 +112,7 @@ export function useVolume(
   const names = group.filter(isThere);
   refuseBusy(tx, names, [nodeId, to.id], what);
   const running = volumeUsers(tx, nodeId, names).filter((task) => isActive(task) && task.slot > 0);
-  const job = running.find(({ jobIteration }) => jobIteration !== undefined);
+  const job = running.find(runsToItsEnd);
   if (job !== undefined) throw refusal(what, `job ${nameOfTask(job)} has not ended`);
   handOver(tx, { names, fromNodeId: nodeId, toNodeId: to.id });
   acceptTwin(tx, to.id, nodeId, names);

@@ -163,11 +163,43 @@ export interface TaskCommand {
   /** For the node's record of commands: the id in the manager's own record, and who asked it. */
   readonly execId: string;
   readonly requester: Requester | undefined;
+  /** Starts the container of a one-off task instead, and attaches to its main process. The container ends with the call. The command and its settings are only recorded. */
+  readonly isMain: boolean;
 }
 export declare const TaskCommand: MessageType<TaskCommand>;
 export declare function createTaskCommand(init?: Partial<TaskCommand>): TaskCommand;
 export declare function readTaskCommand(reader: Reader, end: number): TaskCommand;
 export declare function writeTaskCommand(message: TaskCommand, writer: Writer): Writer;
+
+export interface ConnectToTaskRequest {
+  readonly start: TaskPort | undefined;
+  readonly bytes: TaskBytes | undefined;
+}
+export declare const ConnectToTaskRequest: MessageType<ConnectToTaskRequest>;
+export declare function createConnectToTaskRequest(init?: Partial<ConnectToTaskRequest>): ConnectToTaskRequest;
+export declare function readConnectToTaskRequest(reader: Reader, end: number): ConnectToTaskRequest;
+export declare function writeConnectToTaskRequest(message: ConnectToTaskRequest, writer: Writer): Writer;
+
+export interface TaskPort {
+  readonly taskId: string;
+  readonly port: number;
+  /** For the node's record. */
+  readonly requester: Requester | undefined;
+}
+export declare const TaskPort: MessageType<TaskPort>;
+export declare function createTaskPort(init?: Partial<TaskPort>): TaskPort;
+export declare function readTaskPort(reader: Reader, end: number): TaskPort;
+export declare function writeTaskPort(message: TaskPort, writer: Writer): Writer;
+
+export interface TaskBytes {
+  readonly data: Uint8Array;
+  /** No more data follow in this direction. */
+  readonly isEnd: boolean;
+}
+export declare const TaskBytes: MessageType<TaskBytes>;
+export declare function createTaskBytes(init?: Partial<TaskBytes>): TaskBytes;
+export declare function readTaskBytes(reader: Reader, end: number): TaskBytes;
+export declare function writeTaskBytes(message: TaskBytes, writer: Writer): Writer;
 
 /** The process that connected to the manager's socket. Fields that the manager does not know are absent. */
 export interface Requester {
@@ -1535,6 +1567,7 @@ export declare const AgentService: {
     readonly downloadVolume: Method<DownloadVolumeRequest, VolumeProgress, false, true>;
     readonly readLogs: Method<ReadLogsRequest, ReadLogsResponse, true, true>;
     readonly runInTask: Method<RunInTaskRequest, RunInTaskResponse, true, true>;
+    readonly connectToTask: Method<ConnectToTaskRequest, TaskBytes, true, true>;
     readonly listTaskProcesses: Method<ListTaskProcessesRequest, ListTaskProcessesResponse, false, false>;
     readonly checkTaskPorts: Method<CheckTaskPortsRequest, CheckTaskPortsResponse, false, false>;
     readonly watchTaskUsage: Method<WatchTaskUsageRequest, WatchTaskUsageResponse, false, true>;

@@ -376,7 +376,7 @@ export function readRunInTaskRequest(r, end) {
 export const RunInTaskRequest = messageType('shoal.v1.RunInTaskRequest', createRunInTaskRequest, writeRunInTaskRequest, readRunInTaskRequest);
 
 export function createTaskCommand(init) {
-  return { taskId: '', command: emptyList, env: emptyList, workingDirectory: '', user: '', isPrivileged: false, hasTerminal: false, size: undefined, stdin: false, stdout: false, stderr: false, execId: '', requester: undefined, ...init };
+  return { taskId: '', command: emptyList, env: emptyList, workingDirectory: '', user: '', isPrivileged: false, hasTerminal: false, size: undefined, stdin: false, stdout: false, stderr: false, execId: '', requester: undefined, isMain: false, ...init };
 }
 export function writeTaskCommand(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -392,6 +392,7 @@ export function writeTaskCommand(m, w) {
   if (m.stderr !== false) w.uint32(88).bool(m.stderr);
   if (m.execId !== '') w.uint32(98).string(m.execId);
   if (m.requester !== undefined) writeRequester(m.requester, w.uint32(106).fork()).ldelim();
+  if (m.isMain !== false) w.uint32(112).bool(m.isMain);
   return w;
 }
 export function readTaskCommand(r, end) {
@@ -451,6 +452,10 @@ export function readTaskCommand(r, end) {
         m.requester = readRequester(r, readEnd(r));
         break;
       }
+      case 14: {
+        m.isMain = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -458,6 +463,98 @@ export function readTaskCommand(r, end) {
   return m;
 }
 export const TaskCommand = messageType('shoal.v1.TaskCommand', createTaskCommand, writeTaskCommand, readTaskCommand);
+
+export function createConnectToTaskRequest(init) {
+  return { start: undefined, bytes: undefined, ...init };
+}
+export function writeConnectToTaskRequest(m, w) {
+  if (m.start !== undefined) writeTaskPort(m.start, w.uint32(10).fork()).ldelim();
+  if (m.bytes !== undefined) writeTaskBytes(m.bytes, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readConnectToTaskRequest(r, end) {
+  const m = createConnectToTaskRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.start = readTaskPort(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.bytes = readTaskBytes(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ConnectToTaskRequest = messageType('shoal.v1.ConnectToTaskRequest', createConnectToTaskRequest, writeConnectToTaskRequest, readConnectToTaskRequest);
+
+export function createTaskPort(init) {
+  return { taskId: '', port: 0, requester: undefined, ...init };
+}
+export function writeTaskPort(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.port !== 0) w.uint32(16).uint32(m.port);
+  if (m.requester !== undefined) writeRequester(m.requester, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readTaskPort(r, end) {
+  const m = createTaskPort();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.port = r.uint32();
+        break;
+      }
+      case 3: {
+        m.requester = readRequester(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TaskPort = messageType('shoal.v1.TaskPort', createTaskPort, writeTaskPort, readTaskPort);
+
+export function createTaskBytes(init) {
+  return { data: emptyBytes, isEnd: false, ...init };
+}
+export function writeTaskBytes(m, w) {
+  if (m.data.length > 0) w.uint32(10).bytes(m.data);
+  if (m.isEnd !== false) w.uint32(16).bool(m.isEnd);
+  return w;
+}
+export function readTaskBytes(r, end) {
+  const m = createTaskBytes();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.data = readBytes(r);
+        break;
+      }
+      case 2: {
+        m.isEnd = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TaskBytes = messageType('shoal.v1.TaskBytes', createTaskBytes, writeTaskBytes, readTaskBytes);
 
 export function createRequester(init) {
   return { pid: undefined, uid: undefined, loginUid: undefined, ...init };
@@ -4681,6 +4778,14 @@ export const AgentService = {
       path: '/shoal.v1.Agent/RunInTask',
       request: RunInTaskRequest,
       response: RunInTaskResponse,
+      requestStream: true,
+      responseStream: true,
+      roles: ["manager"],
+    },
+    connectToTask: {
+      path: '/shoal.v1.Agent/ConnectToTask',
+      request: ConnectToTaskRequest,
+      response: TaskBytes,
       requestStream: true,
       responseStream: true,
       roles: ["manager"],

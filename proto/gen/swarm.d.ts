@@ -249,6 +249,13 @@ export declare const WatchActionKind: {
 };
 export type WatchActionKind = (typeof WatchActionKind)[keyof typeof WatchActionKind];
 
+export declare const OneOffVolumes: {
+  readonly READ_ONLY: 0;
+  readonly WRITABLE: 1;
+  readonly NONE: 2;
+};
+export type OneOffVolumes = (typeof OneOffVolumes)[keyof typeof OneOffVolumes];
+
 export declare const UpdateServiceRequestRollback: {
   readonly NONE: 0;
   readonly PREVIOUS: 1;
@@ -1713,6 +1720,8 @@ export interface NodeDescription {
   readonly volumeSupport: VolumeSupport | undefined;
   /** Lasts until the machine reboots, and tells it from its clones. Empty for Docker Engines and for nodes before version 0.4.0. */
   readonly bootId: string;
+  /** Whether the node runs the tasks of `service run` and `service debug`. */
+  readonly oneOffTasks: boolean;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
@@ -2350,6 +2359,57 @@ export declare const RemoveTaskResponse: MessageType<RemoveTaskResponse>;
 export declare function createRemoveTaskResponse(init?: Partial<RemoveTaskResponse>): RemoveTaskResponse;
 export declare function readRemoveTaskResponse(reader: Reader, end: number): RemoveTaskResponse;
 export declare function writeRemoveTaskResponse(message: RemoveTaskResponse, writer: Writer): Writer;
+
+/** Empty fields keep the settings of the service, or of the debug image. */
+export interface CreateOneOffTaskRequest {
+  readonly serviceId: string;
+  readonly entrypoint: readonly string[];
+  readonly command: readonly string[];
+  /** `KEY=value` entries besides those of the service. They are not templates. */
+  readonly env: readonly string[];
+  readonly dir: string;
+  readonly user: string;
+  readonly tty: boolean;
+  readonly columns: number;
+  readonly rows: number;
+  /** Only for `run`: a slot or, for a global service, the id or name of a node. Empty for any. */
+  readonly replica: string;
+  readonly volumes: OneOffVolumes;
+  /** Set for `debug`: the running task of the service whose processes and network are shared. */
+  readonly debugTaskId: string;
+  readonly debugImage: string;
+  readonly capabilityAdd: readonly string[];
+  /** For `debug_image`, as in `ContainerSpec.PullOptions`. */
+  readonly registryAuth: string;
+  readonly openStdin: boolean;
+}
+export declare const CreateOneOffTaskRequest: MessageType<CreateOneOffTaskRequest>;
+export declare function createCreateOneOffTaskRequest(init?: Partial<CreateOneOffTaskRequest>): CreateOneOffTaskRequest;
+export declare function readCreateOneOffTaskRequest(reader: Reader, end: number): CreateOneOffTaskRequest;
+export declare function writeCreateOneOffTaskRequest(message: CreateOneOffTaskRequest, writer: Writer): Writer;
+
+export interface CreateOneOffTaskResponse {
+  readonly task: Task | undefined;
+}
+export declare const CreateOneOffTaskResponse: MessageType<CreateOneOffTaskResponse>;
+export declare function createCreateOneOffTaskResponse(init?: Partial<CreateOneOffTaskResponse>): CreateOneOffTaskResponse;
+export declare function readCreateOneOffTaskResponse(reader: Reader, end: number): CreateOneOffTaskResponse;
+export declare function writeCreateOneOffTaskResponse(message: CreateOneOffTaskResponse, writer: Writer): Writer;
+
+export interface EndOneOffTaskRequest {
+  readonly taskId: string;
+}
+export declare const EndOneOffTaskRequest: MessageType<EndOneOffTaskRequest>;
+export declare function createEndOneOffTaskRequest(init?: Partial<EndOneOffTaskRequest>): EndOneOffTaskRequest;
+export declare function readEndOneOffTaskRequest(reader: Reader, end: number): EndOneOffTaskRequest;
+export declare function writeEndOneOffTaskRequest(message: EndOneOffTaskRequest, writer: Writer): Writer;
+
+export interface EndOneOffTaskResponse {
+}
+export declare const EndOneOffTaskResponse: MessageType<EndOneOffTaskResponse>;
+export declare function createEndOneOffTaskResponse(init?: Partial<EndOneOffTaskResponse>): EndOneOffTaskResponse;
+export declare function readEndOneOffTaskResponse(reader: Reader, end: number): EndOneOffTaskResponse;
+export declare function writeEndOneOffTaskResponse(message: EndOneOffTaskResponse, writer: Writer): Writer;
 
 export interface GetServiceRequest {
   readonly serviceId: string;
@@ -5389,6 +5449,8 @@ export declare const ControlService: {
     readonly getTask: Method<GetTaskRequest, GetTaskResponse, false, false>;
     readonly listTasks: Method<ListTasksRequest, ListTasksResponse, false, false>;
     readonly removeTask: Method<RemoveTaskRequest, RemoveTaskResponse, false, false>;
+    readonly createOneOffTask: Method<CreateOneOffTaskRequest, CreateOneOffTaskResponse, false, false>;
+    readonly endOneOffTask: Method<EndOneOffTaskRequest, EndOneOffTaskResponse, false, false>;
     readonly getService: Method<GetServiceRequest, GetServiceResponse, false, false>;
     readonly listServices: Method<ListServicesRequest, ListServicesResponse, false, false>;
     readonly listServiceRevisions: Method<ListServiceRevisionsRequest, ListServiceRevisionsResponse, false, false>;

@@ -216,6 +216,12 @@ export const WatchActionKind = globalThis.Object.freeze({
   WATCH_ACTION_REMOVE: 4,
 });
 
+export const OneOffVolumes = globalThis.Object.freeze({
+  READ_ONLY: 0,
+  WRITABLE: 1,
+  NONE: 2,
+});
+
 export const UpdateServiceRequestRollback = globalThis.Object.freeze({
   NONE: 0,
   PREVIOUS: 1,
@@ -4202,7 +4208,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', oneOffTasks: false, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -4227,6 +4233,7 @@ export function writeNodeDescription(m, w) {
   if (m.edge !== undefined) writeEdgeSupport(m.edge, w.uint32(8882).fork()).ldelim();
   if (m.volumeSupport !== undefined) writeVolumeSupport(m.volumeSupport, w.uint32(8962).fork()).ldelim();
   if (m.bootId !== '') w.uint32(9122).string(m.bootId);
+  if (m.oneOffTasks !== false) w.uint32(9280).bool(m.oneOffTasks);
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -4320,6 +4327,10 @@ export function readNodeDescription(r, end) {
       }
       case 1140: {
         m.bootId = r.string();
+        break;
+      }
+      case 1160: {
+        m.oneOffTasks = r.bool();
         break;
       }
       default:
@@ -6200,6 +6211,172 @@ export function readRemoveTaskResponse(r, end) {
   return m;
 }
 export const RemoveTaskResponse = messageType('docker.swarmkit.v1.RemoveTaskResponse', createRemoveTaskResponse, writeRemoveTaskResponse, readRemoveTaskResponse);
+
+export function createCreateOneOffTaskRequest(init) {
+  return { serviceId: '', entrypoint: emptyList, command: emptyList, env: emptyList, dir: '', user: '', tty: false, columns: 0, rows: 0, replica: '', volumes: 0, debugTaskId: '', debugImage: '', capabilityAdd: emptyList, registryAuth: '', openStdin: false, ...init };
+}
+export function writeCreateOneOffTaskRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.entrypoint !== emptyList) for (const v of m.entrypoint) w.uint32(18).string(v);
+  if (m.command !== emptyList) for (const v of m.command) w.uint32(26).string(v);
+  if (m.env !== emptyList) for (const v of m.env) w.uint32(34).string(v);
+  if (m.dir !== '') w.uint32(42).string(m.dir);
+  if (m.user !== '') w.uint32(50).string(m.user);
+  if (m.tty !== false) w.uint32(56).bool(m.tty);
+  if (m.columns !== 0) w.uint32(64).uint32(m.columns);
+  if (m.rows !== 0) w.uint32(72).uint32(m.rows);
+  if (m.replica !== '') w.uint32(82).string(m.replica);
+  if (m.volumes !== 0) w.uint32(88).int32(m.volumes);
+  if (m.debugTaskId !== '') w.uint32(98).string(m.debugTaskId);
+  if (m.debugImage !== '') w.uint32(106).string(m.debugImage);
+  if (m.capabilityAdd !== emptyList) for (const v of m.capabilityAdd) w.uint32(114).string(v);
+  if (m.registryAuth !== '') w.uint32(122).string(m.registryAuth);
+  if (m.openStdin !== false) w.uint32(128).bool(m.openStdin);
+  return w;
+}
+export function readCreateOneOffTaskRequest(r, end) {
+  const m = createCreateOneOffTaskRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.entrypoint = withElement(m.entrypoint, r.string());
+        break;
+      }
+      case 3: {
+        m.command = withElement(m.command, r.string());
+        break;
+      }
+      case 4: {
+        m.env = withElement(m.env, r.string());
+        break;
+      }
+      case 5: {
+        m.dir = r.string();
+        break;
+      }
+      case 6: {
+        m.user = r.string();
+        break;
+      }
+      case 7: {
+        m.tty = r.bool();
+        break;
+      }
+      case 8: {
+        m.columns = r.uint32();
+        break;
+      }
+      case 9: {
+        m.rows = r.uint32();
+        break;
+      }
+      case 10: {
+        m.replica = r.string();
+        break;
+      }
+      case 11: {
+        m.volumes = r.int32();
+        break;
+      }
+      case 12: {
+        m.debugTaskId = r.string();
+        break;
+      }
+      case 13: {
+        m.debugImage = r.string();
+        break;
+      }
+      case 14: {
+        m.capabilityAdd = withElement(m.capabilityAdd, r.string());
+        break;
+      }
+      case 15: {
+        m.registryAuth = r.string();
+        break;
+      }
+      case 16: {
+        m.openStdin = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CreateOneOffTaskRequest = messageType('docker.swarmkit.v1.CreateOneOffTaskRequest', createCreateOneOffTaskRequest, writeCreateOneOffTaskRequest, readCreateOneOffTaskRequest);
+
+export function createCreateOneOffTaskResponse(init) {
+  return { task: undefined, ...init };
+}
+export function writeCreateOneOffTaskResponse(m, w) {
+  if (m.task !== undefined) writeTask(m.task, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readCreateOneOffTaskResponse(r, end) {
+  const m = createCreateOneOffTaskResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.task = readTask(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CreateOneOffTaskResponse = messageType('docker.swarmkit.v1.CreateOneOffTaskResponse', createCreateOneOffTaskResponse, writeCreateOneOffTaskResponse, readCreateOneOffTaskResponse);
+
+export function createEndOneOffTaskRequest(init) {
+  return { taskId: '', ...init };
+}
+export function writeEndOneOffTaskRequest(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  return w;
+}
+export function readEndOneOffTaskRequest(r, end) {
+  const m = createEndOneOffTaskRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EndOneOffTaskRequest = messageType('docker.swarmkit.v1.EndOneOffTaskRequest', createEndOneOffTaskRequest, writeEndOneOffTaskRequest, readEndOneOffTaskRequest);
+
+export function createEndOneOffTaskResponse(init) {
+  return { ...init };
+}
+export function writeEndOneOffTaskResponse(m, w) {
+  return w;
+}
+export function readEndOneOffTaskResponse(r, end) {
+  const m = createEndOneOffTaskResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EndOneOffTaskResponse = messageType('docker.swarmkit.v1.EndOneOffTaskResponse', createEndOneOffTaskResponse, writeEndOneOffTaskResponse, readEndOneOffTaskResponse);
 
 export function createGetServiceRequest(init) {
   return { serviceId: '', insertDefaults: false, ...init };
@@ -15327,6 +15504,22 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/RemoveTask',
       request: RemoveTaskRequest,
       response: RemoveTaskResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    createOneOffTask: {
+      path: '/docker.swarmkit.v1.Control/CreateOneOffTask',
+      request: CreateOneOffTaskRequest,
+      response: CreateOneOffTaskResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    endOneOffTask: {
+      path: '/docker.swarmkit.v1.Control/EndOneOffTask',
+      request: EndOneOffTaskRequest,
+      response: EndOneOffTaskResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -12,6 +12,7 @@ import { parseTemplate } from '#lib/template/parse';
 import { type RenderOptions, renderTemplate } from '#lib/template/template';
 import type { NodeDescription, Task } from '#proto/gen/swarm';
 import { expandedDataBytesMax, templateLengthMax } from './limits.ts';
+import { sourceServiceId } from './one-off.ts';
 import type { Labels } from './settings/table.ts';
 import { taskName } from './task-name.ts';
 import { dataTemplateLimits, nameTemplateLimits, specTemplateLimits } from './templates/budgets.ts';
@@ -37,7 +38,7 @@ export interface TemplateContext extends Fields {
 export function templateContextOf(task: Task, node: NodeDescription | undefined): TemplateContext {
   return {
     Service: {
-      ID: task.serviceId,
+      ID: sourceServiceId(task),
       Name: task.serviceAnnotations?.name ?? '',
       Labels: task.serviceAnnotations?.labels ?? {},
     },

@@ -181,11 +181,13 @@ const managerPart = [
 /** Functions over a view of the store that a part of the manager borrows from other parts. */
 const borrowed: Readonly<Record<string, readonly string[]>> = {
   'manager/backups': ['manager/cron', 'manager/scheduler', 'manager/volumes'],
+  'manager/one-off': ['manager/scheduler'],
   'manager/control': [
     'manager/backups',
     'manager/edge',
     'manager/explain',
     'manager/history',
+    'manager/one-off',
     'manager/takeover',
     'manager/volumes',
   ],

@@ -1,4 +1,5 @@
 /** A node with running tasks, as managers call it, without a network. Tests play the programs. */
+import type { Duplex } from 'node:stream';
 import { type Logger, nullLogger } from '#lib/log';
 import { LocalLink } from '#lib/rpc/testing/local-link';
 import type { Client } from '#lib/rpc/types';
@@ -9,6 +10,8 @@ import { FakeRuntime } from '#machine/runtime/testing/fake';
 import type { FakeProcess } from '#machine/runtime/testing/fake-process';
 import { requestOf } from '#machine/runtime/testing/runtime-suite';
 import { AgentService } from '#proto/gen/shoal';
+import { OneOffUsers } from '../../task/executor/one-off-users.ts';
+import { portCalls } from '../port-calls.ts';
 import { taskCalls } from '../task-calls.ts';
 
 export class TaskNode {
@@ -24,12 +27,15 @@ export class TaskNode {
   readonly logged: string[] = [];
   /** The output of ps(1). */
   processList = '';
+  readonly oneOffUsers = new OneOffUsers();
+  /** Plays the servers in the tasks, by port. */
+  readonly ports: Record<number, (connection: Duplex) => void> = {};
 
   constructor(clock: FakeClock) {
     const peer = { role: 'manager', nodeId: 'm1', organization: '', address: '' } as const;
     this.link = new LocalLink(peer, clock);
     this.runtime = new FakeRuntime(
-      { program: () => ({ process: (process) => this.onProcess(process) }) },
+      { program: () => ({ process: (process) => this.onProcess(process), ports: this.ports }) },
       { clock },
     );
     this.runtime.addImage('busybox');
@@ -50,8 +56,10 @@ export class TaskNode {
       readKernelFile: (path) => this.files.get(path) ?? '',
       runCommand: async () => ({ code: 0, stdout: this.processList, stderr: '' }),
       containerIdOf,
+      oneOffUsers: this.oneOffUsers,
     });
-    const handlers = { ...commands, ...fileCalls({ log, files, containerIdOf }) };
+    const ports = portCalls({ clock, log, nodeId: 'w1', runtime: this.runtime, containerIdOf });
+    const handlers = { ...commands, ...ports, ...fileCalls({ log, files, containerIdOf }) };
     this.client = this.link.client(AgentService, handlers);
   }
 

@@ -28,7 +28,12 @@ import {
   renderResolvConf,
 } from '#machine/network/resolver/resolv-conf';
 import type { HealthReport } from '#machine/runtime/health-report';
-import type { ContainerInfo, MountRequest, Runtime } from '#machine/runtime/types';
+import type {
+  ContainerInfo,
+  ContainerRequest,
+  MountRequest,
+  Runtime,
+} from '#machine/runtime/types';
 import type { VolumeGate } from '#machine/volumes/gate';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
@@ -171,7 +176,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       this.#deps.network.attach(containerIdOf(task.id), networkingOf(task)),
     ]);
     const files = await this.#writeFiles(task, spec, attachment);
-    const request = containerRequest(task, spec, {
+    const base = containerRequest(task, spec, {
       image: image.name,
       imageDigest: image.targetDigest,
       imageLabels: image.labels,
@@ -181,8 +186,14 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       netnsPath: attachment.netnsPath,
       defaults: this.#deps.defaults,
     });
+    const request = await this.complete(task, base);
     await this.#creations.run(() => runtime.containers.create(request), signal);
     this.#prepared.add(request.id);
+  }
+
+  /** Adds what only a special kind of task has. */
+  protected async complete(_task: Task, request: ContainerRequest): Promise<ContainerRequest> {
+    return request;
   }
 
   async start(task: Task, signal: AbortSignal): Promise<{ pid: number }> {

@@ -28,11 +28,14 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
+import { isOneOff } from '#proto/model/one-off';
 import { noCopies } from '../../images/testing/no-copies.ts';
 import { DependencyStore } from '../../secrets/dependency-store.ts';
 import { SavedDependencies, type Sealing } from '../../secrets/saved-dependencies.ts';
 import { AttachmentExecutor, isAttachment } from '../../task/executor/attachment-executor.ts';
-import { ContainerExecutor } from '../../task/executor/executor.ts';
+import { ContainerExecutor, type ExecutorDeps } from '../../task/executor/executor.ts';
+import { OneOffExecutor } from '../../task/executor/one-off-executor.ts';
+import { OneOffUsers } from '../../task/executor/one-off-users.ts';
 import { openBootMarker } from '../boot-marker.ts';
 import type { StatusUpdate } from '../reporter.ts';
 import { Reporter } from '../reporter.ts';
@@ -83,6 +86,10 @@ export class Node {
   readonly unhealthy = new Set<string>();
   /** The text of `/proc/PID/net/tcp` for all containers. */
   tcpTable = '';
+  /** The text of `/proc/PID/status` for all containers. */
+  processStatus = '';
+  /** Those of the present agent. */
+  users = new OneOffUsers();
   /** Whether managers refuse the node. */
   isRefused = false;
   /** All lines of the log. */
@@ -187,7 +194,7 @@ export class Node {
     const volumes = new LocalVolumes({ directory: '/data/volumes' }, { ...shared, readMounts });
     const roots = { dataRoot: '/data', execRoot: '/run' };
     const runCommand = async () => ({ code: 0, stdout: '', stderr: '' });
-    const containers = new ContainerExecutor({
+    const executorDeps: ExecutorDeps = {
       volumes,
       copier: noCopies,
       ...shared,
@@ -195,15 +202,19 @@ export class Node {
       network: this.network,
       taskFiles: new TaskFiles(roots, { ...shared, runtime, volumes, runCommand }),
       dependencies,
-      readKernelFile: (path) => (path.endsWith('/net/tcp') ? this.tcpTable : ''),
+      readKernelFile: (path) => (path.endsWith('/net/tcp') ? this.tcpTable : this.processStatus),
       describeNode: () => createNodeDescription({ hostname: 'node1' }),
-    });
+    };
+    const containers = new ContainerExecutor(executorDeps);
+    this.users = new OneOffUsers();
+    const oneOffs = new OneOffExecutor({ ...executorDeps, users: this.users });
     const attachments = new AttachmentExecutor({
       runtime,
       network: this.network,
       standalone: this.presence,
     });
-    const executorOf = (task: Task) => (isAttachment(task) ? attachments : containers);
+    const executorOf = (task: Task) =>
+      isAttachment(task) ? attachments : isOneOff(task) ? oneOffs : containers;
     const reporter = new Reporter({
       ...shared,
       send: async (updates) => void this.reports.push(...updates),

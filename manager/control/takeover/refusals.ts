@@ -27,7 +27,10 @@ export function refusal(message: string): ShoalError {
 
 const moveFirst = 'move its group to Shoal first ("shoal takeover status" lists the groups)';
 
-export function refuseHeld(service: Service | undefined, action: 'change' | 'remove'): void {
+export function refuseHeld(
+  service: Service | undefined,
+  action: 'change' | 'remove' | 'use',
+): void {
   if (service?.isHeld !== true) return;
   throw refusal(
     `service ${nameOf(service)} still runs in Docker: ${action} it there, or ${moveFirst}`,

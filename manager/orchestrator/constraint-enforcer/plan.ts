@@ -2,6 +2,7 @@
  * Finds the tasks that a node can no longer run, because constraints or reserved resources do not
  * match. Resources are assigned from the oldest task on, so the youngest tasks must leave.
  */
+
 import { addCount } from '#lib/collections';
 import {
   type GenericResource,
@@ -11,6 +12,7 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { isOneOff } from '#proto/model/one-off';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { placementCheck } from '../placement.ts';
 import { compareAge } from '../slot.ts';
@@ -33,7 +35,7 @@ export function planEviction(
   const capacity = node.description?.resources;
   // A node reports its resources with its first session. Until then, keep its tasks.
   const stock = capacity && stockOf(capacity);
-  const judged = tasks.filter(isJudged).sort(compareAge);
+  const judged = tasks.filter((task) => isJudged(task) && !isOneOff(task)).sort(compareAge);
   const ids = new Set(judged.map(({ id }) => id));
   return judged.flatMap((task) => {
     // A held replacement needs its resources only after the old task has stopped.

@@ -5,6 +5,7 @@
 
 import { type Cluster, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { specInForce } from '#proto/model/depends-on';
+import { oneOffOf } from '#proto/model/one-off';
 import { isSideBySide } from '#proto/model/release/release';
 import {
   defaultTaskHistoryLimit,
@@ -12,6 +13,7 @@ import {
   taskHistoryLimitOf,
 } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
+import { msOfTimestamp } from '#proto/model/time';
 import { lastWithContainer, nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { predecessorOf } from '../restart/delay.ts';
 import { compareAge } from '../slot.ts';
@@ -49,6 +51,26 @@ export function planOrphans(tasks: readonly Task[], nodeOf: NodeLookup): Reaping
     else if (task.desiredState < TaskState.REMOVE) retire.push(task);
   }
   return { remove, retire };
+}
+
+/** A one-off task gets its node at once, or the manager that serves its user ends it. */
+export const unplacedOneOffMsMax = 60_000;
+
+/**
+ * Whether a one-off task has lost its service, or waits for a node although its user is gone. Once
+ * it has a node, that node notices the user's absence.
+ */
+export function isAbandoned(
+  task: Task,
+  hasService: (id: string) => boolean,
+  nowMs: number,
+): boolean {
+  const oneOff = oneOffOf(task);
+  if (oneOff === undefined) return false;
+  if (!hasService(oneOff.serviceId)) return true;
+  if (observedState(task) >= TaskState.ASSIGNED) return false;
+  const ageMs = Math.abs(nowMs - msOfTimestamp(task.meta?.createdAt));
+  return task.desiredState === TaskState.REMOVE || ageMs > unplacedOneOffMsMax;
 }
 
 /**

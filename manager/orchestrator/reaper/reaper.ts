@@ -19,6 +19,7 @@ import type { OrchestratorDeps } from '../service-loop.ts';
 import {
   firstAttempt,
   historyLimit,
+  isAbandoned,
   isFinished,
   isRemovable,
   planHistory,
@@ -87,6 +88,10 @@ export class TaskReaper implements Planner {
       for (const task of view.task.where('node', change.object.id))
         this.#noteTask(task, view.service);
     }
+    if (change.table === 'service' && (change.kind === 'remove' || change.object.pendingDelete)) {
+      for (const { id } of view.task.where('oneOff', change.object.id))
+        this.#withoutService.add(id);
+    }
     if (change.table === 'cluster' && change.kind === 'update') this.#noteAll();
   }
 
@@ -132,10 +137,17 @@ export class TaskReaper implements Planner {
       if (room <= 0) return;
       this.#withoutService.delete(taskId);
       const task = tx.task.get(taskId);
-      if (task === undefined || !isFinished(task, (id) => tx.node.get(id))) continue;
-      tx.remove('task', taskId);
-      room--;
+      if (task !== undefined) room -= this.#reapWithoutService(tx, task);
     }
+  }
+
+  /** Returns the number of changes. */
+  #reapWithoutService(tx: WriteTx, task: Task): number {
+    const hasService = (id: string): boolean => tx.service.get(id)?.pendingDelete === false;
+    const isOver =
+      isFinished(task, (id) => tx.node.get(id)) ||
+      isAbandoned(task, hasService, this.#deps.clock.now());
+    return isOver ? reapOrphans(tx, [task], 1).written : 0;
   }
 
   /** Removes the tasks of a deleted service, and then the service if it was marked for deletion. */

@@ -13,6 +13,7 @@ import { isRouted } from '#proto/model/edge/routes';
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#proto/model/network';
 import { hasSwapSettings, isTooOldForSwap } from '#proto/model/node/swap';
+import { isOneOff } from '#proto/model/one-off';
 import { encryptionPlugin } from '#proto/model/wireguard';
 import { countNodes, type Filter } from './filter.ts';
 
@@ -74,4 +75,10 @@ export function hostAccessFilter({ spec }: Task): Filter | undefined {
   if (!needsHostAccess(spec)) return undefined;
   const refusal = 'privileges, devices and host namespaces need a newer shoald';
   return requiring((node) => node?.hostAccess === true, refusal);
+}
+
+/** An older node would start the container without its user, and leave it running. */
+export function oneOffFilter(task: Task): Filter | undefined {
+  if (!isOneOff(task)) return undefined;
+  return requiring((node) => node?.oneOffTasks === true, 'run and debug need a newer shoald');
 }

@@ -1,4 +1,5 @@
 /** Chooses the node that gets volumes, or checks the user's choice: it must run all their tasks. */
+
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import {
@@ -10,6 +11,7 @@ import {
 } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { refusalOf } from '#proto/model/node/conditions';
+import { isOneOff } from '#proto/model/one-off';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import { VolumeHolds } from '#proto/model/volumes/holds';
@@ -55,7 +57,9 @@ export function imageTasks(
   return wantedTasks(view, inventory, nodeId, names);
 }
 
+/** A one-off task does not follow its volumes. */
 function isWanted(task: Task): boolean {
+  if (isOneOff(task)) return false;
   return task.desiredState <= TaskState.COMPLETE && !isTerminal(observedState(task));
 }
 

@@ -1,4 +1,5 @@
 /** What the scheduler reads in the store about the data of replicas. */
+
 import type { ReadTx } from '#manager/store/types';
 import {
   type Node,
@@ -9,6 +10,7 @@ import {
   type VolumePlace,
 } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
+import { isOneOff } from '#proto/model/one-off';
 import { observedState } from '#proto/model/task-state';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
 import { awaitsMove } from '#proto/model/volumes/drain';
@@ -53,9 +55,11 @@ export const noHomes: Homes = {
 
 /**
  * Whether the task may start with its volumes on a node that takes no other tasks: a drained one
- * until they have moved, or a paused one on which an operation has stopped its predecessor.
+ * until they have moved, or a paused one on which an operation has stopped its predecessor. A
+ * one-off task that was made for a node can run nowhere else.
  */
 export function mayStay(view: ReadTx, task: Task, node: Node): boolean {
+  if (isOneOff(task)) return task.nodeId === node.id;
   const service = view.service.get(task.serviceId);
   if (service === undefined) return false;
   if (node.spec?.availability !== NodeSpecAvailability.PAUSE)

@@ -10,6 +10,7 @@ import {
   TaskVolumes,
   VolumePlaceState,
 } from '#proto/gen/swarm';
+import { sourceServiceId } from '#proto/model/one-off';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { unapprovedOf } from '#proto/model/volumes/approval';
 import { volumeNoteStart } from '#proto/model/volumes/away';
@@ -95,9 +96,11 @@ export function putRecord(tx: WriteTx, record: ReplicaVolumes): void {
 export function claimVolumes(tx: WriteTx, task: Task, node: Node): TaskVolumes | undefined {
   const sources = new Set(sourceKeysOf(namedVolumeMounts(task.spec)));
   if (sources.size === 0) return undefined;
-  const unapproved = unapprovedOf(tx, task.serviceId).filter((source) => sources.has(source));
+  const unapproved = unapprovedOf(tx, sourceServiceId(task)).filter((source) =>
+    sources.has(source),
+  );
   const key = replicaOf(tx, task);
-  if (key === undefined) return TaskVolumes.create({ unapproved });
+  if (key === undefined) return TaskVolumes.create({ ...task.localVolumes, unapproved });
   const before = currentRecord(tx, key, tasksOf(tx, key, task.serviceId));
   const { record, expected, note } = claim(before, task, node, (id) => tx.node.get(id));
   putRecord(tx, record);

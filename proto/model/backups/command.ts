@@ -1,5 +1,7 @@
 /** The command that runs before a backup, and the task in which it may run. */
+
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { isOneOff } from '../one-off.ts';
 import { readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import { observedState } from '../task-state.ts';
@@ -37,7 +39,7 @@ export function taskForCommand(
   const fitting = users.flatMap((task) => {
     if (service !== '' && task.serviceAnnotations?.name !== service) return [];
     const isRunning = observedState(task) === TaskState.RUNNING;
-    if (!isRunning || task.desiredState > TaskState.RUNNING) return [];
+    if (!isRunning || task.desiredState > TaskState.RUNNING || isOneOff(task)) return [];
     const own = mountsWithBackups(task.spec).flatMap(({ volumeOptions, readonly }) => {
       const command = readStored(volumeOptions?.labels, settings.backupBefore);
       const isPart = command !== undefined && script.includes(enclosed(command));

@@ -68,7 +68,8 @@ export class Gate {
         const backend = confinedBackend(deps.backend, scope, entering);
         Object.assign(params, await admit(scope, backend, route, action, request));
         const confine = (copy: Backend): Backend => this.#confine(user, copy);
-        const confinement = { whole: deps.backend, confine };
+        const requireEntry = scope.requireEntry.bind(scope);
+        const confinement = { whole: deps.backend, confine, requireEntry };
         return await route.handle({ ...deps, backend, user, confinement }, request);
       } catch (error) {
         if (isShoalError(error, 'permission_denied')) record(deps, request, action, error.message);

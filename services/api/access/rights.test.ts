@@ -27,7 +27,7 @@ async function attempt(
   body: unknown,
 ): Promise<Result> {
   const version = backend.store.view.service.all()[0]?.meta?.version?.index;
-  const query = `version=${version}&stdout=1&path=/&replace=1&to=1`;
+  const query = `version=${version}&stdout=1&path=/&replace=1&to=1&port=1`;
   const line = `${keyOf(route)
     .replace('{revision}', '1')
     .replace(/\{.*?\}/g, object)}?${query}`;

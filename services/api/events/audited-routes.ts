@@ -17,6 +17,9 @@ export const auditedRoutes: Readonly<Record<string, Kind>> = {
   'PUT /containers/{id}/archive': ['container', 'copy-to'],
   'GET /containers/{id}/export': ['container', 'export'],
   'POST /shoal/v1/services/{id}/exec': ['service', 'exec'],
+  'POST /shoal/v1/services/{id}/run': ['service', 'run'],
+  'POST /shoal/v1/services/{id}/debug': ['service', 'debug'],
+  'POST /shoal/v1/services/{id}/connect': ['service', 'port-forward'],
   'GET /shoal/v1/services/{id}/archive': ['service', 'copy-from'],
   'PUT /shoal/v1/services/{id}/archive': ['service', 'copy-to'],
   'GET /shoal/v1/volumes/{name}/archive': ['volume', 'backup'],
@@ -40,15 +43,7 @@ function changesNode({ verb, pattern }: Route): boolean {
   );
 }
 
-/** Arguments may hold passwords, so they stay in the node's log, under the same id. */
-function execAttributes({ backend }: RouteDeps, answer: Answer): Record<string, string> {
-  if (answer.kind !== 'whole') return {};
-  const { Id = '', TaskID = '', Name = '' }: Record<string, string> = JSON.parse(answer.body);
-  const { command, user } = backend.containers.execs.get(Id).request;
-  return { execID: Id, program: command[0] ?? '', user, 'task.id': TaskID, 'task.name': Name };
-}
-
-function record(deps: RouteDeps, route: Route, request: ApiRequest, answer: Answer): void {
+function record(deps: RouteDeps, route: Route, request: ApiRequest): void {
   const { actor } = request;
   const kind = auditedRoutes[`${route.verb} ${route.pattern}`];
   if (kind === undefined && actor === undefined) return;
@@ -59,7 +54,7 @@ function record(deps: RouteDeps, route: Route, request: ApiRequest, answer: Answ
     via: actor === undefined ? '' : deps.backend.machine().hostname,
     path: request.text('path'),
     node: request.text('node'),
-    ...(action === 'exec' ? execAttributes(deps, answer) : {}),
+    ...request.audited,
   };
   const id = kind === undefined ? `${route.verb} ${request.path}` : object;
   deps.events.audit({ actor, type, action, id, attributes });
@@ -71,7 +66,7 @@ export function withAudit(routes: Routes): Routes {
     if (!(`${route.verb} ${route.pattern}` in auditedRoutes || changesNode(route))) return route;
     const handle = async (deps: RouteDeps, request: ApiRequest): Promise<Answer> => {
       const answer = await route.handle(deps, request);
-      record(deps, route, request, answer);
+      record(deps, route, request);
       return answer;
     };
     return { ...route, handle };

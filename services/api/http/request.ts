@@ -52,6 +52,8 @@ export class ApiRequest {
   readonly answerHeaders = new Map<string, string>();
   /** Who asks, as in `proto/model/events/actor.ts`. Undefined on the unix socket. */
   actor: string | undefined;
+  /** What the route adds to the record of this request in the audit log. */
+  audited: Readonly<Record<string, string>> = {};
   readonly #query: URLSearchParams;
   readonly #message: RequestSource;
 

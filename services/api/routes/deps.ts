@@ -4,9 +4,10 @@ import type { Duplex } from 'node:stream';
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import type { CallOptions } from '#lib/rpc/types';
 import type { BuildKit } from '#machine/builds/buildkit/buildkit';
 import type { Callbacks } from '#machine/builds/callbacks';
-import type { UserSpec } from '#proto/gen/swarm';
+import type { Task, UserSpec } from '#proto/gen/swarm';
 import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
@@ -42,6 +43,8 @@ export interface RouteDeps {
   readonly confinement?: {
     readonly whole: Backend;
     readonly confine: (backend: Backend) => Backend;
+    /** Throws `permission_denied` unless the user may run commands in the task. */
+    readonly requireEntry: (task: Task, options: CallOptions) => Promise<void>;
   };
   /** Returns undefined if the daemon does not listen on the network. */
   readonly reachability?: () => Reachability | undefined;

@@ -8,6 +8,8 @@ import { edgeRoutes } from './cluster/edge.ts';
 import { insideTaskRoutes } from './cluster/inside-tasks.ts';
 import { logRoutes } from './cluster/logs.ts';
 import { nodeRoutes } from './cluster/nodes.ts';
+import { oneOffRoutes } from './cluster/one-off.ts';
+import { portForwardRoutes } from './cluster/port-forward.ts';
 import { secretAndConfigRoutes } from './cluster/secrets-and-configs.ts';
 import { serviceRoutes } from './cluster/services.ts';
 import { swarmRoutes } from './cluster/swarm.ts';
@@ -57,6 +59,8 @@ export const routeTable: Routes = withAudit([
   ...edgeRoutes,
   ...taskRoutes,
   ...insideTaskRoutes,
+  ...oneOffRoutes,
+  ...portForwardRoutes,
   ...logRoutes,
   ...archiveRoutes,
   ...clusterVolumeRoutes,

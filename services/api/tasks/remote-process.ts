@@ -22,6 +22,7 @@ function startRequest(
   taskId: string,
   request: ProcessRequest,
   { execId, requester }: ExecOrigin,
+  isMain: boolean,
 ): RunInTaskRequest {
   const { streams, size, ...command } = request;
   return createRunInTaskRequest({
@@ -30,18 +31,23 @@ function startRequest(
       ...streams,
       taskId,
       execId,
+      isMain,
       requester: createRequester(requester),
       size: size === undefined ? undefined : createWindowSize(size),
     }),
   });
 }
 
-/** Resolves when the command runs; else rejects with the reason, which may name the node. */
+/**
+ * Resolves when the command runs; else rejects with the reason, which may name the node. `isMain`
+ * starts the container of a one-off task instead.
+ */
 export async function startInTask(
   agent: Pick<Client<typeof AgentService>, 'runInTask'>,
   taskId: string,
   request: ProcessRequest,
   origin: ExecOrigin,
+  isMain = false,
 ): Promise<ContainerProcess> {
   const call = new AbortController();
   const { send, responses } = agent.runInTask({ signal: call.signal });
@@ -49,7 +55,7 @@ export async function startInTask(
   const post = async (message: Partial<RunInTaskRequest>): Promise<void> => {
     await send(createRunInTaskRequest(message)).catch(() => undefined);
   };
-  await post(startRequest(taskId, request, origin));
+  await post(startRequest(taskId, request, origin, isMain));
   const rest = responses[Symbol.asyncIterator]();
   if ((await rest.next()).done === true) {
     throw new ShoalError('internal', 'the node did not start the command');

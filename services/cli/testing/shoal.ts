@@ -60,6 +60,8 @@ export interface RunOptions {
   readonly runWith?: RunWith;
   /** Sends Ctrl-C at the first sleep. */
   readonly interrupt?: boolean;
+  /** Gets the first output of a command that runs until Ctrl-C, which is sent when this settles. */
+  readonly whenPrinted?: (text: string) => Promise<void>;
 }
 
 const startMs = Date.UTC(2026, 0, 1);
@@ -103,6 +105,7 @@ export async function shoal(words: readonly string[], options: RunOptions = {}):
   await new Promise<void>((resolve) => server.listen(socket, resolve));
   let [out, err, nowMs] = ['', '', startMs];
   let interrupt: (() => void) | undefined;
+  let watching: Promise<void> | undefined;
   const client = new Client(`unix://${options.socket ?? socket}`);
   const input = Readable.from([options.input ?? '']);
   const clock = new FakeClock();
@@ -112,7 +115,11 @@ export async function shoal(words: readonly string[], options: RunOptions = {}):
     columns: options.columns ?? 90,
     write: (text) => add(Buffer.from(text).toString()),
   });
-  const stdout = streamOf(options.columns !== undefined, (text) => (out += text));
+  const stdout = streamOf(options.columns !== undefined, (text) => {
+    out += text;
+    watching ??= options.whenPrinted?.(out);
+    watching?.then(interrupt, interrupt);
+  });
   const stderr = streamOf(options.isTerminal === true, (text) => (err += text));
   const context: Context = {
     ...(await openOutput({ stdout, stderr, env: options.env ?? {} }, clock)),
@@ -151,6 +158,7 @@ export async function shoal(words: readonly string[], options: RunOptions = {}):
   try {
     const { command } = await makeProgram({ version: '1.2.3', context, args: words });
     const code = await run(command, context, words);
+    await watching;
     return { code, out, err, seen };
   } finally {
     server.closeAllConnections();

@@ -1,5 +1,7 @@
 /** The short story that runs with all other tests: PostgreSQL and a client on another node. */
+
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { waitFor } from '../support/wait.ts';
 import { psql, query, Session } from './clients/session.ts';
@@ -26,6 +28,21 @@ describe('PostgreSQL with one replica', () => {
     await query(database, 'create table orders (item text)');
   });
   after(() => lab.down());
+
+  test('port-forward → psql outside the network of the database gets a large result', async () => {
+    const main = join(import.meta.dirname, '..', '..', '..', 'dist', 'services', 'cli', 'main.js');
+    const shoal = `node ${main} -H unix://${lab.socket('m1')}`;
+    const client = `${psql('127.0.0.1', 'postgres').join(' ')} -p 15432`;
+    const script = `
+      { ${shoal} service port-forward db 15432:5432 & echo $!; } | {
+        read -r pid; read -r listening
+        ${shoal} run --rm --network host -e PGPASSWORD=${password} postgres:17 \\
+          ${client} -c 'select generate_series(1, 500000)' | wc -l
+        kill "$pid"
+      }`;
+    const { stdout, stderr } = await lab.exec('m1', 'sh', '-c', script);
+    assert.equal(stdout, '500000\n', stderr);
+  });
 
   test('a short cut → an open transaction commits afterwards', async () => {
     const session = new Session(database);

@@ -1,5 +1,7 @@
 /** Work inside containers: statistics, changed limits, and commands in tasks of other nodes. */
+
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +9,7 @@ import { after, test } from 'node:test';
 import { seededRandom } from '#lib/random';
 import { mustRun, run } from '../support/command.ts';
 import { lab } from '../support/large-lab.ts';
+import { waitFor } from '../support/wait.ts';
 
 const deadlineMs = 60_000;
 const service = 'desk';
@@ -42,6 +45,51 @@ export function insideContainers(): void {
     assert.deepEqual(nodes.sort(), ['m1', 'm2', 'w1']);
     const { stdout } = await lab.shoal('m1', 'service', 'stats', '--no-stream', service);
     assert.match(stdout, /^NAME .*PIDS\n(desk\.\d +[mw]\d +\d+\.\d\d% .* 1\n){3}$/);
+  });
+
+  test('service run → a new container with the settings, also without a task; nothing stays', async () => {
+    await lab.mustDocker('m1', 'network', 'create', '-d', 'overlay', 'office');
+    await lab.mustDocker('m1', 'secret', 'create', 'desk-key', import.meta.filename);
+    const settings = '--network office --secret desk-key --env A=a --mount src=drawer,dst=/drawer';
+    const create = `service create -d --name clerk ${settings} --constraint node.hostname==w1`;
+    await lab.mustDocker('m1', ...create.split(' '), '--init', 'busybox', 'sleep', '1000');
+    await lab.awaitRunning('m1', 'clerk', 1, deadlineMs);
+    await lab.mustDocker('m1', 'service', 'scale', '-d', 'clerk=0');
+    const words = [cli, '-H', `unix://${lab.socket('m2')}`, 'service', 'run'];
+    const shell = (flags: readonly string[], script: string) =>
+      run('node', [...words, ...flags, 'clerk', '--', 'sh', '-c', script], { input: 'in' });
+    const written = await shell(['--volumes', 'writable'], 'cat >/drawer/file');
+    assert.equal(written.code, 0, written.stderr);
+    const script = 'cat /drawer/file; echo $A $B; ls /run/secrets; rm /drawer/file; exit 7';
+    const { code, stdout, stderr } = await shell(['-e', 'B={{b}}'], script);
+    assert.deepEqual([code, stdout], [7, 'ina {{b}}\ndesk-key\n']);
+    assert.match(stderr, /Read-only file system/);
+    const containers = (...flags: readonly string[]): Promise<string> =>
+      lab.mustDocker('w1', 'ps', '-q', '--filter', 'name=clerk.run', ...flags);
+    const killed = spawn('node', [...words, 'clerk', 'sleep', '1000'], { stdio: 'ignore' });
+    await waitFor('it runs', deadlineMs, async () => (await containers()) !== '');
+    killed.kill('SIGKILL');
+    await waitFor('it is gone', deadlineMs, async () => (await containers('-a')) === '');
+  });
+
+  test('service debug → the processes, files and network of a task, as its user', async () => {
+    const create = 'service create -d --name hidden --user 1234 --constraint node.hostname==w1';
+    await lab.mustDocker(
+      'm1',
+      ...create.split(' '),
+      'busybox',
+      'httpd',
+      '-f',
+      '-p',
+      '127.0.0.1:81',
+    );
+    await lab.awaitRunning('m1', 'hidden', 1, deadlineMs);
+    await lab.shoal('m1', 'service', 'cp', import.meta.filename, 'hidden:/marker');
+    const script = 'id -u; cat /proc/1/comm; ls /proc/1/root/marker; netstat -tln; ls /marker';
+    const words = ['service', 'debug', '--image', 'busybox', 'hidden.1', '--', 'sh', '-c', script];
+    const { code, stdout } = await lab.shoal('m1', ...words);
+    assert.match(stdout, /^1234\nhttpd\n\/proc\/1\/root\/marker\n.* 127.0.0.1:81 /s);
+    assert.equal(code, 1);
   });
 
   test('cp, diff and commit → files of a stopped container, of its image and of a task', async () => {

@@ -12,6 +12,7 @@ const programs = [
   ['docker exec -it', 'docker exec -it shell'],
   ['shoal exec -it', `${cli} exec -it shell`],
   ['shoal service exec -it', `${cli} service exec -it inner --`],
+  ['shoal service debug', `${cli} service debug inner --`],
 ] as const;
 
 const open = (command: string): Terminal => new Terminal(lab.socket('m1'), command);

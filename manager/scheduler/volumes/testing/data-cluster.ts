@@ -119,7 +119,12 @@ function specOf(name: string, settings: Settings): ServiceSpec {
 function newNode(id: string, hostname: string): Node {
   const status = NodeStatus.create({ state: NodeStatusState.READY });
   const resources = Resources.create({ memoryBytes: nodeMemoryBytes });
-  const description = NodeDescription.create({ hostname, volumeSupport, resources });
+  const description = NodeDescription.create({
+    hostname,
+    volumeSupport,
+    resources,
+    oneOffTasks: true,
+  });
   return Node.create({ id, spec: NodeSpec.create(), status, description });
 }
 

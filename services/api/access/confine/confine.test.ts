@@ -11,8 +11,11 @@ import {
   NetworkSpec,
   NodeDescription,
   NodeVolume,
+  TaskState,
+  TaskStatus,
 } from '#proto/gen/swarm';
 import { predefinedLabel } from '#proto/model/network';
+import { isOneOff } from '#proto/model/one-off';
 import { unapprovedOf } from '#proto/model/volumes/approval';
 import type { FakeBackend } from '../../testing/fake-backend.ts';
 import type { Loose } from '../../testing/harness.ts';
@@ -254,9 +257,36 @@ describe('confinement', () => {
       await olga.refused(403, /enter/, `POST /${target}/exec`, { Cmd: ['sh'] });
       await olga.refused(403, /enter/, `GET /${target}/archive?path=/m`);
     }
+    // The desired state of a job's task differs.
+    for (const desiredState of [TaskState.COMPLETE, TaskState.RUNNING]) {
+      await store.update((tx) => {
+        tx.update('task', { ...must(tx.task.get(taskId), 'it runs'), desiredState });
+      });
+      for (const action of ['exec', 'debug', 'connect?port=80']) {
+        const line = `POST /shoal/v1/services/shop_agent/${action}`;
+        await olga.refused(403, /enter/, line, { Cmd: ['sh'], Image: 'busybox' });
+      }
+    }
     const rollback = `POST ${await updatePath('shop_agent')}&rollback=previous`;
     await olga.refused(403, /mount/, rollback, serviceOf('shop', 'agent'));
     await olga.refused(403, /mount/, 'POST /shoal/v1/services/shop_agent/rollback?to=1');
+  });
+
+  test('operator: run and debug → nothing that its own services could not have', async () => {
+    const bind = { Mounts: [{ Type: 'bind', Source: '/', Target: '/m' }] };
+    await site.post('/services/create', serviceOf('shop', 'rooted', bind));
+    await olga.refused(403, /mount/, 'POST /shoal/v1/services/shop_rooted/run', {});
+    assert.deepEqual(store.view.task.all().filter(isOneOff), []);
+    const unwatch = store.watch(({ changes }) => {
+      for (const { table, kind, object } of changes) {
+        if (table !== 'task' || kind !== 'create') continue;
+        const status = TaskStatus.create({ state: TaskState.ASSIGNED });
+        void store.update((tx) => tx.update('task', { ...object, status }));
+      }
+    });
+    const body = { Image: 'busybox', CapAdd: ['SYS_ADMIN'] };
+    await olga.refused(403, /SYS_ADMIN/, 'POST /shoal/v1/services/shop_app/debug', body);
+    unwatch();
   });
 
   test('operator: depends-on → only own services, unless an admin has set it', async () => {

@@ -1,4 +1,5 @@
 /** What is checked before each change of an operator reaches the leader. */
+
 import { ShoalError } from '#lib/errors';
 import type { CallOptions } from '#lib/rpc/types';
 import {
@@ -17,6 +18,7 @@ import {
 } from '#proto/gen/swarm';
 import { parseImageReference } from '#proto/model/image-reference';
 import { driverOf, overlayDriver, vniOption } from '#proto/model/network';
+import { provenSpecOf } from '#proto/model/one-off';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { targetSecretObjections } from './backup-settings.ts';
@@ -153,6 +155,12 @@ export function writeChecks(scope: Scope): WriteChecks {
     removeService: ({ serviceId }, options) => scope.service(serviceId, options),
     renewServiceLogin: ({ serviceId }, options) => scope.service(serviceId, options),
     rebalanceService: ({ serviceId }, options) => scope.service(serviceId, options),
+    // The route checks the task again once it has a node, and before it can start.
+    createOneOffTask: async ({ serviceId }, options) => {
+      const spec = provenSpecOf(await scope.service(serviceId, options)) ?? ServiceSpec.create();
+      const action = `run a command with service ${spec.annotations?.name}`;
+      scope.refuseUse(action, await scope.objections(spec, options));
+    },
     runBackup: (request, options) => checkRunBackup(scope, request, options),
     createNetwork: ({ spec }) => {
       requireOverlay(scope, 'create', spec);

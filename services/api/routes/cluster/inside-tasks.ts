@@ -17,7 +17,7 @@ import { usageJson } from '../../tasks/usage-json.ts';
 import { type UsageReport, watchTaskUsages } from '../../tasks/usage-watcher.ts';
 import { readBody } from '../body.ts';
 import { readFiles, statFile, writeFiles } from '../container/archive.ts';
-import { execRequestOf } from '../container/exec.ts';
+import { execAttributes, execRequestOf } from '../container/exec.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, listNodes, listTasks } from './control.ts';
 import { resolveService, resolveTask } from './resolve.ts';
@@ -45,7 +45,11 @@ async function findTasks(
   throw new ShoalError('not_found', `no such task or service: ${wanted}`);
 }
 
-async function runningTasks({ backend }: RouteDeps, request: ApiRequest) {
+/** The tasks that the path names; see `chooseRunning`. */
+export async function runningTasks(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+): Promise<readonly [PlacedTask, ...PlacedTask[]]> {
   const control = backend.swarm.control();
   const wanted = request.param('id');
   const { tasks, selector } = await findTasks(control, request, wanted);
@@ -87,6 +91,7 @@ async function exec(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const Id = backend.containers.execs.create({ nodeId, taskId }, wanted, (process, origin) =>
     startInTask(backend.agentOf(nodeId), taskId, process, origin),
   );
+  request.audited = { ...execAttributes(Id, wanted), 'task.id': taskId, 'task.name': first.name };
   return json(execJson(Id, first, others), 201);
 }
 

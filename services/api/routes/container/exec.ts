@@ -44,8 +44,18 @@ function refuseLong(field: string, texts: readonly string[], bytesMax: number): 
 }
 
 export function execRequestOf(body: Reader): ExecRequest {
+  if (body.texts('Cmd').length === 0) throw new HttpError(400, 'No exec command specified');
+  return processOf(body);
+}
+
+/** For the audit log. Arguments may hold passwords, so only the node's log has them. */
+export function execAttributes(id: string, { command, user }: ExecRequest): Record<string, string> {
+  return { execID: id, program: command[0] ?? '', user };
+}
+
+/** Like `execRequestOf`, but the command may be empty. */
+export function processOf(body: Reader): ExecRequest {
   const command = body.texts('Cmd');
-  if (command.length === 0) throw new HttpError(400, 'No exec command specified');
   // No such command could start, and the runtime's error would be too long for its connection.
   refuseLong('Cmd', command.slice(0, 1), pathBytesMax);
   refuseLong('Cmd', command, argumentBytesMax);
@@ -86,6 +96,7 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const place = { nodeId, ...(taskId === undefined ? {} : { taskId }), containerId };
   const execID = deps.backend.containers.execs.create(place, wanted);
   deps.events.emitContainer(`exec_create: ${commandText(wanted)}`, container, { execID });
+  request.audited = execAttributes(execID, wanted);
   return json({ Id: execID }, 201);
 }
 

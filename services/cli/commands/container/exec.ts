@@ -2,12 +2,18 @@
 import type { Command } from 'commander';
 import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
-import type { TerminalSize } from '../../console.ts';
+import type { Console, TerminalSize } from '../../console.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';
 import { Exit } from '../../exit.ts';
 import { renderTable } from '../../output/table.ts';
-import { connectUser, followSize, requireKeyboard, sizeQuery } from './session.ts';
+import {
+  connectUser,
+  followSize,
+  requireKeyboard,
+  type SessionOptions,
+  sizeQuery,
+} from './session.ts';
 
 export interface ExecFlags {
   readonly detach?: boolean;
@@ -43,8 +49,7 @@ export async function runCommand<T extends CreatedExec>(
   const hasInput = flags.interactive === true && !isDetached;
   const hasTerminal = flags.tty === true;
   requireKeyboard(console, hasInput, hasTerminal);
-  const size = console.size();
-  const ConsoleSize = hasTerminal && size !== undefined ? [size.rows, size.columns] : undefined;
+  const ConsoleSize = consoleSizeOf(console, hasTerminal);
   const body = {
     Cmd: command,
     Env: await readEnvironment(context, flags.envFile, flags.env),
@@ -61,14 +66,34 @@ export async function runCommand<T extends CreatedExec>(
   const created = await client.post<T>(url, { body });
   const { Id } = created;
   onCreated(created);
-  const start = { Detach: isDetached, Tty: hasTerminal, ConsoleSize };
   if (isDetached) {
+    const start = { Detach: true, Tty: hasTerminal, ConsoleSize };
     await client.post(path`/exec/${Id}/start`, { body: start });
     return;
   }
-  const talk = await client.talk(path`/exec/${Id}/start`, { body: start });
+  const code = await attachExec(context, Id, { hasTerminal, hasInput });
+  if (code !== 0) throw new Exit(code);
+}
+
+/** `[height, width]`, as the API has it. */
+export function consoleSizeOf(console: Console, hasTerminal: boolean): number[] | undefined {
+  const size = console.size();
+  return hasTerminal && size !== undefined ? [size.rows, size.columns] : undefined;
+}
+
+/** Starts an exec with the user's streams. Returns its exit code, or 0 if the user has left it. */
+export async function attachExec(
+  context: Context,
+  id: string,
+  { hasTerminal, hasInput }: Pick<SessionOptions, 'hasTerminal' | 'hasInput'>,
+): Promise<number> {
+  const client = context.client();
+  const console = context.console();
+  const ConsoleSize = consoleSizeOf(console, hasTerminal);
+  const body = { Detach: false, Tty: hasTerminal, ConsoleSize };
+  const talk = await client.talk(path`/exec/${id}/start`, { body });
   const resize = (now: TerminalSize) =>
-    client.post(path`/exec/${Id}/resize`, { query: sizeQuery(now) });
+    client.post(path`/exec/${id}/resize`, { query: sizeQuery(now) });
   const options = { hasTerminal, hasInput, resize };
   const endResize = followSize(console, options);
   try {
@@ -76,8 +101,8 @@ export async function runCommand<T extends CreatedExec>(
   } finally {
     endResize();
   }
-  const { ExitCode } = await client.get<{ ExitCode: number | null }>(path`/exec/${Id}/json`);
-  if (ExitCode !== null && ExitCode !== 0) throw new Exit(ExitCode);
+  const { ExitCode } = await client.get<{ ExitCode: number | null }>(path`/exec/${id}/json`);
+  return ExitCode ?? 0;
 }
 
 async function top(context: Context, container: string, options: readonly string[]): Promise<void> {

@@ -10,25 +10,24 @@ import { addExecFlags, type ExecFlags, runCommand } from '../container/exec.ts';
 import { type HistoryFlags, printUsageHistory } from '../container/usage-history.ts';
 import { clearScreen, usageHeads, usageRow } from '../container/usage-table.ts';
 
-const taskHelp = 'A service, one slot of it (web.2), or a task ID';
+export const taskHelp = 'A service, one slot of it (web.2), or a task ID';
 
 /** Flags may also stand after the service's name, and `--` before the command. */
-function readCommand(
+export function readCommand<Flags extends object>(
   words: readonly string[],
-  flags: ExecFlags,
+  flags: Flags,
   parent: ShoalCommand,
-): { readonly command: readonly string[]; readonly flags: ExecFlags } {
+  addFlags: (command: ShoalCommand) => ShoalCommand,
+): { readonly command: readonly string[]; readonly flags: Flags } {
   if (words[0]?.startsWith('-') !== true) return { command: words, flags };
-  const rest = addExecFlags(parent.createCommand('exec').copyInheritedSettings(parent));
+  const rest = addFlags(parent.createCommand(parent.name()).copyInheritedSettings(parent));
+  for (const [name, value] of Object.entries(flags)) rest.setOptionValue(name, value);
   let command: readonly string[] = [];
   rest.action((found: string[]) => {
     command = found;
   });
   rest.parse([...words], { from: 'user' });
-  const later = rest.opts<ExecFlags>();
-  const env = [...flags.env, ...later.env];
-  const envFile = [...flags.envFile, ...later.envFile];
-  return { command, flags: { ...flags, ...later, env, envFile } };
+  return { command, flags: { ...flags, ...rest.opts() } };
 }
 
 function exec(
@@ -95,7 +94,7 @@ export function addInsideCommands(service: ShoalCommand, context: Context): void
   )
     .examples('shoal service exec -it web sh', 'shoal service exec web.2 -- cat /etc/hosts')
     .action((name: string, words: string[], given: ExecFlags, self: ShoalCommand) => {
-      const { command, flags } = readCommand(words, given, self);
+      const { command, flags } = readCommand(words, given, self, addExecFlags);
       return exec(context, name, command, flags);
     });
   addCopyFlags(

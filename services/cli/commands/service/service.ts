@@ -30,6 +30,8 @@ export async function serviceCommand(context: Context, args: readonly string[]):
       ['exec', 'cp', 'top', 'stats'],
       async () => (await import('./inside.ts')).addInsideCommands,
     ),
+    adding(['run', 'debug'], async () => (await import('./one-off.ts')).addOneOffCommands),
+    adding(['port-forward'], async () => (await import('./port-forward.ts')).addPortForwardCommand),
     adding(['ls', 'ps', 'inspect'], async () => (await import('./show.ts')).addShowCommands),
   ];
   await addParts(service, parts, args);

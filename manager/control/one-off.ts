@@ -1,0 +1,97 @@
+/** Creates and ends the tasks of `service run` and `service debug`. */
+import { ShoalError } from '#lib/errors';
+import { newId } from '#lib/ids';
+import { placeOfRun } from '#manager/one-off/place';
+import { debugSpecOf, runSpecOf } from '#manager/one-off/specs';
+import type { ReadTx } from '#manager/store/types';
+import {
+  Annotations,
+  type CreateOneOffTaskRequest,
+  type Service,
+  ServiceSpec,
+  Task,
+  TaskState,
+  TaskStatus,
+} from '#proto/gen/swarm';
+import { isOneOff, oneOffLabels, provenSpecOf } from '#proto/model/one-off';
+import { isTerminal, observedState } from '#proto/model/task-state';
+import { timestampOfMs } from '#proto/model/time';
+import { validateContainer } from '#proto/model/validate/container';
+import { redactTask } from './redact.ts';
+import { requireId, requireStored } from './request.ts';
+import { refuseHeld } from './takeover/refusals.ts';
+import type { ControlDeps, ControlHandlers } from './types.ts';
+
+/** Each needs a connected user, so only a script that runs wild gets here. */
+export const oneOffTasksPerServiceMax = 100;
+
+type Methods = 'createOneOffTask' | 'endOneOffTask';
+
+function runTask(
+  view: ReadTx,
+  base: Task,
+  service: Service,
+  request: CreateOneOffTaskRequest,
+): Task {
+  const spec = runSpecOf(provenSpecOf(service) ?? ServiceSpec.create(), request);
+  const task = { ...base, spec };
+  return { ...task, ...placeOfRun(view, service, request.replica, task) };
+}
+
+function debugTask(view: ReadTx, base: Task, request: CreateOneOffTaskRequest): Task {
+  const target = requireStored(view, 'task', request.debugTaskId);
+  if (target.serviceId !== request.serviceId || isTerminal(observedState(target))) {
+    throw new ShoalError('failed_precondition', `task ${target.id} does not run: try again`);
+  }
+  return { ...base, nodeId: target.nodeId, spec: debugSpecOf(target, request) };
+}
+
+/** Errors: not_found, invalid_argument, failed_precondition, resource_exhausted. */
+export function planOneOffTask(
+  view: ReadTx,
+  request: CreateOneOffTaskRequest,
+  id: string,
+  nowMs: number,
+): Task {
+  const { serviceId, debugTaskId: targetTaskId, columns, rows } = request;
+  const service = requireStored(view, 'service', serviceId);
+  refuseHeld(service, 'use');
+  const { annotations } = provenSpecOf(service) ?? {};
+  if (view.task.where('oneOff', serviceId).length >= oneOffTasksPerServiceMax) {
+    const problem = `${oneOffTasksPerServiceMax} commands run with service ${annotations?.name}`;
+    throw new ShoalError('resource_exhausted', `${problem}: end some first`);
+  }
+  const base = Task.create({
+    id,
+    annotations: Annotations.create({
+      name: `${annotations?.name}.${targetTaskId === '' ? 'run' : 'debug'}.${id}`,
+      labels: oneOffLabels({ serviceId, targetTaskId, columns, rows }),
+    }),
+    serviceAnnotations: annotations,
+    desiredState: TaskState.RUNNING,
+    status: TaskStatus.create({ timestamp: timestampOfMs(nowMs), message: 'created' }),
+  });
+  const task =
+    targetTaskId === '' ? runTask(view, base, service, request) : debugTask(view, base, request);
+  if (task.spec?.container) validateContainer('ContainerSpec', task.spec.container);
+  return task;
+}
+
+export function oneOffHandlers(deps: ControlDeps): Pick<ControlHandlers, Methods> {
+  const { store, clock, random } = deps;
+  return {
+    createOneOffTask: (request) =>
+      store.update((tx) => {
+        const task = planOneOffTask(tx, request, newId(random), clock.now());
+        return { task: redactTask(tx.create('task', task)) };
+      }),
+    endOneOffTask: ({ taskId }) =>
+      store.update((tx) => {
+        const task = tx.task.get(requireId('task', taskId));
+        if (task !== undefined && isOneOff(task) && task.desiredState < TaskState.REMOVE) {
+          tx.update('task', { ...task, desiredState: TaskState.REMOVE });
+        }
+        return {};
+      }),
+  };
+}

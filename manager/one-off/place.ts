@@ -1,0 +1,92 @@
+/** Decides for which replica `service run` stands in, and on which node it must run. Pure. */
+
+import { ShoalError } from '#lib/errors';
+import { homeOf, volumesOf } from '#manager/scheduler/volumes/places';
+import { currentRecord, replicaOf, tasksOf } from '#manager/scheduler/volumes/records';
+import type { ReadTx } from '#manager/store/types';
+import {
+  NodeSpecAvailability,
+  NodeStatusState,
+  type Service,
+  type Task,
+  TaskState,
+  TaskVolumes,
+} from '#proto/gen/swarm';
+import { compareCreation } from '#proto/model/clocks/creation-order';
+import { serviceModeOf } from '#proto/model/spec-defaults';
+import { observedState } from '#proto/model/task-state';
+import { sourceKey } from '#proto/model/volumes/mounts';
+import { lastingSources } from '#proto/model/volumes/names';
+
+/** An empty `nodeId` leaves the choice to the scheduler. */
+export type Place = Pick<Task, 'slot' | 'nodeId' | 'localVolumes'>;
+
+function isRunning(task: Task): boolean {
+  return observedState(task) === TaskState.RUNNING;
+}
+
+/** `replica` is a slot or, for a global service, the id or name of a node. Empty means any. */
+function modelOf(view: ReadTx, service: Service, replica: string): Task | undefined {
+  const isGlobal = serviceModeOf(service.spec).startsWith('global');
+  const namesOf = ({ slot, nodeId }: Task): readonly (string | undefined)[] =>
+    isGlobal ? [nodeId, view.node.get(nodeId)?.description?.hostname] : [String(slot)];
+  const [model] = view.task
+    .where('service', service.id)
+    .filter((task) => task.nodeId !== '' && (replica === '' || namesOf(task).includes(replica)))
+    .sort(
+      (a, b) =>
+        Number(isRunning(b)) - Number(isRunning(a)) || a.slot - b.slot || compareCreation(b, a),
+    );
+  if (model !== undefined || replica === '') return model;
+  const name = service.spec?.annotations?.name;
+  const advice = `"shoal service ps ${name}" lists its tasks`;
+  throw new ShoalError('not_found', `${name}.${replica} has no task on any node: ${advice}`);
+}
+
+/** The node that has the replica's data. The task must not create those volumes again. */
+function placeWithData(view: ReadTx, replica: Task): Place {
+  const key = replicaOf(view, replica);
+  const record = key && currentRecord(view, key, tasksOf(view, key, replica.serviceId));
+  const nodeOf = (id: string) => view.node.get(id);
+  const homes = volumesOf(replica, record?.places ?? [], nodeOf).flatMap((volume) => {
+    const home = homeOf(volume, nodeOf);
+    return home === undefined ? [] : { ...home, source: volume.source };
+  });
+  const [home] = homes;
+  const name = replica.serviceAnnotations?.name;
+  if (home === undefined || nodeOf(home.nodeId) === undefined) {
+    const problem = home
+      ? `volume ${home.name} of ${name} is on node ${home.hostname}, which has left the swarm`
+      : `${name} has not run yet, so no node has its volumes`;
+    throw new ShoalError('failed_precondition', `${problem}: use --volumes none`);
+  }
+  const expected = homes
+    .filter(({ nodeId }) => nodeId === home.nodeId)
+    .map((one) => sourceKey(one.source));
+  const localVolumes = TaskVolumes.create({ expected });
+  return { slot: replica.slot, nodeId: home.nodeId, localVolumes };
+}
+
+function takesCommands(view: ReadTx, nodeId: string): boolean {
+  const node = view.node.get(nodeId);
+  return (
+    node?.status?.state === NodeStatusState.READY &&
+    node.spec?.availability === NodeSpecAvailability.ACTIVE &&
+    node.description?.oneOffTasks === true
+  );
+}
+
+/**
+ * A task with volumes goes to their node. Others prefer the node of a running replica, which has the
+ * image. Errors: not_found, failed_precondition.
+ */
+export function placeOfRun(view: ReadTx, service: Service, replica: string, task: Task): Place {
+  const model = modelOf(view, service, replica);
+  const firstSlot = serviceModeOf(service.spec) === 'replicated' ? 1 : 0;
+  const { slot = firstSlot, nodeId = '' } = model ?? {};
+  if (lastingSources(task).length > 0) {
+    return placeWithData(view, { ...task, serviceId: service.id, slot, nodeId });
+  }
+  const isPreferred = model !== undefined && isRunning(model) && takesCommands(view, nodeId);
+  return { slot, nodeId: isPreferred || replica !== '' ? nodeId : '', localVolumes: undefined };
+}
