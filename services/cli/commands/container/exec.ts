@@ -6,7 +6,8 @@ import type { Console, TerminalSize } from '../../console.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';
 import { Exit } from '../../exit.ts';
-import { renderTable } from '../../output/table.ts';
+
+import { printTable } from '../../output/table.ts';
 import {
   connectUser,
   followSize,
@@ -110,7 +111,7 @@ async function top(context: Context, container: string, options: readonly string
   const { Titles, Processes } = await context
     .client()
     .get<{ Titles: string[]; Processes: string[][] }>(path`/containers/${container}/top`, query);
-  context.print(renderTable(Titles, Processes));
+  printTable(context, Titles, Processes);
 }
 
 export function addExecFlags(command: ShoalCommand): ShoalCommand {

@@ -4,7 +4,7 @@ import { linesOf, path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type FormatFlags, formatOption } from '../../output/format-option.ts';
-import { renderTable } from '../../output/table.ts';
+import { printTable } from '../../output/table.ts';
 import { addCopyFlags, type CopyFlags, copy } from '../container/copy.ts';
 import { addExecFlags, type ExecFlags, runCommand } from '../container/exec.ts';
 import { type HistoryFlags, printUsageHistory } from '../container/usage-history.ts';
@@ -46,12 +46,11 @@ async function top(context: Context, service: string, options: readonly string[]
   const query = { ps_args: options.length === 0 ? undefined : options.join(' ') };
   const url = path`/shoal/v1/services/${service}/top`;
   const tasks = await context.client().get<TopJson[]>(url, query);
-  const texts = tasks
-    .filter(({ Problem }) => Problem === undefined)
-    .map(({ Name, Node, Titles, Processes }) => {
-      return `${Name} on ${Node}\n${renderTable(Titles, Processes)}`;
-    });
-  context.print(texts.join('\n'));
+  const listed = tasks.filter(({ Problem }) => Problem === undefined);
+  for (const [index, { Name, Node, Titles, Processes }] of listed.entries()) {
+    context.print(`${index === 0 ? '' : '\n'}${Name} on ${Node}\n`);
+    printTable(context, Titles, Processes);
+  }
   for (const { Name, Problem } of tasks) {
     if (Problem !== undefined) context.note(`${Name}: ${Problem}\n`);
   }
@@ -71,7 +70,7 @@ async function stats(
     else {
       const rows = Tasks.map(({ Name, Node, Usage }) => [Name, Node, ...usageRow(Usage)]);
       if (isLive) context.print(clearScreen);
-      context.print(renderTable(['NAME', 'NODE', ...usageHeads], rows));
+      printTable(context, ['NAME', 'NODE', ...usageHeads], rows);
     }
     for (const problem of Problems) context.note(`${problem}\n`);
   }
