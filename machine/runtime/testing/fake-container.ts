@@ -1,5 +1,5 @@
 /** A container of the fake runtime: its state, its scripted program and its log. */
-import { Duplex, PassThrough } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import { type Clock, type Timer, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { deferred, ignoreRejection, Wakeup } from '#lib/signal';
@@ -17,6 +17,7 @@ import type {
   LogQuery,
   ResourceRequest,
 } from '../types.ts';
+import { connectionPair } from './fake-connection.ts';
 import { FakeInput, type FakeProcess } from './fake-process.ts';
 
 /** The behaviour of a container's program. By default it runs until a signal ends it. */
@@ -159,18 +160,17 @@ export class FakeContainerState {
     return { hasTerminal: tty, input: openStdin ? this.input : undefined, output };
   }
 
-  /** Both ends of the connection close when one is destroyed, and when the container ends. */
+  /** The connection breaks when the container ends. */
   connect(port: number): Duplex {
     requireConnectable(this.info(), port);
     const accept = this.program.ports?.[port];
     if (accept === undefined) throw refusedError(this.info(), port);
-    const [up, down] = [new PassThrough(), new PassThrough()];
-    const own = Duplex.from({ readable: up, writable: down });
+    const [own, client] = connectionPair();
     // Programs of tests need not handle a client that leaves.
     own.on('error', () => {}).on('close', () => this.#connections.delete(own));
     this.#connections.add(own);
     accept(own);
-    return Duplex.from({ readable: down, writable: up });
+    return client;
   }
 
   signal(number: number): void {
