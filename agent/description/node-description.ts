@@ -87,6 +87,8 @@ export function describeNode(
     imageMounts: true,
     hostAccess: true,
     oneOffTasks: true,
+    secretEnv: true,
+    httpChecks: true,
     hostname: machine.hostname,
     platform: createPlatform({ architecture: machine.machine, os: machine.os }),
     resources: createResources({

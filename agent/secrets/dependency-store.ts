@@ -26,7 +26,7 @@ import { templateDriver } from '#proto/model/validate/data';
 import { AwaitedError } from '../task/temporary.ts';
 import type { SavedDependencies } from './saved-dependencies.ts';
 
-const secretsDirectory = '/run/secrets';
+export const secretsDirectory = '/run/secrets';
 /** The next number means "unchanged" in chown(2). */
 const ownerMax = 2 ** 32 - 2;
 

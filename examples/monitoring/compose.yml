@@ -15,6 +15,8 @@ services:
     volumes:
       - metrics:/prometheus
     stop_grace_period: 1m
+    # Prometheus answers here while it still reads its data after a start.
+    healthcheck: { http: ":9090/-/healthy", interval: 10s }
     logging:
       driver: syslog
       options:

@@ -15,7 +15,7 @@ import {
 } from './health.ts';
 
 const check: HealthCheck = {
-  command: ['check'],
+  probe: ['check'],
   intervalMs: 10_000,
   timeoutMs: 1_000,
   retries: 3,
@@ -104,7 +104,7 @@ test('health check: a shell command → Docker’s defaults for missing fields',
     interval: durationOfMs(2_000),
   });
   assert.deepEqual(healthCheckOf(mergeHealthcheck(config, undefined)), {
-    command: ['/bin/sh', '-c', 'curl -f localhost'],
+    probe: ['/bin/sh', '-c', 'curl -f localhost'],
     intervalMs: 2_000,
     timeoutMs: 30_000,
     retries: 3,
@@ -121,7 +121,7 @@ test('health check: from the image → used, with the spec’s times, and disabl
   const off = createHealthConfig({ test: ['NONE'] });
   assert.equal(healthCheckOf(mergeHealthcheck(off, image)), undefined);
   const other = createHealthConfig({ test: ['CMD', 'mine'] });
-  assert.deepEqual(healthCheckOf(mergeHealthcheck(other, image))?.command, ['mine']);
+  assert.deepEqual(healthCheckOf(mergeHealthcheck(other, image))?.probe, ['mine']);
 });
 
 test('health report: many probes → the latest five and the number of failures', () => {

@@ -5,12 +5,15 @@
  */
 import type { Duration } from '#proto/gen/google';
 import type { HealthConfig } from '#proto/gen/swarm';
+import type { HttpCheck } from '#proto/model/settings/container-values';
 import { msOfDuration } from '#proto/model/time';
 import type { Healthcheck } from '../images/registry-client/image-config.ts';
 import type { HealthReport, ProbeRecord } from '../runtime/health-report.ts';
+import type { HealthRequest } from '../runtime/types.ts';
 
 export interface HealthCheck {
-  readonly command: readonly string[];
+  /** A command, or an HTTP request. */
+  readonly probe: readonly string[] | HttpCheck;
   readonly intervalMs: number;
   readonly timeoutMs: number;
   /** Counted failures in a row that make a container unhealthy. */
@@ -24,6 +27,8 @@ const intervalDefaultMs = 30_000;
 const timeoutDefaultMs = 30_000;
 const retriesDefault = 3;
 const startIntervalDefaultMs = 5_000;
+/** HTTP probes wait in no queue, so only this keeps a service from filling the daemon's time. */
+const httpIntervalMsMin = 100;
 /** Time until the first uncounted probe. It roughly doubles with each further one. */
 const eagerFirstMs = 500;
 
@@ -46,19 +51,29 @@ export function mergeHealthcheck(
 }
 
 /** Undefined if there is no check, or if it is disabled. */
-export function healthCheckOf(config: Healthcheck | undefined): HealthCheck | undefined {
-  const [mode, ...rest] = config?.test ?? [];
-  if (config === undefined || mode === undefined || mode === 'NONE') return undefined;
-  const command = mode === 'CMD-SHELL' ? ['/bin/sh', '-c', ...rest] : rest;
-  if (command.length === 0) return undefined;
+export function healthCheckOf(config: HealthRequest | undefined): HealthCheck | undefined {
+  const probe = config && (config.http ?? commandOf(config.test));
+  if (config === undefined || probe === undefined) return undefined;
+  const minMs = config.http === undefined ? 0 : httpIntervalMsMin;
   return {
-    command,
-    intervalMs: config.intervalMs || intervalDefaultMs,
+    probe,
+    intervalMs: Math.max(minMs, config.intervalMs || intervalDefaultMs),
     timeoutMs: config.timeoutMs || timeoutDefaultMs,
     retries: config.retries || retriesDefault,
     startPeriodMs: config.startPeriodMs,
-    startIntervalMs: config.startIntervalMs || startIntervalDefaultMs,
+    startIntervalMs: Math.max(minMs, config.startIntervalMs || startIntervalDefaultMs),
   };
+}
+
+function commandOf([mode, ...rest]: readonly string[]): readonly string[] | undefined {
+  if (mode === 'CMD-SHELL') return ['/bin/sh', '-c', ...rest];
+  return mode === 'NONE' || rest.length === 0 ? undefined : rest;
+}
+
+/** Replaces the command of a check, and keeps its times. */
+export function withHttpCheck(config: Healthcheck | undefined, http: HttpCheck): HealthRequest {
+  const unset = { intervalMs: 0, timeoutMs: 0, startPeriodMs: 0, startIntervalMs: 0, retries: 0 };
+  return { ...unset, ...config, test: [], http };
 }
 
 export interface HealthState {

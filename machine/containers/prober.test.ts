@@ -6,7 +6,7 @@ import { instantClock } from '../runtime/testing/defaults.ts';
 import { type ProbeOutcome, probeUntilChange } from './prober.ts';
 
 const check = {
-  command: ['check'],
+  probe: ['check'],
   intervalMs: 10_000,
   timeoutMs: 1_000,
   retries: 3,
@@ -22,6 +22,7 @@ function probe(code: ErrorCode): Promise<ProbeOutcome> {
     exec: async () => {
       throw new ShoalError(code, 'no check was made');
     },
+    connect: () => assert.fail('the check is a command'),
     onProbe: () => {},
   };
   return probeUntilChange(check, false, deps, new AbortController().signal);

@@ -2,21 +2,20 @@
  * Probes the health of one container until it changes: until the first success of a starting
  * container, or until it is unhealthy.
  */
-import type { Clock } from '#lib/clock';
-import { sleep } from '#lib/clock';
+import { type Clock, sleep } from '#lib/clock';
 import { type ErrorCode, isShoalError } from '#lib/errors';
 import type { Limiter } from '#lib/limiter';
 import type { ProbeRecord } from '../runtime/health-report.ts';
 import type { ExecResult } from '../runtime/types.ts';
 import type { HealthCheck, HealthState } from './health.ts';
 import { afterProbe, initialHealth, nextProbeMs } from './health.ts';
+import { type HttpProbeDeps, probeHttp } from './http-probe.ts';
 
 /** The part of a check's output that goes into the status: one line that fits into a table. */
 const detailLengthMax = 200;
 
-export interface ProberDeps {
-  readonly clock: Clock;
-  /** Shared by all containers of the node: a probe costs tens of milliseconds of CPU time. */
+export interface ProberDeps extends HttpProbeDeps {
+  /** Shared by all containers of the node: a command costs tens of milliseconds of CPU time. */
   readonly limiter: Limiter;
   exec(command: readonly string[], timeoutMs: number): Promise<ExecResult>;
   /** Delays or repeats a probe, so that the freeze of a backup does not make it fail. */
@@ -30,6 +29,11 @@ export type ProbeOutcome =
   /** `detail` has the exit code of the failed check and its output. */
   | { readonly kind: 'unhealthy'; readonly detail: string };
 
+interface TimedResult {
+  readonly result: ExecResult;
+  readonly begunAt: string;
+}
+
 /** Rejects with the signal's reason when it aborts. */
 export async function probeUntilChange(
   check: HealthCheck,
@@ -39,14 +43,15 @@ export async function probeUntilChange(
 ): Promise<ProbeOutcome> {
   const startedAt = deps.clock.monotonic();
   const elapsed = (): number => deps.clock.monotonic() - startedAt;
+  const run = async (): Promise<TimedResult> => {
+    const begunAt = timeText(deps.clock);
+    return { result: await tryProbe(check, deps, signal), begunAt };
+  };
+  // An HTTP probe does not queue: one that hangs must not delay those of other containers.
+  const probe = 'port' in check.probe ? run : () => deps.limiter.run(run, signal);
   let state = initialHealth(check, isStarting);
   for (;;) {
     await sleep(deps.clock, Math.max(0, nextProbeMs(state) - elapsed()), signal);
-    const probe = (): Promise<{ result: ExecResult; begunAt: string }> =>
-      deps.limiter.run(async () => {
-        const begunAt = timeText(deps.clock);
-        return { result: await tryProbe(check, deps), begunAt };
-      }, signal);
     const { result, begunAt } = await (deps.outsideFreezes?.(probe, signal) ?? probe());
     signal.throwIfAborted();
     const before = state.status;
@@ -65,9 +70,14 @@ function timeText(clock: Clock): string {
 const unreachableCodes: ReadonlySet<ErrorCode> = new Set(['unavailable', 'deadline_exceeded']);
 
 /** A check that cannot be started has failed, unless the runtime is away or does not respond. */
-async function tryProbe(check: HealthCheck, deps: ProberDeps): Promise<ExecResult> {
+async function tryProbe(
+  { probe, timeoutMs }: HealthCheck,
+  deps: ProberDeps,
+  signal: AbortSignal,
+): Promise<ExecResult> {
   try {
-    return await deps.exec(check.command, check.timeoutMs);
+    if ('port' in probe) return await probeHttp(probe, timeoutMs, deps, signal);
+    return await deps.exec(probe, timeoutMs);
   } catch (error) {
     if (!isShoalError(error) || unreachableCodes.has(error.code)) throw error;
     return { code: -1, output: error.message };

@@ -1,6 +1,7 @@
 /**
  * Completes the spec of a container with what holds for one run only: the numbers of devices, the
- * files of their drivers, the namespaces of other containers, and the volumes from Docker.
+ * files of their drivers, the namespaces of other containers, the volumes from Docker, and the
+ * variables from secrets.
  */
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,6 +18,7 @@ import { hasIoController, renderResources } from './limits.ts';
 import { linkedVolumeMounts } from './linked-volumes.ts';
 import { shmBind } from './mounts.ts';
 import type { OciBlockIo, OciNamespace, OciResources, OciSpec, OciUser } from './oci.ts';
+import { readSecretEnv } from './secret-env.ts';
 import type { SharedMemory } from './shared-memory.ts';
 
 type Peer = Pick<ContainerInfo, 'id' | 'name' | 'pid' | 'request'>;
@@ -33,6 +35,7 @@ export function needsRunSpec(request: ContainerRequest): boolean {
   const { devices, deviceRules, cdiDevices, gpus, resources, namespaces = {} } = request;
   return (
     request.isPrivileged === true ||
+    request.secretEnv !== undefined ||
     request.mounts.some(({ nodeVolumes }) => nodeVolumes !== undefined) ||
     [devices, deviceRules, cdiDevices, gpus, resources.disks].some((list) => list?.length) ||
     Object.values(namespaces).some((mode) => mode === 'shareable' || peerOf(mode) !== undefined)
@@ -170,6 +173,7 @@ export async function resolveRunSpec(
     resources: await resourcesOf(request, deps.info),
   };
   const edits = [
+    { env: await readSecretEnv(request) },
     await deviceEdits(request),
     ...(await vendorEdits(request, base.process.user, deps)),
     await shmEdits(request, deps),

@@ -7,6 +7,7 @@ import type { FileHandle } from 'node:fs/promises';
 import type { Duplex } from 'node:stream';
 import type { Driver } from '#proto/gen/swarm';
 import type { LogSettings } from '#proto/model/logging/log-driver';
+import type { HttpCheck } from '#proto/model/settings/container-values';
 import type { ImageContent } from '../images/content/types.ts';
 import type { Healthcheck } from '../images/registry-client/image-config.ts';
 import type { CommitRequest, ImageInfo, Images } from '../images/types.ts';
@@ -93,6 +94,21 @@ export interface ContainerSettings {
   readonly log?: LogSettings;
 }
 
+/** Where a variable gets its value. A request has no values, because viewers may inspect it. */
+export interface SecretEnvRequest {
+  /** Absent if the file has a line `NAME=VALUE` for each variable. */
+  readonly name?: string;
+  /** The secret's file on the node. */
+  readonly source: string;
+  /** The secret's name. Only for errors. */
+  readonly secret: string;
+}
+
+export interface HealthRequest extends Healthcheck {
+  /** Takes the place of `test`. */
+  readonly http?: HttpCheck;
+}
+
 export interface ContainerRequest extends ContainerSettings, NodeAccess {
   readonly id: string;
   /** The name for display: `web.1.<task id>`. */
@@ -101,8 +117,10 @@ export interface ContainerRequest extends ContainerSettings, NodeAccess {
   readonly imageText?: string;
   /** Only stored: the digest that `image` had, for a task whose spec names none. */
   readonly imageDigest?: string;
-  /** Only stored: the caller runs the health checks, through `exec`. */
-  readonly healthcheck?: Healthcheck;
+  /** Only stored: the caller runs the health checks, through `exec` or `connect`. */
+  readonly healthcheck?: HealthRequest;
+  /** The files must exist at the creation and at each start. */
+  readonly secretEnv?: readonly SecretEnvRequest[];
   readonly hostname: string;
   readonly tty: boolean;
   readonly openStdin: boolean;

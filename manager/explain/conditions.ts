@@ -44,6 +44,8 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
   constraint: (scope, task) =>
     [...new Set(task.spec?.placement?.constraints)].map((text) => constraint(scope, task, text)),
   'host-access': feature('needs privileges, devices or host namespaces', 'Run a current shoald on'),
+  'secret-env': feature('has secrets as variables', 'Run a current shoald on'),
+  'http-check': feature('has an HTTP health check', 'Run a current shoald on'),
   platform,
   'host-port': hostPort,
   'max-replicas': maxReplicas,

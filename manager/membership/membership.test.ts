@@ -110,7 +110,7 @@ describe('membership', () => {
     const ask = async (phase: string, knowsHolds: boolean) => {
       const store = { view: viewOf([node('a', MANAGER, MANAGER)], '', phase) };
       const { join } = new Membership({ raft, store, log: nullLogger }).handlers;
-      const request = { addr: ':2377', hostAccess: true, knowsHolds };
+      const request = { addr: ':2377', hostAccess: true, knowsHolds, knowsSecretEnv: false };
       return join?.(request, { peer, signal: new AbortController().signal });
     };
     await assert.rejects(ask('moving', false), /during a takeover.*upgrade it first/);

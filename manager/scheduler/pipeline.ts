@@ -9,10 +9,12 @@ import type { VolumeHolds } from '#proto/model/volumes/holds';
 import {
   encryptionFilter,
   hostAccessFilter,
+  httpCheckFilter,
   imageMountsFilter,
   lanFilter,
   oneOffFilter,
   routesFilter,
+  secretEnvFilter,
   swapFilter,
   tablesFilter,
 } from './filters/abilities.ts';
@@ -43,6 +45,8 @@ export const filterMakers = {
   'one-off': oneOffFilter,
   constraint: constraintFilter,
   'host-access': hostAccessFilter,
+  'secret-env': secretEnvFilter,
+  'http-check': httpCheckFilter,
   platform: platformFilter,
   'host-port': hostPortFilter,
   'max-replicas': maxReplicasFilter,

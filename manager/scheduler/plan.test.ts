@@ -115,6 +115,23 @@ describe('schedule', () => {
     assert.equal(plan(ports, makeSet([makeNode('a')])).a, 2);
   });
 
+  test('secrets as variables, an HTTP check → only nodes that have them; or else explained', () => {
+    const cases = [
+      [{ 'shoal.secret-env': 'A=b' }, { secretEnv: true }, 'secrets as variables'],
+      [{ 'shoal.health-http': ':80' }, { httpChecks: true }, 'HTTP health checks'],
+    ] as const;
+    for (const [labels, ability, feature] of cases) {
+      const old = makeNode('a');
+      const description = NodeDescription.create({ ...old.description, ...ability });
+      const spec = TaskSpec.create({ container: ContainerSpec.create({ labels }) });
+      const pending = tasks(2).map((task) => ({ ...task, spec }));
+      assert.deepEqual(plan(pending, makeSet([old, { ...makeNode('b'), description }])), { b: 2 });
+      assert.deepEqual(plan(pending, makeSet([old])), {
+        [`no suitable node (${feature} need a newer shoald on 1 node)`]: 2,
+      });
+    }
+  });
+
   test('mount of an image → only nodes that can mount it; if there are none, explained', () => {
     const old = makeNode('a');
     const description = NodeDescription.create({ ...old.description, imageMounts: true });

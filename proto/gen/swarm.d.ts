@@ -1720,6 +1720,10 @@ export interface NodeDescription {
   readonly volumeSupport: VolumeSupport | undefined;
   /** Lasts until the machine reboots, and tells it from its clones. Empty for Docker Engines and for nodes before version 0.4.0. */
   readonly bootId: string;
+  /** Whether the node sets variables from secrets (label `shoal.secret-env`). */
+  readonly secretEnv: boolean;
+  /** Whether the node makes health checks by HTTP (label `shoal.health-http`). */
+  readonly httpChecks: boolean;
   /** Whether the node runs the tasks of `service run` and `service debug`. */
   readonly oneOffTasks: boolean;
 }
@@ -5308,6 +5312,8 @@ export interface JoinRequest {
   readonly hostAccess: boolean;
   /** Shoal only. Whether the caller leaves the held services of a takeover stopped when it leads. */
   readonly knowsHolds: boolean;
+  /** Shoal only. Whether the caller heeds `secret_env` and `http_checks` of nodes when it leads. */
+  readonly knowsSecretEnv: boolean;
 }
 export declare const JoinRequest: MessageType<JoinRequest>;
 export declare function createJoinRequest(init?: Partial<JoinRequest>): JoinRequest;

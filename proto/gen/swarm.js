@@ -4208,7 +4208,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', oneOffTasks: false, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -4233,6 +4233,8 @@ export function writeNodeDescription(m, w) {
   if (m.edge !== undefined) writeEdgeSupport(m.edge, w.uint32(8882).fork()).ldelim();
   if (m.volumeSupport !== undefined) writeVolumeSupport(m.volumeSupport, w.uint32(8962).fork()).ldelim();
   if (m.bootId !== '') w.uint32(9122).string(m.bootId);
+  if (m.secretEnv !== false) w.uint32(9200).bool(m.secretEnv);
+  if (m.httpChecks !== false) w.uint32(9208).bool(m.httpChecks);
   if (m.oneOffTasks !== false) w.uint32(9280).bool(m.oneOffTasks);
   return w;
 }
@@ -4327,6 +4329,14 @@ export function readNodeDescription(r, end) {
       }
       case 1140: {
         m.bootId = r.string();
+        break;
+      }
+      case 1150: {
+        m.secretEnv = r.bool();
+        break;
+      }
+      case 1151: {
+        m.httpChecks = r.bool();
         break;
       }
       case 1160: {
@@ -15003,12 +15013,13 @@ export function readResolveAddressResponse(r, end) {
 export const ResolveAddressResponse = messageType('docker.swarmkit.v1.ResolveAddressResponse', createResolveAddressResponse, writeResolveAddressResponse, readResolveAddressResponse);
 
 export function createJoinRequest(init) {
-  return { addr: '', hostAccess: false, knowsHolds: false, ...init };
+  return { addr: '', hostAccess: false, knowsHolds: false, knowsSecretEnv: false, ...init };
 }
 export function writeJoinRequest(m, w) {
   if (m.addr !== '') w.uint32(10).string(m.addr);
   if (m.hostAccess !== false) w.uint32(8000).bool(m.hostAccess);
   if (m.knowsHolds !== false) w.uint32(8008).bool(m.knowsHolds);
+  if (m.knowsSecretEnv !== false) w.uint32(8016).bool(m.knowsSecretEnv);
   return w;
 }
 export function readJoinRequest(r, end) {
@@ -15026,6 +15037,10 @@ export function readJoinRequest(r, end) {
       }
       case 1001: {
         m.knowsHolds = r.bool();
+        break;
+      }
+      case 1002: {
+        m.knowsSecretEnv = r.bool();
         break;
       }
       default:

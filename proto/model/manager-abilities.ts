@@ -9,7 +9,9 @@ import { mountsWithBackups } from './backups/labels.ts';
 import { backupTargets } from './backups/targets.ts';
 import { hasRoutes } from './edge/routes.ts';
 import { allowedIn, needsHostAccess, type PolicyView } from './host-access/policy.ts';
+import { httpCheckOf } from './http-check.ts';
 import { releasePolicyOf } from './release/release.ts';
+import { hasSecretEnv } from './secret-env.ts';
 import { readStored } from './settings/read.ts';
 import { settings } from './settings/table.ts';
 import type { Ability, KindWith } from './stored/kinds.ts';
@@ -82,6 +84,16 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
           .some(({ formerCopies }) => formerCopies.some((one) => !one.asideName)) &&
         ignored('the swarm has an outdated copy of a volume that is not set aside yet'),
     },
+  },
+  // Such a leader would assign tasks to nodes that start them without their passwords or checks.
+  knowsSecretEnv: {
+    olderVersion: 'a version before 0.4.0',
+    isLackedBy: ({ description }) => description !== undefined && !description.secretEnv,
+    features: {
+      'secrets as variables': ({ task }) => hasSecretEnv(task),
+      'an HTTP health check': ({ task }) => httpCheckOf(task?.container) !== undefined,
+    },
+    obstacles: {},
   },
 };
 

@@ -243,7 +243,12 @@ export async function joinRaftGroup(
   const ask = { purpose: 'become a manager', addresses, deadlineMs: membershipDeadlineMs, signal };
   return askManagers(ask, deps, async (address, leftMs) => {
     const client = deps.connections.client(RaftMembershipService, address);
-    const request = { addr: advertiseAddr, hostAccess: true, knowsHolds: true };
+    const request = {
+      addr: advertiseAddr,
+      hostAccess: true,
+      knowsHolds: true,
+      knowsSecretEnv: true,
+    };
     const joined = await client.join(request, { deadlineMs: leftMs, signal });
     if (joined.raftId === 0) {
       throw new ShoalError('internal', `${address} gave this manager no raft id`);

@@ -7,13 +7,16 @@ import {
   createContainerSpec,
   createContainerSpecUlimit,
   createDriver,
+  createFileTarget,
   createGenericResource,
+  createHealthConfig,
   createNamedGenericResource,
   createNodeDescription,
   createPrivileges,
   createPrivilegesSeccompOpts,
   createResourceRequirements,
   createResources,
+  createSecretReference,
   createTask,
   createTaskSpec,
   PrivilegesSeccompOptsSeccompMode,
@@ -252,4 +255,29 @@ test('container request: defaults of the node → for what the spec does not set
     [own.log, own.init, own.ulimits],
     [{ driver: 'none' }, false, [core, { name: 'nofile', soft: 1, hard: 2 }]],
   );
+});
+
+test('container request: a variable whose secret a mount hides → still the agent’s file', () => {
+  const secrets = [
+    createSecretReference({ secretName: 'db', file: createFileTarget({ name: 'pw' }) }),
+  ];
+  const task = taskWith(createContainerSpec({ labels: { 'shoal.secret-env': 'A=pw' }, secrets }));
+  const mount = { type: 'bind', target: '/run/secrets/pw', options: [] } as const;
+  const mounts = [
+    { ...mount, source: '/volume' },
+    { ...mount, source: '/own', isInternal: true } as const,
+  ];
+  assert.deepEqual(requestOf(task, { mounts }).secretEnv, [
+    { name: 'A', source: '/own', secret: 'db' },
+  ]);
+});
+
+test('container request: an HTTP check → replaces the image’s command, unless checks are off', () => {
+  const labels = { 'shoal.health-http': ':80' };
+  const times = { intervalMs: 7, timeoutMs: 0, startPeriodMs: 0, startIntervalMs: 0, retries: 0 };
+  const ofImage = { healthcheck: { ...times, test: ['CMD', 'check'] } };
+  const { healthcheck } = requestOf(taskWith(createContainerSpec({ labels })), ofImage);
+  assert.deepEqual(healthcheck, { ...times, test: [], http: { port: 80, path: '/' } });
+  const off = createContainerSpec({ labels, healthcheck: createHealthConfig({ test: ['NONE'] }) });
+  assert.equal(requestOf(taskWith(off)).healthcheck, undefined);
 });

@@ -2,6 +2,8 @@
  * Builds the request for a task's container. Pure: the input has everything that must be looked up
  * or created on the node.
  */
+import { posix } from 'node:path';
+import { must } from '#lib/assert';
 import { memoize } from '#lib/memoize';
 import { sha256Hex } from '#lib/sha256';
 import {
@@ -13,6 +15,7 @@ import {
   type NodeDefaults,
   ulimitsWithDefaults,
 } from '#machine/containers/defaults';
+import { withHttpCheck } from '#machine/containers/health';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { ContainerRequest, MountRequest, ResourceRequest } from '#machine/runtime/types';
 import type { ContainerSpec, GenericResource, Privileges, Task } from '#proto/gen/swarm';
@@ -20,17 +23,20 @@ import {
   PrivilegesAppArmorOptsAppArmorMode as AppArmorMode,
   PrivilegesSeccompOptsSeccompMode,
 } from '#proto/gen/swarm';
+import { httpCheckOf } from '#proto/model/http-check';
 import {
   effectiveLogSettings,
   fileLogDriver,
   type LogSettings,
 } from '#proto/model/logging/log-driver';
+import { secretVariablesOf } from '#proto/model/secret-env';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
 import type { TemplateContext } from '#proto/model/template';
 import { expandNames, expandTemplates } from '#proto/model/template';
+import { secretsDirectory } from '../../secrets/dependency-store.ts';
 import { nodeAccessOf } from './host-access.ts';
 import { networkingOf } from './task-networking.ts';
 
@@ -77,6 +83,8 @@ export function containerRequest(
   const hostname = hostnameOf(task, spec, info.context);
   const { defaults = builtInDefaults } = info;
   const access = accessWithDefaults(nodeAccessOf(task, spec), defaults);
+  const http = httpCheckOf(spec);
+  const healthcheck = http ? withHttpCheck(info.healthcheck, http) : info.healthcheck;
   return {
     id: containerIdOf(task.id),
     name: taskName(task),
@@ -84,10 +92,11 @@ export function containerRequest(
     image: info.image,
     imageText: spec.image,
     ...(info.imageDigest && !spec.image.includes('@') ? { imageDigest: info.imageDigest } : {}),
-    ...(info.healthcheck === undefined ? {} : { healthcheck: info.healthcheck }),
+    ...(healthcheck === undefined ? {} : { healthcheck }),
     command: spec.command,
     args: spec.args,
     env: environment(task, spec, info.context),
+    ...secretEnvOf(spec, info.mounts),
     workingDirectory: spec.dir,
     user: spec.user,
     groups: spec.groups,
@@ -150,6 +159,21 @@ function environment(task: Task, spec: ContainerSpec, context: TemplateContext):
     ...resourceVariables(task.assignedGenericResources),
     ...expandTemplates(spec.env, context),
   ];
+}
+
+/** Reads the agent's own file, even if a mount of the spec hides it in the container. */
+function secretEnvOf(
+  spec: ContainerSpec,
+  mounts: readonly MountRequest[],
+): Pick<ContainerRequest, 'secretEnv'> {
+  const secretEnv = secretVariablesOf(spec).map(({ target, ...variable }) => {
+    const path = posix.resolve(secretsDirectory, target);
+    const mount = mounts.find((one) => one.isInternal && one.target === path);
+    const reference = spec.secrets.find(({ file }) => file?.name === target);
+    const { source } = must(mount, 'each secret has a file');
+    return { ...variable, source, secret: reference?.secretName ?? target };
+  });
+  return secretEnv.length === 0 ? {} : { secretEnv };
 }
 
 /** `DOCKER_RESOURCE_GPU=uuid1,uuid2`: the generic resources that the task was assigned. */

@@ -288,6 +288,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       clock: this.#deps.clock,
       limiter: this.#probes,
       exec: (command, timeoutMs) => runtime.containers.exec(id, command, timeoutMs),
+      connect: (port, signal) => runtime.containers.connect(id, port, signal),
       outsideFreezes: (probe, signal) => volumes.gate.probe(id, probe, signal),
       onProbe: (state, probe) => {
         const before = this.#health.get(id) ?? first;

@@ -16,6 +16,7 @@ import { withLease } from '../../images/lease.ts';
 import { unpackLayers } from '../../images/unpack.ts';
 import { mergeStopSignal } from '../../oci/command.ts';
 import { ignoredLimits } from '../../oci/limits.ts';
+import { readSecretEnv } from '../../oci/secret-env.ts';
 import { renderSpec, specJson } from '../../oci/spec.ts';
 import type { ContainerRequest } from '../../runtime/types.ts';
 import { type ContainersDeps, type ContainersOptions, runtimeName } from './deps.ts';
@@ -46,6 +47,8 @@ export class Creator {
     if (!idPattern.test(request.id) || request.id.length > idLengthMax) {
       throw new ShoalError('invalid_argument', `container id ${request.id} is not usable`);
     }
+    // Refuse an unusable secret now, while the task that this one replaces still runs.
+    await readSecretEnv(request);
     const image = await this.#image(request);
     const users = await this.#deps.users.read(image.chainId);
     const hasImages = request.mounts.some(({ type }) => type === 'image');

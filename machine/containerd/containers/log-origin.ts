@@ -2,14 +2,17 @@
 import { unlessMissing } from '#lib/errors';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
 import { type Connection, callOptions } from '../../containerd-client/connection.ts';
-import { textOf } from '../../containerd-client/values.ts';
 import { imageLabel, parseRecord } from './record.ts';
+import { baseSpecOf } from './store-run-spec.ts';
 
 interface SpecWithEnvironment {
   readonly process?: { readonly env?: readonly string[] };
 }
 
-/** With the variables of the image. Returns undefined if there is no such container. */
+/**
+ * With the variables of the image, but without those from secrets: log options could print them.
+ * Returns undefined if there is no such container.
+ */
 export async function findLogOrigin(
   id: string,
   { clients }: Connection,
@@ -20,7 +23,7 @@ export async function findLogOrigin(
   const record = container && parseRecord(container);
   if (container === undefined || record === undefined) return undefined;
   const { request, commandLine, createdAt } = record;
-  const spec = JSON.parse(textOf(container.spec) || '{}') as SpecWithEnvironment;
+  const spec = JSON.parse(baseSpecOf(container) || '{}') as SpecWithEnvironment;
   const env = (spec.process?.env ?? []).map((entry): [string, string] => {
     const [, name = '', value = ''] = /^([^=]*)=?(.*)$/s.exec(entry) ?? [];
     return [name, value];

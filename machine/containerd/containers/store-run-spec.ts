@@ -1,6 +1,6 @@
 /** Gives containerd the spec for the next run of a container, and keeps that of its creation. */
 import { explain, ShoalError } from '#lib/errors';
-import { createContainer } from '#proto/gen/containerd/containers';
+import { type Container, createContainer } from '#proto/gen/containerd/containers';
 import { type Connection, callOptions } from '../../containerd-client/connection.ts';
 import { jsonAny, textOf, typeUrls } from '../../containerd-client/values.ts';
 import type { OciSpec } from '../../oci/oci.ts';
@@ -12,6 +12,11 @@ import type { RecordStore } from './record-store.ts';
 /** Each run starts from this spec, so that nothing of an earlier run's devices remains. */
 const baseExtension = 'shoal.base-spec';
 
+/** The JSON of the spec of the creation. It has no variables from secrets. */
+export function baseSpecOf(container: Container | undefined): string {
+  return textOf(container?.extensions[baseExtension] ?? container?.spec);
+}
+
 /** Errors: failed_precondition, and those of containerd. */
 export async function storeRunSpec(
   request: ContainerRequest,
@@ -20,7 +25,7 @@ export async function storeRunSpec(
   const { id, name } = request;
   const { containers } = deps.connection.clients;
   const { container: stored } = await containers.get({ id }, callOptions);
-  const base = textOf(stored?.extensions[baseExtension] ?? stored?.spec);
+  const base = baseSpecOf(stored);
   let spec: OciSpec;
   try {
     spec = await resolveRunSpec(JSON.parse(base) as OciSpec, request, deps);

@@ -93,6 +93,7 @@ export class HealthWatch {
       clock,
       limiter: this.#probes,
       exec: (command, timeoutMs) => runtime.containers.exec(id, command, timeoutMs),
+      connect: (port, signal) => runtime.containers.connect(id, port, signal),
       outsideFreezes: (probe, signal) => volumes.gate.probe(id, probe, signal),
       onProbe: (state, probe) => {
         // An unhealthy container stays unhealthy until a check succeeds.

@@ -156,12 +156,13 @@ test('freeze: a health check times out in it → the check is repeated afterward
   const seen: string[] = [];
   const times = { intervalMs: 1, timeoutMs: 1, startPeriodMs: 0, startIntervalMs: 1 };
   const outcome = probeUntilChange(
-    { ...times, command: ['check'], retries: 1 },
+    { ...times, probe: ['check'], retries: 1 },
     true,
     {
       ...{ clock: node.clock, limiter: new Limiter(1), onProbe: ignore },
       exec: async () =>
         seen.push(node.stateOf('a')) === 1 ? first.promise : { code: 0, output: '' },
+      connect: () => assert.fail('the check is a command'),
       outsideFreezes: (probe, signal) => node.volumes.gate.probe('a', probe, signal),
     },
     never,

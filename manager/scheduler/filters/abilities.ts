@@ -11,9 +11,11 @@ import {
 } from '#proto/gen/swarm';
 import { isRouted } from '#proto/model/edge/routes';
 import { needsHostAccess } from '#proto/model/host-access/policy';
+import { httpCheckOf } from '#proto/model/http-check';
 import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#proto/model/network';
 import { hasSwapSettings, isTooOldForSwap } from '#proto/model/node/swap';
 import { isOneOff } from '#proto/model/one-off';
+import { hasSecretEnv } from '#proto/model/secret-env';
 import { encryptionPlugin } from '#proto/model/wireguard';
 import { countNodes, type Filter } from './filter.ts';
 
@@ -69,6 +71,16 @@ export function swapFilter({ spec }: Task): Filter | undefined {
   if (!hasSwapSettings(spec)) return undefined;
   const isAble: Ability = (node) => node === undefined || !isTooOldForSwap(spec, node);
   return requiring(isAble, 'swap settings need a newer shoald');
+}
+
+export function secretEnvFilter({ spec }: Task): Filter | undefined {
+  if (!hasSecretEnv(spec)) return undefined;
+  return requiring((node) => node?.secretEnv === true, 'secrets as variables need a newer shoald');
+}
+
+export function httpCheckFilter({ spec }: Task): Filter | undefined {
+  if (httpCheckOf(spec?.container) === undefined) return undefined;
+  return requiring((node) => node?.httpChecks === true, 'HTTP health checks need a newer shoald');
 }
 
 export function hostAccessFilter({ spec }: Task): Filter | undefined {

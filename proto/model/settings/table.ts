@@ -11,6 +11,7 @@ import { parseGpus } from '../host-access/gpus.ts';
 import { deviceKey } from '../kernel/devices.ts';
 import { replicasMax } from '../limits.ts';
 import { parseSteps, stepsSyntax } from '../release/steps.ts';
+import { httpCheck, secretVariable } from './container-values.ts';
 import { dependencies } from './dependencies.ts';
 import * as values from './values.ts';
 
@@ -75,6 +76,8 @@ const following = rowsOf('following', 'operator', 'service');
 const volumes = rowsOf('volumes', 'operator', 'service', 'container');
 const drains = rowsOf('drains', 'operator', 'service', 'node');
 const backups = rowsOf('backups', 'operator', 'mount');
+const secrets = rowsOf('secrets', 'operator', 'container');
+const health = rowsOf('health', 'operator', 'container');
 const hostAccess = rowsOf('host access', 'admin', 'container');
 const policy = rowsOf('policy', 'admin', 'cluster');
 const prometheus = rowsOf('prometheus', 'admin', 'cluster');
@@ -276,6 +279,21 @@ export const settings = {
   backupService: backups('shoal.backup.service', values.objectName('service'), {
     needs: 'shoal.backup.before',
     help: 'Which of the services that share the volume runs that command',
+  }),
+  secretEnv: secrets('shoal.secret-env', list(secretVariable), {
+    initial: '',
+    listFlag: {
+      name: 'secret-env',
+      add: 'Set a variable from a secret (VARIABLE=SECRET), or all of a secret env file (SECRET)',
+      remove: 'Remove this variable, or the variables of this secret env file',
+    },
+    compose: ['secrets.env'],
+    help: 'Set a variable from a secret (VARIABLE=SECRET), or all of a secret env file (SECRET)',
+  }),
+  healthHttp: health('shoal.health-http', httpCheck, {
+    flag: '--health-http <address>',
+    compose: ['healthcheck.http'],
+    help: 'Check the health by an HTTP request instead of a command (:8080/healthz)',
   }),
   privileged: hostAccess('shoal.privileged', word('true', 'false'), {
     initial: 'false',

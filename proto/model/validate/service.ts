@@ -14,11 +14,13 @@ import {
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
 import { validateDependsOn } from '../depends-on.ts';
+import { validateHttpCheck } from '../http-check.ts';
 import { parseFollowPolicy } from '../images/follow.ts';
 import { completionsMax, portMax, portsMax, replicasMax } from '../limits.ts';
 import { parseRebalancePolicy } from '../scaling/rebalance.ts';
 import { parseScalePolicy } from '../scaling/scale-policy.ts';
 import { parseSchedule } from '../schedule/schedule.ts';
+import { validateSecretEnv } from '../secret-env.ts';
 import { type Labels, settings } from '../settings/table.ts';
 import { hasSameTopic, hasSettings, validateSettings } from '../settings/validate.ts';
 import { checkServiceTemplates } from '../templates/check.ts';
@@ -70,6 +72,8 @@ const topicChecks = [
   [settings.dependsOn, validateDependsOn],
   [settings.route, validateRoutes],
   [settings.imageFollow, parseFollowPolicy],
+  [settings.secretEnv, validateSecretEnv],
+  [settings.healthHttp, validateHttpCheck],
 ] as const;
 
 function validateServiceSettings(spec: ServiceSpec, earlier: (ServiceSpec | undefined)[]): void {
@@ -78,10 +82,11 @@ function validateServiceSettings(spec: ServiceSpec, earlier: (ServiceSpec | unde
   validateSettings('service', own(spec), earlier.map(own));
   validateSettings('container', inner(spec), earlier.map(inner));
   validateMountSettings(spec, earlier);
-  if (!hasSettings(own(spec))) return;
   for (const [setting, check] of topicChecks) {
+    const labelsOf = setting.on[0] === 'container' ? inner : own;
+    if (!hasSettings(labelsOf(spec))) continue;
     for (const refusal of refusalOf(() => check(spec))) {
-      const alike = earlier.filter((one) => hasSameTopic(setting, own(spec), own(one)));
+      const alike = earlier.filter((one) => hasSameTopic(setting, labelsOf(spec), labelsOf(one)));
       refuseNew(
         [refusal],
         alike.flatMap((one) => [...refusalOf(() => one && check(one))]),

@@ -119,6 +119,15 @@ function rollout(kind: 'Update' | 'Rollback', config: UpdateConfigJson | null | 
   ]);
 }
 
+/** The entries of the label, with the name of each secret in place of its target. */
+function secretVariables({ Labels, Secrets }: ContainerSpecJson): string[] {
+  return entriesOf(Labels?.[settings.secretEnv.name]).map((entry) => {
+    const at = entry.indexOf('=') + 1;
+    const secret = Secrets?.find(({ File }) => File?.Name === entry.slice(at));
+    return secret ? entry.slice(0, at) + secret.SecretName : entry;
+  });
+}
+
 function container(spec: ContainerSpecJson): string {
   const words = (list: readonly string[] | undefined): string => (list ?? []).join(' ');
   const shmBytes = spec.Mounts?.find(({ Target }) => Target === shmPath)?.TmpfsOptions?.SizeBytes;
@@ -127,6 +136,7 @@ function container(spec: ContainerSpecJson): string {
     ['Command', words(spec.Command)],
     ['Args', words(spec.Args)],
     ['Env', words(spec.Env)],
+    ['Env from secrets', words(secretVariables(spec))],
     ['Dir', spec.Dir],
     ['User', spec.User],
     ['Init', spec.Init],
@@ -208,16 +218,18 @@ function ports({ Endpoint }: ServiceJson): string {
     .join('');
 }
 
-function health({ Healthcheck }: ContainerSpecJson): string {
-  if (Healthcheck === undefined) return '';
+function health({ Healthcheck, Labels }: ContainerSpecJson): string {
+  const http = Labels?.[settings.healthHttp.name];
+  if (Healthcheck === undefined && http === undefined) return '';
   const time = (value: unknown): string => durationText(typeof value === 'number' ? value : 0);
-  const { Interval, Timeout, StartPeriod, Retries, Test } = Healthcheck;
+  const { Interval, Timeout, StartPeriod, Retries, Test } = Healthcheck ?? {};
   return block('Healthcheck', [
     ['Interval', time(Interval)],
     ['Retries', Number(Retries ?? 0)],
     ['StartPeriod', time(StartPeriod)],
     ['Timeout', time(Timeout)],
     ['Test', Array.isArray(Test) ? Test.join(' ') : ''],
+    ['HTTP', http],
   ]);
 }
 

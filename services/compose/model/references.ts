@@ -1,19 +1,30 @@
 /** Reads `secrets` and `configs` of a service. */
 import { posix } from 'node:path';
+import { variableName } from '#proto/model/settings/container-values';
 import { entryOf, errorAt, isMap, type Node } from '../document/node.ts';
 import { listByTarget, type Reader, shape, text } from '../document/readers.ts';
 import { fileMode } from './quantities.ts';
 
-const longForm = shape({ source: text, target: text, uid: text, gid: text, mode: fileMode });
-
-export type Reference = ReturnType<typeof longForm>;
-
-export const reference: Reader<Reference> = (node) => {
-  if (!isMap(node.value)) return { source: text(node) };
-  const long = longForm(node);
-  if (long.source === undefined) throw errorAt(node, 'has no source');
-  return long;
+const variable: Reader<string> = (node) => {
+  if (variableName.test(text(node))) return text(node);
+  throw errorAt(node, 'must be the name of a variable, such as DB_PASSWORD');
 };
+
+const fileKeys = { source: text, target: text, uid: text, gid: text, mode: fileMode };
+const secretForm = shape({ ...fileKeys, env: variable });
+
+export type Reference = ReturnType<typeof secretForm>;
+
+function referenceIn(longForm: Reader<Reference>): Reader<Reference> {
+  return (node) => {
+    if (!isMap(node.value)) return { source: text(node) };
+    const long = longForm(node);
+    if (long.source === undefined) throw errorAt(node, 'has no source');
+    return long;
+  };
+}
+
+export const reference: Reader<Reference> = referenceIn(shape(fileKeys));
 
 /** Where a target starts that is not absolute. */
 const directories = { secrets: '/run/secrets', configs: '/' } as const;
@@ -33,5 +44,5 @@ export function referenceKey(kind: ReferenceKind): (item: Node) => string {
 }
 
 export function references(kind: ReferenceKind): Reader<Reference[]> {
-  return listByTarget(referenceKey(kind), reference);
+  return listByTarget(referenceKey(kind), kind === 'secrets' ? referenceIn(secretForm) : reference);
 }

@@ -1,5 +1,6 @@
 /** Reads a service: long and short forms lead to the same value. */
 
+import { httpCheck } from '#proto/model/settings/container-values';
 import { ignore } from '../document/findings.ts';
 import { errorAt, isList, isMap } from '../document/node.ts';
 import {
@@ -7,6 +8,7 @@ import {
   flag,
   integer,
   pairs,
+  parsed,
   type Reader,
   shape,
   table,
@@ -31,6 +33,11 @@ import { volumes } from './volumes.ts';
 
 const healthTest: Reader<string[]> = (node) =>
   typeof node.value === 'string' ? ['CMD-SHELL', node.value] : texts(node);
+
+const healthHttp: Reader<string> = parsed((given) => {
+  const { port, path } = httpCheck.parse(given);
+  return `:${port}${path}`;
+});
 
 const attachment = shape(
   { aliases: texts, driver_opts: table(text) },
@@ -114,6 +121,7 @@ export const readService = shape(
     logging: shape({ driver: text, options: table(text) }),
     healthcheck: shape({
       test: healthTest,
+      http: healthHttp,
       interval: duration,
       timeout: duration,
       start_period: duration,

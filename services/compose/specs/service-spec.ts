@@ -4,6 +4,8 @@
  */
 
 import { definedFields } from '#lib/objects';
+import { settings } from '#proto/model/settings/table';
+import { entriesOf } from '#proto/model/settings/values';
 import type { ResourcesJson, ServiceSpecJson, UpdateConfigJson } from '#services/api-types/specs';
 import { imageLabel } from '#services/service-spec/stack-labels';
 import { mergeCapabilities } from '../../parse/capabilities.ts';
@@ -38,6 +40,23 @@ function healthOf({ healthcheck }: ProjectService) {
   });
 }
 
+/** The labels for `healthcheck.http`, and for `env` of secrets beside the file's own entries. */
+function settingLabels({ labels, healthcheck, secrets = [] }: ProjectService, scope: Scope) {
+  const { secretEnv, healthHttp } = settings;
+  if (healthcheck?.http && healthcheck.test?.length && healthcheck.test[0] !== 'NONE') {
+    const advice = 'remove one, in a later file with !reset';
+    throw scope.errorIn('healthcheck', `has both test and http in its health check: ${advice}`);
+  }
+  const variables = secrets.flatMap(({ env, source, target = source }) =>
+    env === undefined ? [] : [`${env}=${target}`],
+  );
+  const entries = [...entriesOf(labels?.[secretEnv.name]), ...variables.sort()];
+  return {
+    ...(variables.length > 0 && { [secretEnv.name]: entries.join(',') }),
+    ...(healthcheck?.http && { [healthHttp.name]: healthcheck.http }),
+  };
+}
+
 function dnsOf({ dns, dns_search, dns_opt }: ProjectService) {
   if (dns === undefined && dns_search === undefined && dns_opt === undefined) return undefined;
   return definedFields({ Nameservers: dns, Search: dns_search, Options: dns_opt });
@@ -56,7 +75,11 @@ function containerOf(service: ProjectService, scope: Scope): ServiceSpecJson['Ta
     value === null ? name : `${name}=${value}`,
   );
   const ContainerSpec = definedFields({
-    Labels: scope.labels({ ...service.labels, ...hostAccessLabels(service, scope) }),
+    Labels: scope.labels({
+      ...service.labels,
+      ...settingLabels(service, scope),
+      ...hostAccessLabels(service, scope),
+    }),
     Command: service.entrypoint,
     Args: service.command,
     Hostname: service.hostname,

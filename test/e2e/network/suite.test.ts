@@ -7,6 +7,7 @@ import { jobs } from '../cluster/jobs.ts';
 import { serviceLogs } from '../cluster/logs.ts';
 import { refusals } from '../cluster/refusals.ts';
 import { imagesFromRegistry, noRegistry } from '../cluster/registry.ts';
+import { secretVariables } from '../cluster/secret-env.ts';
 import { secrets } from '../cluster/secrets.ts';
 import { stack } from '../cluster/stack.ts';
 import { stackRollback } from '../cluster/stack-rollback.ts';
@@ -40,6 +41,7 @@ describe('one manager and two workers', () => {
   describe('options of docker run', runOptions);
   describe('jobs', jobs);
   describe('secrets and configs', secrets);
+  describe('secrets as variables, HTTP health checks', secretVariables);
   describe('a stack', stack);
   describe('the rollback of a stack', stackRollback);
   describe('a stack with builds', stackBuilds);

@@ -43,6 +43,7 @@ export interface ServiceFlags extends WaitFlags, Readonly<Partial<Record<Rollout
   readonly restartMaxAttempts?: string;
   readonly restartWindow?: string;
   readonly healthCmd?: string;
+  readonly healthHttp?: string;
   readonly healthInterval?: string;
   readonly healthTimeout?: string;
   readonly healthRetries?: string;

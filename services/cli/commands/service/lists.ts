@@ -24,6 +24,7 @@ import { parseUlimit } from '../../../parse/ulimit.ts';
 import { changedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';
 import type { ListName } from './options.ts';
+import { applySecretEnv } from './secret-env.ts';
 
 /** Returns `before` without removed and replaced entries, followed by the added ones. */
 function merged<T>(
@@ -164,6 +165,7 @@ const appliers: Readonly<Record<ListName, Apply>> = {
       ({ SecretName }) => removed.includes(SecretName),
     );
   },
+  'secret-env': (spec, added, removed) => applySecretEnv(container(spec), added, removed),
   config: (spec, added, removed) => {
     container(spec).Configs = merged(
       container(spec).Configs,

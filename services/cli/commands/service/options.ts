@@ -11,6 +11,7 @@ export const listNames = [
   'container-label',
   'mount',
   'secret',
+  settings.secretEnv.listFlag.name,
   'config',
   'publish',
   'constraint',
@@ -155,6 +156,7 @@ const container: Group = {
       add: 'Add a secret, or replace the one with the same target',
       remove: 'Take the secret with this name from the tasks',
     },
+    ...optionsOf(settings.secretEnv),
     {
       name: 'config',
       value: 'config',
@@ -348,6 +350,7 @@ const restartAndHealth: Group = {
       flags: '--health-cmd <string>',
       text: 'Shell command that succeeds while the task is healthy',
     },
+    ...optionsOf(settings.healthHttp),
     {
       flags: '--health-interval <duration>',
       text: 'How long to wait from one health check to the next',

@@ -56,16 +56,20 @@ function applyHealth(container: ContainerSpecJson, flags: ServiceFlags): void {
     StartInterval: parsed(flags.healthStartInterval, parseDuration),
     Retries: integer(flags.healthRetries, 'number of retries'),
   });
-  const isGiven = Object.keys(health).length > 0;
+  const { healthHttp, healthCmd } = flags;
+  if (healthHttp && healthCmd) throw new Error('--health-http conflicts with --health-cmd');
+  const isGiven = Object.keys(health).length > 0 || Boolean(healthHttp);
   if (flags.healthcheck === false) {
     if (isGiven) throw new Error('--no-healthcheck conflicts with --health-* options');
     container.Healthcheck = { Test: ['NONE'] };
   } else if (isGiven) {
     const { Test, ...before } = container.Healthcheck ?? {};
     // Health check options turn a disabled check on again.
-    const kept = Array.isArray(Test) && Test[0] !== 'NONE' ? { Test } : {};
+    const kept = Array.isArray(Test) && Test[0] !== 'NONE' && !healthHttp ? { Test } : {};
     container.Healthcheck = { ...before, ...kept, ...health };
   }
+  // `applyHostAccess` sets the labels of the container's flags, also this one.
+  if (healthCmd || flags.healthcheck === false) delete container.Labels?.[settings.healthHttp.name];
 }
 
 function applyResources(spec: ServiceSpecJson, flags: ServiceFlags): void {

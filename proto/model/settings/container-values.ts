@@ -1,0 +1,51 @@
+/** The values of the labels `shoal.secret-env` and `shoal.health-http`. */
+import { pathBytesMax, portMax } from '../limits.ts';
+import type { ValueType } from './values.ts';
+
+export interface SecretVariable {
+  /** Absent if the secret is an env file. */
+  readonly name?: string;
+  /** The target of one of the service's secrets. */
+  readonly target: string;
+}
+
+/** Java's and .NET's settings have dots and hyphens. */
+export const variableName = /^[a-z_][\w.-]*$/i;
+
+/** Errors do not quote what follows the name: it may be a password, written there by mistake. */
+export const secretVariable: ValueType<SecretVariable> = {
+  syntax: 'VARIABLE=TARGET of a secret, or the TARGET of a secret that is an env file',
+  parse: (text) => {
+    const at = text.indexOf('=');
+    if (at === -1) return { target: text };
+    const [name, target] = [text.slice(0, at), text.slice(at + 1)];
+    if (!variableName.test(name)) {
+      const rule = 'use letters, digits and _.- and begin with a letter or _';
+      throw new Error(`${JSON.stringify(name)} is not the name of a variable: ${rule}`);
+    }
+    if (target === '') throw new Error(`variable ${name} names no secret`);
+    return { name, target };
+  },
+};
+
+export interface HttpCheck {
+  readonly port: number;
+  /** May have a query. */
+  readonly path: string;
+}
+
+export const httpCheck: ValueType<HttpCheck> = {
+  syntax: ':PORT[/PATH]',
+  parse: (text) => {
+    if (text.length > pathBytesMax) throw new Error(`it has more than ${pathBytesMax} characters`);
+    const refuse = (why: string): never => {
+      throw new Error(`${JSON.stringify(text)} is not an HTTP health check: ${why}`);
+    };
+    const [, digits, path = '/'] = /^:?(\d+)(\/.*)?$/s.exec(text) ?? [];
+    if (digits === undefined) refuse('write :PORT/PATH without a host, such as :8080/healthz');
+    const port = Number(digits);
+    if (port < 1 || port > portMax) refuse(`the port is not between 1 and ${portMax}`);
+    if (/[^!-~]|#/.test(path)) refuse('write spaces, # and what is not ASCII with %, such as %20');
+    return { port, path };
+  },
+};

@@ -1,0 +1,110 @@
+/** `--secret-env` and `--health-http`, through the real API and the control handlers. */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { Node, NodeDescription, NodeRole } from '#proto/gen/swarm';
+import { refuseUnfitManager } from '#proto/model/manager-abilities';
+import { Harness } from '#services/api/testing/harness';
+import type { ContainerSpecJson } from '#services/api-types/specs';
+import { shoal } from '../../testing/shoal.ts';
+
+let api: Harness;
+const create = 'service create -d --no-resolve-image';
+const update = 'service update -d --no-resolve-image';
+
+async function run(line: string, wanted = 0): Promise<string> {
+  const { code, out, err } = await shoal(line.split(' '), { socket: api.socketPath, input: 'x' });
+  assert.equal(code, wanted, `${line}: ${err}`);
+  return out + err;
+}
+
+async function containerOf(name: string): Promise<ContainerSpecJson> {
+  return (await api.get(`/services/${name}`)).Spec.TaskTemplate.ContainerSpec;
+}
+
+async function secretsOf(name: string): Promise<(string | undefined)[]> {
+  const { Labels, Secrets = [] } = await containerOf(name);
+  return [Labels?.['shoal.secret-env'], ...Secrets.map(({ File }) => File?.Name)];
+}
+
+describe('secrets as variables, and HTTP health checks', () => {
+  before(async () => {
+    api = await Harness.start();
+    await api.backend.store.update((tx) => {
+      const description = NodeDescription.create({ secretEnv: true });
+      for (const node of tx.node.all()) tx.update('node', { ...node, description });
+    });
+    for (const name of ['one', 'two']) await run(`secret create ${name} -`);
+  });
+  after(() => api.stop());
+
+  test('variables are added, replaced and removed → a secret goes with its last one', async () => {
+    await run(`${create} --name a --secret one --secret-env A=one --secret-env B=one nginx`);
+    assert.deepEqual(await secretsOf('a'), ['A=.env-one,B=.env-one', 'one', '.env-one']);
+    await run(`${update} --secret-env-add A=two --secret-env-add two a`);
+    assert.match(await run('service inspect --pretty a'), /Env from secrets:\s+B=one A=two two\n/);
+    await run(`${update} --secret-env-rm B --secret-env-rm two a`);
+    assert.deepEqual(await secretsOf('a'), ['A=.env-two', 'one', '.env-two']);
+    assert.match(await run(`${update} --secret-env-rm B a`), /--secret-env-rm B: .* no such entry/);
+    await run(`${update} --secret-env-rm A a`);
+    assert.deepEqual(await secretsOf('a'), [undefined, 'one']);
+  });
+
+  test('a command, HTTP and no check → each replaces the other, and the times stay', async () => {
+    const check = async (flags: string): Promise<unknown[]> => {
+      await run(`${update} ${flags} b`);
+      const { Labels, Healthcheck } = await containerOf('b');
+      return [Labels?.['shoal.health-http'], Healthcheck?.Test, Healthcheck?.Retries];
+    };
+    await run(`${create} --name b --health-cmd true --health-retries 7 nginx`);
+    assert.deepEqual(await check('--health-http :80/up'), [':80/up', undefined, 7]);
+    assert.match(await run('service inspect --pretty b'), /HTTP:\s+:80\/up\n/);
+    assert.deepEqual(await check('--health-retries 2'), [':80/up', undefined, 2]);
+    assert.deepEqual(await check('--health-cmd true'), [undefined, ['CMD-SHELL', 'true'], 2]);
+    await check('--health-http :80');
+    assert.deepEqual(await check('--no-healthcheck'), [undefined, ['NONE'], undefined]);
+    assert.deepEqual(await check('--health-http :81'), [':81', undefined, undefined]);
+    assert.deepEqual(await check('--health-http='), [undefined, undefined, undefined]);
+  });
+
+  test('mistakes → refused with the remedy', async () => {
+    await run(`${create} --name c --secret-env A=one --env P=1 --health-cmd true nginx`);
+    const cases = [
+      ['--secret-env-add B=three', /secret not found: three/],
+      ['--secret-env-add B=', /write VARIABLE=SECRET/],
+      ['--secret-env-add B=one,C=two', /write VARIABLE=SECRET/],
+      ['--secret-env-add 1B=one', /"1B" is not the name of a variable/],
+      ['--secret-env-add P=one', /variable P has both .* \(--env-rm P\)/],
+      ['--env-add A=1', /variable A has both/],
+      ['--secret-rm one', /variable A needs the secret .* \(--secret-env-rm\)/],
+      ['--container-label-add shoal.secret-env=A=two', /needs the secret with the target two/],
+      ['--container-label-add shoal.secret-env=A=/etc/hosts', /needs the secret/],
+      ['--container-label-add shoal.secret-env=A=.env-one,A=.env-one', /has two secrets/],
+      ['--label-add shoal.secret-env=A=one', /belongs on a service's containers/],
+      ['--health-http /healthz', /write :PORT\/PATH without a host/],
+      ['--health-http http://localhost:80/', /write :PORT\/PATH without a host/],
+      ['--health-http :65536/', /not between 1 and 65535/],
+      ['--health-http :80/a\r\nb', /such as %20/],
+      ['--health-http :80/ --health-cmd true', /conflicts with --health-cmd/],
+      ['--health-http :80/ --no-healthcheck', /conflicts with --health-\*/],
+      ['--container-label-add shoal.health-http=:80', /has one health check/],
+    ] as const;
+    for (const [flags, reason] of cases) assert.match(await run(`${update} ${flags} c`, 1), reason);
+  });
+
+  test('an older manager → neither can be added; no older node becomes a manager', async () => {
+    const { store } = api.backend;
+    assert.throws(
+      () => refuseUnfitManager(store.view, 'w1', (ability) => ability === 'knowsSecretEnv'),
+      /service c has secrets as variables, which its version would ignore/,
+    );
+    const description = NodeDescription.create({ hostname: 'old', hostAccess: true });
+    const node = Node.create({ id: 'm9', role: NodeRole.MANAGER, description });
+    await store.update((tx) => tx.create('node', node));
+    for (const flag of ['--secret-env A=one', '--health-http :80'])
+      assert.match(
+        await run(`${create} ${flag} nginx`, 1),
+        /before 0\.4\.0: upgrade or demote old/,
+      );
+    await run(`${update} --replicas 2 c`);
+  });
+});

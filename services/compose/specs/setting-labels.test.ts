@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { stackLabel } from '#services/service-spec/stack-labels';
+import type { Loaded } from '../load.ts';
+import { renderProject } from '../render.ts';
+import { loadProject } from '../testing/compose-project.ts';
+import { stackSpecs } from './stack-specs.ts';
+
+function load(...keys: readonly string[]): Loaded {
+  const secrets = 'secrets: {one: {external: true}, two: {external: true}}';
+  const texts = keys.map((text) => `{services: {a: {image: b, ${text}}}, ${secrets}}`);
+  const files = Object.fromEntries(texts.map((text, index) => [`${index}.yml`, text]));
+  return loadProject({ files }, ...Object.keys(files));
+}
+
+function labelsOf(loaded: Loaded): object {
+  const [service] = stackSpecs('s', loaded, []).services;
+  const { [stackLabel]: _, ...labels } = service?.TaskTemplate.ContainerSpec.Labels ?? {};
+  return labels;
+}
+
+test('compose: env of a secret, http of a health check → labels, also after stack config', () => {
+  const loaded = load(
+    'labels: {shoal.secret-env: two}, healthcheck: {test: check}, secrets: [one, two]',
+    'secrets: [{source: one, env: A}, {source: two, target: /t, env: B}]',
+    'healthcheck: {test: !reset null, http: 80/up}',
+  );
+  const labels = { 'shoal.secret-env': 'two,A=one,B=/t', 'shoal.health-http': ':80/up' };
+  assert.deepEqual(labelsOf(loaded), labels);
+  const again = loadProject({ files: { all: renderProject(loaded.project) } }, 'all');
+  assert.deepEqual(labelsOf(again), labels);
+});
+
+test('compose: a wrong env or http → refused with its place', () => {
+  const cases = [
+    ['secrets: [{source: one, env: "A=1"}]', /0\.yml.*must be the name of a variable/],
+    ['configs: [{source: one, env: A}]', /0\.yml.*env/],
+    ['healthcheck: {http: /up}', /0\.yml.*write :PORT\/PATH/],
+    ['healthcheck: {http: ":80", test: check}', /0\.yml.*both test and http/],
+  ] as const;
+  for (const [keys, reason] of cases) assert.throws(() => labelsOf(load(keys)), reason);
+});
