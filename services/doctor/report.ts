@@ -9,6 +9,7 @@ import {
   checkTime,
   describeLack,
 } from './checks/machine.ts';
+import { checkPasswords } from './checks/passwords.ts';
 import { checkRoutes } from './checks/routes.ts';
 import { backupSummary, checkStorage } from './checks/storage.ts';
 import { checkBenchmark, checkSwarm } from './checks/swarm.ts';
@@ -16,7 +17,8 @@ import { type EntranceFacts, type Facts, type Finding, type Topic, topics } from
 
 const checks = [
   ...[checkKernel, checkFirewall, checkRouting, checkLinks, checkPeers, checkDocker, checkDisk],
-  ...[checkTime, checkNames, checkBuilds, checkRoutes, checkStorage, checkSwarm, checkBenchmark],
+  ...[checkTime, checkNames, checkBuilds, checkRoutes, checkStorage, checkSwarm, checkPasswords],
+  checkBenchmark,
 ];
 
 export function findingsOf(facts: Facts): readonly Finding[] {

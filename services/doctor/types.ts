@@ -155,4 +155,6 @@ export interface Facts extends EntranceFacts {
   /** Only managers know the routes. */
   readonly routes?: (RoutesJson & { readonly nowMs: number }) | undefined;
   readonly storage?: Storage | undefined;
+  /** The plain variables of each service. Only managers know them. */
+  readonly environments?: readonly { service: string; env: readonly string[] }[] | undefined;
 }

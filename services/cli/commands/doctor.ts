@@ -1,7 +1,7 @@
 /** `shoal doctor`: checks this machine, its firewall and its place in the swarm. */
 
 import type { Command } from 'commander';
-import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson, SwarmJson } from '#services/api-types/cluster';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { NetworkJson, NodeVolumeJson } from '#services/api-types/node';
 import type { BackupStatusJson } from '#services/api-types/storage';
@@ -89,6 +89,23 @@ async function readStorage(
   }
 }
 
+/** Undefined on workers, and while the swarm has no leader. */
+async function readEnvironments(
+  client: Client,
+  info: DaemonInfo | undefined,
+): Promise<Facts['environments']> {
+  if (info?.Swarm.ControlAvailable !== true) return undefined;
+  try {
+    return (await client.get<readonly ServiceJson[]>('/services')).map(({ Spec }) => ({
+      service: Spec.Name,
+      env: Spec.TaskTemplate.ContainerSpec?.Env ?? [],
+    }));
+  } catch (error) {
+    if (error instanceof ApiError) return undefined;
+    throw error;
+  }
+}
+
 interface DoctorFlags extends FormatFlags {
   readonly json?: boolean;
   readonly peer: readonly string[];
@@ -110,6 +127,7 @@ async function examine(context: Context, flags: DoctorFlags): Promise<void> {
     settings: await readSettings(client(), info),
     routes: await readRoutes(context, info),
     storage: await readStorage(context, info),
+    environments: await readEnvironments(client(), info),
     registries: info === undefined ? [] : await reachRegistries(info, machine.reach),
     peers: await reachPeers([...new Set([...managers, ...flags.peer])], machine.reach),
   };

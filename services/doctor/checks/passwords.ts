@@ -1,0 +1,28 @@
+/** Finds variables of services that look like passwords. Pure. It reports names, never values. */
+import type { Facts, Finding } from '../types.ts';
+
+const passwordName =
+  /(PASSWORD|PASSWD|SECRET|TOKEN|(^|_)(PASS|PWD|(API|ACCESS|PRIVATE|SECRET)_?KEY))$/i;
+/** Switches, paths and templates, as in `MARIADB_RANDOM_ROOT_PASSWORD=1`. */
+const harmlessValue = /^(|[01]|true|false|yes|no|\/.*|\{\{.*\}\})$/is;
+const urlWithPassword = /^[a-z][\w+.:-]{0,30}:\/\/[^\s/:@]*:[^\s/@]+@/i;
+
+function isPassword(name: string, value: string): boolean {
+  return urlWithPassword.test(value) || (passwordName.test(name) && !harmlessValue.test(value));
+}
+
+export function checkPasswords({ environments = [] }: Pick<Facts, 'environments'>): Finding[] {
+  return environments.flatMap(({ service, env }): Finding[] => {
+    const names = env.flatMap((entry) => {
+      const [name = ''] = entry.split('=', 1);
+      return isPassword(name, entry.slice(name.length + 1)) ? [name] : [];
+    });
+    const [first] = names;
+    if (first === undefined) return [];
+    const message =
+      `service ${service} seems to have passwords in plain variables, which viewers can read, ` +
+      `also in its history: ${names.join(', ')}. Put new passwords into secrets`;
+    const fix = `shoal service update --env-rm ${first} --secret-env-add ${first}=SECRET ${service}`;
+    return [{ topic: 'Swarm', level: 'advice', message, fix }];
+  });
+}
