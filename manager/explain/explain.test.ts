@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
 import { statusOf } from '#manager/control/service/status';
 import { listRevisions } from '#manager/history/revisions';
 import { type ServiceChange, TestCluster } from '#manager/orchestrator/testing/test-cluster';
@@ -205,7 +206,14 @@ scenario(
       'port! 3: published port 8083 leads to port 83, but nothing listens',
     ]);
     assert.equal(await explain(0, listening(80, 81, 82, 83, 84)), '5 of 5 tasks running');
-    const older: AgentOf = () => ({ checkTaskPorts: () => Promise.reject(new Error('unknown')) });
-    assert.equal(await explain(0, older), '5 of 5 tasks running');
+    const failing =
+      (error: Error): AgentOf =>
+      () => ({ checkTaskPorts: () => Promise.reject(error) });
+    assert.match(
+      await explain(0, failing(new ShoalError('unavailable', 'no answer'))),
+      /running\nport 3: it is unknown whether the task listens .*: no answer$/,
+    );
+    const ended = new ShoalError('failed_precondition', 'the task does not run');
+    assert.equal(await explain(0, failing(ended)), '5 of 5 tasks running');
   },
 );

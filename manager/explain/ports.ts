@@ -1,5 +1,6 @@
 /** Finds published TCP ports on whose target a running task does not listen. */
 import { groupBy } from '#lib/collections';
+import { isShoalError, messageOf } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
 import type { AgentService, CheckTaskPortsResponse } from '#proto/gen/shoal';
 import { NodeStatusState, type PortConfig, PortConfigProtocol, type Task } from '#proto/gen/swarm';
@@ -19,7 +20,6 @@ const namedPortsMax = 3;
 /** A node waits up to 5 s for a task that has just started. */
 const answerMsMax = 6_000;
 
-/** A node that does not answer, or is too old for the call, proves nothing. */
 export async function explainPorts(scope: Scope, agentOf: AgentOf): Promise<Explained[]> {
   const { endpoint, spec } = scope.service;
   const published = endpoint?.ports.filter(({ protocol }) => protocol === PortConfigProtocol.TCP);
@@ -59,15 +59,27 @@ async function ask(
   const found: Explained[] = [];
   let ports = [...new Set(published.map(({ targetPort }) => targetPort))];
   while (ports.length > 0 && found.length < namedPortsMax) {
-    const answer = await agentOf(task.nodeId)
-      .checkTaskPorts({ taskId: task.id, ports }, { deadlineMs: answerMsMax })
-      .catch(() => undefined);
-    const port = published.find(({ targetPort }) => targetPort === answer?.closedPort);
-    if (answer === undefined || port === undefined) break;
+    let answer: CheckTaskPortsResponse;
+    try {
+      const request = { taskId: task.id, ports };
+      answer = await agentOf(task.nodeId).checkTaskPorts(request, { deadlineMs: answerMsMax });
+    } catch (error) {
+      // The task has ended meanwhile.
+      if (isShoalError(error) && error.code === 'failed_precondition') break;
+      return [...found, { finding: unknownOf(error), tasks: [task] }];
+    }
+    const port = published.find(({ targetPort }) => targetPort === answer.closedPort);
+    if (port === undefined) break;
     found.push({ finding: findingOf(port, answer), tasks: [task] });
     ports = ports.filter((other) => other !== port.targetPort);
   }
   return found;
+}
+
+/** A node that does not answer, or is too old for the call, proves nothing. */
+function unknownOf(error: unknown): Finding {
+  const reason = 'it is unknown whether the task listens on the targets of its published ports';
+  return { kind: 'port', needsAction: false, reason: `${reason}: ${messageOf(error)}` };
 }
 
 function findingOf(port: PortConfig, { instead }: CheckTaskPortsResponse): Finding {

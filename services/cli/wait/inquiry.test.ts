@@ -56,7 +56,8 @@ function create(answers: Answers, ...flags: readonly string[]): Promise<Outcome>
 
 function explaining(Kind: string, Reason: string, Refusals: readonly object[] = []): Answers {
   const Tasks = [{ Name: 's_web.1', Node: 'w1' }];
-  const problem = { Kind, NeedsAction: true, Reason, Tasks, TaskCount: 1, Refusals, Hints: [] };
+  const NeedsAction = !Reason.includes('unknown');
+  const problem = { Kind, NeedsAction, Reason, Tasks, TaskCount: 1, Refusals, Hints: [] };
   const Problems = [problem, { ...problem, Kind: 'update', Reason: 'unrelated' }];
   return { 'GET /shoal/v1/services/s1/explain': { body: { Problems } } };
 }
@@ -182,6 +183,8 @@ test('nothing listens on a published port → a warning and exit 0; an older dae
     create(answersOf({ ...service, Spec }, [task('running')], more), '-q', '--wait-timeout=9s');
   const warned = await run(explaining('port', 'nothing listens'));
   assert.deepEqual([warned.code, warned.err], [0, 'warning: s_web.1 on w1: nothing listens\n']);
+  const unknown = await run(explaining('port', 'it is unknown'));
+  assert.deepEqual([unknown.code, unknown.err], [0, 'warning: s_web.1 on w1: it is unknown\n']);
   const older = await run({});
   assert.deepEqual([older.code, older.err], [0, '']);
 });

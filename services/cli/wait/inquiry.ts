@@ -124,7 +124,9 @@ export class Inquiry {
         const route = path`/shoal/v1/services/${seen.service.ID}/explain`;
         const { Problems } = await this.#get<ExplanationJson>(route, explanationMsMax);
         for (const problem of Problems) {
-          const isWanted = problem.NeedsAction && explainedKinds[clue.kind].includes(problem.Kind);
+          // A port that could not be checked needs no action, but must not pass as checked.
+          const matters = problem.NeedsAction || clue.kind === 'ports';
+          const isWanted = matters && explainedKinds[clue.kind].includes(problem.Kind);
           if (isWanted) this.#report({ kind: clue.kind, problem });
         }
       }
