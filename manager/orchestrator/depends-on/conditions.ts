@@ -1,5 +1,11 @@
 /** Decides whether a dependency is met: a pure function of the other service and its tasks. */
-import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
+import {
+  type Service,
+  type Task,
+  TaskSpec,
+  TaskState,
+  UpdateStatusUpdateState,
+} from '#proto/gen/swarm';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -35,7 +41,9 @@ export function isMet(
   const { STARTING, RUNNING, COMPLETE } = TaskState;
   // An agent reports RUNNING once the health check, if there is one, has succeeded.
   const from = condition === 'started' ? STARTING : RUNNING;
-  return slots.flatMap(stayingTasks).some((task) => {
+  // An update that has tolerated a failure may retry the new task for ever, while the old one serves.
+  const isUpdated = service.updateStatus?.state === UpdateStatusUpdateState.COMPLETED;
+  return slots.flatMap(isUpdated ? representatives : stayingTasks).some((task) => {
     const state = observedState(task);
     return state === COMPLETE || (isActive(task) && state >= from && state <= RUNNING);
   });
