@@ -23,6 +23,7 @@ import { warnOfReinterpreted } from './reinterpreted.ts';
 import type { DeployFlags } from './service-deployer.ts';
 import { type Applied, applyStack, type Deployment } from './steps.ts';
 import { notePaused, waitForStack } from './wait.ts';
+import { noteWayBack } from './way-back.ts';
 
 async function prune(context: Context, applied: Applied, flags: DeployFlags): Promise<void> {
   const { before, leftovers } = applied;
@@ -84,6 +85,22 @@ async function prepare(context: Context, first: Deployment, work: ImageWork): Pr
   return checked.isChecked ? check(context, complete) : complete;
 }
 
+async function awaitDeployment(
+  context: Context,
+  stack: string,
+  { services }: Applied,
+  flags: DeployFlags,
+): Promise<void> {
+  try {
+    await waitForStack(context, services, flags);
+  } catch (error) {
+    const hasChanged = services.some(({ unchanged }) => unchanged === undefined);
+    // Other errors are Ctrl-C or a lost connection.
+    if (error instanceof AggregateError) await noteWayBack(context, stack, hasChanged);
+    throw error;
+  }
+}
+
 export async function deployStack(
   plain: Context,
   stack: string,
@@ -122,7 +139,7 @@ export async function deployStack(
   const prepared = await prepare(context, deployment, work);
   const applied = await applyStack(await markingNext(context, prepared), prepared);
   if (flags.detach === true) notePaused(context, applied.services);
-  else await waitForStack(context, applied.services, flags);
+  else await awaitDeployment(context, stack, applied, flags);
   await prune(context, applied, flags);
   await noteAddresses(context, applied.services, flags);
 }

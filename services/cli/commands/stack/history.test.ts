@@ -6,7 +6,7 @@ import { UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
-const { UPDATING, ROLLBACK_STARTED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
+const { PAUSED, UPDATING, ROLLBACK_STARTED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
 
 let harness: Harness;
 let clock: FakeClock;
@@ -239,5 +239,53 @@ describe('stack rollback', () => {
     await deploy('a: {image: a, ports: ["80:80"]}, b: {image: b, ports: ["81:80"]}');
     await deploy('a: {image: a, ports: ["82:80"]}, b: {image: b, ports: ["80:80"]}');
     assert.match((await succeed('stack rollback -d s')).out, /^.*s_b.*\n.*s_a.*\n$/);
+  });
+});
+
+describe('a deployment fails', () => {
+  withDaemon();
+
+  /** This cluster has no orchestrator, so the test pauses each update to an image tagged `bad`. */
+  function pauseBadUpdates(): void {
+    const { store } = harness.backend;
+    const pause = (): Promise<void> =>
+      store.update((tx) => {
+        for (const service of tx.service.all()) {
+          if (service.updateStatus || !service.spec?.task?.container?.image.includes(':bad'))
+            continue;
+          tx.update('service', {
+            ...service,
+            updateStatus: UpdateStatus.create({ state: PAUSED }),
+          });
+        }
+      });
+    store.watch(() => void pause());
+  }
+
+  async function adviceAfter(services: string): Promise<string | undefined> {
+    const words = 'stack deploy --resolve-image=never --wait-timeout=1s -c - s';
+    const { code, err } = await run(words, `services: {${services}}`);
+    assert.equal(code, 1, err);
+    return /go back with "shoal (.*)"/.exec(err)?.[1];
+  }
+
+  test('once, again, and in another service → always advises the last that worked', async () => {
+    pauseBadUpdates();
+    for (const tag of [1, 2]) await deploy(pair(tag));
+    for (const b of ['b:2', 'b:2', 'b:bad']) {
+      const advice = await adviceAfter(`a: {image: "a:bad"}, b: {image: "${b}"}`);
+      assert.equal(advice, 'stack rollback --to 2 s');
+    }
+    await succeed('stack rollback -d --to 2 s');
+    assert.deepEqual(await images(), ['a:2', 'b:2']);
+  });
+
+  test('the first one, or one that changes nothing or only a job → advises no rollback', async () => {
+    const file = (tag: number, job: number): string =>
+      `a: {image: "a:${tag}"}, job: {image: "j:${job}", deploy: {mode: replicated-job}}`;
+    assert.equal(await adviceAfter(file(1, 1)), undefined);
+    await deploy(file(2, 1));
+    assert.equal(await adviceAfter(file(2, 1)), undefined);
+    assert.equal(await adviceAfter(file(2, 2)), undefined);
   });
 });
