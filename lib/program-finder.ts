@@ -1,11 +1,13 @@
 /** Finds a program that the operator installs, and notices when it comes, goes or is upgraded. */
 import { type Stats, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { hasCode } from './errors.ts';
+import { hasCode, messageOf, ShoalError } from './errors.ts';
+import { type ProgramName, programAt } from './process/programs.ts';
+import { mustRun, type RunOptions } from './process/run.ts';
 
 const systemProgram = /^(\/usr(\/local)?)?\/s?bin\/[^/]+$/;
 
-/** Runs the program at `path` to learn about it. Resolves to undefined if it does not work. */
+/** Runs the program at `path` to learn about it. Undefined means that it counts as missing. */
 export type Examine<Found> = (path: string) => Promise<Found | undefined>;
 
 export class ProgramFinder<Found> {
@@ -18,21 +20,45 @@ export class ProgramFinder<Found> {
     this.#examine = examine;
   }
 
-  /** Returns the first program that works. Examines it again only when its file has changed. */
+  /**
+   * Returns the first program that works, and examines it again only when its file has changed.
+   * If none works, it throws the first error of an examination.
+   */
   async find(): Promise<Found | undefined> {
+    const errors: unknown[] = [];
     for (const path of this.#paths) {
       const file = await statusOf(path);
       if (file === undefined || !file.isFile() || (file.mode & 0o111) === 0) continue;
       const stamp = `${path} ${file.ino} ${file.ctimeMs}`;
       if (this.#known?.stamp === stamp) return this.#known.found;
-      const found = await this.#examine(path);
+      const found = await this.#examine(path).catch((error) => void errors.push(error));
       // A package that is being installed may still lack its libraries.
       if (found === undefined) continue;
       this.#known = { stamp, found };
       return found;
     }
+    if (errors.length > 0) throw errors[0];
     return undefined;
   }
+}
+
+/** Runs an installed program, and returns its output with the first group of `pattern`. */
+export async function askVersion(
+  [name, path, argument]: readonly [ProgramName, string, string],
+  pattern: RegExp,
+  options: RunOptions,
+): Promise<{ readonly version: string; readonly output: string }> {
+  const failure = (why: string): ShoalError =>
+    new ShoalError(
+      'failed_precondition',
+      `${name} is installed, but "${path} ${argument}" fails: ${why}`,
+    );
+  const output = await mustRun([programAt(name, path), argument], options).catch((error) => {
+    throw failure(messageOf(error));
+  });
+  const version = pattern.exec(output)?.[1];
+  if (version === undefined) throw failure('it prints no version');
+  return { version, output };
 }
 
 /**

@@ -1,9 +1,7 @@
 /** Finds the installed restic. */
 import { isAbsolute, join } from 'node:path';
-import { programAt } from '../process/programs.ts';
-import { mustRun } from '../process/run.ts';
 import { smallJob } from '../process/start.ts';
-import { ProgramFinder } from '../program-finder.ts';
+import { askVersion, ProgramFinder } from '../program-finder.ts';
 
 /** Ubuntu 22.04 has 0.12.1. */
 export const versionMin = '0.12.0';
@@ -25,9 +23,9 @@ export function resticFinder(searchPath: string): ProgramFinder<Program> {
   );
 }
 
-async function examine(path: string): Promise<Program | undefined> {
+async function examine(path: string): Promise<Program> {
   const options = { ...smallJob, env: {}, deadlineMs: versionDeadlineMs };
-  const answer = await mustRun([programAt('restic', path), 'version'], options).catch(() => '');
-  const version = /^restic (\d+\.\d+\.\d+)/.exec(answer)?.[1];
-  return version === undefined ? undefined : { path, version };
+  const pattern = /^restic (\d+\.\d+\.\d+)/;
+  const { version } = await askVersion(['restic', path, 'version'], pattern, options);
+  return { path, version };
 }

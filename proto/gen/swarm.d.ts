@@ -1734,11 +1734,14 @@ export declare function writeNodeDescription(message: NodeDescription, writer: W
 
 /** Shoal only. What a node has to move and back up volumes. */
 export interface VolumeSupport {
-  /** Empty if the program is not installed. */
+  /** Empty if the program is not installed, or has not worked yet. */
   readonly rsyncVersion: string;
   readonly resticVersion: string;
   /** The operations for which the node has a fence or a copy. */
   readonly operationIds: readonly string[];
+  /** Why an installed program has no version; otherwise empty. */
+  readonly rsyncError: string;
+  readonly resticError: string;
 }
 export declare const VolumeSupport: MessageType<VolumeSupport>;
 export declare function createVolumeSupport(init?: Partial<VolumeSupport>): VolumeSupport;
@@ -1890,6 +1893,8 @@ export interface TaskStatus {
   readonly appliedAt: Timestamp | undefined;
   /** Shoal only. For a task with a monitor period: how long it had been RUNNING at this report, or when it ended, measured on its node. Absent if the node does not measure it. */
   readonly ranFor: Duration | undefined;
+  /** Shoal only. For a NEW task: the network in which it waits for an address because all are in use. */
+  readonly fullNetworkId: string;
 }
 export declare const TaskStatus: MessageType<TaskStatus>;
 export declare function createTaskStatus(init?: Partial<TaskStatus>): TaskStatus;

@@ -4352,12 +4352,14 @@ export function readNodeDescription(r, end) {
 export const NodeDescription = messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
 
 export function createVolumeSupport(init) {
-  return { rsyncVersion: '', resticVersion: '', operationIds: emptyList, ...init };
+  return { rsyncVersion: '', resticVersion: '', operationIds: emptyList, rsyncError: '', resticError: '', ...init };
 }
 export function writeVolumeSupport(m, w) {
   if (m.rsyncVersion !== '') w.uint32(10).string(m.rsyncVersion);
   if (m.resticVersion !== '') w.uint32(18).string(m.resticVersion);
   if (m.operationIds !== emptyList) for (const v of m.operationIds) w.uint32(26).string(v);
+  if (m.rsyncError !== '') w.uint32(34).string(m.rsyncError);
+  if (m.resticError !== '') w.uint32(42).string(m.resticError);
   return w;
 }
 export function readVolumeSupport(r, end) {
@@ -4375,6 +4377,14 @@ export function readVolumeSupport(r, end) {
       }
       case 3: {
         m.operationIds = withElement(m.operationIds, r.string());
+        break;
+      }
+      case 4: {
+        m.rsyncError = r.string();
+        break;
+      }
+      case 5: {
+        m.resticError = r.string();
         break;
       }
       default:
@@ -4722,7 +4732,7 @@ export function readPortStatus(r, end) {
 export const PortStatus = messageType('docker.swarmkit.v1.PortStatus', createPortStatus, writePortStatus, readPortStatus);
 
 export function createTaskStatus(init) {
-  return { timestamp: undefined, state: 0, message: '', err: '', container: undefined, portStatus: undefined, appliedBy: '', appliedAt: undefined, ranFor: undefined, ...init };
+  return { timestamp: undefined, state: 0, message: '', err: '', container: undefined, portStatus: undefined, appliedBy: '', appliedAt: undefined, ranFor: undefined, fullNetworkId: '', ...init };
 }
 export function writeTaskStatus(m, w) {
   if (m.timestamp !== undefined) writeTimestamp(m.timestamp, w.uint32(10).fork()).ldelim();
@@ -4734,6 +4744,7 @@ export function writeTaskStatus(m, w) {
   if (m.appliedBy !== '') w.uint32(58).string(m.appliedBy);
   if (m.appliedAt !== undefined) writeTimestamp(m.appliedAt, w.uint32(66).fork()).ldelim();
   if (m.ranFor !== undefined) writeDuration(m.ranFor, w.uint32(8642).fork()).ldelim();
+  if (m.fullNetworkId !== '') w.uint32(9282).string(m.fullNetworkId);
   return w;
 }
 export function readTaskStatus(r, end) {
@@ -4775,6 +4786,10 @@ export function readTaskStatus(r, end) {
       }
       case 1080: {
         m.ranFor = readDuration(r, readEnd(r));
+        break;
+      }
+      case 1160: {
+        m.fullNetworkId = r.string();
         break;
       }
       default:

@@ -1,10 +1,9 @@
 /** The installed rsync, and its command lines. No argument comes from another node. */
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
-import { notInstalled, programAt } from '#lib/process/programs';
-import { mustRun } from '#lib/process/run';
+import { notInstalled } from '#lib/process/programs';
 import { smallJob } from '#lib/process/start';
-import { isAtLeast, ProgramFinder } from '#lib/program-finder';
+import { askVersion, isAtLeast, ProgramFinder } from '#lib/program-finder';
 import { programDirectories } from './jail.ts';
 import type { Pass } from './types.ts';
 
@@ -35,7 +34,7 @@ export class RsyncFinder {
     this.#finder = new ProgramFinder(paths, examine);
   }
 
-  /** Resolves to undefined unless a usable one is installed. */
+  /** Resolves to undefined if it is missing or too old. Rejects if it does not work. */
   async find(): Promise<Rsync | undefined> {
     const rsync = await this.#finder.find();
     return rsync !== undefined && isAtLeast(rsync.version, versionMin) ? rsync : undefined;
@@ -50,11 +49,11 @@ export class RsyncFinder {
   }
 }
 
-async function examine(path: string): Promise<Rsync | undefined> {
+async function examine(path: string): Promise<Rsync> {
   const options = { ...smallJob, deadlineMs: versionDeadlineMs };
-  const stdout = await mustRun([programAt('rsync', path), '--version'], options).catch(() => '');
-  const version = /^rsync +version v?(\d+\.\d+\.\d+)/.exec(stdout)?.[1];
-  return version === undefined ? undefined : { path, version, hasZstd: /\bzstd\b/.test(stdout) };
+  const pattern = /^rsync +version v?(\d+\.\d+\.\d+)/;
+  const { version, output } = await askVersion(['rsync', path, '--version'], pattern, options);
+  return { path, version, hasZstd: /\bzstd\b/.test(output) };
 }
 
 /** Links, hard links, owners, groups, special files, times, modes, ACLs, attributes, recursion. */

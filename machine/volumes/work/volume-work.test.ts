@@ -301,3 +301,17 @@ test('leave: fences and copies → gone, and the volumes keep their ids', async 
   assert.deepEqual(node.memory.paths(), ['/volumes/db/_data/rows', '/volumes/db/volume.json']);
   assert.deepEqual((await node.volumes.inspect('db')).tracking, { id: 'v1', generation: 1 });
 });
+
+test('programs: rsync fails → its error until it has worked, and from then on its version', async (t) => {
+  const { work, daemon } = await WorkNode.boot();
+  const look = async (version: () => Promise<string | undefined>): Promise<unknown[]> => {
+    t.mock.method(daemon.copier, 'version', version);
+    await work.lookForPrograms();
+    return [work.versions.rsyncVersion, work.versions.rsyncError];
+  };
+  const fails = (): Promise<string> => Promise.reject(new Error('it fails'));
+  assert.deepEqual(await look(fails), ['', 'it fails']);
+  assert.deepEqual(await look(async () => '3.2.7'), ['3.2.7', '']);
+  assert.deepEqual(await look(fails), ['3.2.7', '']);
+  assert.deepEqual(await look(async () => undefined), ['', '']);
+});

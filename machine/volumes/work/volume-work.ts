@@ -3,7 +3,7 @@
  * repeat at any time. What a call has acknowledged holds after a power cut, and only the expiry of
  * a moved copy deletes the data of a volume.
  */
-import { explain, ShoalError } from '#lib/errors';
+import { explain, messageOf, ShoalError } from '#lib/errors';
 import { installCommand } from '#lib/process/programs';
 import type { Repositories, Repository, Snapshot } from '#lib/restic/types';
 import { printable } from '#lib/text/printable';
@@ -39,6 +39,20 @@ export interface UploadRequest {
 export interface ProgramVersions {
   readonly rsyncVersion: string;
   readonly resticVersion: string;
+  readonly rsyncError?: string;
+  readonly resticError?: string;
+}
+
+/** A program that has worked keeps its version: its next use reports the error, if that lasts. */
+async function versionOf(
+  program: { version(): Promise<string | undefined> } | undefined,
+  before: string,
+): Promise<readonly [version: string, error: string]> {
+  try {
+    return [(await program?.version()) ?? '', ''];
+  } catch (error) {
+    return [before, before === '' ? messageOf(error) : ''];
+  }
 }
 
 export class VolumeWork {
@@ -96,11 +110,11 @@ export class VolumeWork {
   async lookForPrograms(): Promise<void> {
     const { treeCopier, repositories } = this.#deps;
     const before = this.#versions;
-    const [rsyncVersion = '', resticVersion = ''] = await Promise.all([
-      treeCopier?.version().catch(() => before.rsyncVersion),
-      repositories?.version().catch(() => before.resticVersion),
+    const [[rsyncVersion, rsyncError], [resticVersion, resticError]] = await Promise.all([
+      versionOf(treeCopier, before.rsyncVersion),
+      versionOf(repositories, before.resticVersion),
     ]);
-    this.#versions = { rsyncVersion, resticVersion };
+    this.#versions = { rsyncVersion, resticVersion, rsyncError, resticError };
   }
 
   /**

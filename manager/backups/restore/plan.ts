@@ -56,8 +56,9 @@ function madeWith({ view, found }: RestoreFacts, backup: Found): readonly Found[
 }
 
 function lacksRestic({ description }: Node): string | undefined {
-  const isMissing = description?.volumeSupport?.resticVersion === '';
-  return isMissing ? `it does not have restic: run "${installCommand('restic')}" there` : undefined;
+  const { resticVersion, resticError } = description?.volumeSupport ?? {};
+  if (resticVersion !== '') return undefined;
+  return resticError || `it does not have restic: run "${installCommand('restic')}" there`;
 }
 
 function wantedNode({ view, request }: RestoreFacts): string | undefined {

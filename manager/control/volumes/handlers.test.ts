@@ -16,6 +16,7 @@ import {
   NodeSpecAvailability,
   TaskStatus,
   VolumeOperationPhase,
+  VolumeSupport,
 } from '#proto/gen/swarm';
 import { openOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -73,7 +74,7 @@ test('MoveVolume: it cannot be done → an error with the reason, and nothing is
   await refuses({ fromNode: 'b' }, 'not_found', /node b has no volume db/);
   await refuses({ toNode: 'a' }, 'failed_precondition', /it is on node a already/);
   await describe(cluster, 'b', {
-    volumeSupport: { rsyncVersion: '', resticVersion: '', operationIds: [] },
+    volumeSupport: VolumeSupport.create(),
   });
   await refuses({ toNode: 'b' }, 'failed_precondition', /run "apt-get install rsync" there/);
   await describe(cluster, 'b', { volumeSupport: undefined });

@@ -128,6 +128,7 @@ function nextMove(
 }
 
 function lacksRsync({ description }: Node): string | undefined {
-  if (description?.volumeSupport?.rsyncVersion !== '') return undefined;
-  return `it does not have rsync: run "${installCommand('rsync')}" there`;
+  const { rsyncVersion, rsyncError } = description?.volumeSupport ?? {};
+  if (rsyncVersion !== '') return undefined;
+  return rsyncError || `it does not have rsync: run "${installCommand('rsync')}" there`;
 }

@@ -37,6 +37,7 @@ import {
   TaskSpec,
   TaskState,
   TaskStatus,
+  VolumeSupport,
 } from '#proto/gen/swarm';
 import { clusterName } from '#proto/model/cluster-defaults';
 import { newJobStatus, updatedJobStatus } from '#proto/model/schedule/status';
@@ -85,7 +86,7 @@ const defaults: Settings = {
 };
 const stepMs = 500;
 export const nodeMemoryBytes = 2 ** 30;
-const volumeSupport = { rsyncVersion: '3.2.7', resticVersion: '0.14.0', operationIds: [] };
+const volumeSupport = VolumeSupport.create({ rsyncVersion: '3.2.7', resticVersion: '0.14.0' });
 
 function specOf(name: string, settings: Settings): ServiceSpec {
   const { mode, replicas, sources, constraints, maxReplicas, moves, force, labels, restarts } =
