@@ -222,6 +222,7 @@ describe('networks that cannot be created', () => {
         'network a (10.9.0.0/29) has no free address: all 5 are in use; remove tasks or use a ' +
           'network with a larger subnet',
       );
+      assert.equal(bench.task(ids.at(-1) ?? '').status?.fullNetworkId, 'a');
     } finally {
       await bench.stop();
     }

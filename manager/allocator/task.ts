@@ -11,7 +11,7 @@ import {
 import { attachmentsOf, isNodeLocal } from '#proto/model/network';
 import { isActive, observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
-import type { AddressAllocator } from './address/address-allocator.ts';
+import type { AddressAllocator, NoAddress } from './address/address-allocator.ts';
 import { isAllocated, unattachableReason } from './endpoint.ts';
 
 export interface TaskContext {
@@ -32,11 +32,11 @@ export function allocatedTask(task: Task, context: TaskContext): Task | undefine
   if (task.serviceId !== '') {
     if (service === undefined) return undefined;
     if (!isAllocated(context.view, service)) {
-      return withReason(task, context.reasonOf(service.id), context.nowMs);
+      return withReason(task, { reason: context.reasonOf(service.id) }, context.nowMs);
     }
   }
   const attached = attach(task, service, context);
-  if (typeof attached === 'string') return withReason(task, attached, context.nowMs);
+  if ('reason' in attached) return withReason(task, attached, context.nowMs);
   return {
     ...task,
     networks: attached,
@@ -46,6 +46,7 @@ export function allocatedTask(task: Task, context: TaskContext): Task | undefine
       state: TaskState.PENDING,
       message: 'pending task scheduling',
       err: '',
+      fullNetworkId: '',
       timestamp: timestampOfMs(context.nowMs),
     },
   };
@@ -56,11 +57,11 @@ function attach(
   task: Task,
   service: Service | undefined,
   { view, allocator }: TaskContext,
-): NetworkAttachment[] | string {
+): NetworkAttachment[] | NoAddress {
   const attachments: NetworkAttachment[] = [];
   for (const config of attachmentsOf(task.spec, service?.spec)) {
     const next = attachTo(task.id, config, { view, allocator });
-    if (typeof next === 'string') {
+    if ('reason' in next) {
       for (const { network, addresses } of attachments) {
         allocator.release(task.id, network?.id ?? '', addresses);
       }
@@ -75,13 +76,13 @@ function attachTo(
   taskId: string,
   config: NetworkAttachmentConfig,
   { view, allocator }: Pick<TaskContext, 'view' | 'allocator'>,
-): NetworkAttachment | string {
+): NetworkAttachment | NoAddress {
   const network = view.network.get(config.target);
   if (network === undefined || network.pendingDelete)
-    return unattachableReason(network, config.target);
+    return { kind: 'none', reason: unattachableReason(network, config.target) };
   if (isNodeLocal(network)) return attachment(config, { network });
   const given = allocator.allocate(network, taskId, config.addresses);
-  if (given.kind === 'none') return given.reason;
+  if (given.kind === 'none') return given;
   return attachment(config, { network, addresses: given.addresses });
 }
 
@@ -93,10 +94,15 @@ function attachment(
 }
 
 /** Returns the task with the reason why it waits, or undefined if it already has that reason. */
-function withReason(task: Task, reason: string | undefined, nowMs: number): Task | undefined {
+function withReason(
+  task: Task,
+  { reason, fullNetworkId = '' }: { reason: string | undefined; fullNetworkId?: string },
+  nowMs: number,
+): Task | undefined {
   const status = task.status ?? TaskStatus.create();
-  if (reason === undefined || status.err === reason) return undefined;
+  if (reason === undefined) return undefined;
+  if (status.err === reason && status.fullNetworkId === fullNetworkId) return undefined;
   const timestamp = timestampOfMs(nowMs);
   const message = 'waiting for addresses and ports';
-  return { ...task, status: { ...status, message, err: reason, timestamp } };
+  return { ...task, status: { ...status, message, err: reason, fullNetworkId, timestamp } };
 }

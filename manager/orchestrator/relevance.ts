@@ -42,6 +42,7 @@ export function taskMatters(
   // A task that cannot start may have to leave its node.
   if (waitsForNode(task)) return true;
   if (task.eviction !== previous.eviction || task.stoppedFor !== previous.stoppedFor) return true;
+  if (task.status?.fullNetworkId !== previous.status?.fullNetworkId) return true;
   const state = observedState(task);
   // A prepared task that is held back must say what it waits for.
   const isHeld = task.desiredState === TaskState.READY && state === TaskState.READY;

@@ -12,8 +12,14 @@ import type { AddressPool, Found } from './pool.ts';
 
 export type AllocatedAddresses =
   /** In CIDR form, with the prefix of the subnet. */
-  | { readonly kind: 'addresses'; readonly addresses: readonly string[] }
-  | { readonly kind: 'none'; readonly reason: string };
+  { readonly kind: 'addresses'; readonly addresses: readonly string[] } | NoAddress;
+
+export interface NoAddress {
+  readonly kind: 'none';
+  readonly reason: string;
+  /** Set if all addresses of the network are in use, so that only a release helps. */
+  readonly fullNetworkId?: string;
+}
 
 export class AddressAllocator {
   readonly #index: AddressIndex;
@@ -21,7 +27,7 @@ export class AddressAllocator {
   readonly #nodeAddresses: () => ReadonlySet<string>;
   #nodes: ReadonlySet<string> | undefined;
   /** Networks without a free address, and why. Saves a search for each of a thousand tasks. */
-  readonly #exhausted = new Map<string, string>();
+  readonly #exhausted = new Map<string, NoAddress>();
   /** When the quarantine ends for the first address that a request is waiting for. */
   wakeAtMs = Number.POSITIVE_INFINITY;
 
@@ -38,7 +44,7 @@ export class AddressAllocator {
    */
   allocate(network: Network, owner: string, requests: readonly string[] = []): AllocatedAddresses {
     const known = this.#exhausted.get(network.id);
-    if (known !== undefined && requests.length === 0) return { kind: 'none', reason: known };
+    if (known !== undefined && requests.length === 0) return known;
     const pools = this.#index.poolsOf(network.id);
     const families = [...new Set(pools.map(({ subnet }) => subnet.family))];
     const addresses: string[] = [];
@@ -107,19 +113,21 @@ export class AddressAllocator {
     return this.#nodes.has(address);
   }
 
-  #noAddress(network: Network, pools: readonly AddressPool[], found: Found): AllocatedAddresses {
+  #noAddress(network: Network, pools: readonly AddressPool[], found: Found): NoAddress {
     const subnets = pools.map(({ subnetText }) => subnetText).join(', ');
     const count = pools.reduce((sum, { capacity }) => sum + capacity, 0);
     const where = `network ${networkName(network)} (${subnets}) has no free address`;
     const users = isLan(network) ? 'in use or belong to nodes' : 'in use';
-    let reason = `${where}: all ${count} are ${users}; remove tasks or use a network with a larger subnet`;
+    const reason = `${where}: all ${count} are ${users}; remove tasks or use a network with a larger subnet`;
+    let result: NoAddress = { kind: 'none', reason, fullNetworkId: network.id };
     if (found.kind === 'quarantined') {
       this.wakeAtMs = Math.min(this.wakeAtMs, found.untilMs);
       const seconds = addressQuarantineMs / 1000;
-      reason = `${where}: the last ones were released a moment ago and stay reserved for ${seconds} s`;
+      const why = `the last ones were released a moment ago and stay reserved for ${seconds} s`;
+      result = { kind: 'none', reason: `${where}: ${why}` };
     }
-    this.#exhausted.set(network.id, reason);
-    return { kind: 'none', reason };
+    this.#exhausted.set(network.id, result);
+    return result;
   }
 }
 

@@ -5,7 +5,6 @@ import {
   Annotations,
   Network,
   NetworkAttachment,
-  NetworkSpec,
   ResourceRequirements,
   Resources,
   type Task,
@@ -156,19 +155,32 @@ test('stop-first: chosen while a start-first task has no node → a held task ta
 for (const [name, left] of [
   ['tiny', ''],
   ['other', 'old'],
-]) {
+] as const) {
   test(`stop-first: network ${name} is full → the old task stops only if it has an address there`, async (t) => {
     const cluster = await start(t, { replicas: 1 });
-    const spec = NetworkSpec.create({ annotations: Annotations.create({ name: 'tiny' }) });
-    const networks = [NetworkAttachment.create({ network: Network.create({ spec }) })];
+    const networks = [NetworkAttachment.create({ network: Network.create({ id: 'tiny' }) })];
     await cluster.updateService('web', { image: 'new' });
     await cluster.clock.advanceAsync(0);
-    const err = `network ${name} (10.9.0.0/30) has no free address: all 1 are in use`;
+    const status = TaskStatus.create({ fullNetworkId: name });
     await cluster.store.update((tx) => {
       tx.update('task', { ...must(cluster.running('web')[0], 'the old task runs'), networks });
-      tx.update('task', { ...newTask(cluster), status: TaskStatus.create({ err }) });
+      tx.update('task', { ...newTask(cluster), status });
     });
     await cluster.clock.advanceAsync(100);
     assert.equal(images(cluster), left);
   });
 }
+
+test('stop-first: the update continues past a rejected task → dependants start, beside the old one', async (t) => {
+  const update = UpdateConfig.create({ failureAction: CONTINUE });
+  const cluster = await start(t, { replicas: 1, spec: { update } });
+  cluster.behave = (task) => (imageOf(task) === 'new' ? 'rejects' : 'healthy');
+  await cluster.updateService('web', { image: 'new' });
+  await cluster.step();
+  const labels = { 'shoal.depends-on': 'web:healthy' };
+  const annotations = Annotations.create({ name: 'proxy', labels });
+  await cluster.createService('proxy', { replicas: 1, spec: { annotations } });
+  await cluster.runUntil(() => cluster.running('proxy').length === 1, 20_000);
+  assert.equal(cluster.service('web').updateStatus?.message, 'update completed');
+  assert.deepEqual([images(cluster), newTask(cluster).desiredState], ['old', TaskState.READY]);
+});

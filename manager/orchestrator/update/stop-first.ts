@@ -3,7 +3,6 @@
  * the new one has its image and its container. So a new task that cannot be prepared harms nothing.
  */
 import { NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
-import { networkName } from '#proto/model/network';
 import { refusalOf } from '#proto/model/node/conditions';
 import { observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
@@ -82,9 +81,9 @@ function isPrepared(draft: Draft, slot: Slot, next: Task): boolean {
 
 /** In a full network, the new task gets an address only after the old one has released its own. */
 function needsAddressOf(next: Task, old: Task): boolean {
-  const [, name] = /^network (\S+) .* has no free address: all /.exec(next.status?.err ?? '') ?? [];
-  if (name === undefined) return false;
-  return old.networks.some(({ network }) => network && networkName(network) === name);
+  // A leader of version 0.3.0 does not clear the field when it allocates the task.
+  if (observedState(next) !== TaskState.NEW) return false;
+  return old.networks.some(({ network }) => network && network.id === next.status?.fullNetworkId);
 }
 
 /** Notes when the old task was retired, for whatever reason. The wait for its end counts from then. */
