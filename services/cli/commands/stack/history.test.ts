@@ -5,6 +5,8 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
+import { deploymentsOf } from './deployments.ts';
+import { soundTarget } from './way-back.ts';
 
 const { PAUSED, UPDATING, ROLLBACK_STARTED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
 
@@ -278,6 +280,18 @@ describe('a deployment fails', () => {
     }
     await succeed('stack rollback -d --to 2 s');
     assert.deepEqual(await images(), ['a:2', 'b:2']);
+  });
+
+  test('the daemon has stored no marks, so it is too old for a rollback → advises none', () => {
+    const targets = [true, false].map((hasMarks) => {
+      const revisions = [1, 2].map((number) => ({
+        Revision: number,
+        ...(hasMarks && { Deployment: { Number: number } }),
+      }));
+      const services: Loose = [{ name: 'a', service: { Spec: {} }, revisions }];
+      return soundTarget({ services, deployments: deploymentsOf(services) }, true);
+    });
+    assert.deepEqual(targets, [1, undefined]);
   });
 
   test('the first one, or one that changes nothing or only a job → advises no rollback', async () => {

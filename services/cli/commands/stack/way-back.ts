@@ -13,7 +13,12 @@ function hasWorked(revision: RevisionJson | undefined): boolean {
  * The number of the newest deployment whose updates have all completed. Undefined if a rollback to
  * it would change nothing, or is not possible. Jobs do not count, because a rollback leaves them.
  */
-function soundTarget({ services, deployments }: Past, isLastBad: boolean): number | undefined {
+export function soundTarget(
+  { services, deployments }: Past,
+  isLastBad: boolean,
+): number | undefined {
+  // A daemon that stores no marks is too old for the rollback of a stack.
+  if (deployments.every(({ mark }) => mark === undefined)) return undefined;
   const others = services.filter(({ service }) => !isJob(service));
   for (let end = deployments.length - Number(isLastBad); end > 0; end--) {
     const [earlier, later] = [deployments.slice(0, end), deployments.slice(end)];
