@@ -16,7 +16,7 @@ const root = join(import.meta.dirname, '..', '..', '..');
 /** Builds and first deployments unpack hundreds of megabytes. */
 const timeoutMs = 15 * 60_000;
 
-function exampleFile(name: string): string {
+export function exampleFile(name: string): string {
   return join(root, 'examples', name, 'compose.yml');
 }
 
@@ -45,10 +45,15 @@ export class AppsLab extends EdgeLab {
     await this.cli('node update --availability pause m1');
   }
 
+  /** The arguments of `node` that run `shoal` on the manager. */
+  cliArguments(words: readonly string[]): string[] {
+    const main = join(root, 'dist', 'services', 'cli', 'main.js');
+    return [main, '-H', `unix://${this.socket('m1')}`, ...words];
+  }
+
   /** Runs `shoal` on the manager, with the variables of the examples. Throws if it fails. */
   cli(line: string, ...args: readonly string[]): Promise<string> {
-    const main = join(root, 'dist', 'services', 'cli', 'main.js');
-    const words = [main, '-H', `unix://${this.socket('m1')}`, ...line.split(' '), ...args];
+    const words = this.cliArguments([...line.split(' '), ...args]);
     return mustRun('node', words, { env: { DOMAIN: domain }, timeoutMs });
   }
 
