@@ -2,27 +2,40 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { must } from '#lib/assert';
+import { fullReconcilePeriodMs } from '#manager/loop/leader-loop';
 import { unplacedOneOffMsMax } from '#manager/orchestrator/reaper/plan';
 import { DataCluster, type Settings } from '#manager/scheduler/volumes/testing/data-cluster';
+import { drainWarnings } from '#manager/volumes/guard';
 import { started } from '#manager/volumes/testing/checks';
 import {
   ContainerSpec,
+  ContainerStatus,
   CreateOneOffTaskRequest,
   EarlierRevision,
+  GenericResource,
   ListTasksRequestFilters,
   Mount,
   MountType,
   MountVolumeOptions,
   NetworkAttachmentConfig,
+  Node,
+  NodeDescription,
+  NodeSpec,
   NodeSpecAvailability,
+  NodeStatus,
+  NodeStatusState,
   OneOffVolumes,
+  Placement,
   ReleaseStatus,
   ReleaseStatusState,
+  ResourceRequirements,
+  Resources,
   Service,
   type ServiceSpec,
   Task,
   TaskSpec,
   TaskState,
+  TaskStatus,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { taskForCommand } from '#proto/model/backups/command';
@@ -204,6 +217,61 @@ test('run: it ends, or its service is removed → the task is deleted, and nothi
   assert.deepEqual(cluster.store.view.task.all(), []);
 });
 
+test('run: its node is down, and so is the manager of its user → it is retired', async (t) => {
+  const cluster = await deployed(t, { replicas: 0, sources: [] });
+  const task = await runIn(cluster);
+  await cluster.connect(task()?.nodeId ?? '', false);
+  await cluster.clock.advanceAsync(fullReconcilePeriodMs);
+  await cluster.run(2);
+  assert.equal(task()?.desiredState, TaskState.REMOVE);
+});
+
+test('run: no named volumes → bound to the node of the replica only by bind mounts', async () => {
+  const bind = Mount.create({ type: MountType.BIND, source: '/srv', target: '/srv' });
+  const generic = [GenericResource.create({ discreteResourceSpec: { kind: 'gpu', value: 1 } })];
+  const resources = ResourceRequirements.create({ reservations: Resources.create({ generic }) });
+  const placement = Placement.create({ constraints: ['node.id!=w1'] });
+  const { RUNNING, FAILED } = TaskState;
+  const nodeFor = async (
+    spec: ServiceSpec,
+    state: TaskState,
+    wanted: Wanted = {},
+    nodeState: NodeStatusState = NodeStatusState.READY,
+  ): Promise<string> => {
+    const { store } = createFixture();
+    await store.update((tx) => {
+      const description = NodeDescription.create({ oneOffTasks: true });
+      const status = NodeStatus.create({ state: nodeState });
+      tx.create('node', Node.create({ id: 'w1', spec: NodeSpec.create(), description, status }));
+      tx.create('service', Service.create({ id: 's', spec }));
+      const replica = { id: 't', serviceId: 's', slot: 1, nodeId: 'w1' };
+      tx.create('task', Task.create({ ...replica, status: TaskStatus.create({ state }) }));
+    });
+    const request = CreateOneOffTaskRequest.create({ serviceId: 's', ...wanted });
+    return planOneOffTask(store.view, request, 'run', 0).nodeId;
+  };
+  const nodes = {
+    running: await nodeFor(specWith({}), RUNNING),
+    crashed: await nodeFor(specWith({}), FAILED),
+    crashedWithBind: await nodeFor(specWith({ mounts: [bind] }), FAILED),
+    holdsTheGpu: await nodeFor(specWith({}, { resources }), RUNNING),
+    mustLeave: await nodeFor(specWith({}, { placement }), RUNNING),
+    down: await nodeFor(specWith({}), RUNNING, { replica: '1' }, NodeStatusState.DOWN),
+  };
+  const free = { crashed: '', holdsTheGpu: '', mustLeave: '', down: '' };
+  assert.deepEqual(nodes, { running: 'w1', crashedWithBind: 'w1', ...free });
+});
+
+test('run: it has an anonymous volume → a drain of its node warns of no lost files', async (t) => {
+  const cluster = await deployed(t, { replicas: 0, sources: [] });
+  const task = must((await runIn(cluster))(), 'it runs');
+  const container = ContainerStatus.create({ anonymousPaths: ['/data'] });
+  const status = TaskStatus.create({ state: TaskState.RUNNING, container });
+  await cluster.store.update((tx) => tx.update('task', { ...task, status }));
+  const { view } = cluster.store;
+  assert.deepEqual(drainWarnings(view, must(view.node.get(task.nodeId), 'it is a member')), []);
+});
+
 test('run: only older nodes, and the manager of the user is gone → it says why, and is deleted', async (t) => {
   const cluster = await deployed(t, { replicas: 0, sources: [] });
   await cluster.store.update((tx) => {
@@ -235,16 +303,20 @@ test('run: its volume is to move → the move waits for the command, which runs 
   assert.equal((await cluster.finish(move)).phase, VolumeOperationPhase.SUCCEEDED);
 });
 
-test('debug: → on the node of the target, and with its login only for the same registry', async () => {
+test('debug: → on the node of the target, with the service’s newest login only for the same registry', async () => {
   const { store, control } = createFixture();
   const spec = specWith({
     image: 'a.test/app',
     pullOptions: { registryAuth: 'login' },
+  });
+  const { task: old } = specWith({
+    image: 'a.test/app',
+    pullOptions: { registryAuth: 'expired' },
     env: ['A=a'],
   });
   await store.update((tx) => {
     tx.create('service', Service.create({ id: 's', spec }));
-    tx.create('task', Task.create({ id: 't', serviceId: 's', nodeId: 'w2', spec: spec.task }));
+    tx.create('task', Task.create({ id: 't', serviceId: 's', nodeId: 'w2', spec: old }));
   });
   const debug = async (debugImage: string): Promise<unknown> => {
     const request = CreateOneOffTaskRequest.create({

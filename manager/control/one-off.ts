@@ -13,6 +13,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { withCurrentLogin } from '#proto/model/images/login';
 import { isOneOff, oneOffLabels, provenSpecOf } from '#proto/model/one-off';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
@@ -22,7 +23,7 @@ import { requireId, requireStored } from './request.ts';
 import { refuseHeld } from './takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
-/** Each needs a connected user, so only a script that runs wild gets here. */
+/** Each task needs a connected user, so only a faulty script reaches this limit. */
 export const oneOffTasksPerServiceMax = 100;
 
 type Methods = 'createOneOffTask' | 'endOneOffTask';
@@ -38,12 +39,18 @@ function runTask(
   return { ...task, ...placeOfRun(view, service, request.replica, task) };
 }
 
-function debugTask(view: ReadTx, base: Task, request: CreateOneOffTaskRequest): Task {
+function debugTask(
+  view: ReadTx,
+  base: Task,
+  service: Service,
+  request: CreateOneOffTaskRequest,
+): Task {
   const target = requireStored(view, 'task', request.debugTaskId);
   if (target.serviceId !== request.serviceId || isTerminal(observedState(target))) {
     throw new ShoalError('failed_precondition', `task ${target.id} does not run: try again`);
   }
-  return { ...base, nodeId: target.nodeId, spec: debugSpecOf(target, request) };
+  const spec = debugSpecOf(withCurrentLogin(target, service), request);
+  return { ...base, nodeId: target.nodeId, spec };
 }
 
 /** Errors: not_found, invalid_argument, failed_precondition, resource_exhausted. */
@@ -71,8 +78,7 @@ export function planOneOffTask(
     desiredState: TaskState.RUNNING,
     status: TaskStatus.create({ timestamp: timestampOfMs(nowMs), message: 'created' }),
   });
-  const task =
-    targetTaskId === '' ? runTask(view, base, service, request) : debugTask(view, base, request);
+  const task = (targetTaskId === '' ? runTask : debugTask)(view, base, service, request);
   if (task.spec?.container) validateContainer('ContainerSpec', task.spec.container);
   return task;
 }

@@ -140,7 +140,7 @@ function taskChange(
   { kind, object, previous }: Extract<Change, { table: 'task' }>,
   view: ReadTx,
 ): Attributes | undefined {
-  // A task without a service only attaches a container to a network.
+  // A task without a service attaches a container to a network, or is a one-off task.
   if (object.serviceId === '') return undefined;
   const before = updated(kind, previous);
   if (before !== undefined && isSameProgress(object, before)) return undefined;

@@ -1,10 +1,13 @@
-/** Decides for which replica `service run` stands in, and on which node it must run. Pure. */
+/** Chooses the replica whose volumes `service run` uses, and the node on which it runs. Pure. */
 
 import { ShoalError } from '#lib/errors';
+import { unmetConstraint } from '#manager/scheduler/filters/constraint';
 import { homeOf, volumesOf } from '#manager/scheduler/volumes/places';
 import { currentRecord, replicaOf, tasksOf } from '#manager/scheduler/volumes/records';
 import type { ReadTx } from '#manager/store/types';
 import {
+  MountType,
+  type Node,
   NodeSpecAvailability,
   NodeStatusState,
   type Service,
@@ -21,15 +24,18 @@ import { lastingSources } from '#proto/model/volumes/names';
 /** An empty `nodeId` leaves the choice to the scheduler. */
 export type Place = Pick<Task, 'slot' | 'nodeId' | 'localVolumes'>;
 
+function isGlobal({ spec }: Service): boolean {
+  return serviceModeOf(spec).startsWith('global');
+}
+
 function isRunning(task: Task): boolean {
   return observedState(task) === TaskState.RUNNING;
 }
 
 /** `replica` is a slot or, for a global service, the id or name of a node. Empty means any. */
 function modelOf(view: ReadTx, service: Service, replica: string): Task | undefined {
-  const isGlobal = serviceModeOf(service.spec).startsWith('global');
   const namesOf = ({ slot, nodeId }: Task): readonly (string | undefined)[] =>
-    isGlobal ? [nodeId, view.node.get(nodeId)?.description?.hostname] : [String(slot)];
+    isGlobal(service) ? [nodeId, view.node.get(nodeId)?.description?.hostname] : [String(slot)];
   const [model] = view.task
     .where('service', service.id)
     .filter((task) => task.nodeId !== '' && (replica === '' || namesOf(task).includes(replica)))
@@ -67,18 +73,21 @@ function placeWithData(view: ReadTx, replica: Task): Place {
   return { slot: replica.slot, nodeId: home.nodeId, localVolumes };
 }
 
-function takesCommands(view: ReadTx, nodeId: string): boolean {
-  const node = view.node.get(nodeId);
+/** A running replica's node has the image. It may have no second generic resource, such as a GPU. */
+function fitsBeside(replica: Task, node: Node, { spec }: Task): boolean {
   return (
-    node?.status?.state === NodeStatusState.READY &&
+    isRunning(replica) &&
+    node.status?.state === NodeStatusState.READY &&
     node.spec?.availability === NodeSpecAvailability.ACTIVE &&
-    node.description?.oneOffTasks === true
+    node.description?.oneOffTasks === true &&
+    (spec?.resources?.reservations?.generic.length ?? 0) === 0 &&
+    unmetConstraint(spec?.placement?.constraints ?? [], node) === undefined
   );
 }
 
 /**
- * A task with volumes goes to their node. Others prefer the node of a running replica, which has the
- * image. Errors: not_found, failed_precondition.
+ * A task with volumes or bind mounts goes to the node of the replica's data, and one that names a
+ * node goes there. Others only prefer the replica's node. Errors: not_found, failed_precondition.
  */
 export function placeOfRun(view: ReadTx, service: Service, replica: string, task: Task): Place {
   const model = modelOf(view, service, replica);
@@ -87,6 +96,10 @@ export function placeOfRun(view: ReadTx, service: Service, replica: string, task
   if (lastingSources(task).length > 0) {
     return placeWithData(view, { ...task, serviceId: service.id, slot, nodeId });
   }
-  const isPreferred = model !== undefined && isRunning(model) && takesCommands(view, nodeId);
-  return { slot, nodeId: isPreferred || replica !== '' ? nodeId : '', localVolumes: undefined };
+  const node = view.node.get(nodeId);
+  const isBound =
+    (replica !== '' && isGlobal(service)) ||
+    task.spec?.container?.mounts.some(({ type }) => type === MountType.BIND);
+  const staysThere = model && node && (isBound || fitsBeside(model, node, task));
+  return { slot, nodeId: staysThere ? nodeId : '', localVolumes: undefined };
 }

@@ -22,11 +22,11 @@ import { settings } from '#proto/model/settings/table';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { durationOfMs } from '#proto/model/time';
 
-/** The task is stopped only when its user is gone, and a shell ignores the stop signal. */
+/** A shell ignores the stop signal, and would otherwise outlast its user by the whole grace period. */
 const stopGraceMsMax = 3_000;
 
-/** As for `exec`, the output goes only to the user. */
-const unwatched = {
+/** As for `exec`, the output goes only to the user, and the command runs once. */
+const likeExec = {
   logDriver: Driver.create({ name: noLogDriver }),
   restart: RestartPolicy.create({ condition: RestartPolicyRestartCondition.NONE }),
 };
@@ -74,7 +74,7 @@ export function runSpecOf(service: ServiceSpec, request: CreateOneOffTaskRequest
   const { container = ContainerSpec.create(), resources, placement } = service.task ?? {};
   const generic = resources?.reservations?.generic ?? [];
   return TaskSpec.create({
-    ...unwatched,
+    ...likeExec,
     container: {
       ...withRequest(container, request),
       hostname: '',
@@ -115,5 +115,5 @@ export function debugSpecOf({ spec }: Task, request: CreateOneOffTaskRequest): T
     stopSignal: 'SIGHUP',
     stopGracePeriod: durationOfMs(stopGraceMsMax),
   });
-  return TaskSpec.create({ ...unwatched, container: withRequest(base, request) });
+  return TaskSpec.create({ ...likeExec, container: withRequest(base, request) });
 }

@@ -17,6 +17,7 @@ import { isSlot } from '#manager/scheduler/volumes/records';
 import { recoveryOf, recoveryText } from '#manager/scheduler/volumes/recovery';
 import type { ReadTx } from '#manager/store/types';
 import type { Node, Task, TrackedVolume, VolumePlace } from '#proto/gen/swarm';
+import { isOneOff } from '#proto/model/one-off';
 import { taskName } from '#proto/model/task-name';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
 import { isOnNode } from '#proto/model/volumes/drain';
@@ -153,7 +154,8 @@ export function unusedNote(view: ReadTx, name: string, nodeIds: readonly string[
 }
 
 function anonymousPathsOf(task: Task): readonly string[] {
-  const paths = isOnNode(task) ? task.status?.container?.anonymousPaths : undefined;
+  // Nobody expects the files of a one-off task to last.
+  const paths = isOnNode(task) && !isOneOff(task) ? task.status?.container?.anonymousPaths : [];
   return (paths ?? []).map((path) => printable(path, 200));
 }
 

@@ -12,7 +12,7 @@ import {
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
-import { isOneOff } from '#proto/model/one-off';
+import { isOneOff, runsToItsEnd } from '#proto/model/one-off';
 import { openRelease } from '#proto/model/release/release';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { stopGraceMs } from '#proto/model/spec-defaults';
@@ -51,6 +51,11 @@ export function nameOfTask({ serviceAnnotations, slot, nodeId }: Task): string {
   return `${serviceAnnotations?.name}.${slot || nodeId}`;
 }
 
+/** Names the task of a job, or a one-off task. */
+export function nameOfWork(task: Task): string {
+  return isOneOff(task) ? `the command in ${taskName(task)}` : `job ${nameOfTask(task)}`;
+}
+
 /** Why an operation that is not committed must fail now, whatever it is doing. */
 export function interruptionOf(view: ReadTx, operation: VolumeOperation): string | undefined {
   for (const [id, hostname] of participantsOf(operation)) {
@@ -79,9 +84,7 @@ export function obstacleOf(view: ReadTx, operation: VolumeOperation): Obstacle |
   if (!stopsTasks(operation)) return undefined;
   for (const task of usersOf(view, operation)) {
     if (task.desiredState > TaskState.COMPLETE) continue;
-    // A job that is stopped would have to begin again.
-    if (task.jobIteration !== undefined) return { awaited: `job ${nameOfTask(task)} to end` };
-    if (isOneOff(task)) return { awaited: `the command in ${taskName(task)} to end` };
+    if (runsToItsEnd(task)) return { awaited: `${nameOfWork(task)} to end` };
     const obstacle = updateObstacle(view, task, operation);
     if (obstacle !== undefined) return obstacle;
   }

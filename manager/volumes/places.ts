@@ -29,7 +29,7 @@ import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
 import { refuseBusy } from './begin.ts';
 import { neededOn, removalWarnings } from './guard.ts';
 import { hostnameOf, isLost, volumesText } from './nodes.ts';
-import { nameOfTask } from './obstacles.ts';
+import { nameOfTask, nameOfWork } from './obstacles.ts';
 
 /** A replica, as its next task, and where it has its data. */
 interface Home {
@@ -113,7 +113,7 @@ export function useVolume(
   refuseBusy(tx, names, [nodeId, to.id], what);
   const running = volumeUsers(tx, nodeId, names).filter((task) => isActive(task) && task.slot > 0);
   const job = running.find(runsToItsEnd);
-  if (job !== undefined) throw refusal(what, `job ${nameOfTask(job)} has not ended`);
+  if (job !== undefined) throw refusal(what, `${nameOfWork(job)} has not ended`);
   handOver(tx, { names, fromNodeId: nodeId, toNodeId: to.id });
   acceptTwin(tx, to.id, nodeId, names);
   for (const task of running) tx.update('task', { ...task, stoppedFor: `use/${name}` });

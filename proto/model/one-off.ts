@@ -51,7 +51,7 @@ export function sourceServiceId(task: Task): string {
   return oneOffOf(task)?.serviceId ?? task.serviceId;
 }
 
-/** Whether the task would lose its work if planned work stopped it: nothing would resume that. */
+/** Operations on volumes wait for such a task, because it could not resume its work after a stop. */
 export function runsToItsEnd(task: Task): boolean {
   return task.jobIteration !== undefined || isOneOff(task);
 }

@@ -3,7 +3,14 @@
  * slot's history. Also retires the tasks of deleted services.
  */
 
-import { type Cluster, type Service, type Task, TaskState } from '#proto/gen/swarm';
+import type { ReadTx } from '#manager/store/types';
+import {
+  type Cluster,
+  NodeStatusState,
+  type Service,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
 import { specInForce } from '#proto/model/depends-on';
 import { oneOffOf } from '#proto/model/one-off';
 import { isSideBySide } from '#proto/model/release/release';
@@ -57,17 +64,14 @@ export function planOrphans(tasks: readonly Task[], nodeOf: NodeLookup): Reaping
 export const unplacedOneOffMsMax = 60_000;
 
 /**
- * Whether a one-off task has lost its service, or waits for a node although its user is gone. Once
- * it has a node, that node notices the user's absence.
+ * Whether a one-off task has lost its service or its node, or waits for a node although its user is
+ * gone. A node that is up notices the user's absence itself.
  */
-export function isAbandoned(
-  task: Task,
-  hasService: (id: string) => boolean,
-  nowMs: number,
-): boolean {
+export function isAbandoned(view: ReadTx, task: Task, nowMs: number): boolean {
   const oneOff = oneOffOf(task);
   if (oneOff === undefined) return false;
-  if (!hasService(oneOff.serviceId)) return true;
+  if (view.service.get(oneOff.serviceId)?.pendingDelete !== false) return true;
+  if (view.node.get(task.nodeId)?.status?.state === NodeStatusState.DOWN) return true;
   if (observedState(task) >= TaskState.ASSIGNED) return false;
   const ageMs = Math.abs(nowMs - msOfTimestamp(task.meta?.createdAt));
   return task.desiredState === TaskState.REMOVE || ageMs > unplacedOneOffMsMax;

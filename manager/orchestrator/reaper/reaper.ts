@@ -143,10 +143,8 @@ export class TaskReaper implements Planner {
 
   /** Returns the number of changes. */
   #reapWithoutService(tx: WriteTx, task: Task): number {
-    const hasService = (id: string): boolean => tx.service.get(id)?.pendingDelete === false;
     const isOver =
-      isFinished(task, (id) => tx.node.get(id)) ||
-      isAbandoned(task, hasService, this.#deps.clock.now());
+      isFinished(task, (id) => tx.node.get(id)) || isAbandoned(tx, task, this.#deps.clock.now());
     return isOver ? reapOrphans(tx, [task], 1).written : 0;
   }
 

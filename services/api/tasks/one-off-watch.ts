@@ -60,15 +60,16 @@ export class OneOffWatch {
 
   #end(): string | undefined {
     const task = this.#task;
+    const node = this.#deps.store.view.node.get(task.nodeId);
+    if (node?.status?.state === NodeStatusState.DOWN) {
+      return `node ${node.description?.hostname || node.id} is down`;
+    }
     if (!isActive(task.desiredState)) return 'its service or its node was removed';
     if (isTerminal(observedState(task))) {
       const err = task.status?.err ?? '';
       return err !== '' && this.#hasLostTarget() ? 'the task that it debugs has ended' : err;
     }
-    if (this.#isRemoved) return 'the leader has removed its task';
-    const node = this.#deps.store.view.node.get(task.nodeId);
-    if (node?.status?.state !== NodeStatusState.DOWN) return undefined;
-    return `node ${node.description?.hostname || node.id} is down`;
+    return this.#isRemoved ? 'the leader has removed its task' : undefined;
   }
 
   #hasLostTarget(): boolean {

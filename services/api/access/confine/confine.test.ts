@@ -11,11 +11,13 @@ import {
   NetworkSpec,
   NodeDescription,
   NodeVolume,
+  Task,
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { stackLabel } from '#proto/model/access/roles';
 import { predefinedLabel } from '#proto/model/network';
-import { isOneOff } from '#proto/model/one-off';
+import { isOneOff, oneOffLabels } from '#proto/model/one-off';
 import { unapprovedOf } from '#proto/model/volumes/approval';
 import type { FakeBackend } from '../../testing/fake-backend.ts';
 import type { Loose } from '../../testing/harness.ts';
@@ -287,6 +289,16 @@ describe('confinement', () => {
     const body = { Image: 'busybox', CapAdd: ['SYS_ADMIN'] };
     await olga.refused(403, /SYS_ADMIN/, 'POST /shoal/v1/services/shop_app/debug', body);
     unwatch();
+  });
+
+  test('operator: a one-off task whose service has moved to another stack → not found', async () => {
+    const { ID } = await site.post('/services/create', serviceOf('blog', 'moved'));
+    const labels = oneOffLabels({ serviceId: ID, targetTaskId: '', columns: 0, rows: 0 });
+    const annotations = Annotations.create({ name: 'moved.run', labels });
+    const serviceAnnotations = Annotations.create({ labels: { [stackLabel]: 'shop' } });
+    const task = Task.create({ id: 'moved', annotations, serviceAnnotations });
+    await store.update((tx) => tx.create('task', task));
+    await olga.refused(404, /moved/, 'GET /tasks/moved');
   });
 
   test('operator: depends-on → only own services, unless an admin has set it', async () => {

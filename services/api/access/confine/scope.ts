@@ -18,6 +18,7 @@ import {
 } from '#proto/gen/swarm';
 import { coversStack, sharedNames, stackLabel, stackOf } from '#proto/model/access/roles';
 import { isPredefined, predefinedLabel } from '#proto/model/network';
+import { sourceServiceId } from '#proto/model/one-off';
 import type { Swarm } from '../../backend.ts';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
@@ -86,8 +87,11 @@ export class Scope {
     mayUse(this.user, 'network', network.spec?.annotations);
 
   /** A task follows its service to another stack, although it keeps the old labels. */
-  readonly seesTask = ({ serviceId, serviceAnnotations: annotations }: Task): boolean =>
-    this.isWholeSwarm || this.owns(this.view.service.get(serviceId) ?? { spec: { annotations } });
+  readonly seesTask = (task: Task): boolean => {
+    if (this.isWholeSwarm) return true;
+    const service = this.view.service.get(sourceServiceId(task));
+    return this.owns(service ?? { spec: { annotations: task.serviceAnnotations } });
+  };
 
   /** Throws `not_found` unless the service is in the user's stacks. */
   async service(serviceId: string, options?: CallOptions): Promise<Service> {
