@@ -47,3 +47,17 @@ test('a process on another node: output is not read, input is not taken → both
   // The rest of the input is dropped.
   await sending;
 });
+
+test('the user leaves a process → exit code 0, but 137 in a one-off task, which that ends', async () => {
+  const node = new TaskNode(new FakeClock());
+  await node.addTask('t1');
+  node.oneOffUsers.start('t1').resolve(1);
+  const codes: number[] = [];
+  for (const isMain of [false, true]) {
+    const process = await startInTask(node.client, 't1', request, origin, isMain);
+    process.output.close();
+    codes.push(await process.exit);
+  }
+  assert.deepEqual(codes, [0, 137]);
+  await node.oneOffUsers.whenLeft('t1');
+});

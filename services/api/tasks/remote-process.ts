@@ -67,7 +67,8 @@ export async function startInTask(
       if (left.signal.aborted) return;
       void post({ leaves: true });
       left.abort();
-      exit.resolve(0);
+      // A command runs on without its user, but the node stops a one-off task.
+      exit.resolve(isMain ? lostCode : 0);
     },
     [Symbol.asyncIterator]: () => readOutput(rest, request.hasTerminal, left.signal, exit.resolve),
   };

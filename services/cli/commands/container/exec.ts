@@ -73,7 +73,7 @@ export async function runCommand<T extends CreatedExec>(
     return;
   }
   const code = await attachExec(context, Id, { hasTerminal, hasInput });
-  if (code !== 0) throw new Exit(code);
+  if (code !== null && code !== 0) throw new Exit(code);
 }
 
 /** `[height, width]`, as the API has it. */
@@ -82,12 +82,12 @@ export function consoleSizeOf(console: Console, hasTerminal: boolean): number[] 
   return hasTerminal && size !== undefined ? [size.rows, size.columns] : undefined;
 }
 
-/** Starts an exec with the user's streams. Returns its exit code, or 0 if the user has left it. */
+/** Starts an exec with the user's streams. Returns its exit code, or null if it still runs. */
 export async function attachExec(
   context: Context,
   id: string,
   { hasTerminal, hasInput }: Pick<SessionOptions, 'hasTerminal' | 'hasInput'>,
-): Promise<number> {
+): Promise<number | null> {
   const client = context.client();
   const console = context.console();
   const ConsoleSize = consoleSizeOf(console, hasTerminal);
@@ -103,7 +103,7 @@ export async function attachExec(
     endResize();
   }
   const { ExitCode } = await client.get<{ ExitCode: number | null }>(path`/exec/${id}/json`);
-  return ExitCode ?? 0;
+  return ExitCode;
 }
 
 async function top(context: Context, container: string, options: readonly string[]): Promise<void> {

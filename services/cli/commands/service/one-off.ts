@@ -89,6 +89,11 @@ async function endOf(events: Events): Promise<string> {
   }
 }
 
+function brokenError(how: string, cause?: unknown): Error {
+  const problem = `the connection to the manager broke (${how})`;
+  return new Error(`${problem}: the node stops the command`, { cause });
+}
+
 /** Ends with the exit code of the command. The task ends when this program closes the call. */
 async function runOneOff(
   context: Context,
@@ -118,9 +123,9 @@ async function runOneOff(
     const end = endOf(events).catch(() => '');
     const streams = { hasTerminal, hasInput: true };
     const code = await attachExec(context, id, streams).catch((cause: unknown) => {
-      const problem = `the connection to the manager broke (${messageOf(cause)})`;
-      throw new Error(`${problem}: the node stops the command`, { cause });
+      throw brokenError(messageOf(cause), cause);
     });
+    if (code === null) throw brokenError('it was closed before the command ended');
     if (code === 0) return;
     const waiting = (): Promise<string> => context.sleep(endWaitMs, done.signal).then(() => '');
     const reason = code > signalledCode ? await Promise.race([end, waiting()]) : '';
