@@ -142,6 +142,24 @@ test('run: variables → those of the service are templates, and those of the us
   );
 });
 
+test('run: --env names a variable that the service takes from a secret → it replaces that one', async () => {
+  const spec = specWith({ labels: { 'shoal.secret-env': 'PASS=a,PASSWORD=b' } });
+  const task = await taskFor({ spec }, { env: ['PASS=other'] });
+  assert.deepEqual(task.spec?.container?.labels, { 'shoal.secret-env': 'PASSWORD=b' });
+});
+
+test('run: replica 1 is down → the command does not get the volumes of replica 2', async (t) => {
+  const cluster = await deployed(t, { replicas: 2, sources: ['db-{{.Task.Slot}}'] });
+  const { nodeId } = must(
+    cluster.wanted().find(({ slot }) => slot === 1),
+    'it runs',
+  );
+  await cluster.connect(nodeId, false);
+  await cluster.run();
+  const task = await runIn(cluster);
+  assert.deepEqual([task()?.slot, cluster.starts.length], [undefined, 2]);
+});
+
 test('run: a release is open, or an update waits for its migration → the revision that serves', async () => {
   const [spec, before] = [specWith({ image: 'app:2' }), specWith({ image: 'app:1' })];
   const imageOf = async (service: Partial<Service>): Promise<string | undefined> =>

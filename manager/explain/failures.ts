@@ -1,8 +1,10 @@
 /** Explains tasks that ended by themselves: what went wrong, and whether another one follows. */
+
 import { humanMemory } from '#lib/text/memory';
 import type { Slot } from '#manager/orchestrator/slot';
 import { RestartPolicyRestartCondition, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { httpCheckOf } from '#proto/model/http-check';
 import { restartPolicyOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { type Finding, type Hint, hint, type Scope, serviceName, updateHint } from './finding.ts';
@@ -59,7 +61,8 @@ function exitHints(scope: Scope, { spec, status }: Task, err: string): Hint[] {
   const hints = [logsHint(scope)];
   const limit = spec?.resources?.limits?.memoryBytes ?? 0;
   if (err.includes('unhealthy container')) {
-    hints.push(hint('Check the health command; a slow start needs a longer --health-start-period'));
+    const what = httpCheckOf(spec?.container) ? 'port and path of the check' : 'health command';
+    hints.push(hint(`Check the ${what}; a slow start needs a longer --health-start-period`));
   } else if (limit > 0 && status?.container?.exitCode === killedExitCode) {
     const text = `If it was killed at its limit of ${humanMemory(limit)} of memory, raise that`;
     hints.push(updateHint(scope, text, '--limit-memory', `${Math.ceil((2 * limit) / 2 ** 20)}M`));

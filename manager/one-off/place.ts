@@ -32,7 +32,10 @@ function isRunning(task: Task): boolean {
   return observedState(task) === TaskState.RUNNING;
 }
 
-/** `replica` is a slot or, for a global service, the id or name of a node. Empty means any. */
+/**
+ * `replica` is a slot or, for a global service, the id or name of a node. Empty means the first
+ * slot, also while that is down, so that a command never gets the data of another replica by chance.
+ */
 function modelOf(view: ReadTx, service: Service, replica: string): Task | undefined {
   const namesOf = ({ slot, nodeId }: Task): readonly (string | undefined)[] =>
     isGlobal(service) ? [nodeId, view.node.get(nodeId)?.description?.hostname] : [String(slot)];
@@ -41,7 +44,7 @@ function modelOf(view: ReadTx, service: Service, replica: string): Task | undefi
     .filter((task) => task.nodeId !== '' && (replica === '' || namesOf(task).includes(replica)))
     .sort(
       (a, b) =>
-        Number(isRunning(b)) - Number(isRunning(a)) || a.slot - b.slot || compareCreation(b, a),
+        a.slot - b.slot || Number(isRunning(b)) - Number(isRunning(a)) || compareCreation(b, a),
     );
   if (model !== undefined || replica === '') return model;
   const name = service.spec?.annotations?.name;

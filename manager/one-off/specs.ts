@@ -1,4 +1,5 @@
 /** Derives the spec of a one-off task from that of a service or a task. Pure. */
+
 import {
   ContainerSpec,
   type CreateOneOffTaskRequest,
@@ -19,6 +20,7 @@ import { parseImageReference } from '#proto/model/image-reference';
 import { noLogDriver } from '#proto/model/logging/log-driver';
 import { attachmentsOf } from '#proto/model/network';
 import { settings } from '#proto/model/settings/table';
+import { entriesOf } from '#proto/model/settings/values';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { durationOfMs } from '#proto/model/time';
 
@@ -56,6 +58,24 @@ function pick(labels: ContainerSpec['labels'], isKept: (name: string) => boolean
   return Object.fromEntries(Object.entries(labels).filter(([name]) => isKept(name)));
 }
 
+/** A variable of the request replaces one from a secret, which otherwise may have no plain value. */
+function runLabelsOf(
+  { labels }: ContainerSpec,
+  { env }: CreateOneOffTaskRequest,
+): ContainerSpec['labels'] {
+  const kept = pick(labels, (name) => name === stackLabel || name.startsWith('shoal.'));
+  const { name } = settings.secretEnv;
+  if (kept[name] === undefined) return kept;
+  const isReplaced = (entry: string): boolean =>
+    env.some((given) => entry.startsWith(`${given.split('=', 1)[0]}=`));
+  return {
+    ...kept,
+    [name]: entriesOf(kept[name])
+      .filter((entry) => !isReplaced(entry))
+      .join(','),
+  };
+}
+
 function mountsOf(mounts: readonly Mount[], volumes: OneOffVolumes): readonly Mount[] {
   return mounts.flatMap((mount) => {
     const { type, source } = mount;
@@ -78,7 +98,7 @@ export function runSpecOf(service: ServiceSpec, request: CreateOneOffTaskRequest
     container: {
       ...withRequest(container, request),
       hostname: '',
-      labels: pick(container.labels, (name) => name === stackLabel || name.startsWith('shoal.')),
+      labels: runLabelsOf(container, request),
       mounts: mountsOf(container.mounts, request.volumes),
       stopGracePeriod: durationOfMs(Math.min(stopGraceMs(service.task), stopGraceMsMax)),
     },

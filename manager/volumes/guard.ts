@@ -154,7 +154,7 @@ export function unusedNote(view: ReadTx, name: string, nodeIds: readonly string[
 }
 
 function anonymousPathsOf(task: Task): readonly string[] {
-  // Nobody expects the files of a one-off task to last.
+  // The files of a one-off task are not meant to last.
   const paths = isOnNode(task) && !isOneOff(task) ? task.status?.container?.anonymousPaths : [];
   return (paths ?? []).map((path) => printable(path, 200));
 }

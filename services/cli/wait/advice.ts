@@ -6,7 +6,7 @@ export const exitedText = 'the program exited with code 0';
 const advices: readonly (readonly [RegExp, string])[] = [
   [
     /unhealthy container/,
-    'check the health command; a slow start needs a longer start period of the health check',
+    'check the command or address of the health check; a slow start needs a longer start period',
   ],
   [/more memory than its limit/, 'raise the memory limit of the service'],
   [
