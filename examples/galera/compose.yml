@@ -1,6 +1,6 @@
 # A MariaDB Galera cluster on three nodes. It takes writes while one member is updated or lost.
 #
-#   openssl rand -hex 16 | shoal secret create galera-password -
+#   openssl rand -hex 16 | shoal secret create galera_password -
 #   shoal stack deploy -c compose.yml galera
 #
 # Clients join the network galera_default, and connect to the host `db` as the user `app`.
@@ -69,4 +69,4 @@ volumes:
     name: "{{.Service.Name}}-{{.Task.Slot}}"
 
 secrets:
-  password: { name: galera-password, external: true }
+  password: { name: galera_password, external: true }

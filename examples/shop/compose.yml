@@ -1,7 +1,7 @@
 # A web application with PostgreSQL, a migration job, HTTPS and nightly backups.
 # Create a backup target first (docs/guides/backups.md), or remove the `shoal.backup` labels.
 #
-#   openssl rand -hex 16 | shoal secret create shop-db-password -
+#   openssl rand -hex 16 | shoal secret create shop_db-password -
 #   DOMAIN=shop.example.com shoal stack deploy --build -c compose.yml shop
 #   curl --insecure -d teapot https://shop.example.com/orders
 #
@@ -60,4 +60,4 @@ volumes:
       shoal.backup.keep: last=3,daily=7,weekly=4
 
 secrets:
-  db-password: { name: shop-db-password, external: true }
+  db-password: { name: shop_db-password, external: true }

@@ -1,7 +1,7 @@
 # WordPress with MariaDB, HTTPS and nightly backups of its files and its database.
 # Create a backup target first (docs/guides/backups.md), or remove the `shoal.backup` labels.
 #
-#   openssl rand -hex 16 | shoal secret create blog-db-password -
+#   openssl rand -hex 16 | shoal secret create blog_db-password -
 #   DOMAIN=blog.example.com shoal stack deploy -c compose.yml blog
 #
 # Open the site at once: its first visitor chooses the administrator's password. WordPress keeps
@@ -50,4 +50,4 @@ volumes:
       shoal.backup.schedule: "0 3 * * *"
 
 secrets:
-  db-password: { name: blog-db-password, external: true }
+  db-password: { name: blog_db-password, external: true }

@@ -30,7 +30,7 @@ async function survives(work: () => Promise<unknown>): Promise<void> {
 describe('a Galera cluster', () => {
   before(async () => {
     await lab.startWith('mariadb');
-    await lab.createPassword('galera-password');
+    await lab.createPassword('galera_password');
     await lab.deploy('galera', 'galera');
     client = await lab.startClient('mariadb:11.4', 'galera_default');
     const database = [...client, ...mariadb('db', 'app')];

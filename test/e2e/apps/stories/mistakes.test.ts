@@ -188,7 +188,7 @@ describe('mistakes in a deployment', () => {
     await lab.startWith('postgres', 'shop');
     await lab.registry('up');
     await lab.registry('push', join(lab.images, 'busybox.tar'), 'shop:1');
-    await lab.createPassword('shop-db-password');
+    await lab.createPassword('shop_db-password');
     await lab.createBackupTarget();
     await lab.deploy('shop', 'shop');
     await lab.trustRoutes();

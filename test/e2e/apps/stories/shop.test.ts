@@ -73,7 +73,7 @@ describe('a web application with PostgreSQL', () => {
   before(async () => {
     await lab.startWith('postgres', 'shop');
     await lab.cli('swarm update --task-history-limit 50');
-    await lab.createPassword('shop-db-password');
+    await lab.createPassword('shop_db-password');
     await lab.createBackupTarget();
     await lab.deploy('shop', 'shop');
     await lab.trustRoutes();

@@ -46,7 +46,7 @@ describe('WordPress with MariaDB', () => {
   before(async () => {
     await lab.startWith('mariadb', 'wordpress');
     await lab.createBackupTarget();
-    await lab.createPassword('blog-db-password');
+    await lab.createPassword('blog_db-password');
     await lab.deploy('wordpress', 'blog');
     await lab.trustRoutes();
     const client = await lab.startClient('mariadb:11.4', 'blog_default');
