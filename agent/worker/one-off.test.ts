@@ -11,7 +11,14 @@ import { type Node, onNode, taskOf } from './testing/node.ts';
 
 function oneOff(change: Partial<OneOff> = {}): Task {
   const { spec, ...task } = taskOf('x');
-  const labels = oneOffLabels({ serviceId: 's', targetTaskId: '', columns: 0, rows: 0, ...change });
+  const labels = oneOffLabels({
+    serviceId: 's',
+    targetTaskId: '',
+    actor: '',
+    columns: 0,
+    rows: 0,
+    ...change,
+  });
   return {
     ...task,
     serviceId: '',

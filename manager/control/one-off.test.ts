@@ -187,6 +187,12 @@ test('run: too many at once → refused; Docker’s lists of tasks have none of 
   );
   const filters = ListTasksRequestFilters.create({ runtimes: ['container', ''] });
   assert.deepEqual((await control.listTasks({ filters }, context)).tasks, []);
+  const end = () => control.endOneOffTasks({ serviceId: 's', taskId: '' }, context);
+  assert.deepEqual(
+    [(await end()).names.length, (await end()).names],
+    [oneOffTasksPerServiceMax, []],
+  );
+  assert.ok(store.view.task.all().every(({ desiredState }) => desiredState === TaskState.REMOVE));
 });
 
 test('run: a replica with volumes → on their node, also if that is drained and no task is left', async (t) => {
@@ -313,7 +319,7 @@ test('run: its volume is to move → the move waits for the command, which runs 
   assert.equal(taskForCommand([must(task(), 'it runs')], 'pg_dump'), undefined);
   const move = await cluster.move('b');
   await cluster.run(4);
-  assert.match(cluster.messageOf(move), /^waiting for the command in db\.run\.\w+ to end$/);
+  assert.match(cluster.messageOf(move), /^waiting for a command of .*"shoal service run --end db"/);
   assert.equal(observedState(must(task(), 'it runs on')), TaskState.RUNNING);
   await cluster.data.store.update((tx) => {
     tx.update('task', { ...must(task(), 'it runs'), desiredState: TaskState.REMOVE });

@@ -1,4 +1,5 @@
 /** Creates and ends the tasks of `service run` and `service debug`. */
+
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { placeOfRun } from '#manager/one-off/place';
@@ -15,7 +16,8 @@ import {
 } from '#proto/gen/swarm';
 import { withCurrentLogin } from '#proto/model/images/login';
 import { isOneOff, oneOffLabels, provenSpecOf } from '#proto/model/one-off';
-import { isTerminal, observedState } from '#proto/model/task-state';
+import { taskName } from '#proto/model/task-name';
+import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
 import { validateContainer } from '#proto/model/validate/container';
 import { redactTask } from './redact.ts';
@@ -26,7 +28,7 @@ import type { ControlDeps, ControlHandlers } from './types.ts';
 /** Each task needs a connected user, so only a faulty script reaches this limit. */
 export const oneOffTasksPerServiceMax = 100;
 
-type Methods = 'createOneOffTask' | 'endOneOffTask';
+type Methods = 'createOneOffTask' | 'endOneOffTasks';
 
 function runTask(
   view: ReadTx,
@@ -59,6 +61,7 @@ export function planOneOffTask(
   request: CreateOneOffTaskRequest,
   id: string,
   nowMs: number,
+  actor = '',
 ): Task {
   const { serviceId, debugTaskId: targetTaskId, columns, rows } = request;
   const service = requireStored(view, 'service', serviceId);
@@ -66,13 +69,16 @@ export function planOneOffTask(
   const { annotations } = provenSpecOf(service) ?? {};
   if (view.task.where('oneOff', serviceId).length >= oneOffTasksPerServiceMax) {
     const problem = `${oneOffTasksPerServiceMax} commands run with service ${annotations?.name}`;
-    throw new ShoalError('resource_exhausted', `${problem}: end some first`);
+    throw new ShoalError(
+      'resource_exhausted',
+      `${problem}: end them with "shoal service run --end ${annotations?.name}"`,
+    );
   }
   const base = Task.create({
     id,
     annotations: Annotations.create({
       name: `${annotations?.name}.${targetTaskId === '' ? 'run' : 'debug'}.${id}`,
-      labels: oneOffLabels({ serviceId, targetTaskId, columns, rows }),
+      labels: oneOffLabels({ serviceId, targetTaskId, actor, columns, rows }),
     }),
     serviceAnnotations: annotations,
     desiredState: TaskState.RUNNING,
@@ -88,16 +94,18 @@ export function oneOffHandlers(deps: ControlDeps): Pick<ControlHandlers, Methods
   return {
     createOneOffTask: (request) =>
       store.update((tx) => {
-        const task = planOneOffTask(tx, request, newId(random), clock.now());
+        const task = planOneOffTask(tx, request, newId(random), clock.now(), tx.actor);
         return { task: redactTask(tx.create('task', task)) };
       }),
-    endOneOffTask: ({ taskId }) =>
+    endOneOffTasks: ({ taskId, serviceId }) =>
       store.update((tx) => {
-        const task = tx.task.get(requireId('task', taskId));
-        if (task !== undefined && isOneOff(task) && task.desiredState < TaskState.REMOVE) {
-          tx.update('task', { ...task, desiredState: TaskState.REMOVE });
-        }
-        return {};
+        const selected =
+          serviceId === ''
+            ? [tx.task.get(requireId('task', taskId)) ?? []].flat()
+            : tx.task.where('oneOff', serviceId);
+        const open = selected.filter((task) => isOneOff(task) && isActive(task.desiredState));
+        for (const task of open) tx.update('task', { ...task, desiredState: TaskState.REMOVE });
+        return { names: open.map(taskName) };
       }),
   };
 }

@@ -12,11 +12,10 @@ import {
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
-import { isOneOff, runsToItsEnd } from '#proto/model/one-off';
+import { oneOffOf, runsToItsEnd } from '#proto/model/one-off';
 import { openRelease } from '#proto/model/release/release';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { stopGraceMs } from '#proto/model/spec-defaults';
-import { taskName } from '#proto/model/task-name';
 import { observedState } from '#proto/model/task-state';
 import { holderOf, volumeNamesOf } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -53,7 +52,10 @@ export function nameOfTask({ serviceAnnotations, slot, nodeId }: Task): string {
 
 /** Names the task of a job, or a one-off task. */
 export function nameOfWork(task: Task): string {
-  return isOneOff(task) ? `the command in ${taskName(task)}` : `job ${nameOfTask(task)}`;
+  const actor = oneOffOf(task)?.actor;
+  if (actor === undefined) return `job ${nameOfTask(task)}`;
+  const remedy = `"shoal service run --end ${task.serviceAnnotations?.name}" ends it`;
+  return `a command of ${actor || 'a user'} (${remedy})`;
 }
 
 /** Why an operation that is not committed must fail now, whatever it is doing. */

@@ -2405,20 +2405,23 @@ export declare function createCreateOneOffTaskResponse(init?: Partial<CreateOneO
 export declare function readCreateOneOffTaskResponse(reader: Reader, end: number): CreateOneOffTaskResponse;
 export declare function writeCreateOneOffTaskResponse(message: CreateOneOffTaskResponse, writer: Writer): Writer;
 
-export interface EndOneOffTaskRequest {
+/** Selects one task, or all of a service. */
+export interface EndOneOffTasksRequest {
   readonly taskId: string;
+  readonly serviceId: string;
 }
-export declare const EndOneOffTaskRequest: MessageType<EndOneOffTaskRequest>;
-export declare function createEndOneOffTaskRequest(init?: Partial<EndOneOffTaskRequest>): EndOneOffTaskRequest;
-export declare function readEndOneOffTaskRequest(reader: Reader, end: number): EndOneOffTaskRequest;
-export declare function writeEndOneOffTaskRequest(message: EndOneOffTaskRequest, writer: Writer): Writer;
+export declare const EndOneOffTasksRequest: MessageType<EndOneOffTasksRequest>;
+export declare function createEndOneOffTasksRequest(init?: Partial<EndOneOffTasksRequest>): EndOneOffTasksRequest;
+export declare function readEndOneOffTasksRequest(reader: Reader, end: number): EndOneOffTasksRequest;
+export declare function writeEndOneOffTasksRequest(message: EndOneOffTasksRequest, writer: Writer): Writer;
 
-export interface EndOneOffTaskResponse {
+export interface EndOneOffTasksResponse {
+  readonly names: readonly string[];
 }
-export declare const EndOneOffTaskResponse: MessageType<EndOneOffTaskResponse>;
-export declare function createEndOneOffTaskResponse(init?: Partial<EndOneOffTaskResponse>): EndOneOffTaskResponse;
-export declare function readEndOneOffTaskResponse(reader: Reader, end: number): EndOneOffTaskResponse;
-export declare function writeEndOneOffTaskResponse(message: EndOneOffTaskResponse, writer: Writer): Writer;
+export declare const EndOneOffTasksResponse: MessageType<EndOneOffTasksResponse>;
+export declare function createEndOneOffTasksResponse(init?: Partial<EndOneOffTasksResponse>): EndOneOffTasksResponse;
+export declare function readEndOneOffTasksResponse(reader: Reader, end: number): EndOneOffTasksResponse;
+export declare function writeEndOneOffTasksResponse(message: EndOneOffTasksResponse, writer: Writer): Writer;
 
 export interface GetServiceRequest {
   readonly serviceId: string;
@@ -5461,7 +5464,7 @@ export declare const ControlService: {
     readonly listTasks: Method<ListTasksRequest, ListTasksResponse, false, false>;
     readonly removeTask: Method<RemoveTaskRequest, RemoveTaskResponse, false, false>;
     readonly createOneOffTask: Method<CreateOneOffTaskRequest, CreateOneOffTaskResponse, false, false>;
-    readonly endOneOffTask: Method<EndOneOffTaskRequest, EndOneOffTaskResponse, false, false>;
+    readonly endOneOffTasks: Method<EndOneOffTasksRequest, EndOneOffTasksResponse, false, false>;
     readonly getService: Method<GetServiceRequest, GetServiceResponse, false, false>;
     readonly listServices: Method<ListServicesRequest, ListServicesResponse, false, false>;
     readonly listServiceRevisions: Method<ListServiceRevisionsRequest, ListServiceRevisionsResponse, false, false>;

@@ -6360,20 +6360,25 @@ export function readCreateOneOffTaskResponse(r, end) {
 }
 export const CreateOneOffTaskResponse = messageType('docker.swarmkit.v1.CreateOneOffTaskResponse', createCreateOneOffTaskResponse, writeCreateOneOffTaskResponse, readCreateOneOffTaskResponse);
 
-export function createEndOneOffTaskRequest(init) {
-  return { taskId: '', ...init };
+export function createEndOneOffTasksRequest(init) {
+  return { taskId: '', serviceId: '', ...init };
 }
-export function writeEndOneOffTaskRequest(m, w) {
+export function writeEndOneOffTasksRequest(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.serviceId !== '') w.uint32(18).string(m.serviceId);
   return w;
 }
-export function readEndOneOffTaskRequest(r, end) {
-  const m = createEndOneOffTaskRequest();
+export function readEndOneOffTasksRequest(r, end) {
+  const m = createEndOneOffTasksRequest();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
         m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.serviceId = r.string();
         break;
       }
       default:
@@ -6382,26 +6387,31 @@ export function readEndOneOffTaskRequest(r, end) {
   }
   return m;
 }
-export const EndOneOffTaskRequest = messageType('docker.swarmkit.v1.EndOneOffTaskRequest', createEndOneOffTaskRequest, writeEndOneOffTaskRequest, readEndOneOffTaskRequest);
+export const EndOneOffTasksRequest = messageType('docker.swarmkit.v1.EndOneOffTasksRequest', createEndOneOffTasksRequest, writeEndOneOffTasksRequest, readEndOneOffTasksRequest);
 
-export function createEndOneOffTaskResponse(init) {
-  return { ...init };
+export function createEndOneOffTasksResponse(init) {
+  return { names: emptyList, ...init };
 }
-export function writeEndOneOffTaskResponse(m, w) {
+export function writeEndOneOffTasksResponse(m, w) {
+  if (m.names !== emptyList) for (const v of m.names) w.uint32(10).string(v);
   return w;
 }
-export function readEndOneOffTaskResponse(r, end) {
-  const m = createEndOneOffTaskResponse();
+export function readEndOneOffTasksResponse(r, end) {
+  const m = createEndOneOffTasksResponse();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
+      case 1: {
+        m.names = withElement(m.names, r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
   }
   return m;
 }
-export const EndOneOffTaskResponse = messageType('docker.swarmkit.v1.EndOneOffTaskResponse', createEndOneOffTaskResponse, writeEndOneOffTaskResponse, readEndOneOffTaskResponse);
+export const EndOneOffTasksResponse = messageType('docker.swarmkit.v1.EndOneOffTasksResponse', createEndOneOffTasksResponse, writeEndOneOffTasksResponse, readEndOneOffTasksResponse);
 
 export function createGetServiceRequest(init) {
   return { serviceId: '', insertDefaults: false, ...init };
@@ -15546,10 +15556,10 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
     },
-    endOneOffTask: {
-      path: '/docker.swarmkit.v1.Control/EndOneOffTask',
-      request: EndOneOffTaskRequest,
-      response: EndOneOffTaskResponse,
+    endOneOffTasks: {
+      path: '/docker.swarmkit.v1.Control/EndOneOffTasks',
+      request: EndOneOffTasksRequest,
+      response: EndOneOffTasksResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

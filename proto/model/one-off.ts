@@ -13,6 +13,8 @@ export interface OneOff {
   readonly serviceId: string;
   /** For `service debug`: the task whose processes and network it shares. Otherwise empty. */
   readonly targetTaskId: string;
+  /** Who has started it, as in `events/actor.ts`. */
+  readonly actor: string;
   /** The size of its terminal at the start; zero if unknown. */
   readonly columns: number;
   readonly rows: number;
@@ -28,6 +30,7 @@ export function oneOffLabels(oneOff: OneOff): Record<string, string> {
   return {
     [serviceLabel]: oneOff.serviceId,
     [`${prefix}target`]: oneOff.targetTaskId,
+    [`${prefix}actor`]: oneOff.actor,
     [`${prefix}columns`]: String(oneOff.columns),
     [`${prefix}rows`]: String(oneOff.rows),
   };
@@ -39,7 +42,7 @@ export function oneOffOf({ annotations }: Pick<Task, 'annotations'>): OneOff | u
   if (annotations === undefined || serviceId === undefined) return undefined;
   const read = (name: string): string => annotations.labels[`${prefix}${name}`] ?? '';
   const [columns, rows] = [Number(read('columns')), Number(read('rows'))];
-  return { serviceId, targetTaskId: read('target'), columns, rows };
+  return { serviceId, targetTaskId: read('target'), actor: read('actor'), columns, rows };
 }
 
 export function isOneOff(task: Pick<Task, 'annotations'>): boolean {

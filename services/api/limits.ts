@@ -87,5 +87,5 @@ export const stopContainerDefaultMs = 10_000;
 /** 10,000 tasks take some 20 MiB; a backup is held in memory while it is checked. */
 export const backupBytesMax = 512 * 1024 * 1024;
 
-/** How often a quiet client of `run`, `debug` or `port-forward` is written to, to see if it lives. */
+/** How often a quiet client of `run`, `debug` or `port-forward` on a unix socket is written to. */
 export const clientProbeMs = 5_000;

@@ -18,6 +18,7 @@ export const auditedRoutes: Readonly<Record<string, Kind>> = {
   'GET /containers/{id}/export': ['container', 'export'],
   'POST /shoal/v1/services/{id}/exec': ['service', 'exec'],
   'POST /shoal/v1/services/{id}/run': ['service', 'run'],
+  'DELETE /shoal/v1/services/{id}/run': ['service', 'end-commands'],
   'POST /shoal/v1/services/{id}/debug': ['service', 'debug'],
   'POST /shoal/v1/services/{id}/connect': ['service', 'port-forward'],
   'GET /shoal/v1/services/{id}/archive': ['service', 'copy-from'],

@@ -62,9 +62,11 @@ export class OneOffWatch {
     const task = this.#task;
     const node = this.#deps.store.view.node.get(task.nodeId);
     if (node?.status?.state === NodeStatusState.DOWN) {
-      return `node ${node.description?.hostname || node.id} is down`;
+      const name = node.description?.hostname || node.id;
+      return `node ${name} is down; if it is only cut off, the command runs until that node notices`;
     }
-    if (!isActive(task.desiredState)) return 'its service or its node was removed';
+    if (!isActive(task.desiredState))
+      return 'a user has ended it, or has removed its service or its node';
     if (isTerminal(observedState(task))) {
       const err = task.status?.err ?? '';
       return err !== '' && this.#hasLostTarget() ? 'the task that it debugs has ended' : err;

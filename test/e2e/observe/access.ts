@@ -55,6 +55,19 @@ export function accessTests(): void {
     }
   });
 
+  it('service run over TLS → the kernel probes the client; --end ends the command', async () => {
+    const running = onWorker(`${shoal} service run olgas_app sleep 600`);
+    await waitFor('a connection with a keep-alive timer', 60_000, async () => {
+      const sockets = await lab.mustExec('m1', 'ss', '-Hto', 'sport', ':2376');
+      return /keepalive,1\dsec|keepalive,\d\./.test(sockets);
+    });
+    assert.match(
+      await outputOf(onWorker(`${shoal} service run --end olgas_app`)),
+      /^olgas_app\.run\./,
+    );
+    assert.match((await running).stderr, /a user has ended it/);
+  });
+
   it('operator: a bind mount → refused with the reason', async () => {
     const update = 'service update -d --mount-add type=bind,src=/srv,dst=/srv olgas_app';
     const { stderr } = await onWorker(`${docker} ${update}`);

@@ -293,7 +293,13 @@ describe('confinement', () => {
 
   test('operator: a one-off task whose service has moved to another stack → not found', async () => {
     const { ID } = await site.post('/services/create', serviceOf('blog', 'moved'));
-    const labels = oneOffLabels({ serviceId: ID, targetTaskId: '', columns: 0, rows: 0 });
+    const labels = oneOffLabels({
+      serviceId: ID,
+      targetTaskId: '',
+      actor: '',
+      columns: 0,
+      rows: 0,
+    });
     const annotations = Annotations.create({ name: 'moved.run', labels });
     const serviceAnnotations = Annotations.create({ labels: { [stackLabel]: 'shop' } });
     const task = Task.create({ id: 'moved', annotations, serviceAnnotations });

@@ -18,7 +18,7 @@ import {
 } from '#proto/gen/swarm';
 import { coversStack, sharedNames, stackLabel, stackOf } from '#proto/model/access/roles';
 import { isPredefined, predefinedLabel } from '#proto/model/network';
-import { sourceServiceId } from '#proto/model/one-off';
+import { isOneOff, sourceServiceId } from '#proto/model/one-off';
 import type { Swarm } from '../../backend.ts';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
@@ -46,8 +46,9 @@ async function annotationsOf<T>(
   return found.flatMap((object) => object?.spec?.annotations ?? []);
 }
 
-function entryAction({ serviceAnnotations }: Task): string {
-  return `enter the tasks of ${serviceAnnotations?.name}`;
+function entryAction(task: Task): string {
+  const name = task.serviceAnnotations?.name;
+  return isOneOff(task) ? `start this container for ${name}` : `enter the tasks of ${name}`;
 }
 
 export class Scope {

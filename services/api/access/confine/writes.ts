@@ -161,6 +161,8 @@ export function writeChecks(scope: Scope): WriteChecks {
       const action = `run a command with service ${spec.annotations?.name}`;
       scope.refuseUse(action, await scope.objections(spec, options));
     },
+    // Without a service this fails, so an operator cannot name a task of another stack.
+    endOneOffTasks: ({ serviceId }, options) => scope.service(serviceId, options),
     runBackup: (request, options) => checkRunBackup(scope, request, options),
     createNetwork: ({ spec }) => {
       requireOverlay(scope, 'create', spec);

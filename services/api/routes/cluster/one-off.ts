@@ -4,6 +4,7 @@
  * The answer is a stream of `OneOffEventJson`, and the task lasts only as long as that stream. Once
  * the container exists, an event names an exec, which starts it and has its streams and exit code.
  */
+
 import { explain, ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import type { ExecRequest } from '#machine/containers/execs';
@@ -12,7 +13,8 @@ import { taskName } from '#proto/model/task-name';
 import { observedState } from '#proto/model/task-state';
 import type { OneOffEventJson } from '#services/api-types/tasks';
 import type { Reader } from '../../convert/reader.ts';
-import { type Answer, jsonLine, stream } from '../../http/answer.ts';
+import { type Answer, json, jsonLine, stream } from '../../http/answer.ts';
+import { probesByItself } from '../../http/client-watch.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { controlDeadlineMs } from '../../limits.ts';
 import { OneOffWatch } from '../../tasks/one-off-watch.ts';
@@ -45,7 +47,7 @@ function endWithRequest(deps: RouteDeps, request: ApiRequest, taskId: string): v
   const end = async (): Promise<void> => {
     const options = { deadlineMs: controlDeadlineMs, actor: request.actor };
     try {
-      await swarm.control().endOneOffTask({ taskId }, options);
+      await swarm.control().endOneOffTasks({ taskId, serviceId: '' }, options);
     } catch (error) {
       deps.log.debug('one-off task was not ended', { taskId, err: explain(error) });
     }
@@ -66,14 +68,19 @@ async function untilPlaced(watch: OneOffWatch): Promise<Task> {
   }
 }
 
-/** An empty event tests whether the client is still there. */
-async function* eventsOf(watch: OneOffWatch, createExec: () => string): AsyncGenerator<string> {
+/** With `probes`, an empty event tests whether the client is still there. */
+async function* eventsOf(
+  watch: OneOffWatch,
+  probes: boolean,
+  createExec: () => string,
+): AsyncGenerator<string> {
   const line = (event: OneOffEventJson): string => jsonLine(event);
   let isPrepared = false;
   for (let { task, end } = watch.state; ; { task, end } = await watch.next()) {
     if (end !== undefined) return yield line({ End: end });
-    if (isPrepared) yield line({});
-    else if (observedState(task) < TaskState.READY) {
+    if (isPrepared) {
+      if (probes) yield line({});
+    } else if (observedState(task) < TaskState.READY) {
       yield line({ Status: task.status?.err || task.status?.message || '' });
     } else {
       isPrepared = true;
@@ -125,7 +132,7 @@ async function serve(
   const Node = store.view.node.get(nodeId)?.description?.hostname || nodeId;
   async function* lines(): AsyncGenerator<string> {
     yield jsonLine({ Task: { TaskID: taskId, Name, Node } } satisfies OneOffEventJson);
-    yield* eventsOf(watch, createExec);
+    yield* eventsOf(watch, !probesByItself(request.connection), createExec);
   }
   return stream(lines());
 }
@@ -150,7 +157,21 @@ async function debug(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   });
 }
 
+async function endAll({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const { id: serviceId } = await resolveService(control, request, request.param('id'));
+  const { names } = await control
+    .endOneOffTasks({ serviceId, taskId: '' }, callOptions(request))
+    .catch(olderLeader('without "service run" and "service debug"'));
+  request.audited = { tasks: names.join(',') };
+  return json({ Ended: names });
+}
+
 export const oneOffRoutes: Routes = [
+  route('DELETE', '/shoal/v1/services/{id}/run', endAll, {
+    role: 'operator',
+    description: 'Ends all commands of `run` and `debug` with a service.',
+  }),
   route('POST', '/shoal/v1/services/{id}/run', run, {
     role: 'operator',
     enters: 'service',

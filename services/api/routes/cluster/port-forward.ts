@@ -5,6 +5,7 @@
  * standard output carries the data, and an empty frame of it ends them. Standard error says why the
  * connection broke, and an empty frame of it only tests whether the client is still there.
  */
+
 import { pause } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
@@ -17,6 +18,7 @@ import {
 } from '#proto/gen/shoal';
 import { portMax } from '#proto/model/limits';
 import { type Answer, json } from '../../http/answer.ts';
+import { probesByItself } from '../../http/client-watch.ts';
 import { frame, frameHead, multiplexedType } from '../../http/frames.ts';
 import type { RawConnection } from '../../http/raw-connection.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -90,7 +92,9 @@ async function connect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
       if (!signal.aborted) await connection.write(...chunks);
     };
     ignoreRejection(copyInput(connection, send));
-    ignoreRejection(probeClient(deps, { ...connection, signal, write }));
+    if (!probesByItself(request.connection)) {
+      ignoreRejection(probeClient(deps, { ...connection, signal, write }));
+    }
     await copyOutput(rest, connection).finally(() => done.abort());
   });
 }

@@ -19,7 +19,7 @@ test('service run: the command ends → its exit code, and the reason if it was 
   assert.equal((await runWith(7, 'task: non-zero exit (7)')).code, 7);
   const { code, err } = await runWith(137, 'node w1 is down');
   assert.equal(code, 137);
-  assert.match(err, /the command was ended: node w1 is down/);
+  assert.match(err, /the command did not complete: node w1 is down/);
 });
 
 test('service run: a proxy closes the stream while the command runs → no success', async () => {

@@ -25,6 +25,7 @@ interface Flags {
 
 interface RunFlags extends Flags {
   readonly volumes?: string;
+  readonly end?: boolean;
 }
 
 interface DebugFlags extends Flags {
@@ -130,11 +131,27 @@ async function runOneOff(
     const waiting = (): Promise<string> => context.sleep(endWaitMs, done.signal).then(() => '');
     const reason = code > signalledCode ? await Promise.race([end, waiting()]) : '';
     const isPlain = reason === '' || reason === `task: non-zero exit (${code})`;
-    throw new Exit(code, isPlain ? undefined : new Error(`the command was ended: ${reason}`));
+    throw new Exit(
+      code,
+      isPlain ? undefined : new Error(`the command did not complete: ${reason}`),
+    );
   } finally {
     done.abort();
     answer.destroy();
   }
+}
+
+async function endCommands(
+  context: Context,
+  name: string,
+  command: readonly string[],
+): Promise<void> {
+  if (command.length > 0) throw new Error('--end takes no command');
+  const { Ended } = await context
+    .client()
+    .delete<{ Ended: string[] }>(path`/shoal/v1/services/${name}/run`);
+  if (Ended.length === 0) context.note(`no command runs with ${name}\n`);
+  for (const task of Ended) context.print(`${task}\n`);
 }
 
 function addFlags(command: ShoalCommand): ShoalCommand {
@@ -154,7 +171,9 @@ function addFlags(command: ShoalCommand): ShoalCommand {
 function addRunFlags(command: ShoalCommand): ShoalCommand {
   const help = 'How to mount named volumes and bind mounts (default: read-only)';
   const volumes = new Option('--volumes <mode>', help).choices(['read-only', 'writable', 'none']);
-  return addFlags(command).addOption(volumes);
+  return addFlags(command)
+    .addOption(volumes)
+    .option('--end', "End all users' commands of run and debug with this service");
 }
 
 function addDebugFlags(command: ShoalCommand): ShoalCommand {
@@ -177,6 +196,7 @@ export function addOneOffCommands(service: ShoalCommand, context: Context): void
     )
     .action((name: string, words: string[], given: RunFlags, self: ShoalCommand) => {
       const { command, flags } = readCommand(words, given, self, addRunFlags);
+      if (flags.end) return endCommands(context, name, command);
       const call = { url: path`/shoal/v1/services/${name}/run`, body: { Volumes: flags.volumes } };
       return runOneOff(context, call, command, flags);
     });
