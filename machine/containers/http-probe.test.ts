@@ -98,6 +98,6 @@ test('prober: a closed port while commands fill the queue → unhealthy with the
   const cause = 'GET :81/: connection refused: nothing listens on port 81';
   assert.deepEqual(await probing, {
     kind: 'unhealthy',
-    detail: `its health check ended with 1: ${cause}`,
+    detail: `its health check failed: ${cause}`,
   });
 });

@@ -14,6 +14,11 @@ import { type HttpProbeDeps, probeHttp } from './http-probe.ts';
 /** The part of a check's output that goes into the status: one line that fits into a table. */
 const detailLengthMax = 200;
 
+interface ProbeResult extends ExecResult {
+  /** No command has run, so the code only says whether the check has passed. */
+  readonly isHttp?: true;
+}
+
 export interface ProberDeps extends HttpProbeDeps {
   /** Shared by all containers of the node: a command costs tens of milliseconds of CPU time. */
   readonly limiter: Limiter;
@@ -21,16 +26,16 @@ export interface ProberDeps extends HttpProbeDeps {
   /** Delays or repeats a probe, so that the freeze of a backup does not make it fail. */
   outsideFreezes?<T>(probe: () => Promise<T>, signal: AbortSignal): Promise<T>;
   /** Called after each probe. */
-  onProbe(state: HealthState, probe: ProbeRecord): void;
+  onProbe(state: HealthState, probe: ProbeRecord & ProbeResult): void;
 }
 
 export type ProbeOutcome =
   | { readonly kind: 'healthy' }
-  /** `detail` has the exit code of the failed check and its output. */
+  /** `detail` has the output of the failed check, and the exit code of a command. */
   | { readonly kind: 'unhealthy'; readonly detail: string };
 
 interface TimedResult {
-  readonly result: ExecResult;
+  readonly result: ProbeResult;
   readonly begunAt: string;
 }
 
@@ -74,17 +79,19 @@ async function tryProbe(
   { probe, timeoutMs }: HealthCheck,
   deps: ProberDeps,
   signal: AbortSignal,
-): Promise<ExecResult> {
+): Promise<ProbeResult> {
+  const kind = 'port' in probe ? ({ isHttp: true } as const) : {};
   try {
-    if ('port' in probe) return await probeHttp(probe, timeoutMs, deps, signal);
+    if ('port' in probe) return { ...(await probeHttp(probe, timeoutMs, deps, signal)), ...kind };
     return await deps.exec(probe, timeoutMs);
   } catch (error) {
     if (!isShoalError(error) || unreachableCodes.has(error.code)) throw error;
-    return { code: -1, output: error.message };
+    return { code: -1, output: error.message, ...kind };
   }
 }
 
-export function detailOf({ code, output }: ExecResult): string {
+export function detailOf({ code, output, isHttp }: ProbeResult): string {
   const line = output.trim().split('\n')[0]?.slice(0, detailLengthMax) ?? '';
-  return `its health check ended with ${code}${line === '' ? '' : `: ${line}`}`;
+  const end = isHttp ? 'failed' : `ended with ${code}`;
+  return `its health check ${end}${line === '' ? '' : `: ${line}`}`;
 }
