@@ -4,10 +4,12 @@ import fc from 'fast-check';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { context, createFixture, errorWith, serviceSpec } from '#manager/control/testing/fixture';
+import { ReleaseCluster } from '#manager/orchestrator/release/testing/release-cluster';
 import { createTestStore } from '#manager/store/testing/test-store';
 import {
   ContainerSpec,
   GetRollbackSpecRequest,
+  ReleaseStatusState,
   type Service,
   type ServiceRevision,
   ServiceSpec,
@@ -183,4 +185,20 @@ test('history: services removed by this and by an older leader → only their hi
   assert.equal(store.view.resource.size, 2);
   await fixture.control.removeService({ serviceId: service.id }, context);
   assert.equal(store.view.resource.size, 0);
+});
+
+test('history: steps are turned off → the release is aborted if none began, else completed', async () => {
+  const { ABORTED, COMPLETED } = ReleaseStatusState;
+  for (const hasBegun of [false, true]) {
+    const cluster = await ReleaseCluster.start({ replicas: 2, steps: '50%:manual' });
+    await cluster.update({ image: 'app:2' });
+    if (hasBegun) await cluster.run(500);
+    await cluster.update({ steps: 'none' });
+    await cluster.runUntil(() => cluster.release.state === COMPLETED);
+    const { release } = must(cluster.history[1], 'it started the release');
+    assert.equal(release?.state, hasBegun ? COMPLETED : ABORTED);
+    assert.match(release.message, hasBegun ? /^$/ : /without steps, while waiting for the canary/);
+    await cluster.update({ image: 'app:3', steps: '50%:manual' });
+    assert.deepEqual(cluster.history[1]?.release, release);
+  }
 });

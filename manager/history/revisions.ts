@@ -17,7 +17,7 @@ import {
   type ServiceSpec,
   type Version,
 } from '#proto/gen/swarm';
-import { openRelease } from '#proto/model/release/release';
+import { openRelease, releasePolicyOf } from '#proto/model/release/release';
 import { abortedRelease, completedRelease } from '#proto/model/release/transitions';
 import { isSameSpec, keptSpec, networkNamesOf } from './specs.ts';
 import {
@@ -84,22 +84,34 @@ function closeLast(tx: WriteTx, { before, after, cause }: SpecChange): ServiceRe
   return last;
 }
 
-/** Saves the outcome of a release before the next one takes its place in the service. */
+/** Whether the steps are turned off before the first began. The service calls that a promotion. */
+function isCalledOff({ release, spec }: Service): boolean {
+  if (release?.state !== ReleaseStatusState.HOLDING) return false;
+  return release.step === 0 && !release.stepStartedAt && releasePolicyOf(spec) === undefined;
+}
+
+/** Saves the outcome of a release that is called off, or whose place in the service the next takes. */
 function closeRelease(tx: WriteTx, { before, after }: SpecChange): void {
   const { release } = before;
   const next = after.release?.revision;
-  if (release === undefined || next === release.revision) return;
+  if (release === undefined || (next === release.revision && !isCalledOff(after))) return;
   const revision = storedRevision(tx, before.id, release.revision);
   if (revision === undefined) return;
   let last = release;
   if (release.state === ReleaseStatusState.PROMOTED) last = completedRelease(release);
   if (release.state === ReleaseStatusState.HOLDING) {
-    last = abortedRelease(before, release, `replaced by the canary of revision ${next}`);
+    const why =
+      next === release.revision
+        ? `aborted by an update without steps, while ${release.message}`
+        : `replaced by the canary of revision ${next}`;
+    last = abortedRelease(before, release, why);
   }
   putRevision(tx, before.id, withRelease(revision, last));
 }
 
+/** An abort that is saved stays. */
 function withRelease(revision: ServiceRevision, release: ReleaseStatus): ServiceRevision {
+  if (revision.release?.state === ReleaseStatusState.ABORTED) return revision;
   return { ...revision, release: { ...release, previewToken: '' } };
 }
 
