@@ -15,12 +15,13 @@ export interface FieldChangeJson {
   /** A path such as `Image`, `Env.DEBUG` or `Resources.Limits.MemoryBytes`. */
   readonly Field: string;
   readonly Kind: 'added' | 'removed' | 'changed';
-  /** Both values are absent for environment variables and the data of secrets and configs. */
+  /** Both values are absent for environment variables. The data of a secret or config has its short id. */
   readonly Old?: string;
   readonly New?: string;
 }
 
 const shownCharsMax = 200;
+const shortIdLength = 12;
 const durations = new Set([
   ...['Delay', 'Monitor', 'Window', 'Interval', 'Timeout', 'StartPeriod', 'StartInterval'],
   'StopGracePeriod',
@@ -60,6 +61,11 @@ function unfolded(key: string, value: unknown): unknown {
   return Object.fromEntries(value.map((item: Fields) => [String(keyOf(item)), item]));
 }
 
+/** Whether the field says which data a secret or config has. */
+export function isDataVersion(field: string): boolean {
+  return /^(Secrets|Configs)\..*\.Version$/s.test(field);
+}
+
 function differences(
   path: string,
   key: string,
@@ -83,8 +89,10 @@ function differences(
       ),
     );
   }
-  if (key === 'Version' && /^(Secrets|Configs)\./.test(path))
-    return [{ Field: path, Kind: 'changed' }];
+  if (key === 'Version' && isDataVersion(path)) {
+    const short = (id: unknown): string => String(id).slice(0, shortIdLength);
+    return [{ Field: path, Kind: 'changed', Old: short(old), New: short(young) }];
+  }
   if (young === undefined) return [{ Field: path, Kind: 'removed', Old: valueText(key, old) }];
   if (old === undefined) return [{ Field: path, Kind: 'added', New: valueText(key, young) }];
   return [{ Field: path, Kind: 'changed', Old: valueText(key, old), New: valueText(key, young) }];
@@ -98,8 +106,9 @@ export function changeText({ Field, Kind, Old, New }: FieldChangeJson): string {
     case 'removed':
       return `${Field}: removed${Old === undefined ? '' : ` (was ${Old})`}`;
     case 'changed':
-      if (Old !== undefined) return `${Field}: ${Old} → ${New}`;
-      return `${Field}: ${Field.startsWith('Env.') ? 'another value' : 'other data'}`;
+      if (Old === undefined)
+        return `${Field}: ${Field.startsWith('Env.') ? 'another value' : 'other data'}`;
+      return `${Field}: ${isDataVersion(Field) ? 'id ' : ''}${Old} → ${New}`;
   }
 }
 

@@ -3,7 +3,7 @@
 import { normalImageName } from '#proto/model/revision/lists';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { serviceChanges } from '#services/service-spec/changes';
+import { isDataVersion, serviceChanges } from '#services/service-spec/changes';
 import { isSameService } from '#services/service-spec/compare';
 import { withPinnedImage } from '#services/service-spec/pinned-image';
 import { chooseRoutePorts } from '#services/service-spec/route-ports';
@@ -122,7 +122,11 @@ export async function deployService(
   const options = { query, body: withAllAddresses(before.Spec, body), headers };
   const answer = await client.post<Answer>(path`/services/${before.ID}/update`, options);
   const networkNames = new Map([...networkIds].map(([name, id]) => [id, name]));
-  const Changes = dryRun === true ? serviceChanges(before.Spec, body, networkNames) : [];
+  const changes = dryRun === true ? serviceChanges(before.Spec, body, networkNames) : [];
+  // The id that new data has in a dry run is not the one that it will get.
+  const Changes = changes.map((one) =>
+    isDataVersion(one.Field) ? { Field: one.Field, Kind: one.Kind } : one,
+  );
   const subject = `service ${spec.Name} (id: ${before.ID})`;
   announce(context, { Action: 'update', Kind: 'service', Name: spec.Name, Changes }, subject);
   showWarnings(named, answer);
