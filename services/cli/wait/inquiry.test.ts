@@ -188,3 +188,52 @@ test('nothing listens on a published port → a warning and exit 0; an older dae
   const older = await run({});
   assert.deepEqual([older.code, older.err], [0, '']);
 });
+
+test('a release waits for a job that has failed → a failure with the output of the job', async () => {
+  const Message = 'waiting for service migrate to complete';
+  const ofJob = { ...task('failed', exit), ServiceID: 'j1' };
+  const migrate = { body: { ID: 'j1', Spec: { ...job.Spec, Name: 'migrate' } } };
+  for (const step of [{}, { StepStartedAt: 'before it was scaled' }]) {
+    const release = { State: 'holding', Revision: 2, Step: 1, Steps: [{ Percent: 50 }], Message };
+    const web = {
+      ...service,
+      Spec: { ...spec, Labels: { 'shoal.depends-on': 'migrate:completed' } },
+      UpdateStatus: { State: 'updating', Message: `update in progress; ${Message}` },
+      ReleaseStatus: { ...release, ...step },
+    };
+    const polls = Array.from({ length: 100 }, (_, n) => ({ body: n % 2 === 0 ? [] : [ofJob] }));
+    const answers = answersOf(web, [], {
+      'GET /services/migrate': migrate,
+      'GET /services/j1': migrate,
+      'GET /tasks': polls,
+      'GET /tasks/t1': { body: ofJob },
+      'GET /tasks/t1/logs': log('no such table\n'),
+    });
+    const { code, err } = await create(answers, '--wait-timeout=9s');
+    assert.equal(code, 1);
+    assert.match(err, /migrate\.1 \| no such table\n.*it waits for service migrate: 1 of 1 tasks/s);
+  }
+});
+
+test('a job is tried again → only output that differs from the attempt before', async () => {
+  const outputs = ['a b', 'a b', 'a c', 'a', 'a d'];
+  const attempts = outputs.map((_, n) => task(n < 4 ? 'failed' : 'complete', '', `t${n}`));
+  const logs = outputs.map((text, n) => [`GET /tasks/t${n}/logs`, log(text.replace(' ', '\n'))]);
+  const polls = attempts.map((_, n) => ({ body: attempts.slice(0, n + 1) }));
+  const { err } = await create(
+    answersOf(job, [], { ...Object.fromEntries(logs), 'GET /tasks': polls }),
+  );
+  const shown = err.match(/(?<=\| ).*|same output/g);
+  assert.deepEqual(shown, ['a', 'b', 'same output', 'a', 'c', 'a', 'a', 'd']);
+});
+
+test('the daemon is killed during a deployment → says that the command can be repeated', async () => {
+  const broken = { body: '{', breaksOff: true };
+  for (const request of ['POST /services/create', 'GET /services/s1']) {
+    const { code, err } = await deploy(answersOf(service, [], { [request]: broken }));
+    assert.equal(code, 1);
+    assert.match(err, /connection to the daemon was lost.*repeat the command/);
+  }
+  const refused = { 'POST /services/create': { status: 400, body: { message: 'no' } } };
+  assert.doesNotMatch((await deploy(answersOf(service, [], refused))).err, /repeat/);
+});

@@ -10,7 +10,7 @@ import { withEither } from '#lib/signal';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ExplanationJson } from '#services/api-types/history';
 import { type Client, hasStatus, path } from '../client.ts';
-import { isGlobal } from '../output/convergence.ts';
+import { isGlobal, slotOf } from '../output/convergence.ts';
 import { adviceFor } from './advice.ts';
 import { type Clue, Clues, followedTasksMax } from './clues.ts';
 import { failureText, isFailure, withoutIds } from './failures.ts';
@@ -61,6 +61,8 @@ export class Inquiry {
   readonly #reads: Promise<unknown>[] = [];
   /** By the id of a job's task: resolves to whether all its output was reported. */
   readonly #followed = new Map<string, Promise<boolean>>();
+  /** By slot: the lines of the last attempt; undefined if not all were reported. */
+  readonly #attempts = new Map<string | number, Promise<readonly string[] | undefined>>();
   #jobLines = 0;
   #hasOutputEnded = false;
   readonly #failedIds = new Set<string>();
@@ -112,9 +114,13 @@ export class Inquiry {
 
   async #pursue(seen: Observation, clue: Clue): Promise<void> {
     switch (clue.kind) {
-      case 'job':
-        this.#followed.set(clue.task.ID, this.#follow(seen, clue.task));
+      case 'job': {
+        const slot = slotOf(seen.service, clue.task);
+        const lines = this.#follow(seen, clue.task, this.#attempts.get(slot));
+        this.#attempts.set(slot, lines);
+        this.#followed.set(clue.task.ID, lines.then(Boolean));
         return;
+      }
       case 'more jobs':
         return this.#endOutput(`the limit is ${followedTasksMax} tasks`);
       case 'failure':
@@ -133,26 +139,47 @@ export class Inquiry {
     }
   }
 
-  /** Never rejects. */
-  async #follow(place: Place, task: TaskJson): Promise<boolean> {
-    const { client, streams, signal } = this.#deps;
+  /**
+   * Holds lines back as long as they repeat the attempt before. Returns all lines, or undefined if
+   * some are missing. Never rejects.
+   */
+  async #follow(
+    place: Place,
+    task: TaskJson,
+    attemptBefore: Promise<readonly string[] | undefined> | undefined,
+  ): Promise<readonly string[] | undefined> {
+    const { client, clock, streams, signal } = this.#deps;
     const name = namesOf(place, task).task;
-    const copy = async (): Promise<boolean> => {
+    const before = (attemptBefore && (await within(clock, jobEndMsMax, attemptBefore))) ?? [];
+    const lines: string[] = [];
+    let shown = 0;
+    const show = (): boolean => lines.slice(shown).every((line) => this.#reportLine(name, line));
+    const copy = async (): Promise<readonly string[] | undefined> => {
       for await (const line of outputOf(client, task.ID, { follow: true }, signal)) {
-        if (++this.#jobLines > jobLinesMax) {
-          this.#endOutput(`the limit is ${jobLinesMax} lines`);
-          return false;
-        }
-        this.#report({ kind: 'output', task: name, line });
+        const repeats = shown === 0 && line === before[lines.length];
+        lines.push(line);
+        if (repeats) continue;
+        if (!show()) return undefined;
+        shown = lines.length;
       }
-      return true;
+      const isSame = shown === 0 && lines.length > 0 && lines.length === before.length;
+      if (isSame) this.#report({ kind: 'output repeats', task: name });
+      return isSame || show() ? lines : undefined;
     };
     try {
       return await streams.run(copy, signal);
     } catch (error) {
       if (!hasStatus(error, 404)) this.#endOutput(messageOf(error));
-      return false;
+      return undefined;
     }
+  }
+
+  /** Returns false beyond the limit. */
+  #reportLine(task: string, line: string): boolean {
+    const fits = ++this.#jobLines <= jobLinesMax;
+    if (fits) this.#report({ kind: 'output', task, line });
+    else this.#endOutput(`the limit is ${jobLinesMax} lines`);
+    return fits;
   }
 
   #endOutput(why: string): void {

@@ -73,6 +73,9 @@ export class Printer {
       case 'output':
         this.#quote(report.task, report.line);
         break;
+      case 'output repeats':
+        this.#say(`task ${report.task} ran again, with the same output`);
+        break;
       case 'output ends':
         this.#say(`not all output is shown: ${report.why}`);
         this.#say(`see "shoal service logs ${report.service}"`);

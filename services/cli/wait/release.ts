@@ -96,10 +96,11 @@ export class ReleaseWatch {
     const line = lineOf(release);
     const key = stepKey(release);
     const hasPassed = this.#goal.promoted !== undefined && stepKey(this.#goal.promoted) === key;
-    if (release.StepStartedAt === undefined || hasPassed) {
-      const { isBusy, obstacle } = standingOf({ ...seen, tasks: canariesOf(seen) });
+    const { isBusy, obstacle, held } = standingOf({ ...seen, tasks: canariesOf(seen) });
+    // A step that has started waits for a job again if it needs further canaries.
+    if (release.StepStartedAt === undefined || hasPassed || held !== undefined) {
       const reason = obstacle && !line.includes(obstacle.reason) ? ` (${obstacle.reason})` : '';
-      return { kind: 'waiting', line: line + reason, problem: obstacle, moves: isBusy };
+      return { kind: 'waiting', line: line + reason, problem: obstacle, moves: isBusy, held };
     }
     if (this.#started?.key !== key) this.#started = { key, sinceMs: nowMs };
     const heldMs = nowMs - this.#started.sinceMs;

@@ -19,6 +19,8 @@ export interface FailureReport {
 export type Report =
   /** A line of a job. */
   | { readonly kind: 'output'; readonly task: string; readonly line: string }
+  /** An attempt of a job has written the same lines as the one before. */
+  | { readonly kind: 'output repeats'; readonly task: string }
   /** A limit or an error keeps further lines of a job from being reported. */
   | { readonly kind: 'output ends'; readonly service: string; readonly why: string }
   | FailureReport

@@ -8,6 +8,7 @@ import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-a
 import { stackSpecs } from '#services/compose/specs/stack-specs';
 import type { Context } from '../../context.ts';
 import type { FormatFlags } from '../../output/format-option.ts';
+import { repeatable } from '../../wait/lost-daemon.ts';
 import { noteAddresses } from '../route/addresses.ts';
 import { readPolicy } from '../service/policy.ts';
 import { announcingJson } from './announce.ts';
@@ -136,10 +137,12 @@ export async function deployStack(
   if (flags.dryRun === true) {
     return showPlan(context, { ...deployment, ownImages: await work.finish() });
   }
-  const prepared = await prepare(context, deployment, work);
-  const applied = await applyStack(await markingNext(context, prepared), prepared);
-  if (flags.detach === true) notePaused(context, applied.services);
-  else await awaitDeployment(context, stack, applied, flags);
-  await prune(context, applied, flags);
-  await noteAddresses(context, applied.services, flags);
+  await repeatable(context, async () => {
+    const prepared = await prepare(context, deployment, work);
+    const applied = await applyStack(await markingNext(context, prepared), prepared);
+    if (flags.detach === true) notePaused(context, applied.services);
+    else await awaitDeployment(context, stack, applied, flags);
+    await prune(context, applied, flags);
+    await noteAddresses(context, applied.services, flags);
+  });
 }
