@@ -71,6 +71,23 @@ for (const kind of kinds) {
       assert.equal(await idOf('same'), before);
     });
 
+    test('a rollback to the old version → warns that the name keeps the new data', async () => {
+      await create('back');
+      await createService('returner', 'back');
+      for (const words of ['rollback', 'update --rollback', 'rollback --to 1']) {
+        await update('back', 'two');
+        const { err } = await run(['service', ...words.split(' '), '-d', 'returner']);
+        assert.match(err, new RegExp(`uses back.v1, but ${kind} back keeps .*${kind} update back`));
+      }
+      assert.equal((await run(['service', 'rollback', '-d', 'returner'])).err, '');
+      const { out } = await run(['service', 'history', 'returner']);
+      const [old, young] = [await idOf('back.v1'), await idOf('back')].map((id) => id.slice(0, 12));
+      assert.match(
+        out,
+        new RegExp(`update .*id ${old} → ${young}.*\\n.*rollback .*id ${young} → ${old}`),
+      );
+    });
+
     test('a service with the old version → can be changed, and be freed of it by its name', async () => {
       await create('old');
       await createService('late', 'old', '--mode', 'replicated-job');
@@ -120,4 +137,31 @@ test('update: a service refuses → stops there and names the others', async () 
   });
   assert.equal(code, 1);
   assert.match(err, /Not updated: name-web, name-api\nError response from daemon: no\n$/);
+});
+
+test('update: a release holds, also when repeated → warns about the stable tasks', async () => {
+  const specOf = (SecretID: string): object => {
+    const Secrets = [{ SecretID, SecretName: 'key' }];
+    return { Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'img', Secrets } } };
+  };
+  const before = { ID: 'web', Version: { Index: 7 }, Spec: specOf('old') };
+  const updated = { ...before, Spec: specOf('new'), PreviousSpec: before.Spec };
+  const holding = { ...updated, ReleaseStatus: { State: 'holding' } };
+  const errOf = async (first: object, second: object): Promise<string> => {
+    const answers: RunOptions['answers'] = {
+      'GET /secrets/key': { body: { Spec: { Name: 'key' } } },
+      'POST /secrets/create': { body: { ID: 'new' } },
+      'GET /services': { body: [first] },
+      'GET /services/web': [{ body: first }, { body: second }],
+      'POST /services/web/update': { body: {} },
+    };
+    return (await shoal(['secret', 'update', '-d', 'key', '-'], { answers, input: 'x' })).err;
+  };
+  for (const first of [before, holding]) {
+    assert.match(
+      await errOf(first, holding),
+      /^warning: the stable tasks of web keep the old data/,
+    );
+  }
+  assert.equal(await errOf(before, updated), '');
 });

@@ -6,11 +6,11 @@
 import { versionNumber } from '#proto/model/revision/data-version';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
-import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import { type Client, hasStatus, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { isJob } from '../../output/convergence.ts';
+import { repeatable } from '../../wait/lost-daemon.ts';
 import { type WaitFlags, waitFor } from '../../wait/wait.ts';
 import { sendService, targetOf } from '../service/change.ts';
 import { readData } from './read-data.ts';
@@ -56,6 +56,20 @@ function runsOnUpdate(service: ServiceJson): boolean {
   return isJob(service) && service.Spec.Labels?.[settings.schedule.name] === undefined;
 }
 
+/** Warns if a release holds whose stable tasks have other data under this name. */
+function warnOfStable(
+  context: Context,
+  { Spec, PreviousSpec, ReleaseStatus }: ServiceJson,
+  follows: (reference: DataReference) => boolean,
+): void {
+  if (ReleaseStatus?.State !== 'holding' || !PreviousSpec) return;
+  if (!dataReferences(PreviousSpec).some(follows)) return;
+  context.note(
+    `warning: the stable tasks of ${Spec.Name} keep the old data until its release is promoted. ` +
+      `If the old data no longer works, run "shoal service update --release none ${Spec.Name}".\n`,
+  );
+}
+
 /** Prints the name of the object and of each service that was updated. */
 export async function update(
   context: Context,
@@ -76,16 +90,17 @@ export async function update(
   for (const job of users.filter(runsOnUpdate)) {
     context.note(`${job.Spec.Name}: keeps the old version, because an update runs the job again\n`);
   }
-  const change = (service: ServiceSpecJson): ServiceSpecJson =>
-    withDataIds(service, (reference) => (follows(reference) ? newId : reference.id));
   const services = users.filter((service) => !runsOnUpdate(service));
   // An earlier attempt may have given services the new data, and broken them.
   const earlier = all
     .filter((service) => !isJob(service) && !users.includes(service))
-    .filter(({ Spec }) => dataReferences(Spec).some(({ id }) => id === newId))
-    .map((service) => ({ ...targetOf(service, service.Spec), isUnchanged: true }));
-  await waitFor(context, earlier, flags);
-  await updateServices(context, services, flags, change);
+    .filter(({ Spec }) => dataReferences(Spec).some(({ id }) => id === newId));
+  for (const service of earlier) warnOfStable(context, service, follows);
+  const targets = earlier.map((one) => ({ ...targetOf(one, one.Spec), isUnchanged: true }));
+  await repeatable(context, async () => {
+    await waitFor(context, targets, flags);
+    await updateServices(context, services, flags, follows, newId);
+  });
 }
 
 /** One after the other, so that bad data stops at the first service whose update fails. */
@@ -93,7 +108,8 @@ async function updateServices(
   context: Context,
   services: readonly ServiceJson[],
   flags: WaitFlags,
-  change: (spec: ServiceSpecJson) => ServiceSpecJson,
+  follows: (reference: DataReference) => boolean,
+  newId: string,
 ): Promise<void> {
   const client = context.client();
   const waiting = services.map(({ Spec }) => Spec.Name);
@@ -102,10 +118,11 @@ async function updateServices(
       // Its version may have changed while the services before it were updated.
       const service = await client.get<ServiceJson>(path`/services/${ID}`);
       const query = { registryAuthFrom: 'spec' };
-      const body = change(service.Spec);
+      const body = withDataIds(service.Spec, (one) => (follows(one) ? newId : one.id));
       await sendService(context, service, body, query);
       waiting.shift();
       context.print(`${Spec.Name}\n`);
+      warnOfStable(context, await client.get<ServiceJson>(path`/services/${ID}`), follows);
       await waitFor(context, [targetOf(service, body)], flags);
     }
   } catch (error) {

@@ -17,6 +17,7 @@ import { type Target, type WaitFlags, waitFor, waitTimeoutOption } from '../../w
 import { changeEach, forEachName } from '../each.ts';
 import { withNetworkIds } from '../network/service-networks.ts';
 import { noteAddresses, routesText } from '../route/addresses.ts';
+import { warnOfNewerData } from '../secret/newer-data.ts';
 import { registryHeaders } from '../stack/registry-auth.ts';
 import { readServiceFlags, type ServiceFlags } from './flags.ts';
 import { missingRemovals } from './lists.ts';
@@ -140,6 +141,7 @@ export async function rollback(context: Context, name: string, flags: WaitFlags)
   const service = await client.get<ServiceJson>(path`/services/${name}`);
   await sendService(context, service, service.Spec, { rollback: 'previous' });
   context.print(`${name}\n`);
+  if (service.PreviousSpec) await warnOfNewerData(context, [service.PreviousSpec]);
   await waitFor(context, [{ id: service.ID, name, isRollback: true }], flags);
 }
 

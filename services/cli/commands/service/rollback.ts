@@ -3,11 +3,13 @@
 import { visible } from '#lib/text/visible';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { RollbackJson } from '#services/api-types/history';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import { changeText } from '#services/service-spec/changes';
 import { path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
+import { warnOfNewerData } from '../secret/newer-data.ts';
 import { rollback } from './change.ts';
 
 interface RollbackFlags extends WaitFlags {
@@ -40,6 +42,10 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
     for (const change of answer.Changes) context.print(`${visible(changeText(change))}\n`);
   } else {
     context.print(`${name}\n`);
+  }
+  if (answer.Changes.some(({ Field }) => /^(Secrets|Configs)\./.test(Field))) {
+    const revision = path`/shoal/v1/services/${ID}/history/${to}`;
+    await warnOfNewerData(context, [(await client.get<{ Spec: ServiceSpecJson }>(revision)).Spec]);
   }
   if (dryRun) return;
   const isUnchanged = answer.Unchanged === true;

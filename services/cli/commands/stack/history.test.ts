@@ -155,6 +155,15 @@ describe('stack rollback', () => {
     assert.deepEqual(await listed(), ['1 other s_a,s_b', '2 other s_a,s_b', '3 rollback s_a,s_b']);
   });
 
+  test('an external secret was updated → warns once that a deployment applies it again', async () => {
+    await succeed('secret create key -', 'one');
+    const services = 'a: {image: a, secrets: [key]}, b: {image: b, secrets: [key]}';
+    await deploy(services, '', 'secrets: {key: {external: true}}');
+    await succeed('secret update -d key -', 'two');
+    const { err } = await succeed('stack rollback -d s');
+    assert.equal(err.match(/uses key\.v1, .*the next "stack deploy" applies again/g)?.length, 1);
+  });
+
   test('scaled or restarted since → kept; replicas that the deployment set → returned', async () => {
     await deploy(`${pair(1)}, c: {image: c}`);
     await deploy('a: {image: "a:2"}, b: {image: "b:1", scale: 2}, c: {image: c}');

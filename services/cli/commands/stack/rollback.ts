@@ -10,12 +10,14 @@ import { path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ago } from '../../output/human.ts';
+import { isConnectionLoss, repeatable } from '../../wait/lost-daemon.ts';
 import { type WaitFlags, waitTimeoutOption } from '../../wait/wait.ts';
 import { noteAddresses } from '../route/addresses.ts';
+import { warnOfNewerData } from '../secret/newer-data.ts';
 import { attempt } from './attempt.ts';
 import { nextNumber } from './deployments.ts';
 import { DryRunClient } from './dry-run.ts';
-import { marking, requirePast } from './past.ts';
+import { marking, type Past, requirePast } from './past.ts';
 import {
   findTarget,
   type PlanFlags,
@@ -89,6 +91,15 @@ async function check(
 
 async function rollback(context: Context, stack: string, flags: RollbackFlags): Promise<void> {
   const past = await requirePast(context, stack);
+  await repeatable(context, () => returnStack(context, stack, past, flags));
+}
+
+async function returnStack(
+  context: Context,
+  stack: string,
+  past: Past,
+  flags: RollbackFlags,
+): Promise<void> {
   const target = findTarget(stack, past, flags.to);
   const restored = must(target.number, 'it was found by its number');
   const { CreatedAt, Actor } = target.changes[0].revision;
@@ -98,13 +109,18 @@ async function rollback(context: Context, stack: string, flags: RollbackFlags): 
   const plan = await planRollback(context.client(), past, target, flags);
   for (const note of plan.notes) context.note(`${note}\n`);
   const checked = await check(context, plan, flags);
+  await warnOfNewerData(
+    context,
+    checked.map(({ spec }) => spec),
+  );
   if (flags.dryRun === true) return;
   const marked = marking(context, { number: nextNumber(past.deployments), restored, removed: [] });
   const services: Deployed[] = [];
   try {
     for (const planned of checked) services.push(await returnService(marked, planned, flags));
   } catch (error) {
-    context.note('The rollback is incomplete. Repeat the command to finish it.\n');
+    if (!isConnectionLoss(error))
+      context.note('The rollback is incomplete. Repeat the command to finish it.\n');
     throw error;
   }
   if (services.every(({ unchanged }) => unchanged !== undefined)) {
