@@ -38,6 +38,8 @@ import { NetworkTables, type NetworkTablesDeps } from './network-tables/network-
 import { revisionOfTask } from './network-tables/task-revision.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import { settleLostTasks } from './orchestrator/restart/returned-node.ts';
+import { ProblemKeeper } from './problems/keeper.ts';
+import type { Voter } from './problems/nodes.ts';
 import type { Raft } from './raft/types.ts';
 import { LogBroker } from './relay/engine-logs/broker.ts';
 import { Listeners } from './relay/listeners.ts';
@@ -188,6 +190,7 @@ export class Leader {
       this.volumeOperations,
       new VolumeChores(volumeDeps),
       new Drainer(as('drain')),
+      new ProblemKeeper({ ...as('problems'), edge: this.edge, voters: () => this.#voters() }),
     ];
   }
 
@@ -207,6 +210,16 @@ export class Leader {
       .members.map(({ nodeId, address }) =>
         WeightedPeer.create({ peer: { nodeId, addr: address }, weight: managerWeight }),
       );
+  }
+
+  #voters(): Voter[] {
+    const { members, raftId: ownId } = this.#deps.raft.status();
+    return members
+      .filter(({ learner }) => learner !== true)
+      .map(({ nodeId, raftId, reachable }) => ({
+        nodeId,
+        reachable: reachable || raftId === ownId,
+      }));
   }
 
   #announceMembers(): void {

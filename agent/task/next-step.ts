@@ -4,7 +4,7 @@
  * checks the code against both.
  */
 import { TaskState } from '#proto/gen/swarm';
-import { isTerminal } from '#proto/model/task-state';
+import { isTerminal, outOfMemoryText } from '#proto/model/task-state';
 
 /** What the runtime knows about the task's container. */
 export type ContainerView =
@@ -216,7 +216,7 @@ function startStep(atMs: number, nowMs: number): Step {
 /** The text that users of `docker service ps` search for, and what killed the container. */
 function exitText({ code, oomKilled, isShimLost }: ExitedView): string {
   const text = `task: non-zero exit (${code})`;
-  if (oomKilled) return `${text}: killed by the kernel: it used more memory than its limit`;
+  if (oomKilled) return `${text}: ${outOfMemoryText}`;
   return isShimLost === true ? `${text}: killed because its containerd shim died` : text;
 }
 

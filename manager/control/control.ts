@@ -22,6 +22,7 @@ import { loginHandlers } from './service/login.ts';
 import { rebalanceHandlers } from './service/rebalance.ts';
 import { serviceHandlers } from './service/services.ts';
 import { updateService } from './service/update.ts';
+import { statusHandlers } from './swarm-status.ts';
 import { takeoverHandlers } from './takeover/handlers.ts';
 import { taskHandlers } from './tasks.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
@@ -49,6 +50,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(loginHandlers),
     ...group(rebalanceHandlers),
     ...group(routeListHandlers),
+    ...group(statusHandlers),
     ...group(networkHandlers),
     ...group((own) => taskHandlers(own, removedTasks)),
     ...group(oneOffHandlers),

@@ -117,8 +117,8 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
     return this.#traffic.totalsOf(serviceId);
   }
 
-  recentOf(serviceId: string): ReturnType<TrafficSource['recentOf']> {
-    return this.#traffic.recentOf(serviceId);
+  recentOf(serviceId: string, withinMs?: number): ReturnType<TrafficSource['recentOf']> {
+    return this.#traffic.recentOf(serviceId, withinMs);
   }
 
   /** A node that is down or has no HAProxy is not expected to report requests. */

@@ -77,9 +77,9 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
     }));
   }
 
-  recentOf(serviceId: string): { readonly periodMs: number; readonly totals: TrafficTotal[] } {
+  recentOf(serviceId: string, withinMs = recentMs): ReturnType<TrafficSource['recentOf']> {
     const nowMs = this.#clock.monotonic();
-    const first = this.#firstRecentBucket(nowMs);
+    const first = this.#firstRecentBucket(nowMs, withinMs);
     const totals = this.#countersOf(serviceId).map((counter) => {
       const recent = [...counter.buckets].flatMap(([bucket, it]) => (bucket >= first ? it : []));
       return { ...counter.id, ...sumOf(recent), waiting: waitingOf(counter, nowMs) };
@@ -135,8 +135,8 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
     return Math.floor((nowMs - this.#startedAtMs) / bucketMs);
   }
 
-  #firstRecentBucket(nowMs: number): number {
-    return Math.max(0, this.#bucketAt(nowMs - recentMs) + 1);
+  #firstRecentBucket(nowMs: number, withinMs = recentMs): number {
+    return Math.max(0, this.#bucketAt(nowMs - withinMs) + 1);
   }
 }
 

@@ -97,7 +97,10 @@ scenario(
   'explain: a task runs between crashes → a problem from the second, until it stays up',
   async () => {
     await create({ replicas: 1 });
-    for (const expected of [/running$/, /failing! 1: running, but restarted repeatedly: boom/]) {
+    for (const expected of [
+      /running$/,
+      /failing! 1: running, but restarted repeatedly \(2 times or more\): boom/,
+    ]) {
       await report(TaskState.FAILED, 'boom');
       await cluster.run(6_000);
       assert.match(await explain(), expected);

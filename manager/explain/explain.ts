@@ -51,17 +51,26 @@ export async function explainService(
 ): Promise<GetServiceExplanationResponse> {
   if (scope.service.isHeld) return explainHold(scope);
   const slots = wantedSlots(scope);
-  const general = [explainUpdate(scope), explainFollowing(scope), skippedNodes(scope, slots)];
-  const all = [
-    ...(await explainSlots(scope, slots)),
-    ...(agentOf === undefined ? [] : await explainPorts(scope, agentOf)),
-    ...general.flatMap((finding) => (finding === undefined ? [] : { finding, tasks: [] })),
-  ].sort((a, b) => Number(b.finding.needsAction) - Number(a.finding.needsAction));
+  const all = await findingsOf(scope, agentOf, slots);
   const cut = all.length > listedMax ? `; ${listedMax} of ${all.length} reasons are shown` : '';
   return {
     summary: summaryOf(scope.service, counts, slots.length) + cut,
     problems: all.slice(0, listedMax).map((explained) => problemOf(scope, explained)),
   };
+}
+
+/** Those that need action come first. Without `agentOf`, no node is asked. */
+export async function findingsOf(
+  scope: Scope,
+  agentOf?: AgentOf,
+  slots = wantedSlots(scope),
+): Promise<Explained[]> {
+  const general = [explainUpdate(scope), explainFollowing(scope), skippedNodes(scope, slots)];
+  return [
+    ...(await explainSlots(scope, slots)),
+    ...(agentOf === undefined ? [] : await explainPorts(scope, agentOf)),
+    ...general.flatMap((finding) => (finding === undefined ? [] : { finding, tasks: [] })),
+  ].sort((a, b) => Number(b.finding.needsAction) - Number(a.finding.needsAction));
 }
 
 function explainHold(scope: Scope): GetServiceExplanationResponse {

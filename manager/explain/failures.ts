@@ -6,7 +6,7 @@ import { RestartPolicyRestartCondition, type Task, TaskState } from '#proto/gen/
 import { deepEqual } from '#proto/model/equal';
 import { httpCheckOf } from '#proto/model/http-check';
 import { restartPolicyOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
+import { observedState, outOfMemoryText } from '#proto/model/task-state';
 import { type Finding, type Hint, hint, type Scope, serviceName, updateHint } from './finding.ts';
 
 const ownEnds: readonly TaskState[] = [TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED];
@@ -32,10 +32,12 @@ export function explainFailure(scope: Scope, task: Task): Finding {
   if (state === TaskState.COMPLETE) {
     const text = 'Keep the command in the foreground or, if it is meant to end, do not restart it';
     const hints = [logsHint(scope), updateHint(scope, text, '--restart-condition', 'on-failure')];
-    return { kind: 'failing', needsAction: true, reason: 'the command exits with code 0', hints };
+    const reason = 'the command exits with code 0';
+    return { kind: 'failing', needsAction: true, reason, hints, isCleanExit: true };
   }
   if (state !== TaskState.REJECTED) {
-    return { kind: 'failing', needsAction: true, reason: err, hints: exitHints(scope, task, err) };
+    const [hints, isOutOfMemory] = [exitHints(scope, task, err), err.endsWith(outOfMemoryText)];
+    return { kind: 'failing', needsAction: true, reason: err, hints, isOutOfMemory };
   }
   if (imageError.test(err)) {
     const hints = [

@@ -39,6 +39,11 @@ export interface Finding {
   readonly reason: string;
   readonly refusals?: readonly ServiceProblemRefusal[];
   readonly hints?: readonly Hint[];
+  /** The replica has crashed several times in a row. */
+  readonly isLoop?: boolean;
+  /** How the last attempt has ended. */
+  readonly isOutOfMemory?: boolean;
+  readonly isCleanExit?: boolean;
 }
 
 export function serviceName({ service }: Scope): string {

@@ -1,17 +1,19 @@
 /** Explains a task that does not wait for the scheduler. */
 import { shouldRestart } from '#manager/orchestrator/restart/policy';
 import type { Slot } from '#manager/orchestrator/slot';
-import { hasEnded, isActive, isLost, reportedAtMs } from '#manager/orchestrator/task';
+import { createdAtMs, hasEnded, isActive, isLost, reportedAtMs } from '#manager/orchestrator/task';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
 import { observedState } from '#proto/model/task-state';
 import { explainEnd, explainFailure, failedAttempts } from './failures.ts';
 import { type Finding, hint, type Scope } from './finding.ts';
 
-/** A task in a crash loop runs some of the time. It counts as recovered after this long. */
+/** A task in a crash loop runs some of the time. It counts as recovered after at least this long. */
 export const recoveredAfterMs = 60_000;
 /** One crash is not a loop. */
 const loopCrashesMin = 2;
+/** A crash after a longer run than this does not continue a loop. */
+const loopRunMsMax = 10 * 60_000;
 
 /** Undefined if the task does what it should. */
 export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | undefined {
@@ -25,9 +27,12 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | und
   }
   if (state === TaskState.READY && err.startsWith('waiting for ')) return dependency(scope, err);
   const mustGo = isOver || (task.nodeId !== '' && isLost(scope.view.node.get(task.nodeId)));
-  if (state === TaskState.RUNNING && !mustGo) return crashLoop(scope, task, slot);
+  if (state === TaskState.RUNNING && !mustGo) return afterCrashes(scope, task, slot);
   const [failed] = failedAttempts(task, slot);
-  if (failed !== undefined && !wasEvicted(failed)) return explainFailure(scope, failed);
+  if (failed !== undefined && !wasEvicted(failed)) {
+    const isLoop = recentCrashes(task, slot).length >= loopCrashesMin;
+    return { ...explainFailure(scope, failed), isLoop };
+  }
   const step = mustGo ? 'waiting to be replaced' : stepOf(task);
   return { kind: 'starting', needsAction: false, reason: err === '' ? step : `${step}: ${err}` };
 }
@@ -37,16 +42,35 @@ function wasEvicted({ status }: Task): boolean {
   return status?.err.startsWith('assigned node no longer meets constraints') === true;
 }
 
-function crashLoop(scope: Scope, task: Task, slot: Slot): Finding | undefined {
-  // A start far in the future comes from a wrong clock, not from a recent restart.
-  if (Math.abs(scope.nowMs - reportedAtMs(task)) >= recoveredAfterMs) return undefined;
+/** The crashes of the replica that followed each other closely, newest first. */
+function recentCrashes(task: Task, slot: Slot): readonly Task[] {
   const crashes = failedAttempts(task, slot).filter(
     (attempt) => observedState(attempt) !== TaskState.REJECTED,
   );
+  const first = crashes.findIndex((crash) => lifeMsOf(crash) > loopRunMsMax);
+  return first === -1 ? crashes : crashes.slice(0, first + 1);
+}
+
+function lifeMsOf(task: Task): number {
+  return reportedAtMs(task) - createdAtMs(task, reportedAtMs(task));
+}
+
+/** A slow loop needs longer to prove that it has ended. A kill for memory counts by itself. */
+function afterCrashes(scope: Scope, task: Task, slot: Slot): Finding | undefined {
+  const crashes = recentCrashes(task, slot);
   const [last] = crashes;
-  if (last === undefined || crashes.length < loopCrashesMin) return undefined;
+  if (last === undefined) return undefined;
+  // A start far in the future comes from a wrong clock, not from a recent restart.
+  const ranMs = Math.abs(scope.nowMs - reportedAtMs(task));
   const failure = explainFailure(scope, last);
-  return { ...failure, reason: `running, but restarted repeatedly: ${failure.reason}` };
+  const provenMs = Math.min(loopRunMsMax, Math.max(recoveredAfterMs, 2 * lifeMsOf(last)));
+  if (ranMs >= provenMs) return undefined;
+  if (crashes.length >= loopCrashesMin) {
+    const reason = `running, but restarted repeatedly (${crashes.length} times or more): ${failure.reason}`;
+    return { ...failure, reason, isLoop: true };
+  }
+  if (!failure.isOutOfMemory) return undefined;
+  return { ...failure, needsAction: false, reason: `running, but restarted: ${failure.reason}` };
 }
 
 /** `reason` is from `manager/orchestrator/depends-on/wait.ts`. */

@@ -348,6 +348,13 @@ export declare const VolumePlaceState: {
 };
 export type VolumePlaceState = (typeof VolumePlaceState)[keyof typeof VolumePlaceState];
 
+export declare const ProblemSeverity: {
+  readonly ADVICE: 0;
+  readonly WARNING: 1;
+  readonly CRITICAL: 2;
+};
+export type ProblemSeverity = (typeof ProblemSeverity)[keyof typeof ProblemSeverity];
+
 export declare const StoreActionKind: {
   readonly UNKNOWN: 0;
   readonly STORE_ACTION_CREATE: 1;
@@ -4534,6 +4541,74 @@ export declare function createVolumeRights(init?: Partial<VolumeRights>): Volume
 export declare function readVolumeRights(reader: Reader, end: number): VolumeRights;
 export declare function writeVolumeRights(message: VolumeRights, writer: Writer): Writer;
 
+/** Stored as the payload of a Resource while it lasts. Advice has the same form, and is not stored. */
+export interface Problem {
+  /** Names an aspect of one object, such as `tasks/SERVICE_ID`. It stays when kind or cause change. */
+  readonly id: string;
+  /** For programs, such as `crash-loop`. Readers accept kinds that they do not know. */
+  readonly kind: string;
+  readonly severity: ProblemSeverity;
+  /** `swarm`, `node`, `service`, `route`, `volume` or `backup-target`. */
+  readonly objectType: string;
+  readonly objectName: string;
+  /** Of the node or service that the object is or belongs to; else empty. */
+  readonly nodeId: string;
+  readonly serviceId: string;
+  /** The stack of that service. */
+  readonly stack: string;
+  /** When the leader first saw it. Absent for advice. */
+  readonly since: Timestamp | undefined;
+  /** One line. It may quote the output of programs. */
+  readonly cause: string;
+  /** What would help, and a command line for a POSIX shell. Either may be empty. */
+  readonly remedy: string;
+  readonly command: string;
+  /** The problem that this one follows from, such as a lost node. That one has no root itself. */
+  readonly rootId: string;
+}
+export declare const Problem: MessageType<Problem>;
+export declare function createProblem(init?: Partial<Problem>): Problem;
+export declare function readProblem(reader: Reader, end: number): Problem;
+export declare function writeProblem(message: Problem, writer: Writer): Writer;
+
+export interface GetStatusRequest {
+  /** Leaves out the advice and the counts. */
+  readonly onlyProblems: boolean;
+}
+export declare const GetStatusRequest: MessageType<GetStatusRequest>;
+export declare function createGetStatusRequest(init?: Partial<GetStatusRequest>): GetStatusRequest;
+export declare function readGetStatusRequest(reader: Reader, end: number): GetStatusRequest;
+export declare function writeGetStatusRequest(message: GetStatusRequest, writer: Writer): Writer;
+
+export interface GetStatusResponse {
+  /** Roots before what follows from them; else the worst and then the oldest first. */
+  readonly problems: readonly Problem[];
+  readonly advice: readonly Problem[];
+  readonly stacks: readonly StackCounts[];
+  readonly nodes: number;
+  readonly readyNodes: number;
+  /** The members of the Raft group that have a vote. */
+  readonly managers: number;
+  readonly reachableManagers: number;
+}
+export declare const GetStatusResponse: MessageType<GetStatusResponse>;
+export declare function createGetStatusResponse(init?: Partial<GetStatusResponse>): GetStatusResponse;
+export declare function readGetStatusResponse(reader: Reader, end: number): GetStatusResponse;
+export declare function writeGetStatusResponse(message: GetStatusResponse, writer: Writer): Writer;
+
+export interface StackCounts {
+  /** Empty for the services outside of stacks. */
+  readonly name: string;
+  readonly services: number;
+  /** Without the tasks of jobs. */
+  readonly runningTasks: number;
+  readonly desiredTasks: number;
+}
+export declare const StackCounts: MessageType<StackCounts>;
+export declare function createStackCounts(init?: Partial<StackCounts>): StackCounts;
+export declare function readStackCounts(reader: Reader, end: number): StackCounts;
+export declare function writeStackCounts(message: StackCounts, writer: Writer): Writer;
+
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {
   /** Identifies this entry among those of the same proposer. */
@@ -5475,6 +5550,7 @@ export declare const ControlService: {
     readonly renewServiceLogin: Method<RenewServiceLoginRequest, RenewServiceLoginResponse, false, false>;
     readonly rebalanceService: Method<RebalanceServiceRequest, RebalanceServiceResponse, false, false>;
     readonly getRebalancePlan: Method<GetRebalancePlanRequest, GetRebalancePlanResponse, false, false>;
+    readonly getStatus: Method<GetStatusRequest, GetStatusResponse, false, false>;
     readonly listRoutes: Method<ListRoutesRequest, ListRoutesResponse, false, false>;
     readonly getRouteAuthority: Method<GetRouteAuthorityRequest, GetRouteAuthorityResponse, false, false>;
     readonly removeService: Method<RemoveServiceRequest, RemoveServiceResponse, false, false>;

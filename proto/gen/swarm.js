@@ -302,6 +302,12 @@ export const VolumePlaceState = globalThis.Object.freeze({
   REMOVED: 3,
 });
 
+export const ProblemSeverity = globalThis.Object.freeze({
+  ADVICE: 0,
+  WARNING: 1,
+  CRITICAL: 2,
+});
+
 export const StoreActionKind = globalThis.Object.freeze({
   UNKNOWN: 0,
   STORE_ACTION_CREATE: 1,
@@ -12695,6 +12701,207 @@ export function readVolumeRights(r, end) {
 }
 export const VolumeRights = messageType('docker.swarmkit.v1.VolumeRights', createVolumeRights, writeVolumeRights, readVolumeRights);
 
+export function createProblem(init) {
+  return { id: '', kind: '', severity: 0, objectType: '', objectName: '', nodeId: '', serviceId: '', stack: '', since: undefined, cause: '', remedy: '', command: '', rootId: '', ...init };
+}
+export function writeProblem(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.kind !== '') w.uint32(18).string(m.kind);
+  if (m.severity !== 0) w.uint32(24).int32(m.severity);
+  if (m.objectType !== '') w.uint32(34).string(m.objectType);
+  if (m.objectName !== '') w.uint32(42).string(m.objectName);
+  if (m.nodeId !== '') w.uint32(50).string(m.nodeId);
+  if (m.serviceId !== '') w.uint32(58).string(m.serviceId);
+  if (m.stack !== '') w.uint32(66).string(m.stack);
+  if (m.since !== undefined) writeTimestamp(m.since, w.uint32(74).fork()).ldelim();
+  if (m.cause !== '') w.uint32(82).string(m.cause);
+  if (m.remedy !== '') w.uint32(90).string(m.remedy);
+  if (m.command !== '') w.uint32(98).string(m.command);
+  if (m.rootId !== '') w.uint32(106).string(m.rootId);
+  return w;
+}
+export function readProblem(r, end) {
+  const m = createProblem();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.kind = r.string();
+        break;
+      }
+      case 3: {
+        m.severity = r.int32();
+        break;
+      }
+      case 4: {
+        m.objectType = r.string();
+        break;
+      }
+      case 5: {
+        m.objectName = r.string();
+        break;
+      }
+      case 6: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 7: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 8: {
+        m.stack = r.string();
+        break;
+      }
+      case 9: {
+        m.since = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 10: {
+        m.cause = r.string();
+        break;
+      }
+      case 11: {
+        m.remedy = r.string();
+        break;
+      }
+      case 12: {
+        m.command = r.string();
+        break;
+      }
+      case 13: {
+        m.rootId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Problem = messageType('docker.swarmkit.v1.Problem', createProblem, writeProblem, readProblem);
+
+export function createGetStatusRequest(init) {
+  return { onlyProblems: false, ...init };
+}
+export function writeGetStatusRequest(m, w) {
+  if (m.onlyProblems !== false) w.uint32(8).bool(m.onlyProblems);
+  return w;
+}
+export function readGetStatusRequest(r, end) {
+  const m = createGetStatusRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.onlyProblems = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetStatusRequest = messageType('docker.swarmkit.v1.GetStatusRequest', createGetStatusRequest, writeGetStatusRequest, readGetStatusRequest);
+
+export function createGetStatusResponse(init) {
+  return { problems: emptyList, advice: emptyList, stacks: emptyList, nodes: 0, readyNodes: 0, managers: 0, reachableManagers: 0, ...init };
+}
+export function writeGetStatusResponse(m, w) {
+  if (m.problems !== emptyList) for (const v of m.problems) writeProblem(v, w.uint32(10).fork()).ldelim();
+  if (m.advice !== emptyList) for (const v of m.advice) writeProblem(v, w.uint32(18).fork()).ldelim();
+  if (m.stacks !== emptyList) for (const v of m.stacks) writeStackCounts(v, w.uint32(26).fork()).ldelim();
+  if (m.nodes !== 0) w.uint32(32).uint32(m.nodes);
+  if (m.readyNodes !== 0) w.uint32(40).uint32(m.readyNodes);
+  if (m.managers !== 0) w.uint32(48).uint32(m.managers);
+  if (m.reachableManagers !== 0) w.uint32(56).uint32(m.reachableManagers);
+  return w;
+}
+export function readGetStatusResponse(r, end) {
+  const m = createGetStatusResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.problems = withElement(m.problems, readProblem(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.advice = withElement(m.advice, readProblem(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.stacks = withElement(m.stacks, readStackCounts(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.nodes = r.uint32();
+        break;
+      }
+      case 5: {
+        m.readyNodes = r.uint32();
+        break;
+      }
+      case 6: {
+        m.managers = r.uint32();
+        break;
+      }
+      case 7: {
+        m.reachableManagers = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetStatusResponse = messageType('docker.swarmkit.v1.GetStatusResponse', createGetStatusResponse, writeGetStatusResponse, readGetStatusResponse);
+
+export function createStackCounts(init) {
+  return { name: '', services: 0, runningTasks: 0, desiredTasks: 0, ...init };
+}
+export function writeStackCounts(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.services !== 0) w.uint32(16).uint32(m.services);
+  if (m.runningTasks !== 0) writeUint64(w.uint32(24), m.runningTasks);
+  if (m.desiredTasks !== 0) writeUint64(w.uint32(32), m.desiredTasks);
+  return w;
+}
+export function readStackCounts(r, end) {
+  const m = createStackCounts();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.services = r.uint32();
+        break;
+      }
+      case 3: {
+        m.runningTasks = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.desiredTasks = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StackCounts = messageType('docker.swarmkit.v1.StackCounts', createStackCounts, writeStackCounts, readStackCounts);
+
 export function createInternalRaftRequest(init) {
   return { id: 0, action: emptyList, baseVersion: 0, transactions: emptyList, ...init };
 }
@@ -15645,6 +15852,15 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/GetRebalancePlan',
       request: GetRebalancePlanRequest,
       response: GetRebalancePlanResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    getStatus: {
+      path: '/docker.swarmkit.v1.Control/GetStatus',
+      request: GetStatusRequest,
+      response: GetStatusResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -13,6 +13,9 @@ function swarmParts(context: Context): Part[] {
         swarmCommand(context),
       ];
     }),
+    part(['status'], async () =>
+      (await import('./commands/status/status.ts')).statusCommand(context),
+    ),
     part(['node'], async () => (await import('./commands/node/node.ts')).nodeCommand(context)),
     part(['service'], async (rest) =>
       (await import('./commands/service/service.ts')).serviceCommand(context, rest),

@@ -40,6 +40,7 @@ import { certificateFamilies } from './families/certificates.ts';
 import { clusterFamilies } from './families/cluster.ts';
 import { edgeFamilies } from './families/edge.ts';
 import { managerFamilies } from './families/manager.ts';
+import { problemFamilies } from './families/problems.ts';
 import { processFamilies } from './families/process.ts';
 import { storageFamilies } from './families/storage.ts';
 import { taskFamilies } from './families/tasks.ts';
@@ -316,6 +317,7 @@ describe('metrics', () => {
     for (const { name } of [
       agentFamilies,
       certificateFamilies,
+      problemFamilies,
       clusterFamilies,
       edgeFamilies,
       managerFamilies,

@@ -9,11 +9,13 @@ import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { slices } from '#lib/slices';
 import type { UsageDeps } from '#machine/containers/stats/watch-usage';
+import { openProblems } from '#proto/model/problems';
 import { type AgentState, agentFamilies } from './families/agent.ts';
 import { certificateFamilies, readCertificates } from './families/certificates.ts';
 import { clusterFamilies, readCluster } from './families/cluster.ts';
 import { edgeFamilies, readEdge } from './families/edge.ts';
 import { type ManagerState, managerFamilies } from './families/manager.ts';
+import { problemFamilies } from './families/problems.ts';
 import { processFamilies, readProcess } from './families/process.ts';
 import { readStorage, storageFamilies } from './families/storage.ts';
 import { taskFamilies } from './families/tasks.ts';
@@ -80,6 +82,10 @@ export class Exporter {
       certificates: async () => {
         const store = this.#leaderStore();
         return render(certificateFamilies, store && readCertificates(store.view));
+      },
+      problems: async () => {
+        const store = this.#leaderStore();
+        return render(problemFamilies, store && openProblems(store.view));
       },
       storage: async () => {
         const store = this.#leaderStore();

@@ -188,6 +188,7 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
     'manager/explain',
     'manager/history',
     'manager/one-off',
+    'manager/problems',
     'manager/takeover',
     'manager/volumes',
   ],
@@ -196,6 +197,13 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
   'manager/images': ['manager/scheduler'],
   'manager/network-tables': ['manager/history'],
   'manager/orchestrator': ['manager/history'],
+  'manager/problems': [
+    'manager/backups',
+    'manager/edge',
+    'manager/explain',
+    'manager/orchestrator',
+    'manager/scheduler',
+  ],
   'manager/releases': ['manager/autoscale'],
   'manager/volumes': ['manager/orchestrator', 'manager/scheduler'],
 };

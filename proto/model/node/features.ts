@@ -35,3 +35,20 @@ export function usesFeature(
     networks: attachmentsOf(spec?.task, spec).flatMap(({ target }) => networkOf(target) ?? []),
   });
 }
+
+interface FeatureView {
+  readonly service: { all(): readonly Service[] };
+  readonly network: { get(id: string): Network | undefined };
+}
+
+/** Tells whether any service uses a feature. It looks at the services once for each feature. */
+export function usedFeatures({ service, network }: FeatureView): (feature: Feature) => boolean {
+  const known = new Map<Feature, boolean>();
+  return (feature) => {
+    const isUsed =
+      known.get(feature) ??
+      service.all().some((one) => usesFeature(one, feature, (id) => network.get(id)));
+    known.set(feature, isUsed);
+    return isUsed;
+  };
+}

@@ -1,8 +1,10 @@
 /** Services as the API shows them. */
+
 import {
   type Endpoint,
   type JobSchedule,
   type JobStatus,
+  type Problem,
   type Service,
   ServiceSpec,
   type ListServiceStatusesResponseServiceStatus as ServiceStatus,
@@ -15,6 +17,7 @@ import type { ReleaseJson } from '#services/api-types/edge';
 import { encodeOrEmpty } from './codec.ts';
 import { followJson } from './follow.ts';
 import { ifSet, metaJson } from './meta.ts';
+import { problemJson } from './problem.ts';
 import { releaseJson } from './release.ts';
 import { autoscaleJson, rebalanceJson, specWithLiveReplicas } from './scaling.ts';
 import { port } from './spec/common.ts';
@@ -74,8 +77,8 @@ function scheduleJson(service: Service, schedule: JobSchedule | undefined) {
   };
 }
 
-/** `status` is given only if the client asked for it. */
-export function serviceJson(service: Service, status?: ServiceStatus) {
+/** `status` and the service's worst `problem` are given only if the client asked for the status. */
+export function serviceJson(service: Service, status?: ServiceStatus, problem?: Problem) {
   const { previousSpec, updateStatus, jobStatus } = service;
   return {
     ID: service.id,
@@ -93,6 +96,7 @@ export function serviceJson(service: Service, status?: ServiceStatus) {
             CompletedTasks: status.completedTasks,
           },
         }),
+    ...ifSet('Problem', problem && problemJson(problem)),
     ...(jobStatus === undefined ? {} : { JobStatus: jobStatusJson(service, jobStatus) }),
     ...(service.isHeld ? { RunsInDocker: true } : {}),
     ...ifSet('AutoscaleStatus', autoscaleJson(service)),

@@ -12,6 +12,7 @@ import { oneOffRoutes } from './cluster/one-off.ts';
 import { portForwardRoutes } from './cluster/port-forward.ts';
 import { secretAndConfigRoutes } from './cluster/secrets-and-configs.ts';
 import { serviceRoutes } from './cluster/services.ts';
+import { statusRoutes } from './cluster/status.ts';
 import { swarmRoutes } from './cluster/swarm.ts';
 import { takeoverMemberRoutes } from './cluster/takeover-member.ts';
 import { taskRoutes } from './cluster/tasks.ts';
@@ -60,6 +61,7 @@ export const routeTable: Routes = withAudit([
   ...taskRoutes,
   ...insideTaskRoutes,
   ...oneOffRoutes,
+  ...statusRoutes,
   ...portForwardRoutes,
   ...logRoutes,
   ...archiveRoutes,

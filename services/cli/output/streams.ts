@@ -1,6 +1,8 @@
 /** The standard streams, and what a command can do with them. */
+
 import { visibleLines } from '#lib/text/visible';
 import type { Live, Stream } from './terminal/live.ts';
+import type { Paint } from './terminal/text.ts';
 
 export interface Streams {
   readonly stdout: Stream;
@@ -15,6 +17,15 @@ export interface Table {
   readonly brief?: Table;
 }
 
+export interface Style {
+  readonly paint: Paint;
+  /** Breaks a text into lines that fit beside a margin of this width. */
+  wrap(text: string, margin: number): string[];
+}
+
+/** Makes a text with colours. It must escape the control characters of what it quotes. */
+export type Styled = (style: Style) => string;
+
 export interface Output {
   /**
    * Prints results to standard output. On a terminal, control characters in strings are escaped.
@@ -24,8 +35,16 @@ export interface Output {
   note(text: string | Uint8Array): void;
   /** Exists if standard output is a terminal. Commands use `printTable` or `printList`. */
   readonly printFitted?: ((table: Table) => void) | undefined;
+  /** Exists if standard output is a terminal. Commands use the function of this name. */
+  readonly printStyled?: ((render: Styled) => void) | undefined;
   /** Exists if standard error is a terminal. */
   readonly live?: Live | undefined;
+}
+
+/** Outside a terminal, the text has no colours and its lines are not broken. */
+export function printStyled(output: Output, render: Styled): void {
+  if (output.printStyled !== undefined) output.printStyled(render);
+  else output.print(render({ paint: (_tone, text) => text, wrap: (text) => [text] }));
 }
 
 /** Escapes control characters on a terminal only; files and pipes get the text unchanged. */

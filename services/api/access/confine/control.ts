@@ -18,6 +18,7 @@ import { hasRole } from '#proto/model/access/roles';
 import { isActive } from '#proto/model/task-state';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
+import { ownStatus } from './problems.ts';
 import { ownRoutes } from './routes.ts';
 import { type Labelled, notFound, type Scope } from './scope.ts';
 import { storageFilters } from './storage.ts';
@@ -83,6 +84,7 @@ function readFilters(scope: Scope): ReadFilters {
     getServiceExplanation: ofService,
     getRebalancePlan: ofService,
     listRoutes: (response) => ownRoutes(user, response),
+    getStatus: (response) => ownStatus(user, response),
     getRouteAuthority: (response) => response,
     getTask: ({ task }) => ({ task: seen('task', task, seesTask) }),
     listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask) }),

@@ -7,9 +7,8 @@ import {
   type NodeSpecMembership,
   Version,
 } from '#proto/gen/swarm';
-import { conditionsOf, type IsUsed, summarize } from '#proto/model/node/conditions';
-import { type Feature, usesFeature } from '#proto/model/node/features';
-import type { Swarm } from '../../backend.ts';
+import { conditionsOf, summarize } from '#proto/model/node/conditions';
+import { usedFeatures } from '#proto/model/node/features';
 import { membershipWords, nodeJson, nodeSpec, roleWords } from '../../convert/node.ts';
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
@@ -49,19 +48,6 @@ function listFilters(filters: Filters): Partial<ListNodesRequestFilters> {
   };
 }
 
-/** Looks at the services once for each feature, in this manager's copy of the state. */
-function usedFeatures(swarm: Swarm): IsUsed {
-  const { service: services, network: networks } = swarm.localStore().view;
-  const known = new Map<Feature, boolean>();
-  return (feature) => {
-    const isUsed =
-      known.get(feature) ??
-      services.all().some((service) => usesFeature(service, feature, (id) => networks.get(id)));
-    known.set(feature, isUsed);
-    return isUsed;
-  };
-}
-
 /**
  * Adds the conditions that refuse tasks to the version of the engine. `docker node ls` has no column
  * for them, and this is the only one that it prints unchanged and does not act on.
@@ -78,7 +64,7 @@ function withRefusals(node: Node): Node {
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const nodes = await listNodes(control, request, listFilters(request.filters(filterKeys)));
-  const isUsed = usedFeatures(backend.swarm);
+  const isUsed = usedFeatures(backend.swarm.localStore().view);
   const isDockerCli = request.header('user-agent').startsWith('Docker-Client/');
   const shown = isDockerCli ? nodes.map(withRefusals) : nodes;
   return jsonList(shown, (node) => nodeJson(node, conditionsOf(node, isUsed)));
@@ -87,7 +73,7 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const node = await resolveNode(control, request, request.param('id'));
-  return json(nodeJson(node, conditionsOf(node, usedFeatures(backend.swarm))));
+  return json(nodeJson(node, conditionsOf(node, usedFeatures(backend.swarm.localStore().view))));
 }
 
 async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {

@@ -4,6 +4,7 @@
  */
 
 import { must } from '#lib/assert';
+import { groupBy } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 import {
   CreateServiceRequest,
@@ -15,6 +16,7 @@ import {
   Version,
 } from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
+import { openProblems } from '#proto/model/problems';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
 import { droppedKeptWarnings } from '#proto/model/volumes/kept';
@@ -28,7 +30,7 @@ import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { type Control, callOptions, listNodes } from './control.ts';
+import { type Control, callOptions, listNodes, localView } from './control.ts';
 import { historyRoutes } from './history.ts';
 import { ingressOf } from './ingress.ts';
 import { loginRoutes } from './login.ts';
@@ -85,7 +87,12 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const withStatus = request.flag('status') && request.speaks('1.41') && services.length > 0;
   if (!withStatus) return jsonList(services, serviceJson);
   const statuses = await statusesOf(control, request, services);
-  return jsonList(services, (service) => serviceJson(service, statuses.get(service.id)));
+  const view = localView(backend.swarm);
+  const ofServices = (view ? openProblems(view) : []).filter((one) => one.objectType === 'service');
+  const problems = groupBy(ofServices, ({ serviceId }) => serviceId);
+  return jsonList(services, (service) =>
+    serviceJson(service, statuses.get(service.id), problems.get(service.id)?.[0]),
+  );
 }
 
 async function inspect({ backend, user }: RouteDeps, request: ApiRequest): Promise<Answer> {

@@ -63,6 +63,13 @@ const routesColumn: Column<ServiceJson> = {
   cell: ({ Spec }) => entriesOf(routesText(Spec)).join(', '),
 };
 
+/** Only on a terminal, because scripts read the columns of other lists. */
+const warningColumn: Column<ServiceJson> = {
+  head: 'WARNING',
+  name: 'Warning',
+  cell: ({ Problem }) => Problem?.Cause ?? '',
+};
+
 export type ListFlags = ListOptions & { readonly filter: readonly string[] };
 
 /** Returns the services that match the filters, with their numbers of tasks unless `quiet`. */
@@ -81,7 +88,15 @@ export function printServices(
   const hasRoutes = services.some(({ Spec }) => routesText(Spec) !== '');
   const isTemplate = !['table', 'json'].includes(flags.format ?? 'table');
   const all = hasRoutes || isTemplate ? [...columns, routesColumn] : columns;
-  printList(context, sorted, all, ({ ID }) => shortId(ID), flags);
+  const isFitted = context.printFitted !== undefined && (flags.format ?? 'table') === 'table';
+  const isWarning = isFitted && services.some(({ Problem }) => Problem !== undefined);
+  printList(
+    context,
+    sorted,
+    isWarning ? [...all, warningColumn] : all,
+    ({ ID }) => shortId(ID),
+    flags,
+  );
 }
 
 async function list(context: Context, flags: ListFlags): Promise<void> {

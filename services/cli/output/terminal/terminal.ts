@@ -3,7 +3,7 @@ import type { Clock } from '#lib/clock';
 import { forStream, isScreen, type Output, type Streams } from '../streams.ts';
 import { fitTable } from './fit.ts';
 import { Live } from './live.ts';
-import { type Paint, paragraph, withColour, withoutColour } from './text.ts';
+import { type Paint, paragraph, withColour, withoutColour, wrapped } from './text.ts';
 
 /** Wraps a message, and colours the word that begins an error or a warning. */
 function marked(text: string, width: number, paint: Paint): string {
@@ -34,6 +34,10 @@ export function terminalOutput(streams: Streams, clock: Clock): Output {
     },
     printFitted: isScreen(stdout, env)
       ? (table) => print(fitTable(table, stdout.columns, paint))
+      : undefined,
+    printStyled: isScreen(stdout, env)
+      ? (render) =>
+          print(render({ paint, wrap: (text, margin) => wrapped(text, stdout.columns - margin) }))
       : undefined,
     live,
   };

@@ -1,0 +1,50 @@
+/** Answers `shoal status`. */
+import { groupBy, sum } from '#lib/collections';
+import { adviceOf } from '#manager/problems/advice';
+import type { ReadTx } from '#manager/store/types';
+import { GetStatusResponse, NodeStatusState, type StackCounts } from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
+import { openProblems } from '#proto/model/problems';
+import { isJob } from '#proto/model/revision/iteration';
+import { listStatusesInTurns } from './service/status.ts';
+import type { ControlDeps, ControlHandlers } from './types.ts';
+
+async function countStacks(view: ReadTx): Promise<StackCounts[]> {
+  const groups = groupBy(view.service.all(), ({ spec }) => stackOf(spec?.annotations));
+  const stacks: StackCounts[] = [];
+  const lasting = view.service.all().flatMap(({ id, spec }) => (isJob(spec) ? [] : id));
+  const { statuses } = await listStatusesInTurns(view, { services: lasting });
+  const byId = new Map(statuses.map((status) => [status.serviceId, status]));
+  for (const [name, services] of groups) {
+    const counts = services.flatMap(({ id }) => byId.get(id) ?? []);
+    stacks.push({
+      name,
+      services: services.length,
+      // The surplus task of an update must not make up for a missing one of another service.
+      runningTasks: sum(counts.map((one) => Math.min(one.runningTasks, one.desiredTasks))),
+      desiredTasks: sum(counts.map((one) => one.desiredTasks)),
+    });
+  }
+  return stacks.sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+export function statusHandlers(deps: ControlDeps): Pick<ControlHandlers, 'getStatus'> {
+  return {
+    getStatus: async ({ onlyProblems }) => {
+      const { view } = deps.store;
+      const problems = openProblems(view);
+      if (onlyProblems) return GetStatusResponse.create({ problems });
+      const voters = deps.membership().members.filter(({ learner }) => learner !== true);
+      const nodes = view.node.all();
+      return {
+        problems,
+        advice: adviceOf(view, voters),
+        stacks: await countStacks(view),
+        nodes: nodes.length,
+        readyNodes: nodes.filter(({ status }) => status?.state === NodeStatusState.READY).length,
+        managers: voters.length,
+        reachableManagers: voters.filter(({ reachable }) => reachable).length,
+      };
+    },
+  };
+}

@@ -1,0 +1,56 @@
+/** Finds what is not wrong yet, but would make the next failure worse. Pure. */
+import { groupBy } from '#lib/collections';
+import { configuredVolumes, placeKey } from '#manager/backups/configured';
+import { type Hint, hint } from '#manager/explain/finding';
+import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
+import type { ReadTx } from '#manager/store/types';
+import { type Node, type Problem, ProblemSeverity } from '#proto/gen/swarm';
+import { settings } from '#proto/model/settings/table';
+import { isRetired, type Voter } from './nodes.ts';
+import { ofNode, ofService, type ProblemObject, problemOf, theSwarm } from './symptom.ts';
+
+function advice(kind: string, object: ProblemObject, cause: string, help: Hint): Problem {
+  const id = [kind, object.serviceId ?? object.nodeId ?? []].flat().join('/');
+  return problemOf(id, object, { kind, severity: ProblemSeverity.ADVICE, cause, hints: [help] });
+}
+
+function aboutManagers({ length }: readonly Voter[]): Problem[] {
+  if (length > 2) return [];
+  const cause =
+    length === 1
+      ? 'has a single manager: while it is away, no task is replaced'
+      : 'has two managers: if either fails, the swarm has no leader';
+  return [advice('few-managers', theSwarm, cause, hint('Have three', 'node', 'promote', 'NODE'))];
+}
+
+function aboutNode(node: Node): Problem[] {
+  const object = ofNode(node);
+  if (isRetired(node)) {
+    const help = hint('If it will not return, remove it', 'node', 'rm', object.objectName);
+    return [advice('node-retired', object, 'is drained and down', help)];
+  }
+  if (!node.description?.conditions.some(({ type }) => type === 'reboot-required')) return [];
+  const help = hint('Reboot the nodes in turn', 'node', 'reboot', '--all', '--if-required');
+  return [advice('reboot-required', object, 'needs a reboot after an update', help)];
+}
+
+function aboutVolumes(view: ReadTx): Problem[] {
+  const scheduled = configuredVolumes(view).filter(({ policy }) => policy?.times !== undefined);
+  const covered = new Set(scheduled.map(placeKey));
+  const bare = serviceVolumes(view).filter(
+    (one) => !covered.has(placeKey(one)) && !one.mount.readonly,
+  );
+  return [...groupBy(bare, ({ service }) => service)].map(([service, volumes]) => {
+    const [first, ...others] = new Set(volumes.map(({ name }) => name));
+    const names =
+      others.length === 0
+        ? `volume ${first} has`
+        : `volume ${first} and ${others.length} more have`;
+    const help = hint(`Give the volume the label ${settings.backupSchedule.name}`);
+    return advice('no-backup', ofService(service), `${names} no scheduled backup`, help);
+  });
+}
+
+export function adviceOf(view: ReadTx, voters: readonly Voter[]): Problem[] {
+  return [...aboutManagers(voters), ...view.node.all().flatMap(aboutNode), ...aboutVolumes(view)];
+}

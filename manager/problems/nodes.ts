@@ -1,0 +1,158 @@
+/** Judges the nodes and the majority of managers. Pure. */
+import { unlessInvalid } from '#lib/errors';
+import { certificateInfo, type Validity } from '#lib/tls/certificate';
+import { hint } from '#manager/explain/finding';
+import type { ReadTx } from '#manager/store/types';
+import {
+  type Node,
+  type NodeCondition,
+  NodeRole,
+  NodeSpecAvailability,
+  NodeStatusState,
+  ProblemSeverity,
+} from '#proto/gen/swarm';
+import { conditionsOf } from '#proto/model/node/conditions';
+import { usedFeatures } from '#proto/model/node/features';
+import { rebootMarkOf } from '#proto/model/node/reboot';
+import { rfc3339, timestampOfMs } from '#proto/model/time';
+import {
+  ids,
+  minuteMs,
+  ofNode,
+  type Symptom,
+  symptom,
+  theSwarm,
+  undecided,
+  type Verdict,
+} from './symptom.ts';
+
+const { WARNING, CRITICAL } = ProblemSeverity;
+
+/** A member of the Raft group that has a vote. */
+export interface Voter {
+  readonly nodeId: string;
+  readonly reachable: boolean;
+}
+
+/** Shorter than the patience with services, so that the node is listed before what it causes. */
+const lostMs = 10_000;
+/** For `shoal node reboot`, which waits about as long for a machine itself. */
+export const plannedRebootMs = 15 * minuteMs;
+/** For a machine or a daemon that has said that it stops. */
+export const announcedStopMs = 5 * minuteMs;
+/** A node renews its certificate after at most 80% of its life. */
+const certificateLeftMin = 0.1;
+
+export function isRebooting({ spec }: Node): boolean {
+  return rebootMarkOf(spec?.annotations?.labels)?.kind === 'open';
+}
+
+/** A user has emptied the worker and turned it off. Managers are often drained for good. */
+export function isRetired(node: Node): boolean {
+  const isDrained = node.spec?.availability === NodeSpecAvailability.DRAIN;
+  const isDown = node.status?.state === NodeStatusState.DOWN;
+  return isDrained && isDown && node.role === NodeRole.WORKER && !isRebooting(node);
+}
+
+function patienceWith(node: Node): number {
+  if (isRebooting(node)) return plannedRebootMs;
+  const { shutdownAt, returnWithin } = node.status ?? {};
+  return (shutdownAt ?? returnWithin) === undefined ? lostMs : announcedStopMs;
+}
+
+function lossOf(node: Node, isUnreachable: boolean): Verdict | undefined {
+  const hints = [hint('Check the machine and its network. There, run', 'doctor')];
+  const common = { severity: WARNING, hints, patienceMs: patienceWith(node) };
+  if (node.status?.state === NodeStatusState.DOWN) {
+    const { message } = node.status;
+    return { ...common, kind: 'node-down', cause: `is down${message && `: ${message}`}` };
+  }
+  if (isUnreachable) {
+    const cause = 'is a manager that the leader does not reach, so it has no vote';
+    return { ...common, kind: 'manager-unreachable', cause };
+  }
+  // What waits for a node that is drained for its reboot then follows from this.
+  if (!isRebooting(node) || node.spec?.availability !== NodeSpecAvailability.DRAIN)
+    return undefined;
+  const resume = hint('Complete the reboot', 'node', 'reboot', ofNode(node).objectName);
+  const cause = 'is still drained for a reboot';
+  return { ...common, kind: 'reboot-unfinished', cause, hints: [resume] };
+}
+
+function judgePresence(node: Node, isUnreachable: boolean): Symptom[] {
+  const id = ids.node(node.id);
+  const loss = isRetired(node) ? undefined : lossOf(node, isUnreachable);
+  if (loss !== undefined) return [symptom(id, ofNode(node), loss)];
+  const isKnown = node.status?.state === NodeStatusState.READY || isRetired(node);
+  return isKnown ? [] : [undecided(id)];
+}
+
+/** `lostId` is the symptom of a node that is away, which others then cannot reach. */
+function judgeCondition(node: Node, condition: NodeCondition, lostId: string): Symptom[] {
+  const { type, summary, message, refusesTasks } = condition;
+  if (type === 'reboot-required') return [];
+  // A node may have several conditions of its network, and a disk fills before it is full.
+  const aspect = type === 'network' ? summary : type.replace(/^disk-.*/, 'disk');
+  const id = `condition/${node.id}/${aspect}`;
+  if (node.status?.state !== NodeStatusState.READY) return [undecided(id)];
+  const hints = [hint('On that node, run', 'doctor')];
+  const severity = refusesTasks ? CRITICAL : WARNING;
+  const rootId = type === 'network' ? lostId : '';
+  return [symptom(id, ofNode(node), { kind: type, severity, cause: message, hints, rootId })];
+}
+
+const validities = new WeakMap<Uint8Array, Validity | undefined>();
+
+function judgeCertificate(node: Node, nowMs: number): Symptom[] {
+  const pem = node.certificate?.certificate;
+  if (pem === undefined || pem.length === 0) return [];
+  if (!validities.has(pem)) {
+    validities.set(
+      pem,
+      unlessInvalid(() => certificateInfo(Buffer.from(pem).toString())),
+    );
+  }
+  const { notBeforeMs = 0, notAfterMs = Number.POSITIVE_INFINITY } = validities.get(pem) ?? {};
+  if (!(notAfterMs - nowMs < certificateLeftMin * (notAfterMs - notBeforeMs))) return [];
+  const when = `${notAfterMs < nowMs ? 'expired' : 'expires'} at ${rfc3339(timestampOfMs(notAfterMs))}`;
+  return [
+    symptom(`certificate/${node.id}`, ofNode(node), {
+      kind: 'node-certificate',
+      severity: WARNING,
+      cause: `has not renewed its certificate, which ${when}`,
+      hints: [hint('On that node, run', 'doctor')],
+      rootId: ids.node(node.id),
+    }),
+  ];
+}
+
+function judgeMajority(voters: readonly Voter[]): Symptom[] {
+  const missing = voters.filter(({ reachable }) => !reachable);
+  const reached = voters.length - missing.length;
+  const [first] = missing;
+  if (first === undefined || reached > Math.floor(voters.length / 2) + 1) return [];
+  return [
+    symptom('majority', theSwarm, {
+      kind: 'no-spare-manager',
+      severity: CRITICAL,
+      cause: `${reached} of ${voters.length} managers are reachable: if one more fails, the swarm has no leader`,
+      hints: [hint('Bring the others back, or demote them and promote workers', 'node', 'ls')],
+      rootId: ids.node(first.nodeId),
+    }),
+  ];
+}
+
+export function judgeNodes(view: ReadTx, voters: readonly Voter[], nowMs: number): Symptom[] {
+  const nodes = view.node.all();
+  const unreachable = new Set(voters.flatMap((one) => (one.reachable ? [] : one.nodeId)));
+  const presence = nodes.flatMap((node) => judgePresence(node, unreachable.has(node.id)));
+  const lostId = presence.find(({ problem }) => problem !== undefined)?.id ?? '';
+  const isUsed = usedFeatures(view);
+  const others = nodes
+    .filter((node) => !isRetired(node))
+    .flatMap((node) => [
+      ...conditionsOf(node, isUsed).flatMap((one) => judgeCondition(node, one, lostId)),
+      ...judgeCertificate(node, nowMs),
+    ]);
+  return [...presence, ...judgeMajority(voters), ...others];
+}

@@ -1,0 +1,189 @@
+/** Judges the tasks and the last update of a service, by the findings of `service explain`. Pure. */
+import { findingsOf } from '#manager/explain/explain';
+import { type Finding, hint, type Scope, serviceName } from '#manager/explain/finding';
+import type { Explained } from '#manager/explain/placement';
+import { compareAge } from '#manager/orchestrator/slot';
+import { hasEnded, isActive, reportedAtMs } from '#manager/orchestrator/task';
+import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
+import { readHomes } from '#manager/scheduler/volumes/homes';
+import { awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
+import { slotKey } from '#manager/store/types';
+import {
+  NodeStatusState,
+  ProblemSeverity,
+  ReleaseVerdictResult,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
+import { dependenciesOf } from '#proto/model/depends-on';
+import { isJob } from '#proto/model/revision/iteration';
+import { isUpdateOpen } from '#proto/model/scaling/open-update';
+import { restartPolicyOf } from '#proto/model/spec-defaults';
+import { observedState } from '#proto/model/task-state';
+import { msOfTimestamp } from '#proto/model/time';
+import { isRebooting } from './nodes.ts';
+import {
+  ids,
+  minuteMs,
+  ofService,
+  type Symptom,
+  symptom,
+  undecided,
+  type Verdict,
+} from './symptom.ts';
+
+const { WARNING, CRITICAL } = ProblemSeverity;
+
+/** A task may pull a large image or wait for a migration. An update gives it the same time. */
+export const slowStartMs = 10 * minuteMs;
+/** After this time, the revision before a failed update counts as the wanted one. */
+export const abortedShownMs = 24 * 60 * minuteMs;
+/** A registry may be away, and a quiet release may need time for its requests. */
+const stalledMs = 60 * minuteMs;
+/** A command that succeeds and is restarted after such a delay is a job that runs at intervals. */
+const intervalMsMin = minuteMs;
+
+/** The nodes that have the task's data or, without any, that ran its replica last. */
+function nodesOf({ view }: Scope, task: Task): readonly string[] {
+  if (awaitedVolume(task))
+    return readHomes(view)
+      .recordOf(task)
+      .places.map((one) => one.nodeId);
+  if (task.nodeId !== '') return [task.nodeId];
+  const placed = view.task
+    .where('slot', slotKey(task.serviceId, task.slot))
+    .filter(({ nodeId }) => nodeId !== '');
+  return placed
+    .sort(compareAge)
+    .slice(-1)
+    .map(({ nodeId }) => nodeId);
+}
+
+/** The node whose absence the tasks suffer from, or else a service that they wait for. */
+function rootOf(scope: Scope, { finding, tasks }: Explained): string | undefined {
+  const { view, service } = scope;
+  const away = tasks
+    .slice(0, 20)
+    .flatMap((task) => nodesOf(scope, task))
+    .flatMap((id) => view.node.get(id) ?? [])
+    .find((node) => node.status?.state !== NodeStatusState.READY || isRebooting(node));
+  if (away !== undefined) return ids.node(away.id);
+  const awaited = dependenciesOf(service.spec)
+    .filter(
+      (dependency) => finding.kind === 'dependency' && finding.reason.includes(dependency.service),
+    )
+    .flatMap((dependency) => view.service.where('name', dependency.service.toLowerCase()));
+  return awaited[0] && ids.tasks(awaited[0].id);
+}
+
+function kindOf({ service }: Scope, { kind, isLoop, isOutOfMemory }: Finding): string {
+  if (kind === 'volume') return 'waits-for-data';
+  if (isOutOfMemory) return 'out-of-memory';
+  if (isJob(service.spec) && (kind === 'failing' || kind === 'ended')) return 'job-failed';
+  return isLoop ? 'crash-loop' : 'missing-replicas';
+}
+
+function causeOf({ finding, tasks: [task] }: Explained): string {
+  const [refusal] = finding.refusals ?? [];
+  // The scheduler's own line names all conditions.
+  if (finding.kind === 'placement' && task?.status?.err) return task.status.err;
+  return finding.kind === 'nodes' && refusal
+    ? `${finding.reason}: ${refusal.reason}`
+    : finding.reason;
+}
+
+function isIntervalJob({ service }: Scope, { isCleanExit }: Finding): boolean {
+  return isCleanExit === true && restartPolicyOf(service.spec?.task).delayMs >= intervalMsMin;
+}
+
+function isTrouble(scope: Scope, { finding, tasks }: Explained): boolean {
+  if (isIntervalJob(scope, finding)) return false;
+  if (finding.needsAction || finding.isOutOfMemory) return true;
+  if (finding.kind === 'ended') return false;
+  return tasks.some((task) => scope.nowMs - reportedAtMs(task) > slowStartMs);
+}
+
+/** Critical if no replica is sound, unless the revision before an update still serves. */
+function severityOf({ view, service }: Scope, troubles: readonly Explained[]): ProblemSeverity {
+  if (isJob(service.spec)) return WARNING;
+  const unsound = new Set(
+    troubles.flatMap(({ finding, tasks }) => (finding.needsAction ? tasks : [])),
+  );
+  const serves = (task: Task): boolean =>
+    observedState(task) === TaskState.RUNNING && isActive(task) && !unsound.has(task);
+  return view.task.where('service', service.id).some(serves) ? WARNING : CRITICAL;
+}
+
+function judgeTasks(scope: Scope, findings: readonly Explained[]): Symptom[] {
+  const { view, service } = scope;
+  const id = ids.tasks(service.id);
+  const ofTasks = findings.filter(
+    ({ finding, tasks }) => tasks.length > 0 || (finding.kind === 'nodes' && finding.needsAction),
+  );
+  const troubles = ofTasks.filter((one) => isTrouble(scope, one));
+  const [worst] = troubles;
+  if (worst === undefined) {
+    const isStarting = ofTasks.some(({ finding }) => !['ended', 'failing'].includes(finding.kind));
+    // The run of a job that follows a failed one may fail, too.
+    const runs = (task: Task): boolean => isActive(task) && !hasEnded(task);
+    const isRunningJob = isJob(service.spec) && view.task.where('service', service.id).some(runs);
+    return isStarting || isRunningJob ? [undecided(id)] : [];
+  }
+  const { finding, tasks } = worst;
+  const explain = hint('See all reasons', 'service', 'explain', serviceName(scope));
+  const count = tasks.length > 1 ? `${tasks.length} tasks: ` : '';
+  return [
+    symptom(id, ofService(service), {
+      kind: kindOf(scope, finding),
+      severity: severityOf(scope, troubles),
+      cause: `${count}${causeOf(worst)}`,
+      // The remedies of a wait for data can lose that data, so the user must read all of them.
+      hints: finding.kind === 'volume' ? [explain] : [...(finding.hints ?? []), explain],
+      rootId: rootOf(scope, worst),
+    }),
+  ];
+}
+
+function rolloutVerdict(
+  scope: Scope,
+  { kind, needsAction, reason, hints }: Finding,
+): Verdict | undefined {
+  const { service, nowMs } = scope;
+  const common = { severity: WARNING, hints, rootId: ids.tasks(service.id) };
+  if (kind === 'release') {
+    const isUndecided = service.release?.verdict?.result === ReleaseVerdictResult.UNDECIDED;
+    const cause = `its release gets no verdict: ${reason}`;
+    const verdict = { ...common, kind: 'release-stalled', cause, patienceMs: stalledMs };
+    return needsAction && isUndecided ? verdict : undefined;
+  }
+  if (isPaused(service)) return { ...common, kind: 'update-paused', cause: reason };
+  const ageMs = nowMs - msOfTimestamp(service.updateStatus?.completedAt);
+  if (isUnderWay(service) || ageMs > abortedShownMs) return undefined;
+  return { ...common, kind: 'update-aborted', cause: `an update was rolled back: ${reason}` };
+}
+
+function judgeRollout(scope: Scope, findings: readonly Explained[]): Symptom[] {
+  const { service } = scope;
+  const id = `update/${service.id}`;
+  const found = findings.find(({ finding }) => ['update', 'release'].includes(finding.kind));
+  const verdict = found && rolloutVerdict(scope, found.finding);
+  if (verdict !== undefined) return [symptom(id, ofService(service), verdict)];
+  return isUpdateOpen(service) ? [undecided(id)] : [];
+}
+
+function judgeFollowing({ service }: Scope, findings: readonly Explained[]): Symptom[] {
+  return findings
+    .filter(({ finding, tasks }) => finding.kind === 'image' && tasks.length === 0)
+    .map(({ finding: { reason: cause, hints } }) =>
+      symptom(`follow/${service.id}`, ofService(service), {
+        ...{ kind: 'tag-not-followed', severity: WARNING, cause, hints },
+        ...{ patienceMs: stalledMs, rootId: `update/${service.id}` },
+      }),
+    );
+}
+
+export async function judgeService(scope: Scope): Promise<Symptom[]> {
+  if (scope.service.isHeld || scope.service.pendingDelete) return [];
+  const findings = await findingsOf(scope);
+  return [judgeTasks, judgeRollout, judgeFollowing].flatMap((judge) => judge(scope, findings));
+}

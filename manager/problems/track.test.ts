@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { ProblemSeverity } from '#proto/gen/swarm';
+import { msOfTimestamp } from '#proto/model/time';
+import { runs } from '#test/support/runs';
+import { type Symptom, symptom, theSwarm, undecided, type Verdict } from './symptom.ts';
+import { goneMs, newLeaderMs, rewordMs, type Tracked, track } from './track.ts';
+
+const stepMs = 3_000;
+
+function seen(id: string, change: Partial<Verdict> = {}): Symptom {
+  const verdict = { kind: 'kind', severity: ProblemSeverity.WARNING, cause: 'cause', ...change };
+  return symptom(id, theSwarm, verdict);
+}
+
+class Leader {
+  tracked: Tracked = { open: [], sightings: new Map() };
+  nowMs = 0;
+  #electedMs = -newLeaderMs;
+
+  change(): void {
+    this.tracked = { ...this.tracked, sightings: new Map() };
+    this.#electedMs = this.nowMs;
+  }
+
+  /** Returns the open problems as `ID` or `ID<ROOT`. */
+  see(forMs: number, ...symptoms: readonly Symptom[]): string[] {
+    for (const endMs = this.nowMs + forMs; this.nowMs < endMs; this.nowMs += stepMs) {
+      const { nowMs } = this;
+      const moment = { monotonicMs: nowMs, nowMs, leadsForMs: nowMs - this.#electedMs };
+      this.tracked = track(this.tracked, symptoms, moment);
+    }
+    return this.tracked.open.map(({ id, rootId }) => (rootId ? `${id}<${rootId}` : id)).sort();
+  }
+}
+
+test('track: a symptom lasts → one problem from its first sighting, also across a short pause', () => {
+  const leader = new Leader();
+  assert.deepEqual(leader.see(15_000, seen('a')), []);
+  assert.deepEqual(leader.see(stepMs, seen('a')), ['a']);
+  assert.deepEqual(leader.see(2 * stepMs), ['a']);
+  assert.deepEqual(leader.see(stepMs, seen('a')), ['a']);
+  assert.equal(msOfTimestamp(leader.tracked.open[0]?.since), 0);
+  assert.deepEqual(leader.see(goneMs + stepMs), []);
+});
+
+test('track: nothing can be said, or the leader is new → an open problem stays, and none begins', () => {
+  const leader = new Leader();
+  leader.see(30_000, seen('a'), seen('b'));
+  leader.change();
+  assert.deepEqual(leader.see(newLeaderMs), ['a', 'b']);
+  assert.deepEqual(leader.see(600_000, undecided('a'), undecided('c')), ['a']);
+});
+
+test('track: what follows from planned work → no problem, unless that work is overdue', () => {
+  const both = [seen('node', { patienceMs: 300_000 }), seen('db', { rootId: 'node' })];
+  const route = seen('route', { rootId: 'db' });
+  const planned = new Leader();
+  assert.deepEqual(planned.see(200_000, ...both, route), []);
+  assert.deepEqual(planned.see(stepMs, ...both.slice(1), route), []);
+  assert.deepEqual(planned.see(60_000), []);
+  const overdue = new Leader();
+  assert.deepEqual(overdue.see(310_000, ...both, route), ['db<node', 'node', 'route<node']);
+  assert.deepEqual(overdue.see(15_000, ...both.slice(1), route), ['db', 'route<db']);
+});
+
+test('track: only the wording changes → it is written again after a while; a worse one at once', () => {
+  const leader = new Leader();
+  const causeAfter = (ms: number, change: Partial<Verdict>): string | undefined => {
+    leader.see(ms, seen('a', change));
+    return leader.tracked.open[0]?.cause;
+  };
+  assert.equal(causeAfter(18_000, { cause: '6%' }), '6%');
+  assert.equal(causeAfter(stepMs, { cause: '7%' }), '6%');
+  assert.equal(causeAfter(rewordMs, { cause: '7%' }), '7%');
+  assert.equal(causeAfter(stepMs, { cause: '9%', severity: ProblemSeverity.CRITICAL }), '9%');
+});
+
+test('track: any history → roots are open and have no root; what lasts is listed, and only that', () => {
+  const id = fc.constantFrom('a', 'b', 'c', 'd');
+  const one = fc.oneof(
+    id.map(undecided),
+    fc
+      .tuple(id, fc.option(id, { nil: '' }), fc.constantFrom(10_000, 60_000))
+      .map(([own, rootId, patienceMs]) => seen(own, { rootId, patienceMs })),
+  );
+  const moment = fc.uniqueArray(one, { selector: (each) => each.id });
+  const step = fc.tuple(moment, fc.constantFrom(stepMs, 20_000), fc.boolean());
+  fc.assert(
+    fc.property(fc.array(step), moment, (steps, last) => {
+      const leader = new Leader();
+      for (const [symptoms, forMs, isNewLeader] of steps) {
+        if (isNewLeader) leader.change();
+        leader.see(forMs, ...symptoms);
+        const { open } = leader.tracked;
+        for (const { rootId } of open.filter((problem) => problem.rootId !== '')) {
+          assert.equal(open.find((root) => root.id === rootId)?.rootId, '');
+        }
+      }
+      const lasting = last.filter(({ problem }) => problem !== undefined);
+      leader.see(90_000, ...lasting);
+      const open = leader.tracked.open.map((problem) => problem.id);
+      assert.deepEqual(open.sort(), lasting.map((each) => each.id).sort());
+    }),
+    { numRuns: runs(300) },
+  );
+});

@@ -1,0 +1,37 @@
+/** The open problems of the swarm. The leader writes them, and every view of health reads them. */
+import { Problem } from '#proto/gen/swarm';
+import { type ResourceView, StoredKind } from './stored/stored-kind.ts';
+import { msOfTimestamp } from './time.ts';
+
+/** The key is the problem's id. */
+export const problemRecords = new StoredKind('shoal.problem', Problem);
+
+const severityTexts = ['advice', 'warning', 'critical'] as const;
+
+type SeverityText = (typeof severityTexts)[number];
+
+export function severityText({ severity }: Pick<Problem, 'severity'>): SeverityText {
+  return severityTexts[severity] ?? 'critical';
+}
+
+function compare(a: Problem, b: Problem): number {
+  const byAge = msOfTimestamp(a.since) - msOfTimestamp(b.since);
+  return b.severity - a.severity || byAge || (a.id < b.id ? -1 : 1);
+}
+
+/** Each root is followed by what follows from it. The group with the worst problem comes first. */
+export function sortedProblems(problems: readonly Problem[]): Problem[] {
+  const groups = new Map<string, Problem[]>();
+  for (const problem of [...problems].sort(compare)) {
+    const key = problem.rootId || problem.id;
+    const group = groups.get(key) ?? [];
+    groups.set(key, group);
+    if (problem.id === key) group.unshift(problem);
+    else group.push(problem);
+  }
+  return [...groups.values()].flat();
+}
+
+export function openProblems(view: ResourceView): Problem[] {
+  return sortedProblems(problemRecords.all(view));
+}

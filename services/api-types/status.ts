@@ -1,0 +1,44 @@
+/** The JSON of `/shoal/v1/status`. */
+
+export interface SwarmProblemJson {
+  /** Stays the same while the problem lasts. */
+  readonly ID: string;
+  readonly Kind: string;
+  readonly Severity: 'advice' | 'warning' | 'critical';
+  /** `Type` is `swarm`, `node`, `service`, `route`, `volume` or `backup-target`. */
+  readonly Object: { readonly Type: string; readonly Name: string };
+  readonly NodeID?: string;
+  readonly ServiceID?: string;
+  readonly Stack?: string;
+  /** Absent for advice, and if it is not known. */
+  readonly Since?: string;
+  readonly Cause: string;
+  readonly Remedy: string;
+  readonly Command: string;
+  /** The problem that this one follows from. */
+  readonly RootID?: string;
+}
+
+export interface StackCountsJson {
+  /** Empty for the services outside of stacks. */
+  readonly Name: string;
+  readonly Services: number;
+  readonly RunningTasks: number;
+  readonly DesiredTasks: number;
+}
+
+export interface StatusJson {
+  /** Whether there is no problem. Advice does not count. */
+  readonly Healthy: boolean;
+  /** Each root is followed by the problems that follow from it. */
+  readonly Problems: readonly SwarmProblemJson[];
+  readonly Advice: readonly SwarmProblemJson[];
+  readonly Stacks: readonly StackCountsJson[];
+  /** Absent without a leader, and with `only=problems`. */
+  readonly Counts?: {
+    readonly Nodes: number;
+    readonly ReadyNodes: number;
+    readonly Managers: number;
+    readonly ReachableManagers: number;
+  };
+}

@@ -1,0 +1,73 @@
+/** `shoal status`: whether all is well, in one screen and an exit code. */
+import type { Command } from 'commander';
+import { messageOf } from '#lib/errors';
+import type { StatusJson } from '#services/api-types/status';
+import { ApiError } from '../../client.ts';
+import { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { Exit, withInterrupt } from '../../exit.ts';
+import { type FormatFlags, formatOption } from '../../output/format-option.ts';
+import { printStyled } from '../../output/streams.ts';
+import { clearScreen } from '../container/usage-table.ts';
+import { renderStatus } from './render.ts';
+
+interface StatusFlags extends FormatFlags {
+  readonly all?: boolean;
+  readonly watch?: boolean;
+}
+
+const watchMs = 2_000;
+
+function show(context: Context, status: StatusJson, { format, all }: StatusFlags): void {
+  const options = { nowMs: context.nowMs(), showsAll: all === true };
+  if (format === 'json') context.print(`${JSON.stringify(status)}\n`);
+  else printStyled(context, (style) => renderStatus(status, options, style));
+}
+
+/** A terminal shows the newest screen. A pipe gets each change. A lost manager does not end it. */
+async function watch(
+  context: Context,
+  read: () => Promise<StatusJson>,
+  flags: StatusFlags,
+  interrupted: AbortSignal,
+): Promise<void> {
+  const isLive = context.printStyled !== undefined && flags.format !== 'json';
+  let shown = '';
+  for (let found: StatusJson | string = await read(); !interrupted.aborted; ) {
+    const text = JSON.stringify(found);
+    if (isLive) context.print(clearScreen);
+    else if (text !== shown && shown !== '' && flags.format !== 'json') context.print('\n');
+    if (typeof found !== 'string' && (isLive || text !== shown)) show(context, found, flags);
+    if (typeof found === 'string' && (isLive || text !== shown)) context.note(`Error: ${found}\n`);
+    shown = text;
+    await context.sleep(watchMs, interrupted);
+    if (interrupted.aborted) return;
+    found = await read().catch((error: unknown) => {
+      if (error instanceof ApiError && error.status < 500) throw error;
+      return messageOf(error);
+    });
+  }
+}
+
+async function status(
+  context: Context,
+  stack: string | undefined,
+  flags: StatusFlags,
+): Promise<void> {
+  const read = (): Promise<StatusJson> => context.client().get('/shoal/v1/status', { stack });
+  if (flags.watch) return withInterrupt(context, (signal) => watch(context, read, flags, signal));
+  const found = await read();
+  show(context, found, flags);
+  if (!found.Healthy) throw new Exit(1);
+}
+
+export function statusCommand(context: Context): Command {
+  return new ShoalCommand('status')
+    .description('Show what is wrong in the swarm or a stack; exit with 1 if anything is')
+    .argument('[stack]')
+    .option('-a, --all', 'Shorten no list')
+    .addOption(formatOption('How to print the status; JSON is one line'))
+    .option('-w, --watch', 'Keep showing the status until Ctrl-C')
+    .examples('shoal status', 'shoal status --watch shop')
+    .action((stack: string | undefined, flags: StatusFlags) => status(context, stack, flags));
+}

@@ -1,0 +1,28 @@
+/** The open problems of the swarm, as `shoal status` lists them. Only the leader has these. */
+import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
+import { severityText } from '#proto/model/problems';
+import { msOfTimestamp } from '#proto/model/time';
+import { type Family, family, msPerSecond } from '../family.ts';
+
+export const problemFamilies: readonly Family<readonly Problem[]>[] = [
+  family('shoal_problems', 'The number of open problems.', (problems) =>
+    [ProblemSeverity.WARNING, ProblemSeverity.CRITICAL].map((severity) => [
+      { severity: severityText({ severity }) },
+      problems.filter((problem) => problem.severity === severity).length,
+    ]),
+  ),
+  family('shoal_problem_start_timestamp_seconds', 'When an open problem began.', (problems) =>
+    problems.map((problem) => [
+      {
+        id: problem.id,
+        kind: problem.kind,
+        severity: severityText(problem),
+        object_type: problem.objectType,
+        object: problem.objectName,
+        stack: problem.stack,
+        root: problem.rootId,
+      },
+      msOfTimestamp(problem.since) / msPerSecond,
+    ]),
+  ),
+];
