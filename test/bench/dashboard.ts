@@ -85,7 +85,11 @@ async function measure(page: Page, link: string, watchMs: number): Promise<void>
     await page.evaluate('new Promise(requestAnimationFrame)');
     print(what, performance.now() - startMs, 'ms');
   };
-  await timed('link → picture', () => page.goto(link), '.dense');
+  await timed(
+    'link → picture',
+    () => page.goto(link).then(() => page.click('aside [href="#/cluster"]')),
+    '.dense',
+  );
   const gaps: number[] = await page.evaluate(`(async () => {
     const times = [performance.now()];
     const end = times[0] + ${watchMs};

@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventJson } from '#services/api-types/cluster';
 import type { VolumeBackupJson } from '#services/api-types/storage';
-import { backupProblems, oldestBackupMs } from './backups.ts';
+import { problem } from '../testing/rows.ts';
+import { sortedVolumes, volumeBackupHealth } from './backups.ts';
 import { Cluster } from './cluster.ts';
 import { eventText } from './events.ts';
+import { ProblemList } from './problems.ts';
 
 function volume(Name: string, ms: number, more: Partial<VolumeBackupJson> = {}): VolumeBackupJson {
   const LastBackup = { ID: 'b1', Target: 'nas', Time: new Date(ms).toISOString() };
@@ -12,21 +14,20 @@ function volume(Name: string, ms: number, more: Partial<VolumeBackupJson> = {}):
   return { ...place, Name, Schedule: '@daily', LastBackup, ...more };
 }
 
-test('backups: warnings and ages → the worst first, and nothing of removed volumes', () => {
-  const Volumes = [
+test('backups: warnings → amber only once they are listed, and never green', () => {
+  const volumes = [
     volume('fine', 9_000),
     volume('late', 5_000, { Warning: 'overdue' }),
     volume('full', 7_000, { Error: 'no space' }),
-    volume('gone', 1_000, { Retired: true, Error: 'no space' }),
+    volume('full', 7_000, { Error: 'no space', NodeID: 'n2' }),
   ];
+  const problems = new ProblemList([problem('backup', 'volume full', { NodeID: 'n2' })]);
   assert.deepEqual(
-    backupProblems({ Targets: [], Volumes }).map(({ name, tone, text }) => [name, tone, text]),
-    [
-      ['full on w1', 'bad', 'no space'],
-      ['late on w1', 'warn', 'overdue'],
-    ],
+    sortedVolumes(problems, volumes).map(
+      (one) => `${one.Name} ${one.NodeID} ${volumeBackupHealth(problems, one).tone}`,
+    ),
+    ['full n2 warn', 'fine n1 good', 'full n1 idle', 'late n1 idle'],
   );
-  assert.deepEqual([oldestBackupMs(Volumes), oldestBackupMs([])], [5_000, undefined]);
 });
 
 test('events: a move that has failed → its nodes and the reason', () => {

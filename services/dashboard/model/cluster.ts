@@ -7,6 +7,7 @@ import {
   type Rows,
   type TaskRow,
 } from '../overview.ts';
+import { ProblemList } from './problems.ts';
 import { compareNames } from './text.ts';
 
 type NamedKind = Exclude<Kind, 'task'>;
@@ -61,6 +62,8 @@ export class Cluster {
   readonly tasksByService = new TaskIndex((task) => task.ServiceID);
   readonly tasksBySlot = new TaskIndex(slotOf);
   managers: ManagersStatus = { Leader: '', Unreachable: [], Problem: '' };
+  /** Is not in the overview: the page asks the leader for it. */
+  problems = new ProblemList();
   readonly #sorted = new Map<Kind, readonly Rows[NamedKind][]>();
 
   apply({ Rows = {}, Managers }: OverviewMessage): void {

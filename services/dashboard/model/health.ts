@@ -1,7 +1,11 @@
-/** Sums up a service or a node in a word and a colour. */
+/**
+ * Sums up a service or a node in a word and a colour: its worst listed problem, or else what it is
+ * doing. A state alone is never amber or red, and is green only if all tasks run.
+ */
 import { abortCause, isBlueGreen } from '#services/service-spec/release-text';
 import type { NodeRow, ServiceRow, TaskRow } from '../overview.ts';
 import type { Cluster } from './cluster.ts';
+import { countHealth, type ProblemList, worstHealth } from './problems.ts';
 import { isPresent, isUp, isWanted, phaseOf } from './tasks.ts';
 
 export type Tone = 'good' | 'busy' | 'warn' | 'bad' | 'idle';
@@ -26,9 +30,9 @@ export interface ServiceHealth extends Health, Counts {}
 
 const rollouts: ReadonlyMap<string, Health> = new Map([
   ['updating', { label: 'Updating', tone: 'busy' }],
-  ['paused', { label: 'Update paused', tone: 'bad' }],
+  ['paused', { label: 'Update paused', tone: 'idle' }],
   ['rollback_started', { label: 'Rolling back', tone: 'busy' }],
-  ['rollback_paused', { label: 'Rollback paused', tone: 'bad' }],
+  ['rollback_paused', { label: 'Rollback paused', tone: 'idle' }],
 ]);
 
 export function isJob({ Mode }: ServiceRow): boolean {
@@ -44,10 +48,6 @@ export function rollbackText({ Release }: ServiceRow): string {
   if (Release?.State !== 'aborted' || !Release.IsLastChange)
     return 'The last update was rolled back.';
   return `The release of revision ${Release.Revision} was aborted${abortCause(Release.Message)}.`;
-}
-
-export function isFine({ tone }: Health): boolean {
-  return tone === 'good' || tone === 'idle';
 }
 
 function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]): Counts {
@@ -82,23 +82,17 @@ function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]
   };
 }
 
-function judgeJob(
-  { Schedule }: ServiceRow,
-  { desired, running, starting, completed, error }: Counts,
-): Health {
-  const isActive = running + starting > 0;
-  if (error !== '' && completed < desired)
-    return { label: isActive ? 'Delayed' : 'Failed', tone: isActive ? 'warn' : 'bad' };
-  if (isActive) return { label: 'Running', tone: 'busy' };
+function jobState({ Schedule }: ServiceRow, counts: Counts, problems: ProblemList): Health {
+  const { desired, running, starting, completed, error } = counts;
+  if (running + starting > 0) return { label: running > 0 ? 'Running' : 'Starting', tone: 'busy' };
+  if (error !== '' && completed < desired) return { label: 'Not complete', tone: 'idle' };
   if (Schedule !== '') return { label: 'Scheduled', tone: 'idle' };
-  return completed >= desired
-    ? { label: 'Complete', tone: 'good' }
-    : { label: 'Waiting', tone: 'warn' };
+  return completed >= desired ? problems.sound('Complete') : { label: 'Waiting', tone: 'busy' };
 }
 
-function judge(service: ServiceRow, counts: Counts): Health {
+function serviceState(service: ServiceRow, counts: Counts, problems: ProblemList): Health {
   if (service.RunsInDocker) return { label: 'In Docker', tone: 'idle' };
-  if (isJob(service)) return judgeJob(service, counts);
+  if (isJob(service)) return jobState(service, counts, problems);
   const { desired, running, starting, error } = counts;
   const { Release } = service;
   if (Release?.State === 'holding') {
@@ -107,48 +101,55 @@ function judge(service: ServiceRow, counts: Counts): Health {
   const rollout = rollouts.get(service.UpdateState);
   if (rollout !== undefined) return rollout;
   if (desired === 0) return { label: 'No tasks', tone: 'idle' };
-  if (running >= desired) return { label: 'Healthy', tone: 'good' };
-  if (error === '' && starting > 0) return { label: 'Starting', tone: 'busy' };
-  return running === 0 ? { label: 'Down', tone: 'bad' } : { label: 'Degraded', tone: 'warn' };
+  if (running >= desired) return problems.sound('Running');
+  return { label: error === '' && starting > 0 ? 'Starting' : 'Lacks tasks', tone: 'busy' };
 }
 
-interface Judged {
+interface Summed {
   readonly tasks: readonly TaskRow[];
   readonly nodes: readonly NodeRow[];
+  readonly problems: ProblemList;
   readonly health: ServiceHealth;
 }
 
 /** Several parts of a page ask about every service for each frame. */
-const judged = new WeakMap<ServiceRow, Judged>();
+const summed = new WeakMap<ServiceRow, Summed>();
 
 export function serviceHealth(cluster: Cluster, service: ServiceRow): ServiceHealth {
   const tasks = cluster.tasksByService.get(service.ID);
   const nodes = cluster.list('node');
-  const known = judged.get(service);
-  if (known?.tasks === tasks && known.nodes === nodes) return known.health;
+  const { problems } = cluster;
+  const known = summed.get(service);
+  if (known?.tasks === tasks && known.nodes === nodes && known.problems === problems)
+    return known.health;
   const counts = countsOf(cluster, service, tasks);
-  const health = { ...counts, ...judge(service, counts) };
-  judged.set(service, { tasks, nodes, health });
+  const listed = worstHealth(problems.ofService(service.ID));
+  const health = { ...counts, ...(listed ?? serviceState(service, counts, problems)) };
+  summed.set(service, { tasks, nodes, problems, health });
   return health;
 }
 
-/** `disk full: /var/lib/shoal` becomes `Disk full`. */
-function conditionLabel(summary: string): string {
-  const [words = ''] = summary.split(':', 1);
-  return words.charAt(0).toUpperCase() + words.slice(1);
+export function nodeHealth({ managers, problems }: Cluster, node: NodeRow): Health {
+  const { ID, State, Availability } = node;
+  const listed = worstHealth(problems.ofNode(ID));
+  if (listed !== undefined) return listed;
+  if (State === 'down') return { label: 'Down', tone: 'idle' };
+  if (managers.Unreachable.includes(ID)) return { label: 'Unreachable', tone: 'idle' };
+  if (State !== 'ready') return { label: 'Not connected', tone: 'idle' };
+  if (Availability === 'active') return problems.sound('Ready');
+  return { label: Availability === 'drain' ? 'Drained' : 'Paused', tone: 'idle' };
 }
 
-export function nodeHealth({ managers }: Cluster, node: NodeRow): Health {
-  const { ID, State, Availability, Conditions: [condition] = [] } = node;
-  if (State === 'down') return { label: 'Down', tone: 'bad' };
-  if (managers.Unreachable.includes(ID)) return { label: 'Unreachable', tone: 'bad' };
-  if (State !== 'ready') return { label: 'Not connected', tone: 'warn' };
-  if (Availability !== 'active') {
-    const label = Availability === 'drain' ? 'Drained' : 'Paused';
-    return { label, tone: condition === undefined ? 'idle' : 'warn' };
-  }
-  if (condition !== undefined) return { label: conditionLabel(condition), tone: 'warn' };
-  return { label: 'Ready', tone: 'good' };
+/** The number of its problems, or else what its least settled service does. */
+export function stackHealth(cluster: Cluster, name: string): Health {
+  const listed = countHealth(cluster.problems.ofStack(name));
+  if (listed !== undefined) return listed;
+  const services = cluster.list('service').filter(({ Stack }) => Stack === name);
+  const all = services.map((each) => serviceHealth(cluster, each)).sort(compareHealth);
+  const [first] = all;
+  if (first === undefined || first.tone === 'good') return cluster.problems.sound('No problems');
+  const count = all.filter(({ label }) => label === first.label).length;
+  return { label: `${first.label}: ${count} of ${all.length}`, tone: first.tone };
 }
 
 const worstFirst: readonly Tone[] = ['bad', 'warn', 'busy', 'good', 'idle'];

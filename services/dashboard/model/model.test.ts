@@ -6,7 +6,7 @@ import type { ServiceRow, TaskRow } from '../overview.ts';
 import { byId, nodeRow, serviceRow, taskRow } from '../testing/rows.ts';
 import { Cluster } from './cluster.ts';
 import { eventText, objectName } from './events.ts';
-import { nodeHealth, serviceHealth } from './health.ts';
+import { serviceHealth } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
 import { isPresent, moveText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
@@ -35,17 +35,22 @@ const job = { Mode: 'replicated-job' } as const;
 
 describe('dashboard: state of a service', () => {
   const cases: readonly [string, Partial<ServiceRow>, Partial<TaskRow>[], string][] = [
-    ['all run after a failure', {}, [failed, {}, second], 'Healthy 2/2'],
+    ['all run after a failure', {}, [failed, {}, second], 'Running 2/2'],
     ['one prepares', {}, [{ State: 'preparing' }, second], 'Starting 1/2'],
-    ['one restarts after a failure', {}, [failed, { State: 'ready' }, second], 'Degraded 1/2'],
-    ['one was last seen on a lost node', {}, [{ NodeID: 'down' }, second], 'Degraded 1/2'],
-    ['no node fits', {}, [{ NodeID: '', State: 'pending', Error: 'no node' }], 'Down 0/2'],
-    ['a slot runs twice, another not at all', {}, [{ Outdated: true }, {}], 'Degraded 1/2'],
+    ['one restarts after a failure', {}, [failed, { State: 'ready' }, second], 'Lacks tasks 1/2'],
+    ['one was last seen on a lost node', {}, [{ NodeID: 'down' }, second], 'Lacks tasks 1/2'],
+    ['no node fits', {}, [{ NodeID: '', State: 'pending', Error: 'no node' }], 'Lacks tasks 0/2'],
+    ['a slot runs twice, another not at all', {}, [{ Outdated: true }, {}], 'Lacks tasks 1/2'],
     ['paused update', { UpdateState: 'paused' }, [{}, second], 'Update paused 2/2'],
     ['scaled to zero', { Replicas: 0 }, [], 'No tasks 0/0'],
-    ['global, restarts used up', { Mode: 'global', Replicas: null }, [failed], 'Down 0/1'],
+    ['global, restarts used up', { Mode: 'global', Replicas: null }, [failed], 'Lacks tasks 0/1'],
     ['job done after a failure', job, [failed, done, { ...done, ...second }], 'Complete 0/2'],
-    ['job done only in an earlier run', job, [{ ...done, Outdated: true }, failed], 'Failed 0/2'],
+    [
+      'job done only in an earlier run',
+      job,
+      [{ ...done, Outdated: true }, failed],
+      'Not complete 0/2',
+    ],
     ['job before its first run', { ...job, Schedule: '@daily' }, [], 'Scheduled 0/2'],
   ];
   for (const [situation, service, tasks, expected] of cases) {
@@ -53,11 +58,11 @@ describe('dashboard: state of a service', () => {
       assert.equal(summary(clusterOf(service, tasks)), expected));
   }
 
-  it('only the node changes → the service is judged again', () => {
+  it('only the node changes → the service is counted again', () => {
     const cluster = clusterOf({}, [{}, second]);
-    assert.equal(summary(cluster), 'Healthy 2/2');
+    assert.equal(summary(cluster), 'Running 2/2');
     cluster.apply({ Rows: { node: byId([nodeRow('up', { State: 'down' })]) } });
-    assert.equal(summary(cluster), 'Down 0/2');
+    assert.equal(summary(cluster), 'Lacks tasks 0/2');
   });
 
   it('a slot fails again and again → the picture has its last failure and its next task', () => {
@@ -172,16 +177,4 @@ describe('dashboard: figures and texts', () => {
       'running → failed, on up: exit 1',
     );
   });
-});
-
-it('node: has a full disk → its badge says so, unless it is down', () => {
-  const Conditions = ['disk full: /var/lib/shoal'];
-  const health = (State: string) => nodeHealth(new Cluster(), nodeRow('n', { State, Conditions }));
-  assert.deepEqual(health('ready'), { label: 'Disk full', tone: 'warn' });
-  assert.equal(health('down').label, 'Down');
-});
-
-it('node: is drained, and has a condition → its badge says Drained', () => {
-  const node = nodeRow('n', { Availability: 'drain', Conditions: ['reboot required'] });
-  assert.deepEqual(nodeHealth(new Cluster(), node), { label: 'Drained', tone: 'warn' });
 });

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ReleaseJson, RouteJson } from '#services/api-types/edge';
 import { errorRateText } from '#services/service-spec/release-text';
-import { serviceRow } from '../testing/rows.ts';
+import { problem, serviceRow } from '../testing/rows.ts';
 import { rollbackText } from './health.ts';
+import { ProblemList } from './problems.ts';
 import { expiryOf, promoteEffect, routeHealth, routeUrl, stagesOf } from './routes.ts';
 
 const release: ReleaseJson = {
@@ -15,13 +16,23 @@ const release: ReleaseJson = {
   Percent: 50,
 };
 
-test('routes: backends, errors and certificates → the worst state, and a link unless a wildcard', () => {
+test('routes: problems of a path and of a host → the routes that they concern, and a link unless a wildcard', () => {
   const Certificate = { Issuer: 'acme', NotAfter: new Date(7_200_000).toISOString() };
-  const route = { ReadyBackends: 2, DesiredBackends: 2, Certificate } as RouteJson;
-  const changes = [{}, { ReadyBackends: 1 }, { Error: 'DNS' }, { ReadyBackends: 0, Error: 'x' }];
+  const route = {
+    Host: 'a.test',
+    Path: '',
+    ServiceID: 'web',
+    ReadyBackends: 2,
+    Certificate,
+  } as RouteJson;
+  const problems = new ProblemList([
+    problem('route-errors', 'route a.test/api', { ServiceID: 'web' }),
+    problem('certificate', 'route b.test', { ServiceID: 'other' }),
+  ]);
+  const changes = [{}, { Path: '/api' }, { Host: 'b.test', Path: '/x' }, { ReadyBackends: 0 }];
   assert.deepEqual(
-    changes.map((change) => routeHealth({ ...route, ...change }).label),
-    ['Serving', 'Degraded', 'Problem', 'No backend'],
+    changes.map((change) => routeHealth(problems, { ...route, ...change }).label),
+    ['Serving', 'Route errors', 'Certificate problem', 'No backend'],
   );
   assert.equal(expiryOf(route, 0), 'expires in 2 h');
   assert.equal(expiryOf(route, 7_500_000), 'expired 5 min ago');

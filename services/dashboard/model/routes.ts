@@ -2,6 +2,7 @@
 import type { ReleaseJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
 import { holdText, isBlueGreen } from '#services/service-spec/release-text';
 import type { Health, Tone } from './health.ts';
+import { type ProblemList, worstHealth } from './problems.ts';
 import { ageText } from './text.ts';
 
 /** Undefined for a wildcard, which is not an address. */
@@ -9,12 +10,13 @@ export function routeUrl(route: string): string | undefined {
   return route.startsWith('*') ? undefined : `https://${route}`;
 }
 
-export function routeHealth(route: RouteJson): Health {
-  const { ReadyBackends: ready, DesiredBackends: desired } = route;
-  if (ready === 0) return { label: 'No backend', tone: desired === 0 ? 'idle' : 'bad' };
-  if (route.Error !== undefined) return { label: 'Problem', tone: 'warn' };
+/** Its worst listed problem, or else its state. */
+export function routeHealth(problems: ProblemList, route: RouteJson): Health {
+  const listed = worstHealth(problems.ofRoute(route));
+  if (listed !== undefined) return listed;
+  if (route.ReadyBackends === 0) return { label: 'No backend', tone: 'idle' };
   if (route.Certificate === undefined) return { label: 'Starting', tone: 'busy' };
-  return ready < desired ? { label: 'Degraded', tone: 'warn' } : { label: 'Serving', tone: 'good' };
+  return route.Error === undefined ? problems.sound('Serving') : { label: 'Serving', tone: 'idle' };
 }
 
 export function expiryOf({ Certificate }: RouteJson, nowMs: number): string {

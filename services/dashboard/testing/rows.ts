@@ -1,4 +1,5 @@
 /** Rows of the overview for tests. */
+import type { SwarmProblemJson } from '#services/api-types/status';
 import type { NodeRow, ServiceRow, TaskRow } from '../overview.ts';
 
 export function nodeRow(ID: string, changes: Partial<NodeRow> = {}): NodeRow {
@@ -49,6 +50,24 @@ export function taskRow(ID: string, changes: Partial<TaskRow> = {}): TaskRow {
     State: 'running',
     DesiredState: 'running',
     Since: 0,
+    ...changes,
+  };
+}
+
+/** `object` is `TYPE NAME`. */
+export function problem(
+  Kind: string,
+  object: string,
+  changes: Partial<SwarmProblemJson> = {},
+): SwarmProblemJson {
+  const [Type = '', Name = ''] = object.split(' ');
+  const texts = { Cause: '', Remedy: '', Command: '' };
+  return {
+    ID: `${Kind}/${Name}`,
+    Kind,
+    Severity: 'warning',
+    Object: { Type, Name },
+    ...texts,
     ...changes,
   };
 }

@@ -98,6 +98,8 @@ export function dashboardTests(): void {
   });
 
   it('a service is created → its task appears on its node', async () => {
+    await see('has a single manager', '[aria-label=Advice]');
+    await section('Cluster');
     await see('leader', '[aria-label=m1]');
     assert.doesNotMatch(page.url(), /token/);
     await lab.mustDocker(

@@ -1,14 +1,16 @@
-/** Follows the overview, and gives the cluster and the user to all components. */
+/** Follows the overview and the problems, and gives the cluster and the user to all components. */
 
 import { createContext } from 'preact';
-import { useContext, useRef } from 'preact/hooks';
+import { useContext, useMemo, useRef } from 'preact/hooks';
 import { systemClock, type Timer } from '#lib/clock';
 import { withEither } from '#lib/signal';
+import type { StatusJson } from '#services/api-types/status';
 import type { UserSpecJson } from '#services/api-types/users';
 import { Cluster } from '../../model/cluster.ts';
+import { ProblemList } from '../../model/problems.ts';
 import type { OverviewMessage } from '../../overview.ts';
 import { get, open, readJsonLines } from './api.ts';
-import { useRedraw, useStream } from './hooks.ts';
+import { useLoad, useRedraw, useStream } from './hooks.ts';
 
 /** A manager sends a message at least every six seconds. */
 const silenceMsMax = 15_000;
@@ -18,6 +20,8 @@ export interface Live {
   readonly user: UserSpecJson;
   /** By the manager's clock. */
   readonly nowMs: number;
+  /** Why the list of problems is not known, such as a leader that is too old to keep it. */
+  readonly problemsError?: string | undefined;
 }
 
 export const LiveContext = createContext<Live | undefined>(undefined);
@@ -76,5 +80,15 @@ export function useOverview(): { readonly live: Live | undefined; readonly error
       }),
     [],
   );
-  return { live: latest.current, error };
+  const live = latest.current;
+  // The overview renews `managers` every two seconds, so a hidden or disconnected page asks nothing.
+  const status = useLoad(get<StatusJson>, '/shoal/v1/status?only=problems', [
+    live?.cluster.managers,
+  ]);
+  const listed = status.value?.Problems;
+  const problems = useMemo(() => new ProblemList(listed), [JSON.stringify(listed)]);
+  if (live === undefined) return { live, error };
+  live.cluster.problems = problems;
+  const problemsError = error === undefined ? status.error : 'the manager does not answer';
+  return { live: { ...live, problemsError }, error };
 }

@@ -9,15 +9,14 @@ import type {
   VolumeBackupJson,
 } from '#services/api-types/storage';
 import {
-  backupProblems,
-  oldestBackupMs,
   operationHealth,
   sortedVolumes,
   targetHealth,
   volumeBackupHealth,
 } from '../../model/backups.ts';
 import type { Health } from '../../model/health.ts';
-import { counted, matches } from '../../model/text.ts';
+import type { ProblemList } from '../../model/problems.ts';
+import { matches } from '../../model/text.ts';
 import { get } from '../data/api.ts';
 import { type Loaded, useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
@@ -28,7 +27,6 @@ import { Table } from '../parts/table.tsx';
 
 /** Backups are not in the overview. */
 const refreshMs = 5_000;
-const problemRowsMax = 3;
 
 /** In a swarm without backups, only the page of the backups asks more than once. */
 export function useBackups(isPage = false): Loaded<BackupStatusJson> {
@@ -60,53 +58,19 @@ function State({
   );
 }
 
-/** For the first page. Draws nothing in a swarm without backups. */
-export function BackupSummary(): VNode | null {
-  const { value } = useBackups();
-  if (value === undefined || value.Targets.length + value.Volumes.length === 0) return null;
-  const problems = backupProblems(value);
-  const oldestMs = oldestBackupMs(value.Volumes);
-  return (
-    <ul class="card attention" aria-label="Backups">
-      {problems.slice(0, problemRowsMax).map(({ name, text, ...health }) => (
-        <li key={name}>
-          <Badge {...health} />
-          <a class="name" href={href('backups')}>
-            {name}
-          </a>
-          <span class="muted clip">{text}</span>
-        </li>
-      ))}
-      <li>
-        {problems.length === 0 ? (
-          <Badge label="No failures" tone="good" />
-        ) : (
-          <Badge label={counted(problems.length, 'warning')} tone="warn" />
-        )}
-        <a class="name" href={href('backups')}>
-          Backups
-        </a>
-        <span class="muted clip">
-          {oldestMs === undefined ? (
-            'No volume has a scheduled backup yet.'
-          ) : (
-            <>
-              Least recent backup of a volume: <Age ms={oldestMs} />
-            </>
-          )}
-        </span>
-      </li>
-    </ul>
-  );
-}
-
 /** For the facts of a service or a node. Undefined without volumes. */
-export function backupFact(volumes: readonly VolumeBackupJson[]): VNode | undefined {
-  const [worst, ...others] = sortedVolumes(volumes.filter(({ Retired }) => !Retired));
+export function backupFact(
+  problems: ProblemList,
+  volumes: readonly VolumeBackupJson[],
+): VNode | undefined {
+  const [worst, ...others] = sortedVolumes(
+    problems,
+    volumes.filter(({ Retired }) => !Retired),
+  );
   if (worst === undefined) return undefined;
   return (
     <span class="row links">
-      <Badge {...volumeBackupHealth(worst)} />
+      <Badge {...volumeBackupHealth(problems, worst)} />
       <a href={href('backups')}>{worst.Name}</a>
       <LastBackup backup={worst.LastBackup} />
       {others.length > 0 && <span class="muted">and {others.length} more</span>}
@@ -115,9 +79,10 @@ export function backupFact(volumes: readonly VolumeBackupJson[]): VNode | undefi
 }
 
 function VolumeTable({ volumes }: { readonly volumes: readonly VolumeBackupJson[] }): VNode {
+  const { problems } = useLive().cluster;
   return (
     <Table
-      rows={sortedVolumes(volumes).map((volume) => ({
+      rows={sortedVolumes(problems, volumes).map((volume) => ({
         ...volume,
         ID: volume.ID ?? `${volume.NodeID}/${volume.Name}`,
       }))}
@@ -140,7 +105,10 @@ function VolumeTable({ volumes }: { readonly volumes: readonly VolumeBackupJson[
         Node: ({ NodeID, Hostname, NodeState }) =>
           NodeState === 'removed' ? Hostname : <a href={href('nodes', NodeID)}>{Hostname}</a>,
         State: (volume) => (
-          <State health={volumeBackupHealth(volume)} text={volume.Warning ?? volume.Error} />
+          <State
+            health={volumeBackupHealth(problems, volume)}
+            text={volume.Warning ?? volume.Error}
+          />
         ),
         'Last backup': (volume) => <LastBackup backup={volume.LastBackup} />,
         Schedule: ({ Schedule, NextAt }) => Schedule && <code title={NextAt}>{Schedule}</code>,
@@ -151,7 +119,7 @@ function VolumeTable({ volumes }: { readonly volumes: readonly VolumeBackupJson[
 }
 
 function TargetTable({ targets }: { readonly targets: readonly BackupTargetJson[] }): VNode | null {
-  const { user } = useLive();
+  const { user, cluster } = useLive();
   if (targets.length === 0 && user.Role !== 'admin') return null;
   return (
     <Table
@@ -168,7 +136,9 @@ function TargetTable({ targets }: { readonly targets: readonly BackupTargetJson[
             {URL && <p class="detail">{URL}</p>}
           </div>
         ),
-        State: (target) => <State health={targetHealth(target)} text={target.Warning} />,
+        State: (target) => (
+          <State health={targetHealth(cluster.problems, target)} text={target.Warning} />
+        ),
         'Cluster state': ({ LastStateBackup }) => <LastBackup backup={LastStateBackup} />,
       }}
     />
@@ -205,9 +175,10 @@ function Operations({ query }: { readonly query: string }): VNode | null {
 export function BackupsPage(): VNode {
   const [query, setQuery] = useState('');
   const { value, error } = useBackups(true);
+  const { problems } = useLive().cluster;
   const volumes = (value?.Volumes ?? []).filter((volume) => {
     const { Name, Hostname, ServiceName = '' } = volume;
-    return matches(query, Name, Hostname, ServiceName, volumeBackupHealth(volume).label);
+    return matches(query, Name, Hostname, ServiceName, volumeBackupHealth(problems, volume).label);
   });
   return (
     <>

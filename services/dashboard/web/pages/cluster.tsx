@@ -1,19 +1,13 @@
-/** The first page: totals, the services that need attention, and every node with its tasks. */
+/** Totals, the services that change or have a problem, and every node with its tasks. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import {
-  compareHealth,
-  isFine,
-  isJob,
-  type ServiceHealth,
-  serviceHealth,
-} from '../../model/health.ts';
+import { compareHealth, isJob, serviceHealth } from '../../model/health.ts';
+import { countHealth } from '../../model/problems.ts';
 import { counted, numberText, withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Filter, PageHead } from '../parts/layout.tsx';
 import { Badge, Progress } from '../parts/status.tsx';
-import { BackupSummary } from './backups.tsx';
 import { Picture } from './picture.tsx';
 import { NoServices } from './services.tsx';
 
@@ -28,7 +22,7 @@ interface TotalProps {
 
 function Total({ title, count, of }: TotalProps): VNode {
   return (
-    <div class={(count ?? 0) < of ? 'card total warn' : 'card total'}>
+    <div class="card total">
       <dt>{title}</dt>
       <dd>
         <b>{count === undefined ? '?' : numberText(count)}</b> of {numberText(of)}
@@ -37,11 +31,7 @@ function Total({ title, count, of }: TotalProps): VNode {
   );
 }
 
-function isHealthy(health: ServiceHealth): boolean {
-  return isFine(health) || (health.tone === 'busy' && health.running >= health.desired);
-}
-
-function Totals(): VNode {
+export function Totals(): VNode {
   const { cluster } = useLive();
   const nodes = cluster.list('node');
   const managers = nodes.filter(({ Role }) => Role === 'manager').length;
@@ -50,6 +40,8 @@ function Totals(): VNode {
     .filter((each) => !isJob(each))
     .map((each) => serviceHealth(cluster, each));
   const { Leader, Unreachable } = cluster.managers;
+  const { problems } = cluster;
+  const sound = services.filter(({ ID }) => problems.ofService(ID).length === 0);
   return (
     <dl class="totals">
       <Total
@@ -63,8 +55,8 @@ function Totals(): VNode {
         of={managers}
       />
       <Total
-        title="Services healthy"
-        count={services.filter((each) => isHealthy(serviceHealth(cluster, each))).length}
+        title="Services without problems"
+        count={problems.isKnown ? sound.length : undefined}
         of={services.length}
       />
       <Total
@@ -81,21 +73,19 @@ function Attention(): VNode | null {
   const rows = cluster
     .list('service')
     .map((service) => ({ service, health: serviceHealth(cluster, service) }))
-    .filter(({ health }) => !isFine(health))
+    .filter(({ health }) => health.tone !== 'good' && health.tone !== 'idle')
     .sort((a, b) => compareHealth(a.health, b.health));
   if (cluster.rows.service.size === 0) return null;
-  const down = cluster.list('node').filter(({ State }) => State === 'down').length;
+  const { problems } = cluster;
+  const overall =
+    countHealth(problems.all) ?? problems.sound(problems.isKnown ? 'No problems' : 'Not known');
   return (
     <ul class="card attention" aria-label="Services that are changing or need attention">
       {/* Holds the place of a row, so that the nodes do not jump when an update begins. */}
       {rows.length === 0 && (
         <li>
-          {down === 0 ? (
-            <Badge label="Healthy" tone="good" />
-          ) : (
-            <Badge label={`${counted(down, 'node')} down`} tone="warn" />
-          )}
-          <span class="muted">Every service has all its tasks.</span>
+          <Badge {...overall} />
+          <a href={href('status')}>See the status</a>
         </li>
       )}
       {rows.slice(0, attentionRowsMax).map(({ service, health }) => (
@@ -105,9 +95,8 @@ function Attention(): VNode | null {
             {service.Name}
           </a>
           <span class="muted clip">
-            {health.error ||
-              (health.tone === 'bad' && service.UpdateMessage) ||
-              withoutDigest(service.Image)}
+            {problems.ofService(service.ID)[0]?.Cause ??
+              (health.error || withoutDigest(service.Image))}
           </span>
           <Progress service={service} />
         </li>
@@ -131,7 +120,6 @@ export function ClusterPage(): VNode {
       </PageHead>
       <Totals />
       <Attention />
-      <BackupSummary />
       <Picture query={query.trim()} />
       {cluster.rows.service.size === 0 && <NoServices />}
     </>

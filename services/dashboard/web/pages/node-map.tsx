@@ -42,7 +42,7 @@ export function NodeMap({ cards }: { readonly cards: readonly Card[] }): VNode {
   return (
     <figure class="card node-map">
       <a
-        href={pointed ? href('nodes', pointed.ID) : href()}
+        href={pointed ? href('nodes', pointed.ID) : href('cluster')}
         tabIndex={-1}
         onMouseMove={point}
         onMouseLeave={() => setPointed(undefined)}

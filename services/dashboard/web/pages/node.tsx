@@ -9,6 +9,7 @@ import { setAvailability } from '../data/changes.ts';
 import { useLive } from '../data/live.ts';
 import { Action, type Closable, Confirm } from '../parts/dialog.tsx';
 import { Facts, NotFound, Notice, PageHead } from '../parts/layout.tsx';
+import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge } from '../parts/status.tsx';
 import { TaskTable } from '../parts/task-table.tsx';
 import { backupFact, useBackups } from './backups.tsx';
@@ -98,8 +99,7 @@ export function NodePage({ id }: { readonly id: string }): VNode {
           />
         ))}
       </PageHead>
-      <Notice tone="warn">{node.Message}</Notice>
-      <Notice tone="warn">{node.State === 'ready' ? node.Conditions?.join('; ') : ''}</Notice>
+      <ProblemCards problems={cluster.problems.ofNode(id)} />
       <Facts
         of={{
           Role: roleText(cluster, node),
@@ -108,7 +108,13 @@ export function NodePage({ id }: { readonly id: string }): VNode {
           Size: sizeText(node),
           Platform: node.Platform,
           Engine: node.Engine,
-          Backups: backupFact(volumes.filter(({ NodeID }) => NodeID === id)),
+          Backups: backupFact(
+            cluster.problems,
+            volumes.filter(({ NodeID }) => NodeID === id),
+          ),
+          Reports: [node.Message, ...((node.State === 'ready' && node.Conditions) || [])]
+            .filter(Boolean)
+            .join('; '),
           Labels: Object.entries(node.Labels)
             .map((pair) => pair.join('='))
             .join(', '),

@@ -82,15 +82,15 @@ function captionOf(node: NodeRow): string {
 interface CardProps extends Card {
   readonly cluster: Cluster;
   readonly isDense: boolean;
-  /** Changes with the leader and the reachability of the managers. */
-  readonly managers: string;
+  /** Changes with the node's badge and with the leader. */
+  readonly state: string;
 }
 
 class NodeCard extends Component<CardProps> {
   /** Of a thousand cards, few change from one frame to the next. */
   override shouldComponentUpdate(next: CardProps): boolean {
-    const { node, tasks, isDense, managers } = this.props;
-    if (!isDense || !next.isDense || node !== next.node || managers !== next.managers) return true;
+    const { node, tasks, isDense, state } = this.props;
+    if (!isDense || !next.isDense || node !== next.node || state !== next.state) return true;
     return tasks.length !== next.tasks.length || tasks.some((task, at) => task !== next.tasks[at]);
   }
 
@@ -111,10 +111,10 @@ class NodeCard extends Component<CardProps> {
           ) : (
             <b>No node yet</b>
           )}
-          {node && (!isDense || (node.Role === 'manager' && health?.tone === 'good')) && (
+          {node && (!isDense || (node.Role === 'manager' && health?.label === 'Ready')) && (
             <span class="detail">{roleText(cluster, node)}</span>
           )}
-          {health && (!isDense || health.tone !== 'good') && <Badge {...health} />}
+          {health && (!isDense || health.label !== 'Ready') && <Badge {...health} />}
         </header>
         {!isDense && (
           <p class="detail clip">
@@ -172,7 +172,8 @@ export function Picture({ query }: { readonly query: string }): VNode {
   // Few cards keep their places. Among many, a node that is down would be out of sight.
   const rank = ({ node }: Card): number =>
     node?.Role === 'manager' ? 0 : isDense && node?.State !== 'ready' ? 1 : 2;
-  const managers = JSON.stringify(cluster.managers);
+  const stateOf = ({ node }: Card): string =>
+    JSON.stringify(node && [nodeHealth(cluster, node), roleText(cluster, node)]);
   return (
     <>
       <div class="row spread">
@@ -197,7 +198,7 @@ export function Picture({ query }: { readonly query: string }): VNode {
               {...card}
               cluster={cluster}
               isDense={isDense}
-              managers={managers}
+              state={stateOf(card)}
             />
           ))}
       </div>

@@ -3,14 +3,15 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import { errorRateText, latencyText } from '#services/service-spec/release-text';
-import { issuerText, nodeProblems, rateText, routeName } from '#services/service-spec/route-text';
+import { issuerText, rateText, routeName } from '#services/service-spec/route-text';
 import { expiryOf, revisionText, routeHealth, routeUrl } from '../../model/routes.ts';
 import { counted, matches } from '../../model/text.ts';
 import { get } from '../data/api.ts';
 import { type Loaded, useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
-import { Empty, Filter, Notice, PageHead, Pending } from '../parts/layout.tsx';
+import { Empty, Filter, PageHead, Pending } from '../parts/layout.tsx';
+import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge, type OfService } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 
@@ -63,37 +64,38 @@ function Traffic({ route }: { readonly route: RouteJson }): VNode {
   );
 }
 
-function RouteTable({ Routes, Nodes, empty }: RoutesJson & { readonly empty: VNode }): VNode {
+function RouteTable({
+  Routes,
+  empty,
+}: Pick<RoutesJson, 'Routes'> & { readonly empty: VNode }): VNode {
+  const { problems } = useLive().cluster;
   return (
-    <>
-      <Notice tone="warn">{nodeProblems(Nodes).join('\n')}</Notice>
-      <Table
-        rows={Routes.map((route) => ({ ...route, ID: `${routeName(route)} ${route.ServiceID}` }))}
-        empty={empty}
-        columns={{
-          Route: (route) => (
-            <div>
-              <b>
-                <RouteLink route={routeName(route)} />
-              </b>
-              <p class="detail">
-                to <a href={href('services', route.ServiceName)}>{route.ServiceName}</a>, port{' '}
-                {route.Port}
-              </p>
-            </div>
-          ),
-          State: (route) => (
-            <div>
-              <Badge {...routeHealth(route)} />
-              {route.Error && <p class="detail">{route.Error}</p>}
-            </div>
-          ),
-          Backends: ({ ReadyBackends, DesiredBackends }) => `${ReadyBackends}/${DesiredBackends}`,
-          Certificate: (route) => <Certificate route={route} />,
-          'Last minute': (route) => <Traffic route={route} />,
-        }}
-      />
-    </>
+    <Table
+      rows={Routes.map((route) => ({ ...route, ID: `${routeName(route)} ${route.ServiceID}` }))}
+      empty={empty}
+      columns={{
+        Route: (route) => (
+          <div>
+            <b>
+              <RouteLink route={routeName(route)} />
+            </b>
+            <p class="detail">
+              to <a href={href('services', route.ServiceName)}>{route.ServiceName}</a>, port{' '}
+              {route.Port}
+            </p>
+          </div>
+        ),
+        State: (route) => (
+          <div>
+            <Badge {...routeHealth(problems, route)} />
+            {route.Error && <p class="detail">{route.Error}</p>}
+          </div>
+        ),
+        Backends: ({ ReadyBackends, DesiredBackends }) => `${ReadyBackends}/${DesiredBackends}`,
+        Certificate: (route) => <Certificate route={route} />,
+        'Last minute': (route) => <Traffic route={route} />,
+      }}
+    />
   );
 }
 
@@ -107,9 +109,11 @@ export function ServiceRoutes({ service }: OfService): VNode {
 export function RoutesPage(): VNode {
   const [query, setQuery] = useState('');
   const { value, error } = useRoutes('');
+  const { problems } = useLive().cluster;
+  const listed = problems.all.filter((one) => one.Object.Type === 'route' || one.Kind === 'proxy');
   const all = value?.Routes ?? [];
   const shown = all.filter((route) =>
-    matches(query, routeName(route), route.ServiceName, routeHealth(route).label),
+    matches(query, routeName(route), route.ServiceName, routeHealth(problems, route).label),
   );
   const empty =
     all.length > 0 ? (
@@ -124,10 +128,11 @@ export function RoutesPage(): VNode {
       <PageHead title="Routes" note={value ? counted(all.length, 'route') : ''}>
         <Filter label="Filter routes" value={query} onChange={setQuery} />
       </PageHead>
+      <ProblemCards problems={listed} />
       {value === undefined ? (
         <Pending error={error} />
       ) : (
-        <RouteTable Routes={shown} Nodes={value.Nodes} empty={empty} />
+        <RouteTable Routes={shown} empty={empty} />
       )}
     </>
   );

@@ -2,12 +2,13 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Cluster } from '../../model/cluster.ts';
-import { compareHealth, serviceHealth } from '../../model/health.ts';
+import { stackHealth } from '../../model/health.ts';
 import { compareNames, counted, matches } from '../../model/text.ts';
 import type { Rows } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Empty, Filter, NotFound, PageHead } from '../parts/layout.tsx';
+import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 import { DataTable } from './data.tsx';
@@ -28,19 +29,6 @@ function membersOf<K extends 'service' | 'network' | 'secret' | 'config'>(
   return cluster.list(kind).filter(({ Stack }) => Stack === name);
 }
 
-/** The state of the stack's worst service. One that is down does not make the whole stack so. */
-function StackBadge({ name }: { readonly name: string }): VNode | null {
-  const { cluster } = useLive();
-  const all = membersOf(cluster, 'service', name)
-    .map((each) => serviceHealth(cluster, each))
-    .sort(compareHealth);
-  const [worst] = all;
-  if (worst === undefined) return null;
-  if (worst.tone === 'good') return <Badge label="Healthy" tone="good" />;
-  const count = all.filter(({ label }) => label === worst.label).length;
-  return <Badge label={`${worst.label}: ${count} of ${all.length}`} tone={worst.tone} />;
-}
-
 export function StacksPage(): VNode {
   const { cluster } = useLive();
   const [query, setQuery] = useState('');
@@ -59,7 +47,7 @@ export function StacksPage(): VNode {
               {ID}
             </a>
           ),
-          State: ({ ID }) => <StackBadge name={ID} />,
+          State: ({ ID }) => <Badge {...stackHealth(cluster, ID)} />,
           Services: ({ ID }) => <ServiceLinks services={membersOf(cluster, 'service', ID)} />,
         }}
       />
@@ -76,9 +64,10 @@ export function StackPage({ name }: { readonly name: string }): VNode {
     <>
       <PageHead
         title={name}
-        badge={<StackBadge name={name} />}
+        badge={<Badge {...stackHealth(cluster, name)} />}
         note={`Stack of ${counted(services.length, 'service')}`}
       />
+      <ProblemCards problems={cluster.problems.ofStack(name)} />
       <ServiceTable services={services} />
       {networks.length > 0 && <NetworkTable networks={networks} />}
       {(['secret', 'config'] as const).map((kind) => {

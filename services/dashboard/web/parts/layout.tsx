@@ -124,7 +124,7 @@ export function NotFound({ what }: { readonly what: string }): VNode {
     <>
       <PageHead title="Not found" />
       <Empty>
-        There is no {what}. <a href="#/">Back to the cluster</a>
+        There is no {what}. <a href="#/cluster">Back to the cluster</a>
       </Empty>
     </>
   );

@@ -21,7 +21,7 @@ function someOf(names: readonly string[], total: number): string {
 
 function Problem({ Reason, NeedsAction, Tasks, TaskCount, Refusals, Hints }: ProblemJson): VNode {
   return (
-    <section class={`card column problem ${NeedsAction ? 'warn' : 'busy'}`}>
+    <section class="card column problem">
       <div>
         <h2>{Reason}</h2>
         <p class="detail">

@@ -1,7 +1,7 @@
 /** One service: its state, what keeps it from running, and its tabs. */
 import type { VNode } from 'preact';
 import { isUnderWay } from '#services/service-spec/release-text';
-import { isFine, rollbackText, serviceHealth } from '../../model/health.ts';
+import { rollbackText, serviceHealth } from '../../model/health.ts';
 import { withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
@@ -9,6 +9,7 @@ import { backupFact, useBackups } from '../pages/backups.tsx';
 import { RouteLink, ServiceRoutes } from '../pages/routes.tsx';
 import { modeText } from '../pages/services.tsx';
 import { Facts, NotFound, Notice, PageHead } from '../parts/layout.tsx';
+import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge, type OfService, Progress } from '../parts/status.tsx';
 import { TaskTable } from '../parts/task-table.tsx';
 import { ServiceActions } from './actions.tsx';
@@ -49,7 +50,10 @@ function ServiceFacts({ service }: OfService): VNode {
             )}
           </span>
         ),
-        Backups: backupFact(volumes.filter(({ ServiceName }) => ServiceName === service.Name)),
+        Backups: backupFact(
+          cluster.problems,
+          volumes.filter(({ ServiceName }) => ServiceName === service.Name),
+        ),
         Networks: used('network'),
         Secrets: used('secret'),
         Configs: used('config'),
@@ -80,9 +84,10 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
       <PageHead title={name} badge={<Badge {...health} />} note={`Service ${service.ID}`}>
         {user.Role !== 'viewer' && <ServiceActions key={service.ID} service={service} />}
       </PageHead>
+      <ProblemCards problems={cluster.problems.ofService(service.ID)} />
       <ServiceFacts service={service} />
-      <Notice tone="warn">{service.Autoscale?.Problem}</Notice>
-      <Notice tone="warn">{service.FollowProblem}</Notice>
+      <Notice tone="idle">{service.Autoscale?.Problem}</Notice>
+      <Notice tone="idle">{service.FollowProblem}</Notice>
       {isUnderWay(release) && <Release key={service.ID} service={service} release={release} />}
       <nav class="tabs" aria-label="Service">
         {offered.map((each, at) => (
@@ -101,7 +106,7 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
           {rollbackText(service)} <a href={href('services', name, 'history')}>See the history</a>
         </Notice>
       )}
-      {shown === 'tasks' && !isFine(health) && <Reasons service={service} />}
+      {shown === 'tasks' && health.tone !== 'good' && <Reasons service={service} />}
       {shown === 'tasks' && <TaskTable tasks={cluster.tasksByService.get(service.ID)} />}
       {shown === 'logs' && <Logs service={service} taskId={taskId} />}
       {shown === 'history' && <History service={service} />}

@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
 import type { Health } from '../../model/health.ts';
+import { capitalized } from '../../model/text.ts';
 import { hasStatus } from '../data/api.ts';
 import { LiveContext, useOverview } from '../data/live.ts';
 import { useRoute } from '../data/route.ts';
@@ -15,19 +16,30 @@ import { NodePage } from '../pages/node.tsx';
 import { RoutesPage } from '../pages/routes.tsx';
 import { ServicesPage } from '../pages/services.tsx';
 import { StackPage, StacksPage } from '../pages/stacks.tsx';
+import { StatusPage } from '../pages/status.tsx';
 import { NotFound, Notice, type Parent, Pending } from '../parts/layout.tsx';
 import { ServicePage } from '../service/service.tsx';
 import { useShortcuts } from './keys.tsx';
 import { Brand, Sidebar } from './sidebar.tsx';
 
+/** For the addresses that have no entry of their own. */
+const menuEntries = new Map([
+  ['', 'status'],
+  ['nodes', 'cluster'],
+  ['backups', 'volumes'],
+]);
+
 function pageOf([section = '', name = '', tab = 'tasks', taskId = '']: readonly string[]): VNode {
   switch (section) {
     case '':
+    case 'status':
+      return <StatusPage />;
     case 'cluster':
       return <ClusterPage />;
     case 'nodes':
       return <NodePage id={name} />;
     case 'backups':
+    case 'volumes':
       return <BackupsPage />;
     case 'services':
       return name === '' ? <ServicesPage /> : <ServicePage name={name} tab={tab} taskId={taskId} />;
@@ -86,14 +98,13 @@ export function App(): VNode {
   return (
     <LiveContext.Provider value={live}>
       <Sidebar
-        current={['', 'nodes', 'backups'].includes(section) ? 'cluster' : section}
+        current={menuEntries.get(section) ?? section}
         connection={connectionOf(error, problem)}
       />
       <div class="content">
         {problem !== '' && (
           <Notice>
-            <b>This is the last known state.</b>{' '}
-            {problem.replace(/^./, (letter) => letter.toUpperCase())}
+            <b>This is the last known state.</b> {capitalized(problem)}
           </Notice>
         )}
         <Main key={`${section}/${name}`} isStale={problem !== ''}>

@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Health } from '../../model/health.ts';
+import { countHealth } from '../../model/problems.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Icon } from '../parts/icon.tsx';
@@ -29,7 +30,8 @@ export function Sidebar({
   readonly current: string;
   readonly connection: Health;
 }): VNode {
-  const { user } = useLive();
+  const { user, cluster } = useLive();
+  const listed = countHealth(cluster.problems.all);
   const [dialog, setDialog] = useState<'go-to' | 'keys' | undefined>(undefined);
   const close = (): void => setDialog(undefined);
   return (
@@ -56,6 +58,11 @@ export function Sidebar({
           >
             <Icon name={name} />
             {title}
+            {name === 'status' && listed && (
+              <span class={`count ${listed.tone}`} title={listed.label}>
+                {cluster.problems.all.length}
+              </span>
+            )}
           </a>
         ))}
       </nav>

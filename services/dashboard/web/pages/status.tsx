@@ -1,0 +1,54 @@
+/** The first page: whether all is well, the problems and advice. */
+import type { VNode } from 'preact';
+import type { StatusJson } from '#services/api-types/status';
+import type { Tone } from '../../model/health.ts';
+import { countHealth } from '../../model/problems.ts';
+import { capitalized } from '../../model/text.ts';
+import { get } from '../data/api.ts';
+import { useLoad } from '../data/hooks.ts';
+import { type Live, useLive } from '../data/live.ts';
+import { PageHead } from '../parts/layout.tsx';
+import { Advice, ProblemCards } from '../parts/problem-list.tsx';
+import { Totals } from './cluster.tsx';
+
+/** The leader derives advice for each request, and it seldom changes. */
+const adviceMs = 15_000;
+
+function verdictOf({ cluster, user, problemsError }: Live): readonly [Tone, string, string] {
+  const { problems, managers } = cluster;
+  if (managers.Problem !== '' || problems.all.some(({ Kind }) => Kind === 'no-leader')) {
+    return ['bad', 'No leader', 'Running tasks go on, but nothing is replaced, changed or judged.'];
+  }
+  if (problemsError !== undefined) {
+    return ['idle', 'Problems are not known', capitalized(problemsError)];
+  }
+  if (!problems.isKnown) return ['idle', 'Asking the leader…', 'It keeps the list of problems.'];
+  const count = countHealth(problems.all);
+  if (count !== undefined) return [count.tone, count.label, 'Each ends soon after its cause.'];
+  const scope = user.Stacks.length > 0 ? 'your stacks or the nodes' : 'the swarm';
+  return [
+    'good',
+    'All is well',
+    `Nothing in ${scope} has been wrong for long enough to be listed.`,
+  ];
+}
+
+export function StatusPage(): VNode {
+  const live = useLive();
+  const { problems } = live.cluster;
+  const causes = [Math.floor(live.nowMs / adviceMs), problems.isKnown];
+  const { value } = useLoad(get<StatusJson>, '/shoal/v1/status', causes);
+  const [tone, title, text] = verdictOf(live);
+  return (
+    <>
+      <PageHead title="Status" note="What needs attention, as shoal status and alerts say it." />
+      <div class={`verdict ${tone}`} role="status">
+        <h2>{title}</h2>
+        <p>{text}</p>
+      </div>
+      <ProblemCards problems={problems.all} />
+      <Totals />
+      <Advice problems={value?.Advice ?? []} />
+    </>
+  );
+}
