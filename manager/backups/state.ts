@@ -5,6 +5,7 @@ import type { ReadTx } from '#manager/store/types';
 import type { BackupTarget, Meta } from '#proto/gen/swarm';
 import { statePolicyOf } from '#proto/model/backups/target-spec';
 import { backupTargets } from '#proto/model/backups/targets';
+import { problemRecords } from '#proto/model/problems';
 import { msOfTimestamp } from '#proto/model/time';
 import { volumeOperations } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -16,8 +17,10 @@ export const ownersDelayMs = 10_000;
 
 export type Digests = Pick<BackupTarget, 'stateDigest' | 'ownersDigest'>;
 
-/** Backups change these themselves. */
-const bookkeepingKinds = [backupTargets.kind, trackedVolumes.kind, volumeOperations.kind];
+/** Backups change these themselves; one that fails becomes a problem. */
+const bookkeepingKinds = [backupTargets, trackedVolumes, volumeOperations, problemRecords].map(
+  ({ kind }) => kind,
+);
 
 function versionsOf(objects: readonly { id: string; meta: Meta | undefined }[]): string[] {
   return objects.map(({ id, meta }) => `${id}@${meta?.version?.index}`);

@@ -88,9 +88,12 @@ function isGlobal({ spec }: Service): boolean {
 }
 
 /** The slots that should have a running or completed task. */
-function wantedSlots({ view, service }: Scope): Slot[] {
-  const tasks = view.task.where('service', service.id).filter((one) => isOfIteration(service, one));
-  const slots = [...groupSlots(tasks, isGlobal(service) ? 'by-node' : 'by-number').values()];
+function wantedSlots({ view, service, reaped = [] }: Scope): Slot[] {
+  const all = [...reaped, ...view.task.where('service', service.id)];
+  const tasks = all.filter((one) => isOfIteration(service, one));
+  const slots = [...groupSlots(tasks, isGlobal(service) ? 'by-node' : 'by-number').values()].filter(
+    (slot) => reaped.length === 0 || representatives(slot).some(({ id }) => view.task.get(id)),
+  );
   slots.sort((a, b) => compareSlotKeys(a.key, b.key));
   if (!isGlobal(service)) return slots;
   const fits = placementCheck(service.spec?.task?.placement);

@@ -1,6 +1,12 @@
 /** The input and the result of the parts of an explanation, and the words that they share. */
 import type { ReadTx } from '#manager/store/types';
-import type { Node, Service, ServiceProblemHint, ServiceProblemRefusal } from '#proto/gen/swarm';
+import type {
+  Node,
+  Service,
+  ServiceProblemHint,
+  ServiceProblemRefusal,
+  Task,
+} from '#proto/gen/swarm';
 
 /** Tasks, nodes or problems in one list, so that an answer stays small in a large cluster. */
 export const listedMax = 20;
@@ -13,6 +19,8 @@ export interface Scope {
   readonly view: ReadTx;
   readonly service: Service;
   readonly nowMs: number;
+  /** Ended tasks of the service that the store no longer has, if the caller remembers any. */
+  readonly reaped?: readonly Task[];
 }
 
 export type Hint = ServiceProblemHint;
@@ -39,6 +47,8 @@ export interface Finding {
   readonly reason: string;
   readonly refusals?: readonly ServiceProblemRefusal[];
   readonly hints?: readonly Hint[];
+  /** The service that the task waits for, if that exists. */
+  readonly awaited?: Service | undefined;
   /** The replica has crashed several times in a row. */
   readonly isLoop?: boolean;
   /** How the last attempt has ended. */

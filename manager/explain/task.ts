@@ -2,7 +2,8 @@
 import { shouldRestart } from '#manager/orchestrator/restart/policy';
 import type { Slot } from '#manager/orchestrator/slot';
 import { createdAtMs, hasEnded, isActive, isLost, reportedAtMs } from '#manager/orchestrator/task';
-import { type Task, TaskState } from '#proto/gen/swarm';
+import type { ReadTx } from '#manager/store/types';
+import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
 import { observedState } from '#proto/model/task-state';
 import { explainEnd, explainFailure, failedAttempts } from './failures.ts';
@@ -25,7 +26,7 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | und
   if (state === TaskState.NEW && err !== '') {
     return { kind: 'network', needsAction: true, reason: err };
   }
-  if (state === TaskState.READY && err.startsWith('waiting for ')) return dependency(scope, err);
+  if (state === TaskState.READY && err.startsWith('waiting for ')) return dependency(scope, task);
   const mustGo = isOver || (task.nodeId !== '' && isLost(scope.view.node.get(task.nodeId)));
   if (state === TaskState.RUNNING && !mustGo) return afterCrashes(scope, task, slot);
   const [failed] = failedAttempts(task, slot);
@@ -73,16 +74,32 @@ function afterCrashes(scope: Scope, task: Task, slot: Slot): Finding | undefined
   return { ...failure, needsAction: false, reason: `running, but restarted: ${failure.reason}` };
 }
 
-/** `reason` is from `manager/orchestrator/depends-on/wait.ts`. */
-function dependency({ view }: Scope, reason: string): Finding {
-  const name = /^waiting for service ([^\s,]+)/.exec(reason)?.[1];
+/** The text is from `manager/orchestrator/depends-on/wait.ts`. */
+function awaitedName({ status }: Task): string | undefined {
+  return /^waiting for service ([^\s,]+)/.exec(status?.err ?? '')?.[1];
+}
+
+/** The service that the task waits for, if that exists. */
+export function awaitedService(view: ReadTx, task: Task): Service | undefined {
+  const name = awaitedName(task);
+  return name === undefined ? undefined : view.service.where('name', name)[0];
+}
+
+function dependency({ view }: Scope, task: Task): Finding {
+  const [reason, name] = [task.status?.err ?? '', awaitedName(task)];
   // Without a name it is a cycle, and the reason says what to do.
   if (name === undefined) return { kind: 'dependency', needsAction: true, reason };
-  const exists = view.service.where('name', name.toLowerCase()).length > 0;
-  const advice = exists
+  const awaited = awaitedService(view, task);
+  const advice = awaited
     ? hint(`See what ${name} is doing`, 'service', 'explain', name)
     : hint(`Create the service ${name}, or remove the dependency`);
-  return { kind: 'dependency', needsAction: !exists, reason, hints: [advice] };
+  return {
+    kind: 'dependency',
+    needsAction: awaited === undefined,
+    reason,
+    awaited,
+    hints: [advice],
+  };
 }
 
 function stepOf(task: Task): string {

@@ -1,73 +1,27 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
-import type { Clock } from '#lib/clock';
-import { nullLogger } from '#lib/log';
-import { TestCluster } from '#manager/orchestrator/testing/test-cluster';
 import { DataCluster } from '#manager/scheduler/volumes/testing/data-cluster';
-import type { Store } from '#manager/store/types';
 import {
   Annotations,
+  Cluster,
+  ClusterSpec,
   NodeCondition,
   NodeDescription,
   NodeSpecAvailability,
+  Placement,
   RestartPolicy,
   RestartPolicyRestartCondition,
-  TaskState,
-  TaskStatus,
   UpdateConfig,
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
 import { withRebootMark } from '#proto/model/node/reboot';
-import { openProblems, severityText } from '#proto/model/problems';
 import { outOfMemoryText } from '#proto/model/task-state';
-import { durationOfMs, timestampOfMs } from '#proto/model/time';
+import { durationOfMs } from '#proto/model/time';
 import { adviceOf } from './advice.ts';
-import { ProblemKeeper } from './keeper.ts';
-import { plannedRebootMs, type Voter } from './nodes.ts';
-
-interface Watched {
-  readonly voters: Voter[];
-  /** The ids of all problems that have ever been stored. */
-  readonly begun: string[];
-  /** Such as `warning node-down n1`, with ` <` in front of those that have a root. */
-  list(): string[];
-}
-
-function watch(t: TestContext, { store, clock }: { store: Store; clock: Clock }): Watched {
-  const [voters, begun]: [Voter[], string[]] = [[], []];
-  const edge = { statusOf: () => undefined, recentOf: () => ({ periodMs: 0, totals: [] }) };
-  const keeper = new ProblemKeeper({ store, clock, log: nullLogger, edge, voters: () => voters });
-  keeper.start();
-  t.after(() => keeper.stop());
-  store.watch(({ changes }) => {
-    for (const { kind, object } of changes) {
-      if (kind === 'create' && object.id.startsWith('shoal.problem/')) begun.push(object.id);
-    }
-  });
-  const list = (): string[] =>
-    openProblems(store.view).map((one) =>
-      `${one.rootId && '< '}${severityText(one)} ${one.kind} ${one.objectName}`.trim(),
-    );
-  return { voters, begun, list };
-}
-
-async function started(t: TestContext): Promise<[TestCluster, Watched]> {
-  const cluster = new TestCluster();
-  t.after(() => cluster.stop());
-  await cluster.addNodes('n1', 'n2');
-  return [cluster, watch(t, cluster)];
-}
-
-const pass = (cluster: TestCluster, seconds: number): Promise<void> =>
-  cluster.run(seconds * 1_000, 500);
-
-async function crash(cluster: TestCluster, err: string): Promise<void> {
-  const task = must(cluster.running('web')[0], 'a task runs');
-  const timestamp = timestampOfMs(cluster.clock.now());
-  const status = TaskStatus.create({ state: TaskState.FAILED, err, timestamp });
-  await cluster.store.update((tx) => tx.update('task', { ...task, status }));
-}
+import { plannedRebootMs } from './nodes.ts';
+import { longWorkMs } from './services.ts';
+import { crash, pass, started, type Watched, watch } from './testing/watch.ts';
 
 test('problems: a deployment, an update, a drain and a single crash → none', async (t) => {
   const [cluster, { begun }] = await started(t);
@@ -170,10 +124,10 @@ test('problems: a manager of three is unreachable, and a disk is full → both, 
     tx.update('node', { ...must(tx.node.get('n2'), 'it exists'), description });
   });
   await pass(cluster, 25);
-  assert.deepEqual(list(), [
+  assert.deepEqual(list().sort(), [
+    '< critical no-spare-manager',
     'critical disk-full n2',
     'warning manager-unreachable n1',
-    '< critical no-spare-manager',
   ]);
   assert.deepEqual(
     adviceOf(cluster.store.view, voters).map(({ kind }) => kind),
@@ -228,4 +182,104 @@ test('problems: the node of a database is rebooted as planned → none, unless i
   await reboot();
   await cluster.clock.advanceAsync(plannedRebootMs);
   assert.deepEqual(list(), [`warning node-down ${home}`, '< critical waits-for-data db']);
+});
+
+test('problems: 20 services are bound to a node that is away or lost → all follow from it, also under a new leader', async (t) => {
+  const cluster = await DataCluster.start();
+  t.after(() => cluster.stop());
+  const { list, begun, restart } = watch(t, cluster);
+  const deploy = (at: number): Promise<void> => {
+    const mode = at % 3 === 0 ? 'global' : 'replicated';
+    const sources = at % 2 === 0 ? [] : [`data${at}`];
+    return cluster.deploy({ mode, sources, constraints: ['node.hostname==a'] }, `bound${at}`);
+  };
+  for (let at = 0; at < 16; at++) await deploy(at);
+  await cluster.run();
+  await cluster.connect('a', false);
+  // These have never had a task on the node.
+  for (let at = 16; at < 20; at++) await deploy(at);
+  for (const seconds of [25, 60]) {
+    await cluster.run(2 * seconds);
+    const roots = list().filter((line) => !line.startsWith('<'));
+    assert.deepEqual([roots, list().length], [['warning node-down a'], 21]);
+    await cluster.changeLeader();
+    await restart();
+  }
+  await cluster.connect('a', true);
+  await cluster.run(100);
+  assert.deepEqual([list(), begun.length], [[], 21]);
+});
+
+test('problems: the swarm keeps no ended tasks → a crash loop is listed all the same', async (t) => {
+  const [cluster, { list }] = await started(t);
+  const spec = ClusterSpec.create({ orchestration: { taskHistoryRetentionLimit: 1 } });
+  await cluster.store.update((tx) => tx.create('cluster', Cluster.create({ id: 'c', spec })));
+  await cluster.createService('web', { replicas: 1 });
+  for (let crashes = 0; crashes < 2; crashes++) {
+    await pass(cluster, 25);
+    await crash(cluster, 'boom');
+  }
+  await pass(cluster, 30);
+  assert.deepEqual([cluster.tasks('web').length, list()], [1, ['critical crash-loop web']]);
+  await pass(cluster, 70);
+  assert.deepEqual(list(), []);
+});
+
+test('problems: services wait for a migration → none, unless that takes many hours', async (t) => {
+  const [cluster, { list, begun }] = await started(t);
+  const waiting = (name: string, awaited: string): Promise<void> => {
+    const annotations = Annotations.create({ name, labels: { 'shoal.depends-on': awaited } });
+    return cluster.createService(name, { replicas: 1, spec: { annotations } });
+  };
+  const replicatedJob = { maxConcurrent: 1, totalCompletions: 1 };
+  await cluster.createService('migrate', { spec: { replicatedJob } });
+  await waiting('api', 'migrate:completed');
+  await waiting('web', 'api:healthy');
+  await pass(cluster, 10);
+  await pass(cluster, 1_800, 30_000);
+  assert.deepEqual(begun, []);
+  cluster.clock.advance(longWorkMs);
+  await pass(cluster, 40);
+  assert.deepEqual(list(), ['critical missing-replicas api', '< critical missing-replicas web']);
+});
+
+for (const jumpMs of [7_200_000, -7_200_000]) {
+  test(`problems: the clock is set by ${jumpMs} ms while a task starts → it gets its 10 minutes, and no more`, async (t) => {
+    const [cluster, { list }] = await started(t);
+    cluster.behave = () => 'slow';
+    await cluster.createService('web', { replicas: 1 });
+    await pass(cluster, 10);
+    cluster.clock.jump(jumpMs);
+    await pass(cluster, 570, 10_000);
+    assert.deepEqual(list(), []);
+    await pass(cluster, 90, 10_000);
+    assert.deepEqual(list(), ['critical missing-replicas web']);
+  });
+}
+
+test('problems: a job has waited for a node, and then runs for long → the problem ends', async (t) => {
+  const [cluster, { list }] = await started(t);
+  const placement = Placement.create({ constraints: ['node.hostname==n3'] });
+  const replicatedJob = { maxConcurrent: 1, totalCompletions: 1 };
+  await cluster.createService('job', { spec: { replicatedJob }, task: { placement } });
+  await pass(cluster, 25);
+  assert.deepEqual(list(), ['warning missing-replicas job']);
+  await cluster.addNodes('n3');
+  await pass(cluster, 25);
+  assert.deepEqual(list(), []);
+});
+
+test('problems: a judge throws → that is listed, what it has found stays, and the others go on', async (t) => {
+  const [cluster, { list, voters }] = await started(t);
+  voters.push({ nodeId: 'n1', reachable: false }, ...Array(4).fill({ reachable: true }));
+  await pass(cluster, 20);
+  voters.push(null as never);
+  cluster.behave = () => 'fails';
+  await cluster.createService('web', { replicas: 1 });
+  await pass(cluster, 60);
+  assert.deepEqual(list(), [
+    'critical crash-loop web',
+    'warning manager-unreachable n1',
+    'warning not-judged',
+  ]);
 });

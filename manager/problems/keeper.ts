@@ -2,19 +2,31 @@
  * Keeps the stored list of problems. Every few seconds it judges what has changed or was not sound,
  * so an idle swarm costs next to nothing, and a busy one at most a fixed share of the leader's time.
  */
+import { explain } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { slices } from '#lib/slices';
 import type { EdgeObservations } from '#manager/edge/route-status';
-import { changesPerTransactionMax, type LeaderLoopDeps } from '#manager/loop/leader-loop';
+import { hint } from '#manager/explain/finding';
+import type { LeaderLoopDeps } from '#manager/loop/leader-loop';
 import type { Change, ReadTx } from '#manager/store/types';
-import type { Problem } from '#proto/gen/swarm';
+import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
+import { Timeline } from '#proto/model/clocks/timeline';
 import { deepEqual } from '#proto/model/equal';
 import { problemRecords } from '#proto/model/problems';
 import { judgeBackups } from './backups.ts';
 import { judgeNodes, type Voter } from './nodes.ts';
+import { ReapedTasks } from './reaped.ts';
 import { judgeRoutes } from './routes.ts';
 import { judgeService } from './services.ts';
-import { minuteMs, type Symptom } from './symptom.ts';
+import {
+  minuteMs,
+  ofService,
+  type ProblemObject,
+  type Symptom,
+  symptom,
+  theSwarm,
+  undecided,
+} from './symptom.ts';
 import { type Sightings, track } from './track.ts';
 
 export const roundMs = 3_000;
@@ -28,6 +40,8 @@ const backupsAgainMs = minuteMs;
 const allAgainMs = 10 * minuteMs;
 /** Judging these takes about a millisecond. */
 const servicesPerTurn = 20;
+/** The texts of a problem take at most about 20 KiB, and a log entry holds 1.5 MiB. */
+const problemsPerTransaction = 50;
 
 export interface ProblemKeeperDeps extends LeaderLoopDeps {
   readonly edge: EdgeObservations;
@@ -40,14 +54,33 @@ interface Judged {
   readonly atMs: number;
 }
 
+/** What one judge looks at. */
+interface Subject {
+  readonly id: string;
+  readonly what: string;
+  readonly object?: ProblemObject;
+  owns(problem: Problem): boolean;
+}
+
+function subject(id: string, ...objectTypes: readonly string[]): Subject {
+  return { id, what: `the ${id}`, owns: ({ objectType }) => objectTypes.includes(objectType) };
+}
+
+const nodes = subject('nodes', 'node', 'swarm');
+const routes = subject('routes', 'route');
+const backups = subject('backups', 'volume', 'backup-target');
+
 export class ProblemKeeper extends ReconcileLoop {
   readonly #deps: ProblemKeeperDeps;
   readonly #startedMs: number;
+  readonly #timeline: Timeline;
+  readonly #reaped = new ReapedTasks();
   /** By the id of the service. Sound services have no entry. */
   readonly #unsound = new Map<string, Judged>();
   readonly #changed = new Set<string>();
   #allAtMs = Number.NEGATIVE_INFINITY;
-  #backups: Judged | undefined;
+  #backupsAtMs = Number.NEGATIVE_INFINITY;
+  #ofBackups: readonly Symptom[] = [];
   #sightings: Sightings = new Map();
 
   constructor(deps: ProblemKeeperDeps) {
@@ -61,34 +94,75 @@ export class ProblemKeeper extends ReconcileLoop {
         }),
     });
     this.#deps = deps;
+    this.#timeline = new Timeline(deps.clock);
     this.#startedMs = deps.clock.monotonic();
   }
 
-  #note({ table, object, previous }: Change): void {
+  #note({ table, kind, object, previous }: Change): void {
     if (table === 'task') {
+      const { store, clock } = this.#deps;
+      if (kind === 'remove') this.#reaped.add(store.view, object, clock.monotonic());
       this.#changed.add(object.serviceId);
       return;
     }
     if (table === 'service') this.#changed.add(object.id);
-    if (table !== 'resource' || object.kind !== problemRecords.kind) this.#backups = undefined;
+    if (table !== 'resource' || object.kind !== problemRecords.kind) {
+      this.#backupsAtMs = Number.NEGATIVE_INFINITY;
+    }
     if (table !== 'node') return;
     const isSame =
-      object.status?.state === previous?.status?.state && object.spec === previous?.spec;
+      kind === 'update' &&
+      object.status?.state === previous?.status?.state &&
+      object.role === previous?.role &&
+      object.spec === previous?.spec;
     if (!isSame) this.#allAtMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /**
+   * A judge that fails becomes a problem, and the problems that it has found stay. Its error would
+   * otherwise end one leader after the other, although no decision depends on it.
+   */
+  async #ask(
+    { id, what, object = theSwarm, owns }: Subject,
+    judge: () => Promise<readonly Symptom[]> | readonly Symptom[],
+  ): Promise<readonly Symptom[]> {
+    try {
+      return await judge();
+    } catch (error) {
+      const failure = symptom(`unjudged/${id}`, object, {
+        kind: 'not-judged',
+        severity: ProblemSeverity.WARNING,
+        cause: `the leader cannot judge ${what}: ${explain(error)}`,
+        hints: [hint('Report this as a bug of Shoal')],
+      });
+      const own = problemRecords.all(this.#deps.store.view).filter(owns);
+      return [failure, ...own.map((problem) => undecided(problem.id))];
+    }
+  }
+
+  async #judgeService(view: ReadTx, id: string): Promise<readonly Symptom[]> {
+    const service = view.service.get(id);
+    if (service === undefined) return [];
+    const [timeline, reaped] = [this.#timeline, this.#reaped.of(id)];
+    const owns = (one: Problem): boolean => one.objectType === 'service' && one.serviceId === id;
+    return this.#ask({ id, what: 'it', object: ofService(service), owns }, () =>
+      judgeService({ view, service, nowMs: timeline.now(), timeline, reaped }),
+    );
   }
 
   async #judgeServices(view: ReadTx, atMs: number): Promise<Symptom[]> {
     const due = new Set(this.#changed);
     this.#changed.clear();
     const isAllDue = atMs - this.#allAtMs >= allAgainMs;
-    if (isAllDue) this.#allAtMs = atMs;
+    if (isAllDue) {
+      this.#allAtMs = atMs;
+      this.#reaped.forgetOld(atMs);
+    }
     for (const { id } of isAllDue ? view.service.all() : []) due.add(id);
     for (const [id, judged] of this.#unsound) if (atMs - judged.atMs >= unsoundAgainMs) due.add(id);
-    const nowMs = this.#deps.clock.now();
     for await (const part of slices([...due], servicesPerTurn)) {
       for (const id of part) {
-        const service = view.service.get(id);
-        const symptoms = service ? await judgeService({ view, service, nowMs }) : [];
+        const symptoms = await this.#judgeService(view, id);
         if (symptoms.length === 0) this.#unsound.delete(id);
         else this.#unsound.set(id, { symptoms, atMs });
       }
@@ -98,15 +172,18 @@ export class ProblemKeeper extends ReconcileLoop {
 
   async #round(): Promise<number> {
     const { store, clock, edge, voters } = this.#deps;
-    const { view } = store;
     const [monotonicMs, nowMs] = [clock.monotonic(), clock.now()];
-    if (this.#backups === undefined || monotonicMs - this.#backups.atMs >= backupsAgainMs) {
-      this.#backups = { symptoms: judgeBackups(view, nowMs), atMs: monotonicMs };
+    if (monotonicMs - this.#backupsAtMs >= backupsAgainMs) {
+      this.#backupsAtMs = monotonicMs;
+      this.#ofBackups = await this.#ask(backups, () => judgeBackups(store.view, nowMs));
     }
-    const others = [...judgeNodes(view, voters(), nowMs), ...this.#backups.symptoms];
+    // A commit from now on marks its services for the next round.
+    const { view } = store;
     const ofServices = await this.#judgeServices(view, monotonicMs);
+    const ofNodes = await this.#ask(nodes, () => judgeNodes(view, voters(), nowMs));
     const failing = new Set(ofServices.flatMap(({ problem }) => problem?.id ?? []));
-    const symptoms = [...others, ...ofServices, ...judgeRoutes({ view, nowMs, edge }, failing)];
+    const ofRoutes = await this.#ask(routes, () => judgeRoutes({ view, nowMs, edge }, failing));
+    const symptoms = [...ofNodes, ...this.#ofBackups, ...ofServices, ...ofRoutes];
     const stored = problemRecords.all(store.view);
     const moment = { monotonicMs, nowMs, leadsForMs: monotonicMs - this.#startedMs };
     const { open, sightings } = track(
@@ -130,7 +207,7 @@ export class ProblemKeeper extends ReconcileLoop {
       ...changed.sort((a, b) => Number(a.rootId !== '') - Number(b.rootId !== '')),
       ...stored.filter(({ id }) => !kept.has(id)),
     ];
-    for await (const part of slices(writes, changesPerTransactionMax)) {
+    for await (const part of slices(writes, problemsPerTransaction)) {
       await store.update((tx) => {
         for (const one of part) problemRecords.put(tx, one.id, kept.has(one.id) ? one : undefined);
       });

@@ -1,8 +1,10 @@
 /** Judges the nodes and the majority of managers. Pure. */
 import { unlessInvalid } from '#lib/errors';
 import { certificateInfo, type Validity } from '#lib/tls/certificate';
+import { restartMsOf } from '#manager/dispatcher/node-writes';
 import { hint } from '#manager/explain/finding';
 import type { ReadTx } from '#manager/store/types';
+import { originOf } from '#manager/takeover/origins';
 import {
   type Node,
   type NodeCondition,
@@ -11,7 +13,7 @@ import {
   NodeStatusState,
   ProblemSeverity,
 } from '#proto/gen/swarm';
-import { conditionsOf } from '#proto/model/node/conditions';
+import { conditionsOf, unreachedSummary } from '#proto/model/node/conditions';
 import { usedFeatures } from '#proto/model/node/features';
 import { rebootMarkOf } from '#proto/model/node/reboot';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
@@ -38,7 +40,7 @@ export interface Voter {
 const lostMs = 10_000;
 /** For `shoal node reboot`, which waits about as long for a machine itself. */
 export const plannedRebootMs = 15 * minuteMs;
-/** For a machine or a daemon that has said that it stops. */
+/** For a machine that has said that it shuts down. */
 export const announcedStopMs = 5 * minuteMs;
 /** A node renews its certificate after at most 80% of its life. */
 const certificateLeftMin = 0.1;
@@ -54,10 +56,23 @@ export function isRetired(node: Node): boolean {
   return isDrained && isDown && node.role === NodeRole.WORKER && !isRebooting(node);
 }
 
+/** Whether the node's own symptom may explain why tasks do not run. */
+export function isAway(node: Node): boolean {
+  return isRebooting(node) || (node.status?.state !== NodeStatusState.READY && !isRetired(node));
+}
+
 function patienceWith(node: Node): number {
   if (isRebooting(node)) return plannedRebootMs;
-  const { shutdownAt, returnWithin } = node.status ?? {};
-  return (shutdownAt ?? returnWithin) === undefined ? lostMs : announcedStopMs;
+  if (node.status?.shutdownAt !== undefined) return announcedStopMs;
+  // After this time the node is down, and its tasks are replaced.
+  const restartMs = restartMsOf(node);
+  return restartMs === undefined ? lostMs : restartMs + lostMs / 2;
+}
+
+/** A takeover stores Docker's nodes as down, with Docker's description, until `shoald` joins. */
+function isStillDockers(view: ReadTx, { id, status, description }: Node): boolean {
+  const isUnseen = status?.state === NodeStatusState.DOWN && !description?.networkTables;
+  return isUnseen && originOf(view, id).digest !== '';
 }
 
 function lossOf(node: Node, isUnreachable: boolean): Verdict | undefined {
@@ -66,6 +81,9 @@ function lossOf(node: Node, isUnreachable: boolean): Verdict | undefined {
   if (node.status?.state === NodeStatusState.DOWN) {
     const { message } = node.status;
     return { ...common, kind: 'node-down', cause: `is down${message && `: ${message}`}` };
+  }
+  if (restartMsOf(node) !== undefined) {
+    return { ...common, kind: 'node-down', cause: `is away: ${node.status?.message}` };
   }
   if (isUnreachable) {
     const cause = 'is a manager that the leader does not reach, so it has no vote';
@@ -97,7 +115,7 @@ function judgeCondition(node: Node, condition: NodeCondition, lostId: string): S
   if (node.status?.state !== NodeStatusState.READY) return [undecided(id)];
   const hints = [hint('On that node, run', 'doctor')];
   const severity = refusesTasks ? CRITICAL : WARNING;
-  const rootId = type === 'network' ? lostId : '';
+  const rootId = summary === unreachedSummary ? lostId : '';
   return [symptom(id, ofNode(node), { kind: type, severity, cause: message, hints, rootId })];
 }
 
@@ -143,7 +161,7 @@ function judgeMajority(voters: readonly Voter[]): Symptom[] {
 }
 
 export function judgeNodes(view: ReadTx, voters: readonly Voter[], nowMs: number): Symptom[] {
-  const nodes = view.node.all();
+  const nodes = view.node.all().filter((node) => !isStillDockers(view, node));
   const unreachable = new Set(voters.flatMap((one) => (one.reachable ? [] : one.nodeId)));
   const presence = nodes.flatMap((node) => judgePresence(node, unreachable.has(node.id)));
   const lostId = presence.find(({ problem }) => problem !== undefined)?.id ?? '';

@@ -1,27 +1,29 @@
 /** Judges the tasks and the last update of a service, by the findings of `service explain`. Pure. */
 import { findingsOf } from '#manager/explain/explain';
-import { type Finding, hint, type Scope, serviceName } from '#manager/explain/finding';
+import { type Finding, hint, listedMax, type Scope, serviceName } from '#manager/explain/finding';
 import type { Explained } from '#manager/explain/placement';
+import { awaitedService } from '#manager/explain/task';
 import { compareAge } from '#manager/orchestrator/slot';
-import { hasEnded, isActive, reportedAtMs } from '#manager/orchestrator/task';
+import { hasEnded, isActive } from '#manager/orchestrator/task';
 import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
 import { readHomes } from '#manager/scheduler/volumes/homes';
 import { awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
 import { slotKey } from '#manager/store/types';
 import {
-  NodeStatusState,
   ProblemSeverity,
   ReleaseVerdictResult,
+  type Service,
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on';
+import type { Timeline } from '#proto/model/clocks/timeline';
+import { problemRecords } from '#proto/model/problems';
 import { isJob } from '#proto/model/revision/iteration';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
-import { restartPolicyOf } from '#proto/model/spec-defaults';
+import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
-import { isRebooting } from './nodes.ts';
+import { msOfDuration } from '#proto/model/time';
+import { isAway } from './nodes.ts';
 import {
   ids,
   minuteMs,
@@ -34,8 +36,15 @@ import {
 
 const { WARNING, CRITICAL } = ProblemSeverity;
 
-/** A task may pull a large image or wait for a migration. An update gives it the same time. */
+export interface ServiceFacts extends Scope {
+  /** Tells the age of stored times, also after a clock was set. */
+  readonly timeline: Pick<Timeline, 'msOf'>;
+}
+
+/** A task may pull a large image. An update gives it the same time. */
 export const slowStartMs = 10 * minuteMs;
+/** For a task that waits for a job that runs, such as a migration, or for a copy of its volume. */
+export const longWorkMs = 6 * 60 * minuteMs;
 /** After this time, the revision before a failed update counts as the wanted one. */
 export const abortedShownMs = 24 * 60 * minuteMs;
 /** A registry may be away, and a quiet release may need time for its requests. */
@@ -59,21 +68,19 @@ function nodesOf({ view }: Scope, task: Task): readonly string[] {
     .map(({ nodeId }) => nodeId);
 }
 
+/** The nodes that would take the tasks if they were ready and active. */
+function onlyUnavailable({ refusals = [] }: Finding): string[] {
+  const { nodes = [], onlyCount } = refusals.find((one) => one.condition === 'availability') ?? {};
+  return nodes.slice(0, onlyCount).map(({ id }) => id);
+}
+
 /** The node whose absence the tasks suffer from, or else a service that they wait for. */
 function rootOf(scope: Scope, { finding, tasks }: Explained): string | undefined {
-  const { view, service } = scope;
-  const away = tasks
-    .slice(0, 20)
-    .flatMap((task) => nodesOf(scope, task))
-    .flatMap((id) => view.node.get(id) ?? [])
-    .find((node) => node.status?.state !== NodeStatusState.READY || isRebooting(node));
-  if (away !== undefined) return ids.node(away.id);
-  const awaited = dependenciesOf(service.spec)
-    .filter(
-      (dependency) => finding.kind === 'dependency' && finding.reason.includes(dependency.service),
-    )
-    .flatMap((dependency) => view.service.where('name', dependency.service.toLowerCase()));
-  return awaited[0] && ids.tasks(awaited[0].id);
+  const own = tasks.slice(0, listedMax).flatMap((task) => nodesOf(scope, task));
+  const away = [...own, ...onlyUnavailable(finding)]
+    .flatMap((id) => scope.view.node.get(id) ?? [])
+    .find((node) => isAway(node));
+  return away === undefined ? finding.awaited && ids.tasks(finding.awaited.id) : ids.node(away.id);
 }
 
 function kindOf({ service }: Scope, { kind, isLoop, isOutOfMemory }: Finding): string {
@@ -96,11 +103,40 @@ function isIntervalJob({ service }: Scope, { isCleanExit }: Finding): boolean {
   return isCleanExit === true && restartPolicyOf(service.spec?.task).delayMs >= intervalMsMin;
 }
 
-function isTrouble(scope: Scope, { finding, tasks }: Explained): boolean {
-  if (isIntervalJob(scope, finding)) return false;
+function isOpen(task: Task): boolean {
+  return isActive(task) && !hasEnded(task);
+}
+
+/** When a task that has made no progress since its last report is late. */
+function lateAtMs({ timeline }: ServiceFacts, service: Service, task: Task): number {
+  const { spec, status } = task;
+  const reportedMs = timeline.msOf(status?.appliedAt ?? status?.timestamp);
+  const isWorking = isJob(service.spec) && observedState(task) === TaskState.RUNNING;
+  if (isWorking || awaitedVolume(task)?.isInOperation) return reportedMs + longWorkMs;
+  const startPeriod = spec?.container?.healthcheck?.startPeriod;
+  const startMs = startPeriod === undefined ? 0 : msOfDuration(startPeriod);
+  return reportedMs + slowStartMs + startMs + stopGraceMs(spec) + restartPolicyOf(spec).delayMs;
+}
+
+/** A wait for a service is not late before that service is, or one that it waits for in turn. */
+function isBusy(facts: ServiceFacts, awaited: Service | undefined): boolean {
+  const services = new Set(awaited && [awaited]);
+  for (const service of services) {
+    for (const task of facts.view.task.where('service', service.id).filter(isActive)) {
+      if (facts.nowMs <= lateAtMs(facts, service, task)) return true;
+      const next = awaitedService(facts.view, task);
+      if (next !== undefined) services.add(next);
+    }
+  }
+  return false;
+}
+
+function isTrouble(facts: ServiceFacts, { finding, tasks }: Explained): boolean {
+  if (isIntervalJob(facts, finding)) return false;
   if (finding.needsAction || finding.isOutOfMemory) return true;
   if (finding.kind === 'ended') return false;
-  return tasks.some((task) => scope.nowMs - reportedAtMs(task) > slowStartMs);
+  const isLate = tasks.some((task) => facts.nowMs > lateAtMs(facts, facts.service, task));
+  return isLate && !isBusy(facts, finding.awaited);
 }
 
 /** Critical if no replica is sound, unless the revision before an update still serves. */
@@ -114,7 +150,7 @@ function severityOf({ view, service }: Scope, troubles: readonly Explained[]): P
   return view.task.where('service', service.id).some(serves) ? WARNING : CRITICAL;
 }
 
-function judgeTasks(scope: Scope, findings: readonly Explained[]): Symptom[] {
+function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Symptom[] {
   const { view, service } = scope;
   const id = ids.tasks(service.id);
   const ofTasks = findings.filter(
@@ -125,9 +161,10 @@ function judgeTasks(scope: Scope, findings: readonly Explained[]): Symptom[] {
   if (worst === undefined) {
     const isStarting = ofTasks.some(({ finding }) => !['ended', 'failing'].includes(finding.kind));
     // The run of a job that follows a failed one may fail, too.
-    const runs = (task: Task): boolean => isActive(task) && !hasEnded(task);
-    const isRunningJob = isJob(service.spec) && view.task.where('service', service.id).some(runs);
-    return isStarting || isRunningJob ? [undecided(id)] : [];
+    const { kind } = problemRecords.get(view, id) ?? {};
+    const mayRecur = isJob(service.spec) && (kind === 'job-failed' || kind === 'out-of-memory');
+    const isRetried = mayRecur && view.task.where('service', service.id).some(isOpen);
+    return isStarting || isRetried ? [undecided(id)] : [];
   }
   const { finding, tasks } = worst;
   const explain = hint('See all reasons', 'service', 'explain', serviceName(scope));
@@ -140,15 +177,17 @@ function judgeTasks(scope: Scope, findings: readonly Explained[]): Symptom[] {
       // The remedies of a wait for data can lose that data, so the user must read all of them.
       hints: finding.kind === 'volume' ? [explain] : [...(finding.hints ?? []), explain],
       rootId: rootOf(scope, worst),
+      // A run that was given up stays failed, and the next one may begin at once.
+      patienceMs: isJob(service.spec) && finding.kind === 'ended' ? 0 : undefined,
     }),
   ];
 }
 
 function rolloutVerdict(
-  scope: Scope,
+  scope: ServiceFacts,
   { kind, needsAction, reason, hints }: Finding,
 ): Verdict | undefined {
-  const { service, nowMs } = scope;
+  const { service, nowMs, timeline } = scope;
   const common = { severity: WARNING, hints, rootId: ids.tasks(service.id) };
   if (kind === 'release') {
     const isUndecided = service.release?.verdict?.result === ReleaseVerdictResult.UNDECIDED;
@@ -157,12 +196,12 @@ function rolloutVerdict(
     return needsAction && isUndecided ? verdict : undefined;
   }
   if (isPaused(service)) return { ...common, kind: 'update-paused', cause: reason };
-  const ageMs = nowMs - msOfTimestamp(service.updateStatus?.completedAt);
+  const ageMs = nowMs - timeline.msOf(service.updateStatus?.completedAt);
   if (isUnderWay(service) || ageMs > abortedShownMs) return undefined;
   return { ...common, kind: 'update-aborted', cause: `an update was rolled back: ${reason}` };
 }
 
-function judgeRollout(scope: Scope, findings: readonly Explained[]): Symptom[] {
+function judgeRollout(scope: ServiceFacts, findings: readonly Explained[]): Symptom[] {
   const { service } = scope;
   const id = `update/${service.id}`;
   const found = findings.find(({ finding }) => ['update', 'release'].includes(finding.kind));
@@ -182,7 +221,7 @@ function judgeFollowing({ service }: Scope, findings: readonly Explained[]): Sym
     );
 }
 
-export async function judgeService(scope: Scope): Promise<Symptom[]> {
+export async function judgeService(scope: ServiceFacts): Promise<Symptom[]> {
   if (scope.service.isHeld || scope.service.pendingDelete) return [];
   const findings = await findingsOf(scope);
   return [judgeTasks, judgeRollout, judgeFollowing].flatMap((judge) => judge(scope, findings));

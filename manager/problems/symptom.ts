@@ -42,7 +42,13 @@ export interface Verdict extends Pick<Problem, 'kind' | 'severity' | 'cause'> {
 export function problemOf(id: string, object: ProblemObject, verdict: Verdict): Problem {
   const { kind, severity, cause, hints = [], rootId = '' } = verdict;
   const { text = '', command = '' } = hints.find((hint) => hint.command !== '') ?? hints[0] ?? {};
-  const texts = { cause: printable(cause), remedy: printable(text), command };
+  // A command that is cut or escaped would do something else.
+  const isWhole = printable(command) === command;
+  const texts = {
+    cause: printable(cause),
+    remedy: printable(text),
+    command: isWhole ? command : '',
+  };
   return Problem.create({ id, kind, severity, rootId, ...object, ...texts });
 }
 

@@ -65,6 +65,23 @@ test('track: what follows from planned work → no problem, unless that work is 
   assert.deepEqual(overdue.see(15_000, ...both.slice(1), route), ['db', 'route<db']);
 });
 
+test('track: planned work ends, but its symptom stays → it gets the usual patience from then on', () => {
+  const leader = new Leader();
+  leader.see(90_000, seen('node', { patienceMs: 300_000 }));
+  assert.deepEqual(leader.see(15_000, seen('node')), []);
+  assert.deepEqual(leader.see(stepMs, seen('node')), ['node']);
+});
+
+test('symptom: a command that is too long, or has control characters → left out, not cut', () => {
+  const commandOf = (command: string): string | undefined =>
+    seen('a', { hints: [{ text: 'Run', command }] }).problem?.command;
+  assert.deepEqual(['shoal ls', 'x'.repeat(2_000), 'a\u001bb'].map(commandOf), [
+    'shoal ls',
+    '',
+    '',
+  ]);
+});
+
 test('track: only the wording changes → it is written again after a while; a worse one at once', () => {
   const leader = new Leader();
   const causeAfter = (ms: number, change: Partial<Verdict>): string | undefined => {

@@ -6,7 +6,7 @@
 import type { Problem } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { timestampOfMs } from '#proto/model/time';
-import type { Symptom } from './symptom.ts';
+import { type Symptom, usualPatienceMs } from './symptom.ts';
 
 export const goneMs = 8_000;
 /** A new leader has not heard from all nodes yet, so what it does not see may still be there. */
@@ -22,6 +22,9 @@ const never = Number.NEGATIVE_INFINITY;
 interface Sighting {
   /** Undefined while the symptom has only been undecided. */
   readonly firstMs: number | undefined;
+  /** When it has lasted long enough, with this patience. */
+  readonly dueMs: number;
+  readonly patienceMs: number;
   readonly lastMs: number;
   readonly wordedMs: number;
   /** The last symptom that it followed from while that was no problem yet, such as planned work. */
@@ -43,15 +46,35 @@ export interface Tracked {
   readonly sightings: Sightings;
 }
 
+/** The time of planned work does not count against the shorter patience with what follows it. */
+function dueMsOf(before: Sighting | undefined, { patienceMs }: Symptom, atMs: number): number {
+  if (before?.firstMs === undefined) return atMs + patienceMs;
+  if (patienceMs > before.patienceMs) return Math.max(before.dueMs, before.firstMs + patienceMs);
+  return Math.min(before.dueMs, atMs + patienceMs);
+}
+
+/** Of several symptoms with one id, such as two disks of a node, the worst counts. */
+function worstById(symptoms: readonly Symptom[]): Map<string, Symptom> {
+  const severityOf = (one: Symptom): number => one.problem?.severity ?? -1;
+  const byId = new Map<string, Symptom>();
+  for (const one of symptoms) {
+    const other = byId.get(one.id);
+    if (other === undefined || severityOf(one) > severityOf(other)) byId.set(one.id, one);
+  }
+  return byId;
+}
+
 function sight(
   before: Sightings,
-  symptoms: readonly Symptom[],
+  symptoms: Iterable<Symptom>,
   atMs: number,
 ): Map<string, Sighting> {
   const sightings = new Map([...before].filter(([, { lastMs }]) => atMs - lastMs < goneMs));
-  for (const { id, problem } of symptoms) {
+  for (const one of symptoms) {
+    const { id, problem, patienceMs } = one;
     const { firstMs = atMs, wordedMs = never, excuse } = before.get(id) ?? {};
-    sightings.set(id, { firstMs: problem && firstMs, lastMs: atMs, wordedMs, excuse });
+    const times = { firstMs: problem && firstMs, dueMs: dueMsOf(before.get(id), one, atMs) };
+    sightings.set(id, { ...times, patienceMs, lastMs: atMs, wordedMs, excuse });
   }
   return sightings;
 }
@@ -81,24 +104,23 @@ function withRoots(open: ReadonlyMap<string, Problem>): Problem[] {
 
 export function track(before: Tracked, symptoms: readonly Symptom[], moment: Moment): Tracked {
   const { monotonicMs: atMs, nowMs, leadsForMs } = moment;
-  const sightings = sight(before.sightings, symptoms, atMs);
-  const byId = new Map(symptoms.map((one) => [one.id, one]));
+  const byId = worstById(symptoms);
+  const sightings = sight(before.sightings, byId.values(), atMs);
   const stored = new Map(before.open.map((problem) => [problem.id, problem]));
   const open = new Map([...stored].filter(([id]) => sightings.has(id) || leadsForMs < newLeaderMs));
   const ageOf = (id: string): number => atMs - (sightings.get(id)?.firstMs ?? atMs);
-  const hasLasted = ({ id, patienceMs }: Symptom): boolean => ageOf(id) >= patienceMs;
+  const hasLasted = ({ id }: Problem): boolean => atMs >= (sightings.get(id)?.dueMs ?? atMs);
   const ripe: Problem[] = [];
-  for (const one of symptoms) {
-    const { id, problem } = one;
+  for (const { id, problem } of byId.values()) {
     const sighting = sightings.get(id);
     if (problem === undefined || sighting === undefined) continue;
     const roots = rootsOf(problem, (rootId) => byId.get(rootId)?.problem);
-    const excuse = roots.find((root) => !open.has(root.id) && !hasLasted(byId.get(root.id) ?? one));
+    const excuse = roots.find((root) => !open.has(root.id) && !hasLasted(root));
     if (excuse) sightings.set(id, { ...sighting, excuse: { id: excuse.id, atMs } });
     // What planned work has caused needs a moment to recover after that work.
     const { id: excuseId = '', atMs: excusedMs = never } = sighting.excuse ?? {};
-    const isRecovering = !byId.get(excuseId)?.problem && atMs - excusedMs < goneMs;
-    if (hasLasted(one) && !excuse && !isRecovering) ripe.push(problem);
+    const isRecovering = !byId.get(excuseId)?.problem && atMs - excusedMs < usualPatienceMs;
+    if (hasLasted(problem) && !excuse && !isRecovering) ripe.push(problem);
   }
   ripe.sort((a, b) => Number(a.rootId !== '') - Number(b.rootId !== '') || b.severity - a.severity);
   for (const problem of ripe) {

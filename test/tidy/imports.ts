@@ -199,10 +199,12 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
   'manager/orchestrator': ['manager/history'],
   'manager/problems': [
     'manager/backups',
+    'manager/dispatcher',
     'manager/edge',
     'manager/explain',
     'manager/orchestrator',
     'manager/scheduler',
+    'manager/takeover',
   ],
   'manager/releases': ['manager/autoscale'],
   'manager/volumes': ['manager/orchestrator', 'manager/scheduler'],

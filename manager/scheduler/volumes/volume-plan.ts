@@ -168,6 +168,8 @@ export interface AwaitedVolume {
   readonly hostname: string;
   /** Whether the wait ends by itself. */
   readonly isBrief: boolean;
+  /** Whether it ends with a move, backup or restore, which may take hours. */
+  readonly isInOperation: boolean;
 }
 
 /** What `waiting` said about the task's volume; undefined if the task does not wait for one. */
@@ -181,6 +183,7 @@ export function awaitedVolume({ status }: Task): AwaitedVolume | undefined {
     name,
     hostname,
     isBrief: reason.endsWith(beingStopped) || reason.includes(inOperation),
+    isInOperation: reason.includes(inOperation),
   };
 }
 

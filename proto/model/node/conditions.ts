@@ -14,6 +14,8 @@ interface LackKind {
   readonly feature?: Feature;
 }
 
+export const unreachedSummary = 'does not reach other nodes';
+
 /** The first match counts. */
 const lackKinds: readonly LackKind[] = [
   { sentence: /no container starts|none starts/, summary: 'cannot start containers' },
@@ -30,7 +32,7 @@ const lackKinds: readonly LackKind[] = [
   { sentence: /^Without SCTP/, summary: 'no SCTP', feature: 'sctp' },
   { sentence: /^Without WireGuard/, summary: 'no encrypted networks', feature: 'encryption' },
   { sentence: /^The firewall chain/, summary: 'firewall drops packets of containers' },
-  { sentence: /^Containers here do not reach/, summary: 'does not reach other nodes' },
+  { sentence: /^Containers here do not reach/, summary: unreachedSummary },
   { sentence: /^packets to .* are lost/, summary: 'large packets are lost' },
 ];
 

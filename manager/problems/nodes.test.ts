@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { serverCertificate } from '#lib/tls/testing/server-certificate';
+import {
+  registerNode,
+  setDaemonGone,
+  setDown,
+  setRestarting,
+} from '#manager/dispatcher/node-writes';
+import { putOrigin } from '#manager/takeover/origins';
+import {
+  Certificate,
+  NodeCondition,
+  NodeDescription,
+  NodeStatusState,
+  Placement,
+} from '#proto/gen/swarm';
+import { changeNode, pass, started } from './testing/watch.ts';
+
+const dayMs = 86_400_000;
+
+test('node problems: a daemon restarts for 100 s, and Raft reaches it last → none, nor of a service that waits', async (t) => {
+  const [cluster, { begun, voters }] = await started(t);
+  const { store, clock } = cluster;
+  await store.update((tx) => setRestarting(tx, 'n1', 120_000, clock.now()));
+  cluster.behave = () => 'stuck';
+  const placement = Placement.create({ constraints: ['node.hostname==n1'] });
+  await cluster.createService('web', { replicas: 1, task: { placement } });
+  await pass(cluster, 50);
+  voters.push(...['n1', 'n2', 'n3'].map((nodeId) => ({ nodeId, reachable: nodeId !== 'n1' })));
+  await pass(cluster, 50);
+  await store.update((tx) => registerNode(tx, 'n1', undefined, ''));
+  cluster.behave = () => 'healthy';
+  await pass(cluster, 6);
+  voters.length = 0;
+  await pass(cluster, 30);
+  assert.deepEqual(begun, []);
+});
+
+test('node problems: a daemon is killed → its 15 s count, so it is listed soon after it is down', async (t) => {
+  const [cluster, { list }] = await started(t);
+  await cluster.store.update((tx) => setDaemonGone(tx, 'n1', 15_000));
+  await pass(cluster, 15);
+  assert.deepEqual(list(), []);
+  await cluster.store.update((tx) => setDown(tx, 'n1'));
+  await pass(cluster, 10);
+  assert.deepEqual(list(), ['warning node-down n1']);
+});
+
+test('node problems: a node of Docker has not joined in a takeover → none, until it has and is lost', async (t) => {
+  const [cluster, { list }] = await started(t);
+  await cluster.store.update((tx) => putOrigin(tx, 'n1', { digest: 'docker' }));
+  await cluster.setNode('n1', { state: NodeStatusState.DOWN });
+  await pass(cluster, 30);
+  assert.deepEqual(list(), []);
+  const description = NodeDescription.create({ hostname: 'n1', networkTables: true });
+  await changeNode(cluster.store, 'n1', { description });
+  await pass(cluster, 20);
+  assert.deepEqual(list(), ['warning node-down n1']);
+});
+
+test('node problems: two disks and a firewall, beside a lost node → the worse disk, and neither follows from the loss', async (t) => {
+  const [cluster, { list }] = await started(t);
+  const conditions = [
+    NodeCondition.create({ type: 'disk-full', refusesTasks: true }),
+    NodeCondition.create({ type: 'disk-filling' }),
+  ];
+  const lacks = ['The firewall chain drops packets', 'Containers here do not reach n1'];
+  await changeNode(cluster.store, 'n2', {
+    description: NodeDescription.create({ conditions, lacks }),
+  });
+  await cluster.setNode('n1', { state: NodeStatusState.DOWN });
+  await pass(cluster, 25);
+  assert.deepEqual(list().sort(), [
+    '< warning network n2',
+    'critical disk-full n2',
+    'warning network n2',
+    'warning node-down n1',
+  ]);
+});
+
+test('node problems: a certificate of a year has 30 days left → listed until it is renewed; a damaged one is not', async (t) => {
+  const [cluster, { list }] = await started(t);
+  const listWith = async (pem: string): Promise<string[]> => {
+    const certificate = Certificate.create({ certificate: new Uint8Array(Buffer.from(pem)) });
+    await changeNode(cluster.store, 'n1', { certificate });
+    await pass(cluster, 25);
+    return list();
+  };
+  const lasting = (days: number): string =>
+    serverCertificate(['n1'], cluster.clock.now() + days * dayMs).leaf;
+  assert.deepEqual(await listWith(lasting(40)), []);
+  assert.deepEqual(await listWith(lasting(30)), ['warning node-certificate n1']);
+  assert.deepEqual(await listWith(lasting(365)), []);
+  assert.deepEqual(await listWith('no certificate'), []);
+});
