@@ -4,6 +4,7 @@
  */
 
 import type { AcmeNetwork } from '#lib/acme/network';
+import type { AlertNetwork } from '#lib/alerts/network';
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -14,6 +15,7 @@ import type { Client } from '#lib/rpc/types';
 import { AgentService } from '#proto/gen/shoal';
 import { type UpdateServiceRequest, WeightedPeer } from '#proto/gen/swarm';
 import { systemActor } from '#proto/model/events/actor';
+import { Alerter } from './alerts/alerter.ts';
 import { Allocator } from './allocator/allocator.ts';
 import type { Releases } from './allocator/releases.ts';
 import { Attachments } from './attachments/attachments.ts';
@@ -32,6 +34,7 @@ import type { TagDigests } from './follow/lookups.ts';
 import { createHistorySweeper } from './history/sweeper.ts';
 import type { SpareGrant } from './images/access.ts';
 import { SpareKeeper } from './images/spare-keeper.ts';
+import { confirmLeadership } from './linearizable.ts';
 import { LeaderLoop } from './loop/leader-loop.ts';
 import { RoleManager } from './membership/role-manager.ts';
 import { NetworkTables, type NetworkTablesDeps } from './network-tables/network-tables.ts';
@@ -77,6 +80,8 @@ export interface LeaderDeps
   readonly tagDigests?: TagDigests | undefined;
   /** Absent where no ACME authority can be asked. */
   readonly acmeNetwork?: AcmeNetwork | undefined;
+  /** Absent where no alerts can be sent. */
+  readonly alertNetwork?: AlertNetwork | undefined;
   /** Absent where no backups can be made. */
   readonly repositories?: Repositories | undefined;
   readonly backUpState?: BackUpState | undefined;
@@ -100,6 +105,13 @@ function followerOf({ tagDigests, ...deps }: LeaderDeps): Loop[] {
 function backupKeeperOf(deps: LeaderDeps): BackupKeeper | undefined {
   const { repositories, backUpState } = deps;
   return repositories && backUpState && new BackupKeeper({ ...deps, repositories, backUpState });
+}
+
+function alerterOf(nodeId: string, deps: LeaderDeps): Alerter | undefined {
+  const { alertNetwork: network, raft, clock } = deps;
+  const confirm = (signal: AbortSignal): Promise<void> =>
+    confirmLeadership((either) => raft.readIndex(either), clock, signal);
+  return network && new Alerter({ ...deps, nodeId, network, confirm });
 }
 
 /** Calls about volumes have connections of their own, so that copies delay no heartbeat. */
@@ -131,6 +143,7 @@ export class Leader {
   readonly edge: LeaderEdge;
   readonly volumeOperations: VolumeOperations;
   readonly backups: BackupKeeper | undefined;
+  readonly alerter: Alerter | undefined;
   readonly #deps: LeaderDeps;
   readonly #loops: readonly Loop[];
   #members = '';
@@ -162,6 +175,7 @@ export class Leader {
     this.backups = backupKeeperOf(as('backups'));
     const volumeDeps = volumeDepsOf(as('volumes'), this.backups);
     this.volumeOperations = new VolumeOperations(volumeDeps);
+    this.alerter = alerterOf(nodeId, as('alerts'));
     this.#loops = [
       this.dispatcher,
       this.networkTables,
@@ -191,6 +205,7 @@ export class Leader {
       new VolumeChores(volumeDeps),
       new Drainer(as('drain')),
       new ProblemKeeper({ ...as('problems'), edge: this.edge, voters: () => this.#voters() }),
+      ...(this.alerter ? [this.alerter] : []),
     ];
   }
 

@@ -71,7 +71,7 @@ type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
   Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests' | 'acmeNetwork'> &
-  Pick<LeaderDeps, 'repositories' | 'backUpState' | 'ownGatewayTable'> & {
+  Pick<LeaderDeps, 'alertNetwork' | 'repositories' | 'backUpState' | 'ownGatewayTable'> & {
     /** Connects to the leader, to call nodes. A transfer must not delay the messages of Raft. */
     connectRelay(address: string, nodeId: string, use?: 'transfer'): Client<typeof RelayService>;
     /** Passes a call of this manager to the agent of its own node. */
@@ -140,6 +140,7 @@ export class Manager {
       previewMoves,
       agentOf: (nodeId) => this.agentOf(nodeId),
       edge: () => this.#serving?.edge,
+      alerter: () => this.#serving?.alerter,
       backups: () => this.#serving?.backups,
       volumeOperations: () => this.#serving?.volumeOperations,
       newUnlockKey: () => newUnlockKey(random),
@@ -358,6 +359,7 @@ export class Manager {
       advertiseAddr: this.#options.address,
       bootId: this.#options.bootId,
       acmeNetwork: this.#deps.acmeNetwork,
+      alertNetwork: this.#deps.alertNetwork,
       tagDigests: this.#deps.tagDigests,
       repositories: this.#deps.repositories,
       backUpState: this.#deps.backUpState,

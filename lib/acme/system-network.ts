@@ -83,22 +83,26 @@ export class SystemNetwork implements AcmeNetwork {
     let proxy = '';
     try {
       proxy = this.#options.proxyFor(url);
-      // Loaded with the first request, to save memory in swarms without ACME.
-      const { default: undici } = await import('undici');
-      const tls = { lookup: this.#options.lookup, secureContext: await this.#context(request.ca) };
-      const dispatcher =
-        proxy === ''
-          ? new undici.Agent({ connect: tls })
-          : new undici.ProxyAgent({
-              uri: proxy,
-              proxyTunnel: false,
-              requestTls: tls,
-              proxyTls: tls,
-            });
+      const dispatcher = await this.dispatcher(proxy, request.ca);
       return await send(dispatcher, url, request, signal);
     } catch (error) {
       throw failureOf(error, `${url.host}${proxy === '' ? '' : ' through the proxy'}`, signal);
     }
+  }
+
+  /** For one request. The caller destroys it. */
+  async dispatcher(proxy: string, ca: string): Promise<Dispatcher> {
+    // Loaded with the first request, to save memory in swarms that make none.
+    const { default: undici } = await import('undici');
+    const tls = { lookup: this.#options.lookup, secureContext: await this.trust(ca) };
+    return proxy === ''
+      ? new undici.Agent({ connect: tls })
+      : new undici.ProxyAgent({
+          uri: proxy,
+          proxyTunnel: false,
+          requestTls: tls,
+          proxyTls: tls,
+        });
   }
 
   addressesOf(host: string): Promise<readonly string[]> {
@@ -191,7 +195,8 @@ export class SystemNetwork implements AcmeNetwork {
     return resolver;
   }
 
-  async #context(ca: string): Promise<SecureContext> {
+  /** The roots of the node, and those in `ca`. */
+  async trust(ca: string): Promise<SecureContext> {
     const roots = [...(await this.#options.roots()), ca].join('\n');
     if (this.#trust?.roots !== roots) {
       this.#trust = { roots, context: createSecureContext({ ca: roots }) };

@@ -1,4 +1,5 @@
 /** Creates the cluster object of a new swarm. */
+
 import { Cluster, type ClusterSpec, type EncryptionKey, type RootCA } from '#proto/gen/swarm';
 import {
   clusterSpecWithDefaults,
@@ -6,6 +7,7 @@ import {
   defaultSubnetSize,
 } from '#proto/model/cluster-defaults';
 import { validateClusterSpec, validateDataPathPort } from '#proto/model/validate/cluster';
+import { refuseAlertsOfNewSwarm } from './alerts/checks.ts';
 import { refuseBadAcmeRoots } from './data/certificate-checks.ts';
 
 export interface NewCluster {
@@ -26,6 +28,7 @@ export function newCluster(options: NewCluster): Cluster {
   const spec = clusterSpecWithDefaults(options.spec);
   validateClusterSpec(spec);
   refuseBadAcmeRoots(spec);
+  refuseAlertsOfNewSwarm(spec);
   validateDataPathPort(options.vxlanPort ?? 0);
   const pools = options.defaultAddressPools ?? [];
   return Cluster.create({

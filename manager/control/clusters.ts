@@ -20,6 +20,7 @@ import {
 } from '#proto/model/heartbeat';
 import { managerSubsystem } from '#proto/model/unlock-key';
 import { validateClusterSpec } from '#proto/model/validate/cluster';
+import { refuseBadAlertSettings } from './alerts/checks.ts';
 import { refuseBadAcmeSettings } from './data/certificate-checks.ts';
 import { matchesFilters } from './filters.ts';
 import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
@@ -79,6 +80,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     const newSpec = storedSpec(spec, cluster.spec, caConfig);
     refuseEdgeOnTakenPorts(tx, newSpec);
     refuseBadAcmeSettings(tx, newSpec, cluster.spec);
+    refuseBadAlertSettings(tx, newSpec);
     return tx.update('cluster', {
       ...cluster,
       meta,

@@ -8,6 +8,7 @@ import type { CallContext } from '#lib/rpc/types';
 import { actingAs } from '#manager/store/types';
 import { ControlService } from '#proto/gen/swarm';
 import { actorOf } from './actor.ts';
+import { alertHandlers } from './alerts/handlers.ts';
 import { auditHandlers } from './audit.ts';
 import { backupHandlers } from './backups/handlers.ts';
 import { clusterHandlers } from './clusters.ts';
@@ -51,6 +52,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(rebalanceHandlers),
     ...group(routeListHandlers),
     ...group(statusHandlers),
+    ...group(alertHandlers),
     ...group(networkHandlers),
     ...group((own) => taskHandlers(own, removedTasks)),
     ...group(oneOffHandlers),

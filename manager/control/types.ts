@@ -2,9 +2,11 @@
  * The control API's dependencies. It reads and writes the store; the Raft group, the CA and the
  * allocator are passed in as functions.
  */
+
 import type { Clock } from '#lib/clock';
 import type { Random } from '#lib/random';
 import type { Client, Handlers } from '#lib/rpc/types';
+import type { Alerter } from '#manager/alerts/alerter';
 import type { BackupKeeper } from '#manager/backups/keeper';
 import type { EdgeObservations } from '#manager/edge/route-status';
 import type { ReadTx, Store } from '#manager/store/types';
@@ -70,6 +72,8 @@ export interface ControlDeps {
   readonly volumeOperations?: () => Pick<VolumeOperations, 'statusOf'> | undefined;
   /** The leader's access to backup targets; undefined while this manager does not lead. */
   readonly backups?: () => BackupKeeper | undefined;
+  /** Sends alerts; undefined while this manager does not lead. */
+  readonly alerter?: () => Pick<Alerter, 'test'> | undefined;
   /** Calls the agent of a node. */
   readonly agentOf?: (nodeId: string) => Pick<Client<typeof AgentService>, 'checkTaskPorts'>;
   /** Creates a key that locks the managers' disks. */

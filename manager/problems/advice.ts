@@ -1,10 +1,12 @@
 /** Finds what is not wrong yet, but would make the next failure worse. Pure. */
+
 import { groupBy } from '#lib/collections';
 import { configuredVolumes, placeKey } from '#manager/backups/configured';
 import { type Hint, hint } from '#manager/explain/finding';
 import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx } from '#manager/store/types';
 import { type Node, type Problem, ProblemSeverity } from '#proto/gen/swarm';
+import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
 import { settings } from '#proto/model/settings/table';
 import { isRetired, type Voter } from './nodes.ts';
 import { ofNode, ofService, type ProblemObject, problemOf, theSwarm } from './symptom.ts';
@@ -51,6 +53,20 @@ function aboutVolumes(view: ReadTx): Problem[] {
   });
 }
 
+function aboutAlerts(view: ReadTx): Problem[] {
+  const [cluster] = view.cluster.all();
+  if (!cluster || secretNameOf(swarmLabels(view), 'receiver') !== '') return [];
+  const help = hint('Send alerts to a chat, a phone or a mailbox, as shown by', 'alert', '--help');
+  return [
+    advice('no-alerts', theSwarm, 'has no receiver of alerts: a problem reaches nobody', help),
+  ];
+}
+
 export function adviceOf(view: ReadTx, voters: readonly Voter[]): Problem[] {
-  return [...aboutManagers(voters), ...view.node.all().flatMap(aboutNode), ...aboutVolumes(view)];
+  return [
+    ...aboutManagers(voters),
+    ...aboutAlerts(view),
+    ...view.node.all().flatMap(aboutNode),
+    ...aboutVolumes(view),
+  ];
 }

@@ -148,7 +148,7 @@ test('problems: the node of a database is lost → the wait for its data follows
   const [cluster, { list }, home] = await withDatabase(t);
   assert.deepEqual(
     adviceOf(cluster.store.view, []).map(({ kind }) => kind),
-    ['few-managers', 'no-backup'],
+    ['few-managers', 'no-alerts', 'no-backup'],
   );
   await cluster.connect(home, false);
   await cluster.run(50);

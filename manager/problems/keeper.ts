@@ -13,6 +13,7 @@ import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { Timeline } from '#proto/model/clocks/timeline';
 import { deepEqual } from '#proto/model/equal';
 import { problemRecords } from '#proto/model/problems';
+import { judgeAlerts } from './alerts.ts';
 import { judgeBackups } from './backups.ts';
 import { judgeNodes, type Voter } from './nodes.ts';
 import { ReapedTasks } from './reaped.ts';
@@ -183,7 +184,7 @@ export class ProblemKeeper extends ReconcileLoop {
     const ofNodes = await this.#ask(nodes, () => judgeNodes(view, voters(), nowMs));
     const failing = new Set(ofServices.flatMap(({ problem }) => problem?.id ?? []));
     const ofRoutes = await this.#ask(routes, () => judgeRoutes({ view, nowMs, edge }, failing));
-    const symptoms = [...ofNodes, ...this.#ofBackups, ...ofServices, ...ofRoutes];
+    const symptoms = [...ofNodes, ...this.#ofBackups, ...ofServices, ...ofRoutes, ...judgeAlerts(view)];
     const stored = problemRecords.all(store.view);
     const moment = { monotonicMs, nowMs, leadsForMs: monotonicMs - this.#startedMs };
     const { open, sightings } = track(

@@ -5,6 +5,13 @@ import type { Reader, Writer } from '#proto/codec/runtime';
 import type { Any, BoolValue, Duration, Int64Value, Timestamp } from './google.js';
 import type { Message } from './raft.js';
 
+export declare const ProblemSeverity: {
+  readonly ADVICE: 0;
+  readonly WARNING: 1;
+  readonly CRITICAL: 2;
+};
+export type ProblemSeverity = (typeof ProblemSeverity)[keyof typeof ProblemSeverity];
+
 export declare const TargetDamageKind: {
   readonly LOST: 0;
   readonly MISSING: 1;
@@ -348,13 +355,6 @@ export declare const VolumePlaceState: {
 };
 export type VolumePlaceState = (typeof VolumePlaceState)[keyof typeof VolumePlaceState];
 
-export declare const ProblemSeverity: {
-  readonly ADVICE: 0;
-  readonly WARNING: 1;
-  readonly CRITICAL: 2;
-};
-export type ProblemSeverity = (typeof ProblemSeverity)[keyof typeof ProblemSeverity];
-
 export declare const StoreActionKind: {
   readonly UNKNOWN: 0;
   readonly STORE_ACTION_CREATE: 1;
@@ -380,6 +380,207 @@ export declare const HealthCheckResponseServingStatus: {
   readonly NOT_SERVING: 2;
 };
 export type HealthCheckResponseServingStatus = (typeof HealthCheckResponseServingStatus)[keyof typeof HealthCheckResponseServingStatus];
+
+export interface AlertMessage {
+  /** A message that is delivered twice has the same id both times. */
+  readonly id: string;
+  readonly createdAt: Timestamp | undefined;
+  /** Each root is followed by what follows from it. Only the roots get an end. */
+  readonly begun: readonly Problem[];
+  readonly ended: readonly Problem[];
+  /** Announced earlier, and a day older or worse now. */
+  readonly lasting: readonly Problem[];
+  /** The problems of the swarm, whether the message names them or not. */
+  readonly open: number;
+  readonly isTest: boolean;
+}
+export declare const AlertMessage: MessageType<AlertMessage>;
+export declare function createAlertMessage(init?: Partial<AlertMessage>): AlertMessage;
+export declare function readAlertMessage(reader: Reader, end: number): AlertMessage;
+export declare function writeAlertMessage(message: AlertMessage, writer: Writer): Writer;
+
+/** The payload of a single Resource, so that a message and its effect are one write. */
+export interface AlertLedger {
+  /** The problems whose begin was delivered or is pending, and whose end is not. */
+  readonly announced: readonly Problem[];
+  /** Stays until the receiver has accepted it. No other message is made meanwhile. */
+  readonly pending: AlertMessage | undefined;
+  /** When the announced problems were last all named. */
+  readonly remindedAt: Timestamp | undefined;
+  readonly deliveredAt: Timestamp | undefined;
+}
+export declare const AlertLedger: MessageType<AlertLedger>;
+export declare function createAlertLedger(init?: Partial<AlertLedger>): AlertLedger;
+export declare function readAlertLedger(reader: Reader, end: number): AlertLedger;
+export declare function writeAlertLedger(message: AlertLedger, writer: Writer): Writer;
+
+/** Stored while the calls of the receiver or of the heartbeat URL fail. */
+export interface AlertFailure {
+  readonly since: Timestamp | undefined;
+  /** Has no part of the URL. */
+  readonly reason: string;
+}
+export declare const AlertFailure: MessageType<AlertFailure>;
+export declare function createAlertFailure(init?: Partial<AlertFailure>): AlertFailure;
+export declare function readAlertFailure(reader: Reader, end: number): AlertFailure;
+export declare function writeAlertFailure(message: AlertFailure, writer: Writer): Writer;
+
+export interface AlertMute {
+  /** `all`, `node=NAME`, `service=NAME` or `stack=NAME`. */
+  readonly scope: string;
+  /** Of that node or service. */
+  readonly objectId: string;
+  readonly until: Timestamp | undefined;
+}
+export declare const AlertMute: MessageType<AlertMute>;
+export declare function createAlertMute(init?: Partial<AlertMute>): AlertMute;
+export declare function readAlertMute(reader: Reader, end: number): AlertMute;
+export declare function writeAlertMute(message: AlertMute, writer: Writer): Writer;
+
+export interface AlertDestination {
+  readonly secret: string;
+  /** Of the receiver: `json`, `slack`, `discord`, `ntfy` or `mail`. Empty if the secret is unusable. */
+  readonly format: string;
+  readonly failure: AlertFailure | undefined;
+}
+export declare const AlertDestination: MessageType<AlertDestination>;
+export declare function createAlertDestination(init?: Partial<AlertDestination>): AlertDestination;
+export declare function readAlertDestination(reader: Reader, end: number): AlertDestination;
+export declare function writeAlertDestination(message: AlertDestination, writer: Writer): Writer;
+
+export interface Alert {
+  readonly problem: Problem | undefined;
+  /** `sent`, `sending`, `waiting`, `grouped`, `muted` or `unsent`. */
+  readonly state: string;
+}
+export declare const Alert: MessageType<Alert>;
+export declare function createAlert(init?: Partial<Alert>): Alert;
+export declare function readAlert(reader: Reader, end: number): Alert;
+export declare function writeAlert(message: Alert, writer: Writer): Writer;
+
+export interface ListAlertsRequest {
+}
+export declare const ListAlertsRequest: MessageType<ListAlertsRequest>;
+export declare function createListAlertsRequest(init?: Partial<ListAlertsRequest>): ListAlertsRequest;
+export declare function readListAlertsRequest(reader: Reader, end: number): ListAlertsRequest;
+export declare function writeListAlertsRequest(message: ListAlertsRequest, writer: Writer): Writer;
+
+export interface ListAlertsResponse {
+  /** Each is absent unless it is set. */
+  readonly receiver: AlertDestination | undefined;
+  readonly heartbeat: AlertDestination | undefined;
+  readonly deliveredAt: Timestamp | undefined;
+  readonly alerts: readonly Alert[];
+  readonly mutes: readonly AlertMute[];
+}
+export declare const ListAlertsResponse: MessageType<ListAlertsResponse>;
+export declare function createListAlertsResponse(init?: Partial<ListAlertsResponse>): ListAlertsResponse;
+export declare function readListAlertsResponse(reader: Reader, end: number): ListAlertsResponse;
+export declare function writeListAlertsResponse(message: ListAlertsResponse, writer: Writer): Writer;
+
+export interface TestAlertsRequest {
+}
+export declare const TestAlertsRequest: MessageType<TestAlertsRequest>;
+export declare function createTestAlertsRequest(init?: Partial<TestAlertsRequest>): TestAlertsRequest;
+export declare function readTestAlertsRequest(reader: Reader, end: number): TestAlertsRequest;
+export declare function writeTestAlertsRequest(message: TestAlertsRequest, writer: Writer): Writer;
+
+export interface TestAlertsResponse {
+  /** Each is absent unless it is set, and has a failure if this call has failed. */
+  readonly receiver: AlertDestination | undefined;
+  readonly heartbeat: AlertDestination | undefined;
+}
+export declare const TestAlertsResponse: MessageType<TestAlertsResponse>;
+export declare function createTestAlertsResponse(init?: Partial<TestAlertsResponse>): TestAlertsResponse;
+export declare function readTestAlertsResponse(reader: Reader, end: number): TestAlertsResponse;
+export declare function writeTestAlertsResponse(message: TestAlertsResponse, writer: Writer): Writer;
+
+export interface MuteAlertsRequest {
+  /** As in `AlertMute`. A node or service may also be named by its id. */
+  readonly scope: string;
+  /** Without it, the mute is removed. */
+  readonly duration: Duration | undefined;
+}
+export declare const MuteAlertsRequest: MessageType<MuteAlertsRequest>;
+export declare function createMuteAlertsRequest(init?: Partial<MuteAlertsRequest>): MuteAlertsRequest;
+export declare function readMuteAlertsRequest(reader: Reader, end: number): MuteAlertsRequest;
+export declare function writeMuteAlertsRequest(message: MuteAlertsRequest, writer: Writer): Writer;
+
+export interface MuteAlertsResponse {
+  readonly mute: AlertMute | undefined;
+}
+export declare const MuteAlertsResponse: MessageType<MuteAlertsResponse>;
+export declare function createMuteAlertsResponse(init?: Partial<MuteAlertsResponse>): MuteAlertsResponse;
+export declare function readMuteAlertsResponse(reader: Reader, end: number): MuteAlertsResponse;
+export declare function writeMuteAlertsResponse(message: MuteAlertsResponse, writer: Writer): Writer;
+
+/** Stored as the payload of a Resource while it lasts. Advice has the same form, and is not stored. */
+export interface Problem {
+  /** Names an aspect of one object, such as `tasks/SERVICE_ID`. It stays when kind or cause change. */
+  readonly id: string;
+  /** For programs, such as `crash-loop`. Readers accept kinds that they do not know. */
+  readonly kind: string;
+  readonly severity: ProblemSeverity;
+  /** `swarm`, `node`, `service`, `route`, `volume` or `backup-target`. */
+  readonly objectType: string;
+  readonly objectName: string;
+  /** Of the node or service that the object is or belongs to; else empty. */
+  readonly nodeId: string;
+  readonly serviceId: string;
+  /** The stack of that service. */
+  readonly stack: string;
+  /** When the leader first saw it. Absent for advice. */
+  readonly since: Timestamp | undefined;
+  /** One line. It may quote the output of programs. */
+  readonly cause: string;
+  /** What would help, and a command line for a POSIX shell. Either may be empty. */
+  readonly remedy: string;
+  readonly command: string;
+  /** The problem that this one follows from, such as a lost node. That one has no root itself. */
+  readonly rootId: string;
+}
+export declare const Problem: MessageType<Problem>;
+export declare function createProblem(init?: Partial<Problem>): Problem;
+export declare function readProblem(reader: Reader, end: number): Problem;
+export declare function writeProblem(message: Problem, writer: Writer): Writer;
+
+export interface GetStatusRequest {
+  /** Leaves out the advice and the counts. */
+  readonly onlyProblems: boolean;
+}
+export declare const GetStatusRequest: MessageType<GetStatusRequest>;
+export declare function createGetStatusRequest(init?: Partial<GetStatusRequest>): GetStatusRequest;
+export declare function readGetStatusRequest(reader: Reader, end: number): GetStatusRequest;
+export declare function writeGetStatusRequest(message: GetStatusRequest, writer: Writer): Writer;
+
+export interface GetStatusResponse {
+  /** Roots before what follows from them; else the worst and then the oldest first. */
+  readonly problems: readonly Problem[];
+  readonly advice: readonly Problem[];
+  readonly stacks: readonly StackCounts[];
+  readonly nodes: number;
+  readonly readyNodes: number;
+  /** The members of the Raft group that have a vote. */
+  readonly managers: number;
+  readonly reachableManagers: number;
+}
+export declare const GetStatusResponse: MessageType<GetStatusResponse>;
+export declare function createGetStatusResponse(init?: Partial<GetStatusResponse>): GetStatusResponse;
+export declare function readGetStatusResponse(reader: Reader, end: number): GetStatusResponse;
+export declare function writeGetStatusResponse(message: GetStatusResponse, writer: Writer): Writer;
+
+export interface StackCounts {
+  /** Empty for the services outside of stacks. */
+  readonly name: string;
+  readonly services: number;
+  /** Without the tasks of jobs. */
+  readonly runningTasks: number;
+  readonly desiredTasks: number;
+}
+export declare const StackCounts: MessageType<StackCounts>;
+export declare function createStackCounts(init?: Partial<StackCounts>): StackCounts;
+export declare function readStackCounts(reader: Reader, end: number): StackCounts;
+export declare function writeStackCounts(message: StackCounts, writer: Writer): Writer;
 
 /** A restic repository. Stored as the payload of a Resource. It has no credentials itself. */
 export interface BackupTarget {
@@ -4541,74 +4742,6 @@ export declare function createVolumeRights(init?: Partial<VolumeRights>): Volume
 export declare function readVolumeRights(reader: Reader, end: number): VolumeRights;
 export declare function writeVolumeRights(message: VolumeRights, writer: Writer): Writer;
 
-/** Stored as the payload of a Resource while it lasts. Advice has the same form, and is not stored. */
-export interface Problem {
-  /** Names an aspect of one object, such as `tasks/SERVICE_ID`. It stays when kind or cause change. */
-  readonly id: string;
-  /** For programs, such as `crash-loop`. Readers accept kinds that they do not know. */
-  readonly kind: string;
-  readonly severity: ProblemSeverity;
-  /** `swarm`, `node`, `service`, `route`, `volume` or `backup-target`. */
-  readonly objectType: string;
-  readonly objectName: string;
-  /** Of the node or service that the object is or belongs to; else empty. */
-  readonly nodeId: string;
-  readonly serviceId: string;
-  /** The stack of that service. */
-  readonly stack: string;
-  /** When the leader first saw it. Absent for advice. */
-  readonly since: Timestamp | undefined;
-  /** One line. It may quote the output of programs. */
-  readonly cause: string;
-  /** What would help, and a command line for a POSIX shell. Either may be empty. */
-  readonly remedy: string;
-  readonly command: string;
-  /** The problem that this one follows from, such as a lost node. That one has no root itself. */
-  readonly rootId: string;
-}
-export declare const Problem: MessageType<Problem>;
-export declare function createProblem(init?: Partial<Problem>): Problem;
-export declare function readProblem(reader: Reader, end: number): Problem;
-export declare function writeProblem(message: Problem, writer: Writer): Writer;
-
-export interface GetStatusRequest {
-  /** Leaves out the advice and the counts. */
-  readonly onlyProblems: boolean;
-}
-export declare const GetStatusRequest: MessageType<GetStatusRequest>;
-export declare function createGetStatusRequest(init?: Partial<GetStatusRequest>): GetStatusRequest;
-export declare function readGetStatusRequest(reader: Reader, end: number): GetStatusRequest;
-export declare function writeGetStatusRequest(message: GetStatusRequest, writer: Writer): Writer;
-
-export interface GetStatusResponse {
-  /** Roots before what follows from them; else the worst and then the oldest first. */
-  readonly problems: readonly Problem[];
-  readonly advice: readonly Problem[];
-  readonly stacks: readonly StackCounts[];
-  readonly nodes: number;
-  readonly readyNodes: number;
-  /** The members of the Raft group that have a vote. */
-  readonly managers: number;
-  readonly reachableManagers: number;
-}
-export declare const GetStatusResponse: MessageType<GetStatusResponse>;
-export declare function createGetStatusResponse(init?: Partial<GetStatusResponse>): GetStatusResponse;
-export declare function readGetStatusResponse(reader: Reader, end: number): GetStatusResponse;
-export declare function writeGetStatusResponse(message: GetStatusResponse, writer: Writer): Writer;
-
-export interface StackCounts {
-  /** Empty for the services outside of stacks. */
-  readonly name: string;
-  readonly services: number;
-  /** Without the tasks of jobs. */
-  readonly runningTasks: number;
-  readonly desiredTasks: number;
-}
-export declare const StackCounts: MessageType<StackCounts>;
-export declare function createStackCounts(init?: Partial<StackCounts>): StackCounts;
-export declare function readStackCounts(reader: Reader, end: number): StackCounts;
-export declare function writeStackCounts(message: StackCounts, writer: Writer): Writer;
-
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {
   /** Identifies this entry among those of the same proposer. */
@@ -5551,6 +5684,9 @@ export declare const ControlService: {
     readonly rebalanceService: Method<RebalanceServiceRequest, RebalanceServiceResponse, false, false>;
     readonly getRebalancePlan: Method<GetRebalancePlanRequest, GetRebalancePlanResponse, false, false>;
     readonly getStatus: Method<GetStatusRequest, GetStatusResponse, false, false>;
+    readonly listAlerts: Method<ListAlertsRequest, ListAlertsResponse, false, false>;
+    readonly testAlerts: Method<TestAlertsRequest, TestAlertsResponse, false, false>;
+    readonly muteAlerts: Method<MuteAlertsRequest, MuteAlertsResponse, false, false>;
     readonly listRoutes: Method<ListRoutesRequest, ListRoutesResponse, false, false>;
     readonly getRouteAuthority: Method<GetRouteAuthorityRequest, GetRouteAuthorityResponse, false, false>;
     readonly removeService: Method<RemoveServiceRequest, RemoveServiceResponse, false, false>;

@@ -4,6 +4,12 @@ import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readI
 import { Any, createAny, readAny, writeAny, BoolValue, createBoolValue, readBoolValue, writeBoolValue, Duration, createDuration, readDuration, writeDuration, Int64Value, createInt64Value, readInt64Value, writeInt64Value, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from './google.js';
 import { Message, createMessage, readMessage, writeMessage } from './raft.js';
 
+export const ProblemSeverity = globalThis.Object.freeze({
+  ADVICE: 0,
+  WARNING: 1,
+  CRITICAL: 2,
+});
+
 export const TargetDamageKind = globalThis.Object.freeze({
   LOST: 0,
   MISSING: 1,
@@ -302,12 +308,6 @@ export const VolumePlaceState = globalThis.Object.freeze({
   REMOVED: 3,
 });
 
-export const ProblemSeverity = globalThis.Object.freeze({
-  ADVICE: 0,
-  WARNING: 1,
-  CRITICAL: 2,
-});
-
 export const StoreActionKind = globalThis.Object.freeze({
   UNKNOWN: 0,
   STORE_ACTION_CREATE: 1,
@@ -329,6 +329,590 @@ export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
   SERVING: 1,
   NOT_SERVING: 2,
 });
+
+export function createAlertMessage(init) {
+  return { id: '', createdAt: undefined, begun: emptyList, ended: emptyList, lasting: emptyList, open: 0, isTest: false, ...init };
+}
+export function writeAlertMessage(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(18).fork()).ldelim();
+  if (m.begun !== emptyList) for (const v of m.begun) writeProblem(v, w.uint32(26).fork()).ldelim();
+  if (m.ended !== emptyList) for (const v of m.ended) writeProblem(v, w.uint32(34).fork()).ldelim();
+  if (m.lasting !== emptyList) for (const v of m.lasting) writeProblem(v, w.uint32(42).fork()).ldelim();
+  if (m.open !== 0) w.uint32(48).uint32(m.open);
+  if (m.isTest !== false) w.uint32(56).bool(m.isTest);
+  return w;
+}
+export function readAlertMessage(r, end) {
+  const m = createAlertMessage();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.createdAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.begun = withElement(m.begun, readProblem(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.ended = withElement(m.ended, readProblem(r, readEnd(r)));
+        break;
+      }
+      case 5: {
+        m.lasting = withElement(m.lasting, readProblem(r, readEnd(r)));
+        break;
+      }
+      case 6: {
+        m.open = r.uint32();
+        break;
+      }
+      case 7: {
+        m.isTest = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AlertMessage = messageType('docker.swarmkit.v1.AlertMessage', createAlertMessage, writeAlertMessage, readAlertMessage);
+
+export function createAlertLedger(init) {
+  return { announced: emptyList, pending: undefined, remindedAt: undefined, deliveredAt: undefined, ...init };
+}
+export function writeAlertLedger(m, w) {
+  if (m.announced !== emptyList) for (const v of m.announced) writeProblem(v, w.uint32(10).fork()).ldelim();
+  if (m.pending !== undefined) writeAlertMessage(m.pending, w.uint32(18).fork()).ldelim();
+  if (m.remindedAt !== undefined) writeTimestamp(m.remindedAt, w.uint32(26).fork()).ldelim();
+  if (m.deliveredAt !== undefined) writeTimestamp(m.deliveredAt, w.uint32(34).fork()).ldelim();
+  return w;
+}
+export function readAlertLedger(r, end) {
+  const m = createAlertLedger();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.announced = withElement(m.announced, readProblem(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.pending = readAlertMessage(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.remindedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.deliveredAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AlertLedger = messageType('docker.swarmkit.v1.AlertLedger', createAlertLedger, writeAlertLedger, readAlertLedger);
+
+export function createAlertFailure(init) {
+  return { since: undefined, reason: '', ...init };
+}
+export function writeAlertFailure(m, w) {
+  if (m.since !== undefined) writeTimestamp(m.since, w.uint32(10).fork()).ldelim();
+  if (m.reason !== '') w.uint32(18).string(m.reason);
+  return w;
+}
+export function readAlertFailure(r, end) {
+  const m = createAlertFailure();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.since = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.reason = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AlertFailure = messageType('docker.swarmkit.v1.AlertFailure', createAlertFailure, writeAlertFailure, readAlertFailure);
+
+export function createAlertMute(init) {
+  return { scope: '', objectId: '', until: undefined, ...init };
+}
+export function writeAlertMute(m, w) {
+  if (m.scope !== '') w.uint32(10).string(m.scope);
+  if (m.objectId !== '') w.uint32(18).string(m.objectId);
+  if (m.until !== undefined) writeTimestamp(m.until, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readAlertMute(r, end) {
+  const m = createAlertMute();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.scope = r.string();
+        break;
+      }
+      case 2: {
+        m.objectId = r.string();
+        break;
+      }
+      case 3: {
+        m.until = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AlertMute = messageType('docker.swarmkit.v1.AlertMute', createAlertMute, writeAlertMute, readAlertMute);
+
+export function createAlertDestination(init) {
+  return { secret: '', format: '', failure: undefined, ...init };
+}
+export function writeAlertDestination(m, w) {
+  if (m.secret !== '') w.uint32(10).string(m.secret);
+  if (m.format !== '') w.uint32(18).string(m.format);
+  if (m.failure !== undefined) writeAlertFailure(m.failure, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readAlertDestination(r, end) {
+  const m = createAlertDestination();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.secret = r.string();
+        break;
+      }
+      case 2: {
+        m.format = r.string();
+        break;
+      }
+      case 3: {
+        m.failure = readAlertFailure(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AlertDestination = messageType('docker.swarmkit.v1.AlertDestination', createAlertDestination, writeAlertDestination, readAlertDestination);
+
+export function createAlert(init) {
+  return { problem: undefined, state: '', ...init };
+}
+export function writeAlert(m, w) {
+  if (m.problem !== undefined) writeProblem(m.problem, w.uint32(10).fork()).ldelim();
+  if (m.state !== '') w.uint32(18).string(m.state);
+  return w;
+}
+export function readAlert(r, end) {
+  const m = createAlert();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.problem = readProblem(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.state = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Alert = messageType('docker.swarmkit.v1.Alert', createAlert, writeAlert, readAlert);
+
+export function createListAlertsRequest(init) {
+  return { ...init };
+}
+export function writeListAlertsRequest(m, w) {
+  return w;
+}
+export function readListAlertsRequest(r, end) {
+  const m = createListAlertsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListAlertsRequest = messageType('docker.swarmkit.v1.ListAlertsRequest', createListAlertsRequest, writeListAlertsRequest, readListAlertsRequest);
+
+export function createListAlertsResponse(init) {
+  return { receiver: undefined, heartbeat: undefined, deliveredAt: undefined, alerts: emptyList, mutes: emptyList, ...init };
+}
+export function writeListAlertsResponse(m, w) {
+  if (m.receiver !== undefined) writeAlertDestination(m.receiver, w.uint32(10).fork()).ldelim();
+  if (m.heartbeat !== undefined) writeAlertDestination(m.heartbeat, w.uint32(18).fork()).ldelim();
+  if (m.deliveredAt !== undefined) writeTimestamp(m.deliveredAt, w.uint32(26).fork()).ldelim();
+  if (m.alerts !== emptyList) for (const v of m.alerts) writeAlert(v, w.uint32(34).fork()).ldelim();
+  if (m.mutes !== emptyList) for (const v of m.mutes) writeAlertMute(v, w.uint32(42).fork()).ldelim();
+  return w;
+}
+export function readListAlertsResponse(r, end) {
+  const m = createListAlertsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.receiver = readAlertDestination(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.heartbeat = readAlertDestination(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.deliveredAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.alerts = withElement(m.alerts, readAlert(r, readEnd(r)));
+        break;
+      }
+      case 5: {
+        m.mutes = withElement(m.mutes, readAlertMute(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListAlertsResponse = messageType('docker.swarmkit.v1.ListAlertsResponse', createListAlertsResponse, writeListAlertsResponse, readListAlertsResponse);
+
+export function createTestAlertsRequest(init) {
+  return { ...init };
+}
+export function writeTestAlertsRequest(m, w) {
+  return w;
+}
+export function readTestAlertsRequest(r, end) {
+  const m = createTestAlertsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TestAlertsRequest = messageType('docker.swarmkit.v1.TestAlertsRequest', createTestAlertsRequest, writeTestAlertsRequest, readTestAlertsRequest);
+
+export function createTestAlertsResponse(init) {
+  return { receiver: undefined, heartbeat: undefined, ...init };
+}
+export function writeTestAlertsResponse(m, w) {
+  if (m.receiver !== undefined) writeAlertDestination(m.receiver, w.uint32(10).fork()).ldelim();
+  if (m.heartbeat !== undefined) writeAlertDestination(m.heartbeat, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readTestAlertsResponse(r, end) {
+  const m = createTestAlertsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.receiver = readAlertDestination(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.heartbeat = readAlertDestination(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TestAlertsResponse = messageType('docker.swarmkit.v1.TestAlertsResponse', createTestAlertsResponse, writeTestAlertsResponse, readTestAlertsResponse);
+
+export function createMuteAlertsRequest(init) {
+  return { scope: '', duration: undefined, ...init };
+}
+export function writeMuteAlertsRequest(m, w) {
+  if (m.scope !== '') w.uint32(10).string(m.scope);
+  if (m.duration !== undefined) writeDuration(m.duration, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readMuteAlertsRequest(r, end) {
+  const m = createMuteAlertsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.scope = r.string();
+        break;
+      }
+      case 2: {
+        m.duration = readDuration(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const MuteAlertsRequest = messageType('docker.swarmkit.v1.MuteAlertsRequest', createMuteAlertsRequest, writeMuteAlertsRequest, readMuteAlertsRequest);
+
+export function createMuteAlertsResponse(init) {
+  return { mute: undefined, ...init };
+}
+export function writeMuteAlertsResponse(m, w) {
+  if (m.mute !== undefined) writeAlertMute(m.mute, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readMuteAlertsResponse(r, end) {
+  const m = createMuteAlertsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.mute = readAlertMute(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const MuteAlertsResponse = messageType('docker.swarmkit.v1.MuteAlertsResponse', createMuteAlertsResponse, writeMuteAlertsResponse, readMuteAlertsResponse);
+
+export function createProblem(init) {
+  return { id: '', kind: '', severity: 0, objectType: '', objectName: '', nodeId: '', serviceId: '', stack: '', since: undefined, cause: '', remedy: '', command: '', rootId: '', ...init };
+}
+export function writeProblem(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.kind !== '') w.uint32(18).string(m.kind);
+  if (m.severity !== 0) w.uint32(24).int32(m.severity);
+  if (m.objectType !== '') w.uint32(34).string(m.objectType);
+  if (m.objectName !== '') w.uint32(42).string(m.objectName);
+  if (m.nodeId !== '') w.uint32(50).string(m.nodeId);
+  if (m.serviceId !== '') w.uint32(58).string(m.serviceId);
+  if (m.stack !== '') w.uint32(66).string(m.stack);
+  if (m.since !== undefined) writeTimestamp(m.since, w.uint32(74).fork()).ldelim();
+  if (m.cause !== '') w.uint32(82).string(m.cause);
+  if (m.remedy !== '') w.uint32(90).string(m.remedy);
+  if (m.command !== '') w.uint32(98).string(m.command);
+  if (m.rootId !== '') w.uint32(106).string(m.rootId);
+  return w;
+}
+export function readProblem(r, end) {
+  const m = createProblem();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.kind = r.string();
+        break;
+      }
+      case 3: {
+        m.severity = r.int32();
+        break;
+      }
+      case 4: {
+        m.objectType = r.string();
+        break;
+      }
+      case 5: {
+        m.objectName = r.string();
+        break;
+      }
+      case 6: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 7: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 8: {
+        m.stack = r.string();
+        break;
+      }
+      case 9: {
+        m.since = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 10: {
+        m.cause = r.string();
+        break;
+      }
+      case 11: {
+        m.remedy = r.string();
+        break;
+      }
+      case 12: {
+        m.command = r.string();
+        break;
+      }
+      case 13: {
+        m.rootId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Problem = messageType('docker.swarmkit.v1.Problem', createProblem, writeProblem, readProblem);
+
+export function createGetStatusRequest(init) {
+  return { onlyProblems: false, ...init };
+}
+export function writeGetStatusRequest(m, w) {
+  if (m.onlyProblems !== false) w.uint32(8).bool(m.onlyProblems);
+  return w;
+}
+export function readGetStatusRequest(r, end) {
+  const m = createGetStatusRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.onlyProblems = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetStatusRequest = messageType('docker.swarmkit.v1.GetStatusRequest', createGetStatusRequest, writeGetStatusRequest, readGetStatusRequest);
+
+export function createGetStatusResponse(init) {
+  return { problems: emptyList, advice: emptyList, stacks: emptyList, nodes: 0, readyNodes: 0, managers: 0, reachableManagers: 0, ...init };
+}
+export function writeGetStatusResponse(m, w) {
+  if (m.problems !== emptyList) for (const v of m.problems) writeProblem(v, w.uint32(10).fork()).ldelim();
+  if (m.advice !== emptyList) for (const v of m.advice) writeProblem(v, w.uint32(18).fork()).ldelim();
+  if (m.stacks !== emptyList) for (const v of m.stacks) writeStackCounts(v, w.uint32(26).fork()).ldelim();
+  if (m.nodes !== 0) w.uint32(32).uint32(m.nodes);
+  if (m.readyNodes !== 0) w.uint32(40).uint32(m.readyNodes);
+  if (m.managers !== 0) w.uint32(48).uint32(m.managers);
+  if (m.reachableManagers !== 0) w.uint32(56).uint32(m.reachableManagers);
+  return w;
+}
+export function readGetStatusResponse(r, end) {
+  const m = createGetStatusResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.problems = withElement(m.problems, readProblem(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.advice = withElement(m.advice, readProblem(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.stacks = withElement(m.stacks, readStackCounts(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.nodes = r.uint32();
+        break;
+      }
+      case 5: {
+        m.readyNodes = r.uint32();
+        break;
+      }
+      case 6: {
+        m.managers = r.uint32();
+        break;
+      }
+      case 7: {
+        m.reachableManagers = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetStatusResponse = messageType('docker.swarmkit.v1.GetStatusResponse', createGetStatusResponse, writeGetStatusResponse, readGetStatusResponse);
+
+export function createStackCounts(init) {
+  return { name: '', services: 0, runningTasks: 0, desiredTasks: 0, ...init };
+}
+export function writeStackCounts(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.services !== 0) w.uint32(16).uint32(m.services);
+  if (m.runningTasks !== 0) writeUint64(w.uint32(24), m.runningTasks);
+  if (m.desiredTasks !== 0) writeUint64(w.uint32(32), m.desiredTasks);
+  return w;
+}
+export function readStackCounts(r, end) {
+  const m = createStackCounts();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.services = r.uint32();
+        break;
+      }
+      case 3: {
+        m.runningTasks = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.desiredTasks = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StackCounts = messageType('docker.swarmkit.v1.StackCounts', createStackCounts, writeStackCounts, readStackCounts);
 
 export function createBackupTarget(init) {
   return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, formerLineages: emptyList, checkedAt: undefined, checkError: '', damage: undefined, doubtedUntil: undefined, wantedCheck: undefined, checkCount: 0, ...init };
@@ -12701,207 +13285,6 @@ export function readVolumeRights(r, end) {
 }
 export const VolumeRights = messageType('docker.swarmkit.v1.VolumeRights', createVolumeRights, writeVolumeRights, readVolumeRights);
 
-export function createProblem(init) {
-  return { id: '', kind: '', severity: 0, objectType: '', objectName: '', nodeId: '', serviceId: '', stack: '', since: undefined, cause: '', remedy: '', command: '', rootId: '', ...init };
-}
-export function writeProblem(m, w) {
-  if (m.id !== '') w.uint32(10).string(m.id);
-  if (m.kind !== '') w.uint32(18).string(m.kind);
-  if (m.severity !== 0) w.uint32(24).int32(m.severity);
-  if (m.objectType !== '') w.uint32(34).string(m.objectType);
-  if (m.objectName !== '') w.uint32(42).string(m.objectName);
-  if (m.nodeId !== '') w.uint32(50).string(m.nodeId);
-  if (m.serviceId !== '') w.uint32(58).string(m.serviceId);
-  if (m.stack !== '') w.uint32(66).string(m.stack);
-  if (m.since !== undefined) writeTimestamp(m.since, w.uint32(74).fork()).ldelim();
-  if (m.cause !== '') w.uint32(82).string(m.cause);
-  if (m.remedy !== '') w.uint32(90).string(m.remedy);
-  if (m.command !== '') w.uint32(98).string(m.command);
-  if (m.rootId !== '') w.uint32(106).string(m.rootId);
-  return w;
-}
-export function readProblem(r, end) {
-  const m = createProblem();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.id = r.string();
-        break;
-      }
-      case 2: {
-        m.kind = r.string();
-        break;
-      }
-      case 3: {
-        m.severity = r.int32();
-        break;
-      }
-      case 4: {
-        m.objectType = r.string();
-        break;
-      }
-      case 5: {
-        m.objectName = r.string();
-        break;
-      }
-      case 6: {
-        m.nodeId = r.string();
-        break;
-      }
-      case 7: {
-        m.serviceId = r.string();
-        break;
-      }
-      case 8: {
-        m.stack = r.string();
-        break;
-      }
-      case 9: {
-        m.since = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 10: {
-        m.cause = r.string();
-        break;
-      }
-      case 11: {
-        m.remedy = r.string();
-        break;
-      }
-      case 12: {
-        m.command = r.string();
-        break;
-      }
-      case 13: {
-        m.rootId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Problem = messageType('docker.swarmkit.v1.Problem', createProblem, writeProblem, readProblem);
-
-export function createGetStatusRequest(init) {
-  return { onlyProblems: false, ...init };
-}
-export function writeGetStatusRequest(m, w) {
-  if (m.onlyProblems !== false) w.uint32(8).bool(m.onlyProblems);
-  return w;
-}
-export function readGetStatusRequest(r, end) {
-  const m = createGetStatusRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.onlyProblems = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const GetStatusRequest = messageType('docker.swarmkit.v1.GetStatusRequest', createGetStatusRequest, writeGetStatusRequest, readGetStatusRequest);
-
-export function createGetStatusResponse(init) {
-  return { problems: emptyList, advice: emptyList, stacks: emptyList, nodes: 0, readyNodes: 0, managers: 0, reachableManagers: 0, ...init };
-}
-export function writeGetStatusResponse(m, w) {
-  if (m.problems !== emptyList) for (const v of m.problems) writeProblem(v, w.uint32(10).fork()).ldelim();
-  if (m.advice !== emptyList) for (const v of m.advice) writeProblem(v, w.uint32(18).fork()).ldelim();
-  if (m.stacks !== emptyList) for (const v of m.stacks) writeStackCounts(v, w.uint32(26).fork()).ldelim();
-  if (m.nodes !== 0) w.uint32(32).uint32(m.nodes);
-  if (m.readyNodes !== 0) w.uint32(40).uint32(m.readyNodes);
-  if (m.managers !== 0) w.uint32(48).uint32(m.managers);
-  if (m.reachableManagers !== 0) w.uint32(56).uint32(m.reachableManagers);
-  return w;
-}
-export function readGetStatusResponse(r, end) {
-  const m = createGetStatusResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.problems = withElement(m.problems, readProblem(r, readEnd(r)));
-        break;
-      }
-      case 2: {
-        m.advice = withElement(m.advice, readProblem(r, readEnd(r)));
-        break;
-      }
-      case 3: {
-        m.stacks = withElement(m.stacks, readStackCounts(r, readEnd(r)));
-        break;
-      }
-      case 4: {
-        m.nodes = r.uint32();
-        break;
-      }
-      case 5: {
-        m.readyNodes = r.uint32();
-        break;
-      }
-      case 6: {
-        m.managers = r.uint32();
-        break;
-      }
-      case 7: {
-        m.reachableManagers = r.uint32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const GetStatusResponse = messageType('docker.swarmkit.v1.GetStatusResponse', createGetStatusResponse, writeGetStatusResponse, readGetStatusResponse);
-
-export function createStackCounts(init) {
-  return { name: '', services: 0, runningTasks: 0, desiredTasks: 0, ...init };
-}
-export function writeStackCounts(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.services !== 0) w.uint32(16).uint32(m.services);
-  if (m.runningTasks !== 0) writeUint64(w.uint32(24), m.runningTasks);
-  if (m.desiredTasks !== 0) writeUint64(w.uint32(32), m.desiredTasks);
-  return w;
-}
-export function readStackCounts(r, end) {
-  const m = createStackCounts();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        m.services = r.uint32();
-        break;
-      }
-      case 3: {
-        m.runningTasks = readUint64(r);
-        break;
-      }
-      case 4: {
-        m.desiredTasks = readUint64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const StackCounts = messageType('docker.swarmkit.v1.StackCounts', createStackCounts, writeStackCounts, readStackCounts);
-
 export function createInternalRaftRequest(init) {
   return { id: 0, action: emptyList, baseVersion: 0, transactions: emptyList, ...init };
 }
@@ -15865,6 +16248,31 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
       isReadOnly: true,
+    },
+    listAlerts: {
+      path: '/docker.swarmkit.v1.Control/ListAlerts',
+      request: ListAlertsRequest,
+      response: ListAlertsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    testAlerts: {
+      path: '/docker.swarmkit.v1.Control/TestAlerts',
+      request: TestAlertsRequest,
+      response: TestAlertsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    muteAlerts: {
+      path: '/docker.swarmkit.v1.Control/MuteAlerts',
+      request: MuteAlertsRequest,
+      response: MuteAlertsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
     },
     listRoutes: {
       path: '/docker.swarmkit.v1.Control/ListRoutes',

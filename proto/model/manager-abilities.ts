@@ -3,8 +3,10 @@
  * while a manager lacks the ability for it, and such a node cannot become a manager while the swarm
  * uses the feature.
  */
+
 import { ShoalError } from '#lib/errors';
 import { type Node, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
+import { type ClusterView, hasAlerts, swarmLabels } from './alerts/records.ts';
 import { mountsWithBackups } from './backups/labels.ts';
 import { backupTargets } from './backups/targets.ts';
 import { hasRoutes } from './edge/routes.ts';
@@ -20,7 +22,7 @@ import { isTakingOver } from './takeover.ts';
 import { openOperations } from './volumes/operations.ts';
 import { trackedVolumes } from './volumes/tracked.ts';
 
-type View = PolicyView & ResourceView;
+type View = PolicyView & ResourceView & ClusterView;
 
 /** Completes "node N cannot become a manager" if the swarm needs the ability now. */
 type Obstacle = (view: View) => string | false;
@@ -85,7 +87,8 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
         ignored('the swarm has an outdated copy of a volume that is not set aside yet'),
     },
   },
-  // Such a leader would assign tasks to nodes that start them without their passwords or checks.
+  // Such a leader would assign tasks to nodes that start them without their passwords or checks,
+  // and send no alerts.
   knowsSecretEnv: {
     olderVersion: 'a version before 0.4.0',
     isLackedBy: ({ description }) => description !== undefined && !description.secretEnv,
@@ -93,7 +96,9 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
       'secrets as variables': ({ task }) => hasSecretEnv(task),
       'an HTTP health check': ({ task }) => httpCheckOf(task?.container) !== undefined,
     },
-    obstacles: {},
+    obstacles: {
+      alerts: (view) => hasAlerts(swarmLabels(view)) && ignored('the swarm has alerts'),
+    },
   },
 };
 

@@ -1,7 +1,7 @@
 /** The open problems of the swarm. The leader writes them, and every view of health reads them. */
 import { Problem } from '#proto/gen/swarm';
 import { type ResourceView, StoredKind } from './stored/stored-kind.ts';
-import { msOfTimestamp } from './time.ts';
+import { msOfTimestamp, rfc3339 } from './time.ts';
 
 /** The key is the problem's id. */
 export const problemRecords = new StoredKind('shoal.problem', Problem);
@@ -12,6 +12,25 @@ type SeverityText = (typeof severityTexts)[number];
 
 export function severityText({ severity }: Pick<Problem, 'severity'>): SeverityText {
   return severityTexts[severity] ?? 'critical';
+}
+
+/** The JSON of a problem, in the API and in alerts. */
+export function problemFields(problem: Problem) {
+  const { nodeId, serviceId, stack, since, rootId } = problem;
+  return {
+    ID: problem.id,
+    Kind: problem.kind,
+    Severity: severityText(problem),
+    Object: { Type: problem.objectType, Name: problem.objectName },
+    ...(nodeId ? { NodeID: nodeId } : {}),
+    ...(serviceId ? { ServiceID: serviceId } : {}),
+    ...(stack ? { Stack: stack } : {}),
+    ...(since ? { Since: rfc3339(since) } : {}),
+    Cause: problem.cause,
+    Remedy: problem.remedy,
+    Command: problem.command,
+    ...(rootId ? { RootID: rootId } : {}),
+  };
 }
 
 function compare(a: Problem, b: Problem): number {

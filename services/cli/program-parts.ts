@@ -16,6 +16,7 @@ function swarmParts(context: Context): Part[] {
     part(['status'], async () =>
       (await import('./commands/status/status.ts')).statusCommand(context),
     ),
+    part(['alert'], async () => (await import('./commands/alert.ts')).alertCommand(context)),
     part(['node'], async () => (await import('./commands/node/node.ts')).nodeCommand(context)),
     part(['service'], async (rest) =>
       (await import('./commands/service/service.ts')).serviceCommand(context, rest),

@@ -47,7 +47,7 @@ import { IdentityFiles } from '../node/identity/files.ts';
 import { NodeLock } from '../node/lock/node-lock.ts';
 import { namespacePrefix, netnsDirectory, pathsOf } from '../node/paths.ts';
 import { SwarmBackend } from '../node/swarm-backend.ts';
-import { acmeNetworkOf } from './acme-network.ts';
+import { leaderNetworksOf } from './leader-networks.ts';
 import { dockerGuard, NodeTakeover } from './node-takeover.ts';
 import { openArchive } from './open-archive.ts';
 import { type ApiSockets, chooseSockets, unsharedPaths, withPaths } from './process/api-sockets.ts';
@@ -160,7 +160,7 @@ export class Daemon {
         readMachine: readResources,
         networkInterfaces,
         daemonCalls: this.#calls,
-        acmeNetwork: acmeNetworkOf(registries),
+        ...leaderNetworksOf(registries),
         tagDigests: machine.runtime.registries,
       },
     );

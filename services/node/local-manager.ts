@@ -6,6 +6,7 @@
 import { bootIdOf } from '#agent/description/boot-id';
 import type { ImageCalls } from '#agent/images/image-calls';
 import type { AcmeNetwork } from '#lib/acme/network';
+import type { AlertNetwork } from '#lib/alerts/network';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
@@ -76,6 +77,7 @@ export interface LocalManagerDeps {
   readonly ownGatewayTable: ManagerDeps['ownGatewayTable'];
   readonly tagDigests?: TagDigests;
   readonly acmeNetwork?: AcmeNetwork;
+  readonly alertNetwork?: AlertNetwork;
   readonly repositories?: Repositories;
   /** The manager has stopped by itself, usually because of its disk. */
   readonly onFailed: (error: Error) => void;
@@ -140,6 +142,7 @@ export class LocalManager {
         ownGatewayTable: deps.ownGatewayTable,
         tagDigests: deps.tagDigests,
         acmeNetwork: deps.acmeNetwork,
+        alertNetwork: deps.alertNetwork,
         ...{ repositories: deps.repositories, backUpState },
         notifyOwnAgent: deps.notifyOwnAgent,
       },

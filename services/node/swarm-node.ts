@@ -59,7 +59,10 @@ export interface SwarmNodeOptions {
 
 export interface SwarmNodeDeps
   extends DefaultsDeps,
-    Pick<LocalManagerDeps, 'raftLimits' | 'tagDigests' | 'acmeNetwork' | 'repositories'> {
+    Pick<
+      LocalManagerDeps,
+      'raftLimits' | 'tagDigests' | 'acmeNetwork' | 'alertNetwork' | 'repositories'
+    > {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;

@@ -183,6 +183,7 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
   'manager/backups': ['manager/cron', 'manager/scheduler', 'manager/volumes'],
   'manager/one-off': ['manager/scheduler'],
   'manager/control': [
+    'manager/alerts',
     'manager/backups',
     'manager/edge',
     'manager/explain',
@@ -198,6 +199,7 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
   'manager/network-tables': ['manager/history'],
   'manager/orchestrator': ['manager/history'],
   'manager/problems': [
+    'manager/alerts',
     'manager/backups',
     'manager/dispatcher',
     'manager/edge',

@@ -2,9 +2,11 @@
  * Secrets and configs. No response contains the data of a secret, and no method returns the secrets
  * that the cluster made for itself.
  */
+
 import { newId } from '#lib/ids';
 import { Config, Secret } from '#proto/gen/swarm';
 import { validateConfigSpec, validateSecretSpec } from '#proto/model/validate/data';
+import { refuseBadAlertSecret, refuseUsedForAlerts } from '../alerts/checks.ts';
 import { refuseLockout, refuseUsedByTargets } from '../backups/secrets.ts';
 import { redactSecret } from '../redact.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -17,10 +19,14 @@ type DataMethods = `${Verb}${'Secret' | 'Config'}` | 'listSecrets' | 'listConfig
 export function dataHandlers(deps: ControlDeps): Pick<ControlHandlers, DataMethods> {
   const { store, clock, random } = deps;
   const secrets = new DataObjects('secret', store, {
-    beforeReplace: (view, next) => refuseBadReplacement(view, next, clock.now()),
+    beforeReplace: (view, next) => {
+      refuseBadReplacement(view, next, clock.now());
+      refuseBadAlertSecret(view, next);
+    },
     beforeRemove: (view, secret) => {
       refuseUsedForCertificates(view, secret);
       refuseUsedByTargets(view, secret);
+      refuseUsedForAlerts(view, secret);
     },
   });
   const configs = new DataObjects('config', store);

@@ -83,6 +83,7 @@ const policy = rowsOf('policy', 'admin', 'cluster');
 const prometheus = rowsOf('prometheus', 'admin', 'cluster');
 const edge = rowsOf('edge', 'admin', 'cluster');
 const acme = rowsOf('acme', 'admin', 'cluster');
+const alerts = rowsOf('alerts', 'admin', 'cluster');
 const images = rowsOf('images', 'admin', 'node');
 const reboots = rowsOf('reboots', 'admin', 'node');
 const balancers = rowsOf('balancers', 'admin', 'node');
@@ -94,6 +95,11 @@ const device = { syntax: '/PATH[:/PATH][:rwm] or a CDI name', parse: deviceKey }
 const gpuRequest = { syntax: 'all, a number or device=ID,…', parse: parseGpus };
 const route = { syntax: routeSyntax, parse: parseRoute };
 const steps = { syntax: stepsSyntax, parse: parseSteps };
+const formats = word('json', 'slack', 'discord', 'ntfy');
+const alertFormat = {
+  ...formats,
+  parse: (value: string) => (value ? formats.parse(value) : undefined),
+};
 
 export const settings = {
   // `schedule/schedule.ts` parses these two together, which keeps the cron library out of `shoal`.
@@ -386,6 +392,21 @@ export const settings = {
     initial: '',
     flag: '--acme-dns-secret <name>',
     help: 'Secret with the TSIG key, or the credentials of the hook',
+  }),
+  alertSecret: alerts('shoal.alert.secret', text('the name of a secret'), {
+    initial: '',
+    flag: '--alert-secret <name>',
+    help: 'Secret with the URL of a webhook or mail server that gets alerts ("" for none)',
+  }),
+  alertFormat: alerts('shoal.alert.format', alertFormat, {
+    initial: '',
+    flag: '--alert-format <string>',
+    help: 'What that webhook takes: json, slack, discord or ntfy (default: by its URL, else json)',
+  }),
+  alertHeartbeatSecret: alerts('shoal.alert.heartbeat-secret', text('the name of a secret'), {
+    initial: '',
+    flag: '--alert-heartbeat-secret <name>',
+    help: 'Secret with a URL that the leader calls each minute',
   }),
   reboot: reboots('shoal.reboot', text('AVAILABILITY:BOOT_ID or done:BATCH:TIME'), {
     help: 'How far "shoal node reboot" has come with the node. That command sets and removes it',

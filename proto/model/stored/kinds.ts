@@ -21,6 +21,9 @@ interface KindRow {
 
 const kinds = {
   'shoal.acme-account': { hasEvents: false, needs: 'nothing' },
+  'shoal.alert-failure': { hasEvents: false, needs: 'nothing' },
+  'shoal.alert-ledger': { hasEvents: false, needs: 'nothing' },
+  'shoal.alert-mute': { hasEvents: false, needs: 'nothing' },
   'shoal.backup-target': { isPublic: true, hasEvents: true, needs: 'knowsHolds' },
   'shoal.certificate': { hasEvents: true, needs: 'nothing' },
   'shoal.problem': { hasEvents: false, needs: 'nothing' },

@@ -1,26 +1,9 @@
 /** The JSON of the swarm's problems. */
 import type { GetStatusResponse, Problem } from '#proto/gen/swarm';
-import { severityText } from '#proto/model/problems';
-import { rfc3339 } from '#proto/model/time';
+import { problemFields } from '#proto/model/problems';
 import type { StatusJson, SwarmProblemJson } from '#services/api-types/status';
 
-export function problemJson(problem: Problem): SwarmProblemJson {
-  const { nodeId, serviceId, stack, since, rootId } = problem;
-  return {
-    ID: problem.id,
-    Kind: problem.kind,
-    Severity: severityText(problem),
-    Object: { Type: problem.objectType, Name: problem.objectName },
-    ...(nodeId ? { NodeID: nodeId } : {}),
-    ...(serviceId ? { ServiceID: serviceId } : {}),
-    ...(stack ? { Stack: stack } : {}),
-    ...(since ? { Since: rfc3339(since) } : {}),
-    Cause: problem.cause,
-    Remedy: problem.remedy,
-    Command: problem.command,
-    ...(rootId ? { RootID: rootId } : {}),
-  };
-}
+export const problemJson: (problem: Problem) => SwarmProblemJson = problemFields;
 
 export function statusJson(status: GetStatusResponse): StatusJson {
   const { problems, advice, stacks, nodes, readyNodes, managers, reachableManagers } = status;

@@ -3,6 +3,7 @@
 import { archiveRoutes } from '../archive/routes.ts';
 import { withAudit } from '../events/audited-routes.ts';
 import { buildRoutes } from './build/build.ts';
+import { alertRoutes } from './cluster/alerts.ts';
 import { backupRoutes } from './cluster/backup.ts';
 import { edgeRoutes } from './cluster/edge.ts';
 import { insideTaskRoutes } from './cluster/inside-tasks.ts';
@@ -62,6 +63,7 @@ export const routeTable: Routes = withAudit([
   ...insideTaskRoutes,
   ...oneOffRoutes,
   ...statusRoutes,
+  ...alertRoutes,
   ...portForwardRoutes,
   ...logRoutes,
   ...archiveRoutes,

@@ -3,6 +3,7 @@
 import { after, before, describe } from 'node:test';
 import { lab } from '../support/small-lab.ts';
 import { accessFlags, accessTests } from './access.ts';
+import { alertTests } from './alerts.ts';
 import { autoscaleTests } from './autoscale.ts';
 import { dashboardTests } from './dashboard.ts';
 import { eventTests } from './events.ts';
@@ -22,6 +23,7 @@ describe('one manager and one worker', () => {
   describe('autoscaling and rebalancing', autoscaleTests);
   describe('events', eventTests);
   describe('history', historyTests);
+  describe('alerts', alertTests);
   describe('metrics', metricsTests);
   describe('nats', natsTests);
   describe('dashboard', dashboardTests);

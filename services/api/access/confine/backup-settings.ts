@@ -1,24 +1,9 @@
-/** Decides what needs an admin because of backups: the secrets of targets, and shared volumes. */
-import type { Annotations, ServiceSpec, UserSpec } from '#proto/gen/swarm';
+/** Decides which backup settings need an admin. */
+import type { ServiceSpec, UserSpec } from '#proto/gen/swarm';
 import { isSharedWith } from '#proto/model/access/roles';
 import { backupLabelsOf, mountsWithBackups } from '#proto/model/backups/labels';
-import { targetsUsing } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
-import { settings } from '#proto/model/settings/table';
-import type { ResourceView } from '#proto/model/stored/stored-kind';
 import { seesVolume } from './volumes.ts';
-
-/**
- * A target's secrets open the backups of all stacks and the cluster's state with its keys. A
- * replaced version may still open them.
- */
-export function targetSecretObjections(
-  view: ResourceView,
-  secret: Annotations | undefined,
-): readonly string[] {
-  const name = secret?.labels[settings.versionOf.name] ?? secret?.name ?? '';
-  return targetsUsing(view, name).length > 0 ? [`the secret ${name} of a backup target`] : [];
-}
 
 /**
  * A backup freezes or stops all tasks with the volume, and its retention removes earlier backups.

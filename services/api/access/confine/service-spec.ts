@@ -2,6 +2,7 @@
  * Decides which settings of a service need an admin: those that reach a node itself, and those that
  * reach the objects of another stack.
  */
+
 import {
   type Annotations,
   type ContainerSpec,
@@ -15,6 +16,7 @@ import {
   type UserSpec,
 } from '#proto/gen/swarm';
 import { coversStack, isSharedWith, type SharedKind, stackOf } from '#proto/model/access/roles';
+import type { ClusterView } from '#proto/model/alerts/records';
 import { deepEqual } from '#proto/model/equal';
 import { neededBy } from '#proto/model/host-access/policy';
 import { capabilityName, defaultCapabilities, sysctlOwner } from '#proto/model/kernel/names';
@@ -22,7 +24,7 @@ import { isFileLogDriver, noLogDriver } from '#proto/model/logging/log-driver';
 import { driverOf, networkName, overlayDriver } from '#proto/model/network';
 import { settings } from '#proto/model/settings/table';
 import type { ResourceView } from '#proto/model/stored/stored-kind';
-import { targetSecretObjections } from './backup-settings.ts';
+import { swarmUseOf } from './swarm-secrets.ts';
 import { type VolumeView, volumeObjection } from './volumes.ts';
 
 /** What the decision needs to know besides the spec. */
@@ -33,7 +35,7 @@ export interface Facts {
   readonly networks: readonly Network[];
   readonly secrets: readonly Annotations[];
   readonly configs: readonly Annotations[];
-  readonly view: VolumeView & ResourceView;
+  readonly view: VolumeView & ResourceView & ClusterView;
 }
 
 /** Names settings that need an admin, each so that it can follow the word "uses". */
@@ -74,7 +76,9 @@ const containerChecks: Readonly<Record<keyof ContainerSpec, Check>> = {
   mounts: ({ mounts }, facts) => mounts.flatMap((mount) => mountObjections(mount, facts)),
   secrets: (_, { user, secrets, view }) => [
     ...foreign(user, 'secret', secrets),
-    ...secrets.flatMap((secret) => targetSecretObjections(view, secret)),
+    ...secrets
+      .flatMap((secret) => swarmUseOf(view, secret) ?? [])
+      .map((use) => `the secret ${use.name} of ${use.user}`),
   ],
   configs: (_, { user, configs }) => foreign(user, 'config', configs),
   privileges: ({ privileges }) =>

@@ -21,9 +21,9 @@ import { driverOf, overlayDriver, vniOption } from '#proto/model/network';
 import { provenSpecOf } from '#proto/model/one-off';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
-import { targetSecretObjections } from './backup-settings.ts';
 import type { Labelled, Scope } from './scope.ts';
 import { checkRunBackup } from './storage.ts';
+import { swarmUseOf } from './swarm-secrets.ts';
 
 type WriteChecks = {
   readonly [M in keyof Control]?: (...call: Parameters<Control[M]>) => unknown;
@@ -88,8 +88,9 @@ async function checkData(
   const similar = scope.view[kind].where('name', annotations?.name.toLowerCase() ?? '');
   const replaced = holders === undefined ? [] : [...holders, ...similar];
   if (replaced.length === 0) scope.requireCreatable(kind, annotations);
-  if (kind === 'secret' && targetSecretObjections(scope.view, annotations).length > 0) {
-    const reason = 'a backup target uses it; ask an admin';
+  const use = kind === 'secret' && swarmUseOf(scope.view, annotations);
+  if (use) {
+    const reason = `${use.user} uses it; ask an admin`;
     throw refusal(scope.user, `replace secret ${annotations?.name}`, reason);
   }
   for (const { id, spec } of replaced) {

@@ -1,6 +1,9 @@
-/** The network for ordering certificates, with the proxies and roots that the node has for pulls. */
+/** The networks for certificates and alerts, with the proxies and roots that the node has for pulls. */
+
 import type { AcmeNetwork } from '#lib/acme/network';
-import { SystemNetwork } from '#lib/acme/system-network';
+import { SystemNetwork, type SystemNetworkOptions } from '#lib/acme/system-network';
+import type { AlertNetwork } from '#lib/alerts/network';
+import { SystemAlertNetwork } from '#lib/alerts/system-network';
 import type { RegistrySettings } from '#machine/images/registry-client/settings';
 import { Certificates } from '#machine/images/registry-client/transport/certificates';
 import { LookupLimiter } from '#machine/images/registry-client/transport/lookup';
@@ -10,11 +13,15 @@ import { proxyFor } from '#machine/images/registry-client/transport/proxy';
 const lookupsMax = 1;
 const queuedMsMax = 15_000;
 
-export function acmeNetworkOf(settings: RegistrySettings): AcmeNetwork {
+export function leaderNetworksOf(settings: RegistrySettings): {
+  acmeNetwork: AcmeNetwork;
+  alertNetwork: AlertNetwork;
+} {
   const certificates = new Certificates(settings);
-  return new SystemNetwork({
+  const options: SystemNetworkOptions = {
     proxyFor: (url) => proxyFor(url, settings.proxies),
     roots: () => certificates.roots(),
     lookup: new LookupLimiter(lookupsMax).lookup(() => AbortSignal.timeout(queuedMsMax)),
-  });
+  };
+  return { acmeNetwork: new SystemNetwork(options), alertNetwork: new SystemAlertNetwork(options) };
 }

@@ -1,0 +1,191 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import {
+  AlertLedger,
+  type AlertMessage,
+  AlertMute,
+  Problem,
+  ProblemSeverity,
+} from '#proto/gen/swarm';
+import { sortedProblems } from '#proto/model/problems';
+import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
+import { runs } from '#test/support/runs';
+import {
+  announcedMax,
+  collectMs,
+  decide,
+  gapMs,
+  isMuted,
+  type Memory,
+  recoverMs,
+  remindMs,
+} from './decide.ts';
+
+function problem(id: string, rootId = '', more: Partial<Problem> = {}): Problem {
+  return Problem.create({ id, rootId, stack: id, severity: ProblemSeverity.WARNING, ...more });
+}
+
+/** Decides only when the state has changed or the last decision has asked for it, as the loop does. */
+class Leader {
+  open: readonly Problem[] = [];
+  mutes: AlertMute[] = [];
+  ledger = AlertLedger.create();
+  memory: Memory | undefined;
+  isReceiverUp = true;
+  nowMs = 0;
+  readonly delivered: AlertMessage[] = [];
+  onMessage = (_: AlertMessage): void => undefined;
+
+  constructor() {
+    this.run(0);
+  }
+
+  mute(scope: string, forMs: number): void {
+    this.mutes.push(AlertMute.create({ scope, until: timestampOfMs(this.nowMs + forMs) }));
+  }
+
+  #round(): number {
+    const facts = { ...this, open: sortedProblems(this.open), monotonicMs: this.nowMs };
+    const { ledger, memory, dueMs } = decide(facts, this.memory, () => String(this.nowMs));
+    if (ledger?.pending) this.onMessage(ledger.pending);
+    [this.ledger, this.memory] = [ledger ?? this.ledger, memory];
+    if (this.ledger.pending === undefined || !this.isReceiverUp) return dueMs;
+    this.delivered.push(this.ledger.pending);
+    this.ledger = { ...this.ledger, pending: undefined };
+    return this.#round();
+  }
+
+  /** Returns the new messages, as `+BEGUN -ENDED !LASTING`. */
+  run(forMs: number, open = this.open): string[] {
+    this.open = open;
+    const [endMs, known] = [this.nowMs + forMs, this.delivered.length];
+    for (let dueMs = this.#round(); this.nowMs < endMs; dueMs = this.#round()) {
+      const unmutes = this.mutes.map(({ until }) => msOfTimestamp(until));
+      this.nowMs = Math.min(dueMs, endMs, ...unmutes.filter((atMs) => atMs > this.nowMs));
+    }
+    const marked = (mark: string, list: readonly Problem[]): string[] =>
+      list.map(({ id }) => mark + id);
+    return this.delivered
+      .slice(known)
+      .map(({ begun, ended, lasting }) =>
+        [...marked('+', begun), ...marked('-', ended), ...marked('!', lasting)].join(' '),
+      );
+  }
+}
+
+test('alerts: a follower → silent with its root; announced by itself if it outlasts the root', () => {
+  const leader = new Leader();
+  assert.deepEqual(leader.run(collectMs, [problem('n'), problem('a', 'n')]), ['+n +a']);
+  const all = [problem('n'), problem('a', 'n'), problem('b', 'n')];
+  assert.deepEqual(leader.run(600_000, all), []);
+  assert.deepEqual(leader.run(recoverMs - 1, [problem('a'), problem('b')]), ['-n']);
+  assert.deepEqual(leader.run(1, [problem('b')]), ['+b']);
+  assert.deepEqual(leader.run(60_000, []), ['-b']);
+});
+
+test('alerts: a problem that is short, or returns at once → no message for that', () => {
+  const leader = new Leader();
+  assert.deepEqual([...leader.run(collectMs - 1, [problem('a')]), ...leader.run(60_000, [])], []);
+  leader.run(60_000, [problem('a')]);
+  assert.deepEqual([...leader.run(5_000, []), ...leader.run(60_000, [problem('a')])], []);
+});
+
+test('alerts: a mute ends → what is still open is announced; an end is never muted', () => {
+  const leader = new Leader();
+  leader.run(60_000, [problem('old')]);
+  leader.mute('all', 600_000);
+  assert.deepEqual(leader.run(300_000, [problem('a'), problem('b')]), ['-old']);
+  assert.deepEqual(leader.run(300_000, [problem('b')]), []);
+  assert.deepEqual(leader.run(collectMs), ['+b']);
+});
+
+test('alerts: a problem lasts, or becomes a graver kind → one reminder a day, and one at once', () => {
+  const leader = new Leader();
+  leader.run(60_000, [problem('a'), problem('b')]);
+  assert.deepEqual(leader.run(2 * remindMs), ['!a !b', '!a !b']);
+  const severity = ProblemSeverity.CRITICAL;
+  const worse = [problem('a', '', { severity }), problem('b', '', { severity, kind: 'full' })];
+  assert.deepEqual(leader.run(3_600_000, worse), ['!b']);
+});
+
+test('alerts: 2,000 roots with long causes → one message each way, which fits into a log entry', () => {
+  const leader = new Leader();
+  const many = (prefix: string): Problem[] =>
+    Array.from({ length: 2_000 }, (_, index) =>
+      problem(`${prefix}${index}`, '', { cause: 'é'.repeat(1_000), objectName: 'n'.repeat(253) }),
+    );
+  leader.onMessage = (pending) => {
+    const announced = [...pending.begun, ...pending.ended];
+    assert.ok(AlertLedger.encode(AlertLedger.create({ pending, announced })).length < 1_000_000);
+  };
+  assert.equal(leader.run(3_600_000, many('tasks/')).length, 1);
+  assert.equal(leader.run(3_600_000, []).length, 1);
+  const counts = leader.delivered.map(({ begun, ended, open }) => [
+    begun.length,
+    ended.length,
+    open,
+  ]);
+  assert.deepEqual(counts, [
+    [announcedMax, 0, 2_000],
+    [0, announcedMax, 0],
+  ]);
+});
+
+const step = fc.record({
+  ids: fc.subarray(['n', 'm', 'a', 'b', 'c']),
+  root: fc.constantFrom('n', 'm', ''),
+  event: fc.constantFrom('', '', '', 'leader', 'down', 'up', 'all', 'stack=n', 'stack=a'),
+  seconds: fc.constantFrom(1, 7, 20, 45, 200),
+});
+
+test('alerts: any history → begins and ends alternate, and all that lasts is told', () => {
+  fc.assert(
+    fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
+      const leader = new Leader();
+      let lastMs = -gapMs;
+      leader.onMessage = ({ begun, ended, lasting }) => {
+        const open = new Map(leader.open.map((one) => [one.id, one]));
+        assert.ok(begun.length + ended.length + lasting.length > 0, 'a message has news');
+        assert.ok(
+          leader.nowMs - lastMs >= (ended.length > 0 ? 10_000 : gapMs),
+          'messages are apart',
+        );
+        lastMs = leader.nowMs;
+        for (const one of begun) {
+          assert.ok(!isMuted(one, leader) && open.get(one.id)?.rootId === one.rootId);
+          assert.ok(one.rootId === '' || begun.some(({ id }) => id === one.rootId));
+        }
+        for (const { id } of ended) assert.ok(!open.has(id), 'what ends is gone');
+      };
+      for (const { ids, root, event, seconds } of steps) {
+        if (event === 'leader') leader.memory = undefined;
+        else if (event === 'down' || event === 'up') leader.isReceiverUp = event === 'up';
+        else if (event !== '') leader.mute(event, 100_000);
+        const rootOf = (id: string): string =>
+          id < 'm' && ids.some((one) => one === root) ? root : '';
+        leader.run(
+          seconds * 1_000,
+          ids.map((id) => problem(id, rootOf(id))),
+        );
+      }
+      const believed = (): Set<string> => {
+        const ids = new Set<string>();
+        for (const { begun, ended } of leader.delivered) {
+          for (const { id } of ended) assert.ok(ids.delete(id), `${id} ends only after its begin`);
+          for (const { id } of begun.filter(({ rootId }) => rootId === '')) {
+            assert.ok(!ids.has(id), `${id} begins once`);
+            ids.add(id);
+          }
+        }
+        return ids;
+      };
+      leader.isReceiverUp = true;
+      leader.run(100_000 + recoverMs + gapMs);
+      for (const { id, rootId } of leader.open) assert.ok(believed().has(rootId || id));
+      leader.run(60_000, []);
+      assert.deepEqual([...believed()], []);
+    }),
+    { seed: 1, numRuns: runs(2_000) },
+  );
+});

@@ -1,0 +1,164 @@
+/**
+ * Decides what to tell the receiver. Pure. It compares the open problems with the ledger of what was
+ * announced, so a new leader goes on where the last one stopped.
+ */
+import { type AlertLedger, AlertMessage, type AlertMute, type Problem } from '#proto/gen/swarm';
+import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
+import { cut } from './text.ts';
+
+/** A begin waits this long for what follows from it, and for others that can share its message. */
+export const collectMs = 30_000;
+/** For what may be about to end: its root has just ended, or a new leader has not judged it yet. */
+export const recoverMs = 50_000;
+/** An end waits, so that a problem that returns at once stays one alert. */
+export const endMs = 10_000;
+/** The least time between two messages. */
+export const gapMs = 15_000;
+export const remindMs = 24 * 3_600_000;
+/** The ledger must fit into a log entry. Further problems are counted, and wait for a free place. */
+export const announcedMax = 500;
+const followersMax = 100;
+/** In each list of a message, later problems are brief. */
+const detailedMax = 25;
+const briefChars = 120;
+
+/** The problem that the receiver cannot be reached. It would arrive only when it is over. */
+export const receiverProblemId = 'alerts/receiver';
+
+/** Times are on the monotonic clock. */
+interface Wait {
+  readonly dueMs: number;
+  /** Whether it may go early, with a message that is due. */
+  readonly mayJoin: boolean;
+}
+
+/** What a leader remembers between rounds. Losing it only delays messages. */
+export interface Memory {
+  /** By `begin/ID` or `end/ID`. */
+  readonly waits: ReadonlyMap<string, Wait>;
+  readonly followers: ReadonlySet<string>;
+  readonly quietUntilMs: number;
+}
+
+export interface Facts {
+  /** As `openProblems` sorts them. */
+  readonly open: readonly Problem[];
+  readonly ledger: AlertLedger;
+  readonly mutes: readonly AlertMute[];
+  readonly nowMs: number;
+  readonly monotonicMs: number;
+}
+
+export interface Decision {
+  /** The ledger with a new pending message, if one is due. */
+  readonly ledger?: AlertLedger;
+  readonly memory: Memory;
+  /** When time alone can make a message due, on the monotonic clock. */
+  readonly dueMs: number;
+}
+
+function covers({ scope, objectId }: AlertMute, { nodeId, serviceId, stack }: Problem): boolean {
+  if (objectId !== '') return objectId === nodeId || objectId === serviceId;
+  return scope === 'all' || scope === `stack=${stack}`;
+}
+
+export function isMuted(problem: Problem, facts: Pick<Facts, 'mutes' | 'nowMs'>): boolean {
+  return facts.mutes.some((one) => msOfTimestamp(one.until) > facts.nowMs && covers(one, problem));
+}
+
+function brief(problem: Problem): Problem {
+  const [objectName, cause] = [cut(problem.objectName, briefChars), cut(problem.cause, briefChars)];
+  return { ...problem, objectName, cause, remedy: '', command: '', rootId: '' };
+}
+
+function bounded(problems: readonly Problem[]): Problem[] {
+  return problems.map((one, index) =>
+    index < detailedMax ? one : { ...brief(one), rootId: one.rootId },
+  );
+}
+
+interface News {
+  readonly begun: readonly Problem[];
+  readonly ended: readonly Problem[];
+  /** Have become another and graver kind, such as a disk that was filling and is full. */
+  readonly worse: readonly Problem[];
+  /** Announced, open and not muted. */
+  readonly lasting: readonly Problem[];
+}
+
+function newsOf(facts: Facts): News {
+  const { open, ledger } = facts;
+  const openIds = new Set(open.map(({ id }) => id));
+  const told = new Map(ledger.announced.map((problem) => [problem.id, problem]));
+  const audible = open.filter((one) => one.id !== receiverProblemId && !isMuted(one, facts));
+  const roots = audible.filter(({ rootId }) => !openIds.has(rootId));
+  const isWorse = ({ id, kind, severity }: Problem): boolean => {
+    const before = told.get(id);
+    return before !== undefined && kind !== before.kind && severity > before.severity;
+  };
+  return {
+    begun: roots.filter(({ id }) => !told.has(id)).slice(0, announcedMax - told.size),
+    ended: ledger.announced.filter(({ id }) => !openIds.has(id)),
+    worse: roots.filter(isWorse),
+    lasting: audible.filter(({ id }) => told.has(id)),
+  };
+}
+
+function waitsFor(news: News, before: Memory | undefined, atMs: number): Map<string, Wait> {
+  const waits = new Map<string, Wait>();
+  const add = (key: string, waitMs: number, mayJoin: boolean): void =>
+    void waits.set(key, before?.waits.get(key) ?? { dueMs: atMs + waitMs, mayJoin });
+  for (const { id } of [...news.begun, ...news.worse]) {
+    const mayRecover = before === undefined || before.followers.has(id);
+    add(`begin/${id}`, mayRecover ? recoverMs : collectMs, !mayRecover);
+  }
+  for (const { id } of news.ended) add(`end/${id}`, endMs, true);
+  return waits;
+}
+
+function withMessage(facts: Facts, news: News, isReminder: boolean, id: string): AlertLedger {
+  const { open, ledger } = facts;
+  const now = timestampOfMs(facts.nowMs);
+  const roots = new Set(news.begun.map((root) => root.id));
+  const followers = open.filter((one) => roots.has(one.rootId) && !isMuted(one, facts));
+  const listed = new Set([...news.begun, ...followers.slice(0, followersMax)]);
+  const replaced = new Set([...news.ended, ...news.worse].map((problem) => problem.id));
+  const kept = ledger.announced.filter((problem) => !replaced.has(problem.id));
+  const pending = AlertMessage.create({
+    ...{ id, createdAt: now, open: open.length, ended: news.ended },
+    begun: bounded(open.filter((problem) => listed.has(problem))),
+    lasting: bounded(isReminder ? news.lasting : news.worse),
+  });
+  return {
+    ...ledger,
+    pending,
+    announced: [...kept, ...news.worse.map(brief), ...news.begun.map(brief)],
+    remindedAt: isReminder || kept.length === 0 ? now : ledger.remindedAt,
+  };
+}
+
+/** `before` is undefined in the first round of a leader. */
+export function decide(facts: Facts, before: Memory | undefined, newId: () => string): Decision {
+  const { open, ledger, nowMs, monotonicMs: atMs } = facts;
+  const news = newsOf(facts);
+  const waits = waitsFor(news, before, atMs);
+  const followers = new Set(open.flatMap(({ id, rootId }) => (rootId === '' ? [] : id)));
+  const memory = { waits, followers, quietUntilMs: before?.quietUntilMs ?? atMs };
+  const remindInMs =
+    news.lasting.length === 0 ? Infinity : msOfTimestamp(ledger.remindedAt) + remindMs - nowMs;
+  const firstMs = Math.min(atMs + remindInMs, ...[...waits.values()].map((wait) => wait.dueMs));
+  const dueMs = ledger.pending ? Infinity : Math.max(firstMs, memory.quietUntilMs);
+  if (dueMs > atMs) return { memory, dueMs };
+  const goes = ({ id }: Problem): boolean => {
+    const wait = waits.get(`begin/${id}`);
+    return wait !== undefined && (wait.mayJoin || wait.dueMs <= atMs);
+  };
+  const told = { ...news, begun: news.begun.filter(goes), worse: news.worse.filter(goes) };
+  for (const { id } of [...told.begun, ...told.worse]) waits.delete(`begin/${id}`);
+  for (const { id } of told.ended) waits.delete(`end/${id}`);
+  return {
+    ledger: withMessage(facts, told, remindInMs <= 0, newId()),
+    memory: { ...memory, quietUntilMs: atMs + gapMs },
+    dueMs: atMs + gapMs,
+  };
+}

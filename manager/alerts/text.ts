@@ -1,0 +1,130 @@
+/** Words a message as plain text, and fits it into a receiver's limit. Pure. */
+import { groupBy } from '#lib/collections';
+import { humanDuration } from '#lib/text/human-duration';
+import { visible } from '#lib/text/visible';
+import type { AlertMessage, Problem } from '#proto/gen/swarm';
+import { severityText } from '#proto/model/problems';
+import { msOfTimestamp } from '#proto/model/time';
+
+/** Tells swarms apart that share a receiver. */
+export interface Sender {
+  readonly swarmId: string;
+  /** The host name of the leader. */
+  readonly manager: string;
+}
+
+export interface Wording {
+  readonly title: string;
+  /** Without control characters. Each begins with words of our own. */
+  readonly lines: readonly string[];
+  readonly footer: string;
+  readonly isCritical: boolean;
+}
+
+const titleCharsMax = 150;
+const lineCharsMax = 500;
+/** Further followers of a root are only named. */
+const explainedMax = 3;
+
+/** Splits no surrogate pair, which receivers would refuse as invalid text. */
+export function cut(text: string, charsMax: number): string {
+  if (text.length <= charsMax) return text;
+  return `${text.slice(0, charsMax - 1).replace(/[\ud800-\udbff]$/, '')}…`;
+}
+
+function count({ length }: { readonly length: number }): string {
+  return `${length} problem${length === 1 ? '' : 's'}`;
+}
+
+function objectText({ objectType, objectName }: Problem): string {
+  return objectType === 'swarm' ? 'the swarm' : `${objectType.replace('-', ' ')} ${objectName}`;
+}
+
+function problemText(problem: Problem): string {
+  const isSentence = /^(is|has|needs|does) /.test(problem.cause);
+  return `${objectText(problem)}${isSentence ? '' : ':'} ${problem.cause}`;
+}
+
+/** The worst of the problems gives the label. */
+function labelOf(problems: readonly Problem[]): string {
+  const severity = Math.max(...problems.map((problem) => problem.severity));
+  return severityText({ severity } as Problem).toUpperCase();
+}
+
+function helpLines({ remedy, command }: Problem): string[] {
+  return remedy || command ? [`  ${[remedy, command].filter(Boolean).join(': ')}`] : [];
+}
+
+function groupLines(group: readonly Problem[]): string[] {
+  const [root, ...followers] = group;
+  if (root === undefined) return [];
+  const named = followers.slice(explainedMax);
+  return [
+    `${labelOf(group)}: ${problemText(root)}`,
+    ...helpLines(root),
+    ...followers.slice(0, explainedMax).map((one) => `  ↳ ${problemText(one)}`),
+    ...(named.length > 0
+      ? [`  ↳ and ${named.length} more: ${named.map(objectText).join(', ')}`]
+      : []),
+  ];
+}
+
+function titleOf({ begun, lasting, ended }: AlertMessage): string {
+  const roots = begun.filter(({ rootId }) => rootId === '');
+  const [label, problems] =
+    roots.length > 0
+      ? [labelOf(begun), roots]
+      : lasting.length > 0
+        ? [`STILL ${labelOf(lasting)}`, lasting]
+        : ['ENDED', ended];
+  const [first] = problems;
+  if (first === undefined) return 'TEST: alerts of this swarm arrive here';
+  return `${label}: ${problems.length > 1 ? `${count(problems)}, such as ` : ''}${problemText(first)}`;
+}
+
+export function wordingOf(message: AlertMessage, { swarmId, manager }: Sender): Wording {
+  const { begun, ended, lasting, open, isTest } = message;
+  const age = ({ since }: Problem): string =>
+    humanDuration(msOfTimestamp(message.createdAt) - msOfTimestamp(since)).toLowerCase();
+  const title = titleOf(message);
+  const lines = [
+    ...(isTest ? [title] : []),
+    ...[...groupBy(begun, ({ id, rootId }) => rootId || id).values()].flatMap(groupLines),
+    ...lasting.flatMap((one) => [
+      `STILL ${labelOf([one])} after ${age(one)}: ${problemText(one)}`,
+      ...helpLines(one),
+    ]),
+    ...ended.map((one) => `ENDED after ${age(one)}: ${problemText(one)}`),
+  ];
+  const state = open === 0 ? 'no problems' : count({ length: open });
+  return {
+    title: cut(visible(title), titleCharsMax),
+    lines: lines.map((line) => cut(visible(line), lineCharsMax)),
+    footer: `Swarm ${swarmId.slice(0, 12)}, led by ${cut(visible(manager), 64)}, has ${state}.`,
+    isCritical: [...begun, ...lasting].some((one) => severityText(one) === 'critical'),
+  };
+}
+
+/** Leaves out the last lines if the text would have over `bytesMax` bytes after `escaped`. */
+export function fitted(
+  { lines, footer }: Wording,
+  bytesMax: number,
+  escaped: (text: string) => string = (text) => text,
+): string {
+  const more = (left: number): string => escaped(`… and ${left} more lines: run shoal status`);
+  const kept: string[] = [];
+  let leftBytes = bytesMax - Buffer.byteLength(`${more(lines.length)}\n${escaped(footer)}`);
+  for (const line of lines) {
+    let text = escaped(line);
+    // The first line is shortened, never left out.
+    for (let chars = line.length; kept.length === 0 && Buffer.byteLength(text) >= leftBytes; ) {
+      chars >>= 1;
+      text = escaped(cut(line, chars));
+    }
+    leftBytes -= Buffer.byteLength(text) + 1;
+    if (leftBytes < 0) break;
+    kept.push(text);
+  }
+  const left = lines.length - kept.length;
+  return [...kept, ...(left > 0 ? [more(left)] : []), escaped(footer)].join('\n');
+}
