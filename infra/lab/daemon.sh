@@ -95,6 +95,8 @@ daemon_start() {
   daemon_choose_program
   daemon_choose_flags "$1"
   daemon_choose_environment
+  # Tests must not depend on how full the machine's own disk is.
+  [[ -e $dir/disk.img ]] || DAEMON_ENVIRONMENT+=(SHOAL_DISK_FILLING=ignore)
   sockets_hold "$1"
   [[ ${SHOALD:-} != *dockerd* ]] || engine_hide_directory "$1"
   # node looks for the loader `tsx` in its working directory.

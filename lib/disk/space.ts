@@ -14,6 +14,8 @@ export interface DiskSpace {
   readonly freeBytes: number;
   /** Infinite if the file system has no fixed number of inodes. */
   readonly freeInodes: number;
+  /** Absent or 0 if their number is not fixed. */
+  readonly inodes?: number;
 }
 
 export interface Disks {
@@ -39,6 +41,7 @@ export const systemDisks: Disks = {
       availableBytes: blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize,
       freeBytes: blocks === 0 ? Number.POSITIVE_INFINITY : bfree * bsize,
       freeInodes: files === 0 ? Number.POSITIVE_INFINITY : ffree,
+      inodes: files,
     };
   },
 

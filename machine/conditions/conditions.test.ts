@@ -8,6 +8,7 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { createNode, createNodeCondition, createNodeDescription } from '#proto/gen/swarm';
 import { conditionsOf } from '#proto/model/node/conditions';
 import { probeBareNode } from '../network/probe/testing/probed-node.ts';
+import { judgeFilling } from './disk-state.ts';
 import { watchPeriodMs, writePeriodMs } from './disk-watch.ts';
 import { conditionsShownMax, NodeConditions } from './node-conditions.ts';
 import { rebootPeriodMs, rebootWatch } from './reboot-watch.ts';
@@ -32,11 +33,42 @@ async function watched(t: TestContext) {
 
 test('disk watch: space runs out and returns → full until there is twice the limit', async (t) => {
   const { disk, after } = await watched(t);
-  assert.equal(await after({ freeBytes: 20 * mebibyte }), '');
+  assert.equal(await after({ freeBytes: 20 * mebibyte }), 'disk filling: /data');
   assert.equal(await after({ freeBytes: 15 * mebibyte }), 'disk full: /data');
   assert.equal(disk.watch.problem?.refusesTasks, true);
   assert.equal(await after({ freeBytes: 20 * mebibyte }), 'disk full: /data');
-  assert.equal(await after({ freeBytes: 33 * mebibyte }), '');
+  assert.equal(await after({ freeBytes: 33 * mebibyte }), 'disk filling: /data');
+});
+
+test('disk watch: under a tenth is left → one condition that refuses nothing, until 15% are', async (t) => {
+  const { disk, after } = await watched(t);
+  let changes = 0;
+  disk.conditions.watch(() => changes++);
+  assert.equal(await after({ freeBytes: 1.1e9 }), '');
+  for (const freeBytes of [0.9e9, 1.4e9, 0.2e9, 1.1e9]) {
+    assert.equal(await after({ freeBytes }), 'disk filling: /data');
+  }
+  assert.deepEqual([changes, disk.conditions.all[0]?.refusesTasks], [1, false]);
+  assert.equal(await disk.watch.check(), undefined);
+  assert.equal(await after({ freeBytes: 1.6e9 }), '');
+  for (const freeInodes of [190_000, 290_000]) {
+    assert.equal(await after({ freeInodes }), 'disk filling (few inodes): /data');
+  }
+  assert.equal(await after({ freeInodes: 310_000 }), '');
+});
+
+test('disk watch: a quota on a disk that is filling → full', async (t) => {
+  const { after } = await watched(t);
+  const state = await after({ freeBytes: 0.5e9, writeProblem: 'full' }, 2 * writePeriodMs);
+  assert.equal(state, 'disk full: /data');
+});
+
+test('filling: large, small and unlimited disks → judged by share and by room', () => {
+  const judge = (sizeBytes: number, freeBytes: number): unknown =>
+    judgeFilling({ sizeBytes, freeBytes, availableBytes: freeBytes, freeInodes: 1e6 }, undefined);
+  assert.deepEqual([judge(4e12, 360e9), judge(4e12, 50e9)], [undefined, 'filling']);
+  assert.deepEqual([judge(128e6, 20e6), judge(128e6, 12e6)], [undefined, 'filling']);
+  assert.equal(judge(0, Number.POSITIVE_INFINITY), undefined);
 });
 
 test('disk watch: no inodes, read-only, a quota → each is named', async (t) => {

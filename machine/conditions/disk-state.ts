@@ -1,9 +1,11 @@
-/** Decides whether a disk is full, and words the conditions of disks. Pure. */
+/** Decides whether a disk is filling or full, and words the conditions of disks. Pure. */
 import type { DiskProblem } from '#lib/disk/problem';
 import type { DiskSpace } from '#lib/disk/space';
 import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
 
-export type DiskState = DiskProblem | 'no-inodes';
+export type DiskState = DiskProblem | 'no-inodes' | Filling;
+/** In these states the disk still takes writes. */
+type Filling = 'filling' | 'few-inodes';
 
 /** A disk counts as full shortly before it is, so that tasks do not fail halfway through a start. */
 const fullBelowBytesMax = 16 * 1024 * 1024;
@@ -22,6 +24,32 @@ export function judgeSpace(space: DiskSpace, before: DiskState | undefined): Dis
   return space.freeInodes < fullBelowInodes * factor ? 'no-inodes' : undefined;
 }
 
+/** Less than the 15% at which a node removes unused images, so that it tries this first. */
+const fillingBelowShare = 0.1;
+/** A tenth of a large disk lasts for a long time. */
+const fillingBelowBytesMax = 50 * 1024 ** 3;
+const fillingBelowInodesMax = 1_000_000;
+/** Files that come and go, such as those of a build, must not end the condition each time. */
+const fillingRecoveryFactor = 1.5;
+
+export function isFilling(state: DiskState | undefined): state is Filling {
+  return state === 'filling' || state === 'few-inodes';
+}
+
+/** Judges a disk that takes writes. Blocks that are reserved for root do not count, as in df(1). */
+export function judgeFilling(space: DiskSpace, before: DiskState | undefined): Filling | undefined {
+  const { sizeBytes, freeBytes, availableBytes, freeInodes, inodes = 0 } = space;
+  const usableBytes = sizeBytes === 0 ? 0 : sizeBytes - freeBytes + availableBytes;
+  const bytesMin = Math.min(fillingBelowBytesMax, usableBytes * fillingBelowShare);
+  const inodesMin = Math.min(fillingBelowInodesMax, inodes * fillingBelowShare);
+  const hadNoSpace = before === 'filling' || before === 'full';
+  const hadNoInodes = before === 'few-inodes' || before === 'no-inodes';
+  if (hadNoSpace && availableBytes < bytesMin * fillingRecoveryFactor) return 'filling';
+  if (hadNoInodes && freeInodes < inodesMin * fillingRecoveryFactor) return 'few-inodes';
+  if (availableBytes < bytesMin) return 'filling';
+  return freeInodes < inodesMin ? 'few-inodes' : undefined;
+}
+
 interface Words {
   readonly type: string;
   readonly summary: string;
@@ -31,6 +59,16 @@ interface Words {
 const prune = 'for example with "docker system prune"';
 
 const words: Readonly<Record<DiskState, Words>> = {
+  filling: {
+    type: 'disk-filling',
+    summary: 'disk filling',
+    remedy: `enlarge it or free space there, ${prune}`,
+  },
+  'few-inodes': {
+    type: 'disk-filling',
+    summary: 'disk filling (few inodes)',
+    remedy: `remove files there, ${prune}`,
+  },
   full: { type: 'disk-full', summary: 'disk full', remedy: `free space there, ${prune}` },
   'no-inodes': {
     type: 'disk-full',
@@ -52,6 +90,10 @@ const words: Readonly<Record<DiskState, Words>> = {
 export function diskCondition(state: DiskState, directory: string): NodeCondition {
   const { type, remedy } = words[state];
   const summary = `${words[state].summary}: ${directory}`;
-  const message = `${summary}: this node keeps its containers and takes no new tasks; ${remedy}`;
-  return createNodeCondition({ type, summary, message, refusesTasks: true });
+  const refusesTasks = !isFilling(state);
+  const effect = refusesTasks
+    ? 'this node keeps its containers and takes no new tasks'
+    : 'once it is full, writes fail and this node takes no new tasks';
+  const message = `${summary}: ${effect}; ${remedy}`;
+  return createNodeCondition({ type, summary, message, refusesTasks });
 }

@@ -1,16 +1,22 @@
 /**
- * Watches the disks that the daemon writes to, and keeps a condition for each one that is full,
- * read-only or failing. It also makes room for removals on a full disk.
+ * Watches the disks that the daemon writes to, and keeps a condition for each one that is filling,
+ * full, read-only or failing. It also makes room for removals on a full disk.
  */
 import { join } from 'node:path';
 import { type Clock, within } from '#lib/clock';
-import type { Disks } from '#lib/disk/space';
+import type { DiskSpace, Disks } from '#lib/disk/space';
 import { explain } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NodeCondition } from '#proto/gen/swarm';
-import { type DiskState, diskCondition, judgeSpace } from './disk-state.ts';
+import {
+  type DiskState,
+  diskCondition,
+  isFilling,
+  judgeFilling,
+  judgeSpace,
+} from './disk-state.ts';
 import type { NodeConditions } from './node-conditions.ts';
 import { pieceBytes, piecesMax, type Reserve } from './reserve.ts';
 
@@ -31,6 +37,7 @@ const removalInodes = 4;
 export interface DiskWatchOptions {
   readonly dataRoot: string;
   readonly execRoot: string;
+  readonly ignoresFilling?: boolean;
 }
 
 export interface DiskWatchDeps {
@@ -52,6 +59,7 @@ export class DiskWatch {
   readonly #mutex = new KeyedMutex();
   /** One directory for each file system, with its state. */
   #states = new Map<string, DiskState | undefined>();
+  #dataSpace: DiskSpace | undefined;
   #writeDueMs = 0;
   #isReserveFull = false;
   #isHanging = false;
@@ -73,10 +81,15 @@ export class DiskWatch {
     return this.#loop.stop();
   }
 
-  /** The condition of the first disk that has one, as of the last look. */
+  /** The room of the data directory, as of the last look. */
+  get dataSpace(): DiskSpace | undefined {
+    return this.#dataSpace;
+  }
+
+  /** The condition of the first disk that takes no writes, as of the last look. */
   get problem(): NodeCondition | undefined {
     for (const [directory, state] of this.#states) {
-      if (state !== undefined) return diskCondition(state, directory);
+      if (state !== undefined && !isFilling(state)) return diskCondition(state, directory);
     }
     return undefined;
   }
@@ -155,8 +168,11 @@ export class DiskWatch {
     const space = disks.space(directory);
     const [isReadOnly] = await Promise.all([disks.isReadOnly(directory), space.catch(() => {})]);
     if (isReadOnly) return 'read-only';
-    const state = judgeSpace(await space, this.#states.get(directory));
-    return state ?? (mayWrite ? disks.tryWrite(directory) : undefined);
+    const [room, before] = [await space, this.#states.get(directory)];
+    if (directory === this.#options.dataRoot) this.#dataSpace = room;
+    const state =
+      judgeSpace(room, before) ?? (mayWrite ? await disks.tryWrite(directory) : undefined);
+    return state ?? (this.#options.ignoresFilling ? undefined : judgeFilling(room, before));
   }
 
   async #directories(): Promise<readonly string[]> {

@@ -33,7 +33,7 @@ export class FakeDisk {
         await this.delay;
         if (this.failure !== undefined) throw this.failure;
         const { freeBytes, freeInodes } = this;
-        return { sizeBytes, availableBytes: freeBytes, freeBytes, freeInodes };
+        return { sizeBytes, availableBytes: freeBytes, freeBytes, freeInodes, inodes: 2e6 };
       },
     };
     const reserve = {

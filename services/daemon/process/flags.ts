@@ -45,6 +45,8 @@ export interface Flags {
   readonly shutdownMs: number;
   /** Above this use of the disk, unused images and build cache are removed; 0 for never. */
   readonly pruneThresholdPercent: number;
+  /** Turns the condition `disk-filling` off. */
+  readonly ignoresFilling: boolean;
   /** Socket of a running containerd; if empty, the daemon starts its own. */
   readonly containerd: string;
   readonly logLevel: LogLevel;
@@ -84,6 +86,7 @@ export function flagsOf(read: OptionReader, { environment, readFile }: FlagsDeps
     restartMs: read.parse('restart-timeout', restartMsOf) ?? restartDefaultMs,
     shutdownMs: read.parse('shutdown-timeout', shutdownMsOf) ?? shutdownDefaultMs,
     pruneThresholdPercent: read.parse('prune-threshold', pruneThresholdOf) ?? pruneDefaultPercent,
+    ignoresFilling: environment.SHOAL_DISK_FILLING === 'ignore',
     containerd: read.text('containerd'),
     logLevel: read.flag('debug') === true ? 'debug' : level,
     labels: read.each('label', labelOf),
