@@ -232,6 +232,37 @@ export declare function createRunInTaskResponse(init?: Partial<RunInTaskResponse
 export declare function readRunInTaskResponse(reader: Reader, end: number): RunInTaskResponse;
 export declare function writeRunInTaskResponse(message: RunInTaskResponse, writer: Writer): Writer;
 
+export interface ReadUsageHistoryRequest {
+  /** Empty for the node itself. */
+  readonly serviceId: string;
+  /** The caller's time in milliseconds since 1970. A node whose clock differs shifts its answer. */
+  readonly nowMs: number;
+}
+export declare const ReadUsageHistoryRequest: MessageType<ReadUsageHistoryRequest>;
+export declare function createReadUsageHistoryRequest(init?: Partial<ReadUsageHistoryRequest>): ReadUsageHistoryRequest;
+export declare function readReadUsageHistoryRequest(reader: Reader, end: number): ReadUsageHistoryRequest;
+export declare function writeReadUsageHistoryRequest(message: ReadUsageHistoryRequest, writer: Writer): Writer;
+
+/** A series has 288 steps of 5 minutes and ends with the step of `now_ms`. NaN is a gap. */
+export interface ReadUsageHistoryResponse {
+  /** The mean number of busy processors. */
+  readonly cpus: readonly number[];
+  /** The highest sample. */
+  readonly memoryBytes: readonly number[];
+  /** Only for a service: bytes per second from and to block devices. */
+  readonly readRates: readonly number[];
+  readonly writeRates: readonly number[];
+  /** Only for the node: the use of the file system of its data, and what it has now. */
+  readonly diskUsedBytes: readonly number[];
+  readonly cpuCount: number;
+  readonly memoryTotalBytes: number;
+  readonly diskTotalBytes: number;
+}
+export declare const ReadUsageHistoryResponse: MessageType<ReadUsageHistoryResponse>;
+export declare function createReadUsageHistoryResponse(init?: Partial<ReadUsageHistoryResponse>): ReadUsageHistoryResponse;
+export declare function readReadUsageHistoryResponse(reader: Reader, end: number): ReadUsageHistoryResponse;
+export declare function writeReadUsageHistoryResponse(message: ReadUsageHistoryResponse, writer: Writer): Writer;
+
 export interface CheckTaskPortsRequest {
   readonly taskId: string;
   readonly ports: readonly number[];
@@ -1571,6 +1602,7 @@ export declare const AgentService: {
     readonly listTaskProcesses: Method<ListTaskProcessesRequest, ListTaskProcessesResponse, false, false>;
     readonly checkTaskPorts: Method<CheckTaskPortsRequest, CheckTaskPortsResponse, false, false>;
     readonly watchTaskUsage: Method<WatchTaskUsageRequest, WatchTaskUsageResponse, false, true>;
+    readonly readUsageHistory: Method<ReadUsageHistoryRequest, ReadUsageHistoryResponse, false, false>;
     readonly statTaskFile: Method<StatTaskFileRequest, StatTaskFileResponse, false, false>;
     readonly readTaskFiles: Method<ReadTaskFilesRequest, ReadTaskFilesResponse, false, true>;
     readonly writeTaskFiles: Method<WriteTaskFilesRequest, WriteTaskFilesResponse, true, false>;

@@ -653,6 +653,129 @@ export function readRunInTaskResponse(r, end) {
 }
 export const RunInTaskResponse = messageType('shoal.v1.RunInTaskResponse', createRunInTaskResponse, writeRunInTaskResponse, readRunInTaskResponse);
 
+export function createReadUsageHistoryRequest(init) {
+  return { serviceId: '', nowMs: 0, ...init };
+}
+export function writeReadUsageHistoryRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.nowMs !== 0) writeUint64(w.uint32(16), m.nowMs);
+  return w;
+}
+export function readReadUsageHistoryRequest(r, end) {
+  const m = createReadUsageHistoryRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.nowMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReadUsageHistoryRequest = messageType('shoal.v1.ReadUsageHistoryRequest', createReadUsageHistoryRequest, writeReadUsageHistoryRequest, readReadUsageHistoryRequest);
+
+export function createReadUsageHistoryResponse(init) {
+  return { cpus: emptyList, memoryBytes: emptyList, readRates: emptyList, writeRates: emptyList, diskUsedBytes: emptyList, cpuCount: 0, memoryTotalBytes: 0, diskTotalBytes: 0, ...init };
+}
+export function writeReadUsageHistoryResponse(m, w) {
+  if (m.cpus.length > 0) {
+    w.uint32(10).fork();
+    for (const v of m.cpus) w.double(v);
+    w.ldelim();
+  }
+  if (m.memoryBytes.length > 0) {
+    w.uint32(18).fork();
+    for (const v of m.memoryBytes) w.double(v);
+    w.ldelim();
+  }
+  if (m.readRates.length > 0) {
+    w.uint32(26).fork();
+    for (const v of m.readRates) w.double(v);
+    w.ldelim();
+  }
+  if (m.writeRates.length > 0) {
+    w.uint32(34).fork();
+    for (const v of m.writeRates) w.double(v);
+    w.ldelim();
+  }
+  if (m.diskUsedBytes.length > 0) {
+    w.uint32(42).fork();
+    for (const v of m.diskUsedBytes) w.double(v);
+    w.ldelim();
+  }
+  if (m.cpuCount !== 0) w.uint32(48).uint32(m.cpuCount);
+  if (m.memoryTotalBytes !== 0) writeUint64(w.uint32(56), m.memoryTotalBytes);
+  if (m.diskTotalBytes !== 0) writeUint64(w.uint32(64), m.diskTotalBytes);
+  return w;
+}
+export function readReadUsageHistoryResponse(r, end) {
+  const m = createReadUsageHistoryResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.cpus = withElement(m.cpus, r.double());
+        } else m.cpus = withElement(m.cpus, r.double());
+        break;
+      }
+      case 2: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.memoryBytes = withElement(m.memoryBytes, r.double());
+        } else m.memoryBytes = withElement(m.memoryBytes, r.double());
+        break;
+      }
+      case 3: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.readRates = withElement(m.readRates, r.double());
+        } else m.readRates = withElement(m.readRates, r.double());
+        break;
+      }
+      case 4: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.writeRates = withElement(m.writeRates, r.double());
+        } else m.writeRates = withElement(m.writeRates, r.double());
+        break;
+      }
+      case 5: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.diskUsedBytes = withElement(m.diskUsedBytes, r.double());
+        } else m.diskUsedBytes = withElement(m.diskUsedBytes, r.double());
+        break;
+      }
+      case 6: {
+        m.cpuCount = r.uint32();
+        break;
+      }
+      case 7: {
+        m.memoryTotalBytes = readUint64(r);
+        break;
+      }
+      case 8: {
+        m.diskTotalBytes = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReadUsageHistoryResponse = messageType('shoal.v1.ReadUsageHistoryResponse', createReadUsageHistoryResponse, writeReadUsageHistoryResponse, readReadUsageHistoryResponse);
+
 export function createCheckTaskPortsRequest(init) {
   return { taskId: '', ports: emptyList, ...init };
 }
@@ -4812,6 +4935,14 @@ export const AgentService = {
       response: WatchTaskUsageResponse,
       requestStream: false,
       responseStream: true,
+      roles: ["manager"],
+    },
+    readUsageHistory: {
+      path: '/shoal.v1.Agent/ReadUsageHistory',
+      request: ReadUsageHistoryRequest,
+      response: ReadUsageHistoryResponse,
+      requestStream: false,
+      responseStream: false,
       roles: ["manager"],
     },
     statTaskFile: {

@@ -48,6 +48,7 @@ import { NodeLock } from '../node/lock/node-lock.ts';
 import { namespacePrefix, netnsDirectory, pathsOf } from '../node/paths.ts';
 import { SwarmBackend } from '../node/swarm-backend.ts';
 import { leaderNetworksOf } from './leader-networks.ts';
+import { UsageRecorder } from '../usage/recorder.ts';
 import { dockerGuard, NodeTakeover } from './node-takeover.ts';
 import { openArchive } from './open-archive.ts';
 import { type ApiSockets, chooseSockets, unsharedPaths, withPaths } from './process/api-sockets.ts';
@@ -88,6 +89,7 @@ export class Daemon {
   #archive: NatsArchive | undefined;
   #api: ApiServer | undefined;
   #autoPrune: AutoPrune | undefined;
+  #usage: UsageRecorder | undefined;
   #takeover: NodeTakeover | undefined;
   #stopMetrics: (() => Promise<void>) | undefined;
 
@@ -186,10 +188,18 @@ export class Daemon {
       },
     );
     await this.#serveMetrics(version, machine, swarm);
+    this.#recordUsage(machine, swarm);
     await this.#api.start();
     this.#archive?.start();
     await swarm.resume();
     this.#startAutoPrune(machine, swarm, this.#api);
+  }
+
+  #recordUsage({ runtime }: Machine, swarm: SwarmBackend): void {
+    const tasks = () => swarm.node?.agent.tasks() ?? [];
+    const folder = `${this.#flags.dataRoot}/usage`;
+    this.#usage = new UsageRecorder(folder, { ...this.#deps, runtime, tasks });
+    this.#usage.start();
   }
 
   async #serveMetrics(version: string, { runtime }: Machine, swarm: SwarmBackend): Promise<void> {
@@ -204,6 +214,7 @@ export class Daemon {
       const hub = must(this.#api, 'the API starts before the agent').events;
       return serveNodeEvents({ hub, clock: this.#deps.clock }, request, signal);
     },
+    readUsageHistory: (request) => must(this.#usage, 'it starts before the agent').read(request),
     runTakeoverStep: (request, { signal }) =>
       must(this.#takeover, 'it exists before the agent').runTakeoverStep(request, { signal }),
   };
@@ -274,6 +285,7 @@ export class Daemon {
   async stop(containersEndWithinMs?: number): Promise<void> {
     const graces = this.#stopGracePeriods();
     await this.#autoPrune?.stop();
+    await this.#usage?.stop();
     await this.#stopMetrics?.();
     await this.#api?.stop();
     this.#archive?.detach();

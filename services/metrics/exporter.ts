@@ -8,6 +8,7 @@ import { within } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { slices } from '#lib/slices';
+import { readUsage } from '#machine/containers/stats/read-usage';
 import type { UsageDeps } from '#machine/containers/stats/watch-usage';
 import { openProblems } from '#proto/model/problems';
 import { type AgentState, agentFamilies } from './families/agent.ts';
@@ -70,7 +71,9 @@ export class Exporter {
     this.#deps = deps;
     this.#timings = new Timings(deps.clock);
     this.#changes = new TaskChanges(this.#timings.taskProgressed);
-    const meter = new TaskMeter(deps);
+    const meter = new TaskMeter(deps, (source) =>
+      readUsage(source, deps.clock.now(), deps.readKernelFile),
+    );
     this.#collectors = {
       process: async () => render(processFamilies, await readProcess(version)),
       timings: () => this.#timings.registry.metrics(),

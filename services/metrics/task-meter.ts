@@ -3,13 +3,11 @@
 import type { AssignedTask } from '#agent/worker/worker';
 import { isShoalError } from '#lib/errors';
 import { slices } from '#lib/slices';
-import { readUsage, type UsageSource } from '#machine/containers/stats/read-usage';
+import type { UsageSource } from '#machine/containers/stats/read-usage';
 import { findSource, type UsageDeps } from '#machine/containers/stats/watch-usage';
-import type { ContainerUsage } from '#machine/containers/usage';
-import { TaskState } from '#proto/gen/swarm';
-import type { MeasuredTask } from './families/tasks.ts';
+import { type Task, TaskState } from '#proto/gen/swarm';
 
-/** A task takes a dozen synchronous reads of kernel files. */
+/** A task takes up to a dozen synchronous reads of kernel files. */
 const tasksPerTurn = 5;
 
 /** A task is STARTING until its health check passes. */
@@ -18,20 +16,28 @@ function hasProcess({ task, status: { state } }: AssignedTask): boolean {
   return isStarted && task.spec?.container !== undefined;
 }
 
-export class TaskMeter {
+interface Measured<T> {
+  readonly task: Task;
+  readonly usage: T;
+}
+
+export class TaskMeter<T> {
   readonly #deps: UsageDeps;
+  readonly #read: (source: UsageSource) => T | undefined;
   /** By container id. */
   readonly #sources = new Map<string, UsageSource>();
 
-  constructor(deps: UsageDeps) {
+  /** `read` returns undefined if the container has ended. */
+  constructor(deps: UsageDeps, read: (source: UsageSource) => T | undefined) {
+    this.#read = read;
     this.#deps = deps;
   }
 
-  async read(assigned: readonly AssignedTask[]): Promise<readonly MeasuredTask[]> {
+  async read(assigned: readonly AssignedTask[]): Promise<readonly Measured<T>[]> {
     const tasks = assigned.filter(hasProcess);
     const ids = new Set(tasks.map(({ containerId }) => containerId));
     for (const id of this.#sources.keys()) if (!ids.has(id)) this.#sources.delete(id);
-    const measured: MeasuredTask[] = [];
+    const measured: Measured<T>[] = [];
     for await (const part of slices(tasks, tasksPerTurn)) {
       for (const { task, containerId } of part) {
         const usage = this.#readKnown(containerId) ?? (await this.#readNew(containerId));
@@ -41,12 +47,12 @@ export class TaskMeter {
     return measured;
   }
 
-  #readKnown(id: string): ContainerUsage | undefined {
+  #readKnown(id: string): T | undefined {
     const source = this.#sources.get(id);
-    return source && readUsage(source, this.#deps.clock.now(), this.#deps.readKernelFile);
+    return source && this.#read(source);
   }
 
-  async #readNew(id: string): Promise<ContainerUsage | undefined> {
+  async #readNew(id: string): Promise<T | undefined> {
     this.#sources.delete(id);
     try {
       const source = await findSource(this.#deps, id);

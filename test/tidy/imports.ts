@@ -129,6 +129,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'node',
     'npm',
   ],
+  'services/usage': [...shared, 'machine/*', 'agent/worker', 'services/metrics', 'node'],
   'services/nats': [
     ...shared,
     'machine/*',

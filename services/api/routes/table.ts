@@ -17,6 +17,7 @@ import { statusRoutes } from './cluster/status.ts';
 import { swarmRoutes } from './cluster/swarm.ts';
 import { takeoverMemberRoutes } from './cluster/takeover-member.ts';
 import { taskRoutes } from './cluster/tasks.ts';
+import { usageRoutes } from './cluster/usage.ts';
 import { userRoutes } from './cluster/users.ts';
 import { clusterVolumeRoutes } from './cluster/volumes.ts';
 import { containerArchiveRoutes } from './container/archive.ts';
@@ -64,6 +65,7 @@ export const routeTable: Routes = withAudit([
   ...oneOffRoutes,
   ...statusRoutes,
   ...alertRoutes,
+  ...usageRoutes,
   ...portForwardRoutes,
   ...logRoutes,
   ...archiveRoutes,
