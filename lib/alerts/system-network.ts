@@ -85,7 +85,13 @@ export class SystemAlertNetwork implements AlertNetwork {
     }
   }
 
-  async mail(mailbox: Mailbox, mail: Mail, signal: AbortSignal): Promise<void> {
+  mail(mailbox: Mailbox, mail: Mail, signal: AbortSignal): Promise<void> {
+    return this.#mail(mailbox, mail, signal).catch((error: unknown) => {
+      throw failureOf(error, signal);
+    });
+  }
+
+  async #mail(mailbox: Mailbox, mail: Mail, signal: AbortSignal): Promise<void> {
     const { host, port, tls, login, from, to } = mailbox;
     const { default: SmtpConnection } = await import('nodemailer/lib/smtp-connection');
     const [message, secureContext] = [await compose(mailbox, mail), await this.#web.trust('')];
@@ -108,8 +114,6 @@ export class SystemAlertNetwork implements AlertNetwork {
       await once(connection, 'connect', { signal });
       await abortable(new Promise<void>(talk), signal);
       smtp.quit();
-    } catch (error) {
-      throw failureOf(error, signal);
     } finally {
       smtp.close();
       connection.on('error', () => undefined).destroy();

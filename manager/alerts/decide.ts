@@ -20,6 +20,7 @@ export const announcedMax = 500;
 const followersMax = 100;
 /** In each list of a message, later problems are brief. */
 const detailedMax = 25;
+const detailedChars = 1_000;
 const briefChars = 120;
 
 /** The problem that the receiver cannot be reached. It would arrive only when it is over. */
@@ -73,7 +74,9 @@ function brief(problem: Problem): Problem {
 
 function bounded(problems: readonly Problem[]): Problem[] {
   return problems.map((one, index) =>
-    index < detailedMax ? one : { ...brief(one), rootId: one.rootId },
+    index < detailedMax
+      ? { ...one, cause: cut(one.cause, detailedChars), remedy: cut(one.remedy, detailedChars) }
+      : { ...brief(one), rootId: one.rootId },
   );
 }
 

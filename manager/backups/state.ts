@@ -3,6 +3,7 @@ import { sha256Hex } from '#lib/sha256';
 import { aheadMsMax } from '#manager/cron/decide';
 import type { ReadTx } from '#manager/store/types';
 import type { BackupTarget, Meta } from '#proto/gen/swarm';
+import { alertFailures, alertLedgers } from '#proto/model/alerts/records';
 import { statePolicyOf } from '#proto/model/backups/target-spec';
 import { backupTargets } from '#proto/model/backups/targets';
 import { problemRecords } from '#proto/model/problems';
@@ -17,10 +18,11 @@ export const ownersDelayMs = 10_000;
 
 export type Digests = Pick<BackupTarget, 'stateDigest' | 'ownersDigest'>;
 
-/** Backups change these themselves; one that fails becomes a problem. */
-const bookkeepingKinds = [backupTargets, trackedVolumes, volumeOperations, problemRecords].map(
-  ({ kind }) => kind,
-);
+/** Backups change these themselves; one that fails becomes a problem and an alert. */
+const bookkeepingKinds = [
+  ...[backupTargets, trackedVolumes, volumeOperations],
+  ...[problemRecords, alertLedgers, alertFailures],
+].map(({ kind }) => kind);
 
 function versionsOf(objects: readonly { id: string; meta: Meta | undefined }[]): string[] {
   return objects.map(({ id, meta }) => `${id}@${meta?.version?.index}`);

@@ -184,7 +184,7 @@ export class ProblemKeeper extends ReconcileLoop {
     const ofNodes = await this.#ask(nodes, () => judgeNodes(view, voters(), nowMs));
     const failing = new Set(ofServices.flatMap(({ problem }) => problem?.id ?? []));
     const ofRoutes = await this.#ask(routes, () => judgeRoutes({ view, nowMs, edge }, failing));
-    const symptoms = [...ofNodes, ...this.#ofBackups, ...ofServices, ...ofRoutes, ...judgeAlerts(view)];
+    const symptoms = [ofNodes, this.#ofBackups, ofServices, ofRoutes, judgeAlerts(view)].flat();
     const stored = problemRecords.all(store.view);
     const moment = { monotonicMs, nowMs, leadsForMs: monotonicMs - this.#startedMs };
     const { open, sightings } = track(

@@ -83,11 +83,10 @@ function muteHandlers({ store, clock }: ControlDeps): Pick<ControlHandlers, 'mut
       store.update((tx) => {
         if (duration === undefined) {
           // The object may be gone by now.
+          const [, name] = scope.split('=');
           const mute = alertMutes
             .all(tx)
-            .find((one) =>
-              [one.scope, one.scope.replace(/=.*/, `=${one.objectId}`)].includes(scope),
-            );
+            .find((one) => one.scope === scope || (name && one.objectId === name));
           if (mute) alertMutes.put(tx, mute.scope, undefined);
           if (mute) return { mute };
           const message = `there is no mute for ${printable(scope, 100)}: "shoal alert ls" lists them`;
