@@ -7,6 +7,8 @@ import { TestCluster } from '#manager/orchestrator/testing/test-cluster';
 import { ProblemKeeper } from '#manager/problems/keeper';
 import {
   Annotations,
+  BackupTarget,
+  BackupTargetSpec,
   Cluster,
   ClusterSpec,
   NodeStatusState,
@@ -17,6 +19,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { alertMutes } from '#proto/model/alerts/records';
+import { putTarget } from '#proto/model/backups/targets';
 import { openProblems } from '#proto/model/problems';
 import { timestampOfMs } from '#proto/model/time';
 import { Alerter } from './alerter.ts';
@@ -125,6 +128,16 @@ test('alerter: an update, a drain and a new leader → no message; a crash loop 
     titles.push(...(await swarm.pass(24)).titles);
   }
   assert.match(titles.join('\n'), /^\w+: service web.*no database.*$/);
+});
+
+test('alerter: a backup fails for its password → one message with that reason', async (t) => {
+  const swarm = await Swarm.start(t);
+  const spec = BackupTargetSpec.create({ name: 'far', url: '/mnt/b', passwordSecret: 'key' });
+  const createdAt = timestampOfMs(swarm.clock.now());
+  const target = BackupTarget.create({ spec, createdAt, stateError: 'wrong password' });
+  await swarm.store.update((tx) => putTarget(tx, target));
+  const { titles } = await swarm.pass(120);
+  assert.match(titles.join('\n'), /^WARNING: backup target far.*wrong password.*$/);
 });
 
 test('alerter: status 429, a hanging receiver, a new leader → one id until it arrives; status says so', async (t) => {
