@@ -8,7 +8,10 @@ import { generateKey, privateKeyOf } from './keys.ts';
 import { serverCertificate } from './testing/server-certificate.ts';
 
 const endMs = 2e12;
-const { leaf, intermediate, root, key } = serverCertificate(['A.com', '*.b.com'], endMs);
+const { leaf, intermediate, root, key, formerIntermediate } = serverCertificate(
+  ['A.com', '*.b.com'],
+  endMs,
+);
 
 test('bundle: any order, encoding, line end and form of the key → the same chain and key', () => {
   const sec1 = privateKeyOf(key).export({ type: 'sec1', format: 'pem' }).toString();
@@ -65,4 +68,22 @@ test('bundle: a wildcard → covers one label and itself', () => {
   const hosts = ['a.com', 'x.a.com', '*.a.com', 'b.com', 'x.b.com', '*.b.com', 'y.x.b.com'];
   const covered = hosts.filter((host) => coversHost({ names: ['a.com', '*.b.com'] }, host));
   assert.deepEqual(covered, ['a.com', 'x.b.com', '*.b.com']);
+});
+
+test('bundle: an intermediate that ends early → its renewal if the file has one, or else its end', () => {
+  const old = formerIntermediate(endMs - 5_000);
+  for (const text of [old + intermediate, intermediate + old]) {
+    const { chain, notAfterMs } = readBundle(leaf + text + key);
+    assert.deepEqual([chain, notAfterMs], [leaf + intermediate, endMs]);
+  }
+  const { notAfterMs, endsWithIssuer } = readBundle(leaf + old + key);
+  assert.deepEqual([notAfterMs, endsWithIssuer], [endMs - 5_000, true]);
+});
+
+test('bundle: no intermediate, or that of another certificate → its issuer is missing', () => {
+  const other = serverCertificate(['a.com'], endMs).intermediate;
+  assert.deepEqual(
+    ['', other, intermediate].map((issuer) => readBundle(leaf + issuer + key).missingIssuer),
+    ['unknown', 'unknown', undefined],
+  );
 });

@@ -4,6 +4,7 @@ import { ShoalError } from '#lib/errors';
 import type { Validity } from './certificate.ts';
 import { dersOf } from './pem.ts';
 
+/** It expires with the server's certificate or with that one's issuer, whichever ends first. */
 export interface Bundle extends Validity {
   /** PEM: the server's certificate, then each issuer, without the root. */
   readonly chain: string;
@@ -11,6 +12,13 @@ export interface Bundle extends Validity {
   readonly key: string;
   /** The DNS names of the server's certificate, in lower case. */
   readonly names: readonly string[];
+  /** Whether the issuer ends before the server's certificate. */
+  readonly endsWithIssuer: boolean;
+  /**
+   * Set if the issuer of the server's certificate is not in the file. It is `published` if
+   * the certificate says where to download it, as those of public authorities do.
+   */
+  readonly missingIssuer: 'published' | 'unknown' | undefined;
 }
 
 /** Public authorities send two or three. */
@@ -78,12 +86,25 @@ function isUsable({ asymmetricKeyType: type, asymmetricKeyDetails: details }: Ke
   return type === 'ec' && curves.includes(details?.namedCurve ?? '');
 }
 
+function hasIssued(issuer: X509Certificate, certificate: X509Certificate): boolean {
+  return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+}
+
+function missingIssuerOf(
+  leaf: X509Certificate,
+  all: readonly X509Certificate[],
+): Bundle['missingIssuer'] {
+  if (leaf.subject === leaf.issuer || all.some((one) => hasIssued(one, leaf))) return undefined;
+  return leaf.infoAccess?.includes('CA Issuers') ? 'published' : 'unknown';
+}
+
+/** `all` has the certificate that ends last at its start. */
 function chainFrom(leaf: X509Certificate, all: readonly X509Certificate[]): X509Certificate[] {
   const chain = [leaf];
   // The loop also visits the certificates that it appends.
   for (const last of chain) {
     const issuer = all.find(
-      (one) => !chain.includes(one) && one.subject !== one.issuer && last.checkIssued(one),
+      (one) => !chain.includes(one) && one.subject !== one.issuer && hasIssued(one, last),
     );
     if (issuer !== undefined) chain.push(issuer);
   }
@@ -102,12 +123,14 @@ export function readBundle(text: string): Bundle {
       `its key is neither RSA of at least ${rsaBitsMin} bits nor ECDSA on P-256, P-384 or P-521`,
     );
   }
-  // A renewed certificate may have been appended to the old one.
-  const [leaf] = certificates
-    .filter((certificate) => certificate.checkPrivateKey(key))
-    .sort((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
+  // A renewed certificate or intermediate may have been appended to the old one.
+  certificates.sort((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
+  const leaf = certificates.find((certificate) => certificate.checkPrivateKey(key));
   if (leaf === undefined) throw invalid('its private key belongs to none of its certificates');
-  const chain = chainFrom(leaf, certificates).join('');
+  const links = chainFrom(leaf, certificates);
+  const chain = links.join('');
+  // Further links do not count: clients may know a root that makes them needless.
+  const [endMs, issuerEndMs] = [Date.parse(leaf.validTo), Date.parse((links[1] ?? leaf).validTo)];
   if (chain.length > chainCharsMax) throw invalid(`its chain has over ${chainCharsMax} bytes`);
   const names = (leaf.subjectAltName ?? '')
     .split(', ')
@@ -118,7 +141,9 @@ export function readBundle(text: string): Bundle {
     key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
     names,
     notBeforeMs: Date.parse(leaf.validFrom),
-    notAfterMs: Date.parse(leaf.validTo),
+    notAfterMs: Math.min(endMs, issuerEndMs),
+    endsWithIssuer: issuerEndMs < endMs,
+    missingIssuer: missingIssuerOf(leaf, certificates),
   };
 }
 

@@ -85,3 +85,17 @@ test('certificates: a secret → served, followed, and kept if a new version is 
   assert.equal(world.certificate(host).issuer, HostCertificateIssuer.SWARM);
   assert.equal(world.problem(host), '');
 });
+
+test('certificates: a new version of a secret drops the intermediate → served, with an error until it is back', async () => {
+  const world = new World();
+  const { leaf, intermediate, key } = serverCertificate([host], world.clock.now() + 99 * dayMs);
+  await setRoutes(world.store, host, 'tls');
+  for (const chain of [leaf + intermediate, leaf, leaf + intermediate]) {
+    await setSecret(world.store, 'tls', chain + key);
+    await world.run();
+    await world.changeLeader();
+    await world.run();
+    assert.equal(world.certificate(host).chain, chain);
+    assert.match(world.problem(host), chain === leaf ? /^secret tls lacks the issuer/ : /^$/);
+  }
+});

@@ -10,6 +10,7 @@ import {
   isPublicAuthority,
 } from '#proto/model/edge/acme-settings';
 import { isWildcard } from '#proto/model/edge/route';
+import { missingIssuerText } from '#proto/model/edge/secret-certificate';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 
 const { ACME, SECRET } = HostCertificateIssuer;
@@ -39,7 +40,12 @@ export function renewalMsOf(notBeforeMs: number, notAfterMs: number): number {
 
 export function withBundle(
   record: HostCertificate,
-  { chain, key, notBeforeMs, notAfterMs }: Omit<Bundle, 'names'>,
+  {
+    chain,
+    key,
+    notBeforeMs,
+    notAfterMs,
+  }: Pick<Bundle, 'chain' | 'key' | 'notBeforeMs' | 'notAfterMs'>,
   issuer: HostCertificateIssuer,
   source: string,
 ): HostCertificate {
@@ -103,6 +109,16 @@ function isKept(record: HostCertificate, { secret, acme }: Demand, nowMs: number
   }
 }
 
+/** A private root may sign servers itself, so an unknown issuer counts only if one was dropped. */
+function chainError(before: HostCertificate, bundle: Bundle, name: string): string {
+  if (bundle.missingIssuer === undefined) return '';
+  const text = missingIssuerText(name);
+  const hadIntermediate = before.issuer === SECRET && before.chain.lastIndexOf('-----BEGIN') > 0;
+  const isLacking =
+    bundle.missingIssuer === 'published' || hadIntermediate || before.error === text;
+  return isLacking ? text : '';
+}
+
 export function planRouted(
   stored: HostCertificate | undefined,
   demand: Demand,
@@ -116,7 +132,8 @@ export function planRouted(
   if (typeof content === 'string') {
     return { record: withoutOrdering(record, content), needsSigning: !kept };
   }
-  const next = withoutOrdering(withBundle(record, content, SECRET, name), '');
+  const error = chainError(record, content, name);
+  const next = withoutOrdering(withBundle(record, content, SECRET, name), error);
   return { record: next, needsSigning: false };
 }
 

@@ -3,7 +3,11 @@ import { seededRandom } from '#lib/random';
 import { createRoot, crossSign, issueLeaf } from '../certificate.ts';
 import { generateKey, privateKeyOf, publicKeyDer } from '../keys.ts';
 
-export type ServerCertificate = Readonly<Record<'leaf' | 'intermediate' | 'root' | 'key', string>>;
+export interface ServerCertificate
+  extends Readonly<Record<'leaf' | 'intermediate' | 'root' | 'key', string>> {
+  /** An intermediate with the same name and key, and another end. */
+  formerIntermediate(notAfterMs: number): string;
+}
 
 export function serverCertificate(
   names: readonly string[],
@@ -21,5 +25,10 @@ export function serverCertificate(
     intermediate: crossSign(issuer.certPem, root, random),
     root: root.certPem,
     key,
+    formerIntermediate: (endMs) => {
+      const former = { ...validity, notAfterMs: endMs };
+      const { certPem } = createRoot(issuer.keyPem, { commonName: 'issuer' }, former, random);
+      return crossSign(certPem, root, random);
+    },
   };
 }

@@ -21,7 +21,8 @@ const rootsMax = 20;
 function validityProblem(name: string, bundle: Bundle, nowMs: number): string | undefined {
   const time = (ms: number): string => rfc3339(timestampOfMs(ms));
   const subject = `the certificate in secret ${name}`;
-  if (nowMs > bundle.notAfterMs) return `${subject} expired at ${time(bundle.notAfterMs)}`;
+  const ending = bundle.endsWithIssuer ? `the intermediate of ${subject}` : subject;
+  if (nowMs > bundle.notAfterMs) return `${ending} expired at ${time(bundle.notAfterMs)}`;
   if (nowMs + skewMsMax >= bundle.notBeforeMs) return undefined;
   return `${subject} is not valid before ${time(bundle.notBeforeMs)}`;
 }

@@ -35,6 +35,13 @@ export function bundleIn(secret: Secret): Bundle | string {
   return bundle;
 }
 
+export function missingIssuerText(name: string): string {
+  return (
+    `secret ${name} lacks the issuer of its certificate, so clients may refuse it: ` +
+    'add the intermediate (fullchain.pem), or your own root if that has signed it'
+  );
+}
+
 /** Returns the certificate for `host`, or why there is none. Does not look at its validity. */
 export function secretCertificate(view: SecretsView, name: string, host: string): Bundle | string {
   const secret = secretNamed(view, name);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { serverCertificate } from '#lib/tls/testing/server-certificate';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
 
@@ -164,4 +165,24 @@ test('update: a release holds, also when repeated → warns about the stable tas
     );
   }
   assert.equal(await errOf(before, updated), '');
+});
+
+test('secret update: the certificate of a route lacks its intermediate → a warning', async () => {
+  const { leaf, intermediate, key } = serverCertificate(['a.test'], 2e12);
+  const warningFor = async (input: string, named: string): Promise<string> => {
+    const Labels = { 'shoal.route.certificate': named };
+    const answers = {
+      'GET /secrets/tls': { body: { Spec: { Name: 'tls' } } },
+      'POST /secrets/create': { body: { ID: 'new' } },
+      'GET /services': {
+        body: [{ Spec: { Name: 'web', Labels, TaskTemplate: { ContainerSpec: {} } } }],
+      },
+    };
+    const { code, err } = await shoal(['secret', 'update', '-d', 'tls', '-'], { answers, input });
+    assert.equal(code, 0, err);
+    return err;
+  };
+  assert.match(await warningFor(leaf + key, 'tls'), /^warning: secret tls lacks the issuer/);
+  assert.equal(await warningFor(leaf + intermediate + key, 'tls'), '');
+  assert.equal(await warningFor(leaf + key, 'other'), '');
 });

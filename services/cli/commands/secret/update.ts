@@ -3,6 +3,9 @@
  * services that refer to this name and still have the old data.
  */
 
+import { unlessInvalid } from '#lib/errors';
+import { pemText, readBundle } from '#lib/tls/bundle';
+import { missingIssuerText } from '#proto/model/edge/secret-certificate';
 import { versionNumber } from '#proto/model/revision/data-version';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
@@ -70,6 +73,17 @@ function warnOfStable(
   );
 }
 
+function warnOfChain(
+  { note }: Context,
+  services: readonly ServiceJson[],
+  name: string,
+  data: Buffer,
+): void {
+  if (!services.some(({ Spec }) => Spec.Labels?.[settings.routeCertificate.name] === name)) return;
+  const bundle = unlessInvalid(() => readBundle(pemText(data)));
+  if (bundle?.missingIssuer !== undefined) note(`warning: ${missingIssuerText(name)}\n`);
+}
+
 /** Prints the name of the object and of each service that was updated. */
 export async function update(
   context: Context,
@@ -79,13 +93,14 @@ export async function update(
   flags: WaitFlags,
 ): Promise<void> {
   const client = context.client();
-  const data = (await readData(context, file)).toString('base64');
+  const data = await readData(context, file);
   const spec = await findSpec(client, kind, name);
-  const newId = await replace(client, kind, spec, data);
+  const newId = await replace(client, kind, spec, data.toString('base64'));
   context.print(`${spec.Name}\n`);
   const follows = (reference: DataReference): boolean =>
     reference.kind === kind && reference.name === spec.Name && reference.id !== newId;
   const all = await client.get<ServiceJson[]>('/services');
+  if (kind === 'secret') warnOfChain(context, all, spec.Name, data);
   const users = all.filter(({ Spec }) => dataReferences(Spec).some(follows));
   for (const job of users.filter(runsOnUpdate)) {
     context.note(`${job.Spec.Name}: keeps the old version, because an update runs the job again\n`);
