@@ -56,6 +56,43 @@ test('doctor: on a manager → checks the settings of the swarm', async () => {
   assert.match(run.out, /7\.6: /);
 });
 
+const manager = { ...idleInfo, Swarm: { ...idleInfo.Swarm, NodeID: 'n1', ControlAvailable: true } };
+
+function listed(Type: string, Name: string, Severity = 'critical'): object {
+  const texts = { Cause: 'it fails', Remedy: 'Look', Command: `shoal look ${Name}` };
+  return { ID: Name, Kind: 'any', Severity, Object: { Type, Name }, ...texts };
+}
+
+function withList(Problems: readonly object[], ...args: string[]): ReturnType<typeof shoal> {
+  const body = { Problems, Advice: [listed('node', 'w1', 'advice')] };
+  const answers = { 'GET /info': { body: manager }, 'GET /shoal/v1/status': { body } };
+  return shoal(args, { machine: healthyMachine, answers: { ...answers, 'POST /swarm/join': {} } });
+}
+
+test("doctor: the leader's list → problems under their topics and exit code 1; advice → 0", async () => {
+  const problems = [listed('service', 'web'), listed('route', 'a.test'), listed('volume', 'db')];
+  const run = await withList(problems, 'doctor');
+  assert.equal(run.code, 1);
+  assert.match(run.out, /^Routes\n +PROBLEM +route a\.test: it fails\. Look\n +shoal look a/m);
+  assert.match(run.out, /^Volumes and backups\n +PROBLEM +volume db: /m);
+  assert.match(run.out, /^Swarm\n +PROBLEM +service web: .*\n.*\n +advice +node w1: /m);
+  assert.equal((await withList([], 'doctor')).code, 0);
+  const many = Array.from({ length: 12 }, (_, n) => listed('service', `s${n}`));
+  assert.match((await withList(many, 'doctor')).out, /and 2 more\n +shoal status --all/);
+  const joined = await withList(problems, 'swarm', 'join', '--token', 'T', '192.0.2.9:2377');
+  assert.doesNotMatch(joined.err, /it fails/);
+});
+
+test('doctor: a worker, or a manager without the list → does not call the swarm sound', async () => {
+  const report = async (ControlAvailable: boolean): Promise<string> => {
+    const body = { ...manager, Swarm: { ...manager.Swarm, ControlAvailable } };
+    const answers = { 'GET /info': { body } };
+    return (await shoal(['doctor'], { machine: healthyMachine, answers })).out;
+  };
+  assert.match(await report(false), /^Swarm: ok \(only this node; /m);
+  assert.match(await report(true), /advice +the problems of the swarm are unknown/);
+});
+
 test('swarm join: the machine has a problem → a warning with its command, and it joins', async () => {
   const Warnings = ['Without veth links (module veth), no container starts: no'];
   const joined = { 'POST /swarm/join': {} };

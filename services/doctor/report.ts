@@ -10,6 +10,7 @@ import {
   describeLack,
 } from './checks/machine.ts';
 import { checkPasswords } from './checks/passwords.ts';
+import { checkProblems } from './checks/problems.ts';
 import { checkRoutes } from './checks/routes.ts';
 import { backupSummary, checkStorage } from './checks/storage.ts';
 import { checkBenchmark, checkSwarm } from './checks/swarm.ts';
@@ -18,7 +19,7 @@ import { type EntranceFacts, type Facts, type Finding, type Topic, topics } from
 const checks = [
   ...[checkKernel, checkFirewall, checkRouting, checkLinks, checkPeers, checkDocker, checkDisk],
   ...[checkTime, checkNames, checkBuilds, checkRoutes, checkStorage, checkSwarm, checkPasswords],
-  checkBenchmark,
+  ...[checkProblems, checkBenchmark],
 ];
 
 export function findingsOf(facts: Facts): readonly Finding[] {
@@ -47,12 +48,18 @@ function renderFinding({ level, message, fix }: Finding): string {
   return `  ${label}  ${message}\n${fix === undefined ? '' : `           ${fix}\n`}`;
 }
 
+function summaryOf(topic: Topic, facts: Facts): string {
+  if (topic === 'Volumes and backups') return backupSummary(facts);
+  const isWorker = facts.listed === undefined && Boolean(facts.info?.Swarm.NodeID);
+  return topic === 'Swarm' && isWorker ? 'only this node; run "shoal status" on a manager' : '';
+}
+
 export function renderReport(findings: readonly Finding[], facts: Facts): string {
   return topics
     .filter((topic) => isChecked(topic, facts))
     .map((topic) => {
       const found = findings.filter((finding) => finding.topic === topic);
-      const summary = topic === 'Volumes and backups' ? backupSummary(facts) : '';
+      const summary = summaryOf(topic, facts);
       const note = summary === '' ? '' : ` (${summary})`;
       return found.length === 0
         ? `${topic}: ok${note}\n`

@@ -7,19 +7,14 @@ import { healthyMachine, idleInfo } from './testing/machine.ts';
 import { ufwRules } from './testing/rulesets.ts';
 import type { Finding, Machine } from './types.ts';
 
-const dayMs = 86_400_000;
-
-function route(Issuer: 'acme' | 'secret', days: number, more: object = {}): RouteJson {
-  const Certificate = { Issuer, Source: 'tls', NotAfter: new Date(days * dayMs).toISOString() };
-  return { Host: 'a.test', Path: '', Certificate, ...more } as RouteJson;
-}
+const route = { Host: 'a.test', Path: '' } as RouteJson;
 
 /** `edgeNode` is the id of the node that should serve; this node is `n1`. */
 function check(machine: Partial<Machine>, Routes?: RouteJson[], edgeNode = 'n1'): Finding[] {
   return checkRoutes({
     machine: { ...healthyMachine, ...machine },
     info: { ...idleInfo, Swarm: { ...idleInfo.Swarm, NodeID: 'n1' } },
-    routes: Routes && { Routes, Nodes: [{ ID: edgeNode, Hostname: '' }], nowMs: 0 },
+    routes: Routes && { Routes, Nodes: [{ ID: edgeNode, Hostname: '' }] },
     settings: undefined,
     registries: [],
     peers: [],
@@ -31,12 +26,12 @@ const levelsOf = (findings: readonly Finding[]): string => findings.map((f) => f
 test('doctor: no HAProxy and a taken port → problems only on a node that should serve', () => {
   const takenPorts = [{ port: 80, owner: 'nginx (process 7)' }];
   const edge = { hasHaproxy: false, isRunning: false, takenPorts };
-  const findings = check({ edge }, [route('acme', 30)]);
+  const findings = check({ edge }, [route]);
   assert.equal(levelsOf(findings), 'problem,problem');
   assert.equal(findings[0]?.fix, 'apt-get install haproxy');
   assert.match(findings[1]?.message ?? '', /^port 80\/tcp is taken by nginx \(process 7\)/);
   assert.equal(levelsOf(check({ edge }, [])), 'advice,advice');
-  assert.equal(levelsOf(check({ edge }, [route('acme', 30)], 'n2')), '');
+  assert.equal(levelsOf(check({ edge }, [route], 'n2')), '');
 });
 
 test('doctor: a worker serves routes behind a firewall → the commands that open both ports', () => {
@@ -46,20 +41,6 @@ test('doctor: a worker serves routes behind a firewall → the commands that ope
     findings.map(({ level, fix }) => `${level} ${fix}`),
     ['problem ufw allow 80/tcp', 'problem ufw allow 443/tcp'],
   );
-});
-
-test('doctor: certificates → advice in time for a renewal, a problem once expired', () => {
-  assert.equal(levelsOf(check({}, [route('acme', 3), route('secret', 15)])), '');
-  assert.equal(check({}, [route('secret', 13)])[0]?.fix, 'shoal secret update tls FILE');
-  assert.equal(
-    levelsOf(check({}, [route('acme', 0.5), route('acme', 0.5, { Path: '/x' })])),
-    'advice',
-  );
-  const failing = Array.from({ length: 12 }, (_, n) => route('acme', 30, { Error: `DNS ${n}` }));
-  const findings = check({}, [...failing, route('acme', -1)]);
-  assert.equal(findings[0]?.level, 'problem');
-  assert.equal(findings[1]?.message, 'a.test: DNS 0');
-  assert.equal(findings.at(-1)?.message, '3 more routes need attention');
 });
 
 test('doctor: HAProxy without filters → says that requests may run twice', () => {

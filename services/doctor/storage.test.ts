@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NodeVolumeJson } from '#services/api-types/node';
-import type { BackupTargetJson, VolumeBackupJson } from '#services/api-types/storage';
+import type { VolumeBackupJson } from '#services/api-types/storage';
 import { checkStorage } from './checks/storage.ts';
 import { renderReport } from './report.ts';
 import { healthyMachine, idleInfo } from './testing/machine.ts';
@@ -36,10 +36,10 @@ test('doctor: a missing program → advice, or one problem where backups need it
   ]);
 });
 
-test('doctor: backups → their age; a warning is a problem, and a lost node gets its command', () => {
+test('doctor: backups → their age; a lost node gets its command', () => {
   const fine = factsOf({ Volumes: [db, { ...db, Retired: true, NodeState: 'down' }] });
   assert.match(renderReport(checkStorage(fine), fine), /backups: ok \(.*db on w1, is 3 hours old/);
-  const [failed, lost] = linesOf(
+  const [lost, ...others] = linesOf(
     factsOf({
       Volumes: [
         { ...db, NodeState: 'down' },
@@ -47,15 +47,15 @@ test('doctor: backups → their age; a warning is a problem, and a lost node get
       ],
     }),
   );
-  assert.match(failed ?? '', /^problem: volume db on w1: no space; .* is 3 hours old/);
+  assert.deepEqual(others, []);
   assert.match(lost ?? '', /^advice: .*the node is down.*shoal volume recover db --from w1/);
   const advised = { ...db, NodeState: 'removed', Recovery: 'shoal x', RecoveryCondition: 'once y' };
   assert.match(linesOf(factsOf({ Volumes: [advised] })).join(), /\| shoal x +# .*lost, once y$/);
-  const many = Array.from({ length: 12 }, () => ({ ...db, Warning: 'no space' }));
+  const many = Array.from({ length: 12 }, () => ({ ...db, NodeState: 'down' }));
   assert.match(linesOf(factsOf({ Volumes: many })).at(-1) ?? '', /2 more volumes/);
 });
 
-test('doctor: outdated copies, and volumes without backups → advice only', () => {
+test('doctor: outdated copies → advice only', () => {
   const copy = (Name: string, fields: Partial<NodeVolumeJson>): NodeVolumeJson => {
     return { ...place, Name, Driver: 'local', CreatedAt: '', NodeBound: true, ...fields };
   };
@@ -67,12 +67,5 @@ test('doctor: outdated copies, and volumes without backups → advice only', () 
     copy('db.outdated', { SetAside: 'outdated' }),
   ];
   const text = linesOf(factsOf({ copies })).join('\n');
-  assert.match(text, /^advice: [^:]*: db.outdated on w1 \|.*\nadvice: [^:]*: bare on w1 \|.*$/);
-});
-
-test('doctor: a target lacks files → one problem, and no advice to run a backup that would fail', () => {
-  const Damage = { Kind: 'missing', Detail: '', Files: [], BackupIDs: [] };
-  const Targets = [{ Name: 'nas', Damage, Warning: 'run repair' } as unknown as BackupTargetJson];
-  const lines = linesOf(factsOf({ Targets, Volumes: [{ ...db, Warning: 'may not restore' }] }));
-  assert.deepEqual(lines, ['problem: backup target nas: run repair | undefined']);
+  assert.match(text, /^advice: [^:]*: db.outdated on w1 \|.*$/);
 });

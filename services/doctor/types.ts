@@ -4,6 +4,7 @@ import type { FirewallTable } from '#machine/network/firewall/verdict';
 import type { IpFamily } from '#machine/network/types';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { InfoJson, NodeVolumeJson } from '#services/api-types/node';
+import type { SwarmProblemJson } from '#services/api-types/status';
 import type { BackupStatusJson } from '#services/api-types/storage';
 
 /** Topics in the order of the report. */
@@ -140,6 +141,11 @@ export interface Storage extends BackupStatusJson {
   readonly nowMs: number;
 }
 
+export interface Listed extends SwarmProblemJson {
+  /** The object and the cause, as `shoal status` prints them. */
+  readonly text: string;
+}
+
 export interface EntranceFacts {
   readonly machine: Entrance;
   /** Undefined if no daemon answers. */
@@ -153,7 +159,9 @@ export interface Facts extends EntranceFacts {
   readonly settings: SwarmSettings | undefined;
   readonly registries: readonly Reached[];
   /** Only managers know the routes. */
-  readonly routes?: (RoutesJson & { readonly nowMs: number }) | undefined;
+  readonly routes?: RoutesJson | undefined;
+  /** The leader's problems and advice, or why they are unknown. Only managers know them. */
+  readonly listed?: readonly Listed[] | string | undefined;
   readonly storage?: Storage | undefined;
   /** The plain variables of each service. Only managers know them. */
   readonly environments?: readonly { service: string; env: readonly string[] }[] | undefined;

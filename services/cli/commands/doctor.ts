@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import type { NodeJson, ServiceJson, SwarmJson } from '#services/api-types/cluster';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { NetworkJson, NodeVolumeJson } from '#services/api-types/node';
+import type { StatusJson } from '#services/api-types/status';
 import type { BackupStatusJson } from '#services/api-types/storage';
 import { reachPeers, reachRegistries } from '#services/doctor/read/reach';
 import { findingsAtEntrance, findingsOf, renderReport } from '#services/doctor/report';
@@ -13,6 +14,7 @@ import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { Exit } from '../exit.ts';
 import { type FormatFlags, formatOption } from '../output/format-option.ts';
+import { problemText } from './status/render.ts';
 
 const defaultDataRoot = '/var/lib/shoal';
 const nsPerDay = 86_400e9;
@@ -57,6 +59,18 @@ async function readSettings(
   }
 }
 
+/** Undefined on workers. */
+async function readListed(client: Client, info: DaemonInfo | undefined): Promise<Facts['listed']> {
+  if (info?.Swarm.ControlAvailable !== true) return undefined;
+  try {
+    const { Problems, Advice } = await client.get<StatusJson>('/shoal/v1/status');
+    return [...Problems, ...Advice].map((problem) => ({ ...problem, text: problemText(problem) }));
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    return error.status === 404 ? 'this daemon is too old to list them' : error.message;
+  }
+}
+
 /** Undefined on workers, without a leader, and with an older one. */
 async function readRoutes(
   context: Context,
@@ -64,8 +78,7 @@ async function readRoutes(
 ): Promise<Facts['routes']> {
   if (info?.Swarm.ControlAvailable !== true) return undefined;
   try {
-    const routes = await context.client().get<RoutesJson>('/shoal/v1/routes');
-    return { ...routes, nowMs: context.nowMs() };
+    return await context.client().get<RoutesJson>('/shoal/v1/routes');
   } catch (error) {
     if (error instanceof ApiError) return undefined;
     throw error;
@@ -125,6 +138,7 @@ async function examine(context: Context, flags: DoctorFlags): Promise<void> {
     info,
     machine: await machine.readAll(info?.DockerRootDir ?? defaultDataRoot),
     settings: await readSettings(client(), info),
+    listed: await readListed(client(), info),
     routes: await readRoutes(context, info),
     storage: await readStorage(context, info),
     environments: await readEnvironments(client(), info),

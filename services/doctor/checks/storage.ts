@@ -1,4 +1,4 @@
-/** Checks the programs for backups and moves and, on managers, the backups of the swarm. Pure. */
+/** Checks the programs for backups and moves and, on managers, former copies and lost volumes. Pure. */
 import { installCommand, programs } from '#lib/process/programs';
 import { humanDuration } from '#lib/text/human-duration';
 import type { NodeVolumeJson } from '#services/api-types/node';
@@ -71,66 +71,36 @@ function checkMachine({ machine }: Facts, reported: readonly CopyProgram[]): Fin
     }));
 }
 
-function ageText({ LastBackup }: VolumeBackupJson, nowMs: number): string {
-  if (LastBackup === undefined) return 'it has no backup';
+/** The leader's list names the lost node, but leaves this command to `service explain`. */
+function checkLost(volume: VolumeBackupJson, nowMs: number): Finding[] {
+  const { Name, Hostname, NodeState, LastBackup, Retired } = volume;
+  if (Retired || LastBackup === undefined || !['down', 'removed'].includes(NodeState)) return [];
   const age = humanDuration(nowMs - Date.parse(LastBackup.Time)).toLowerCase();
-  return `its last good backup is ${age} old`;
+  const message = `volume ${placeText(volume)}: the node is ${NodeState}, and its last good backup is ${age} old`;
+  // A leader of version 0.3.0 names no command.
+  const command = volume.Recovery ?? `shoal volume recover ${Name} --from ${Hostname}`;
+  const condition = volume.RecoveryCondition ? `, ${volume.RecoveryCondition}` : '';
+  return [
+    { topic, level: 'advice', message, fix: `${command}   # if the node is lost${condition}` },
+  ];
 }
 
-function checkVolume(volume: VolumeBackupJson, nowMs: number): Finding[] {
-  const { Name, Hostname, NodeState, Warning, LastBackup, Retired } = volume;
-  if (Retired) return [];
-  const what = `volume ${placeText(volume)}`;
-  if ((NodeState === 'down' || NodeState === 'removed') && LastBackup !== undefined) {
-    const message = `${what}: the node is ${NodeState}, and ${ageText(volume, nowMs)}`;
-    // A leader of version 0.3.0 names no command.
-    const command = volume.Recovery ?? `shoal volume recover ${Name} --from ${Hostname}`;
-    const condition = volume.RecoveryCondition ? `, ${volume.RecoveryCondition}` : '';
-    const fix = `${command}   # if the node is lost${condition}`;
-    return [{ topic, level: Warning === undefined ? 'advice' : 'problem', message, fix }];
-  }
-  if (Warning === undefined) return [];
-  const message = `${what}: ${Warning}; ${ageText(volume, nowMs)}`;
-  return [{ topic, level: 'problem', message, fix: `shoal backup run ${Name} --node ${Hostname}` }];
-}
-
-function checkBackups({ Targets, Volumes, nowMs }: Storage): Finding[] {
-  const ofTargets = Targets.flatMap(({ Name, Warning }): Finding[] =>
-    Warning === undefined
-      ? []
-      : [{ topic, level: 'problem', message: `backup target ${Name}: ${Warning}` }],
-  );
-  // Until such a target is repaired, no backup into it succeeds.
-  const awaitsRepair = ({ Target, LastBackup, NodeState }: VolumeBackupJson): boolean => {
-    const { Damage } = Targets.find(({ Name }) => Name === (Target ?? LastBackup?.Target)) ?? {};
-    return NodeState === 'ready' && Damage !== undefined && Damage.Kind !== 'lost';
-  };
-  const all = Volumes.filter((volume) => !awaitsRepair(volume))
-    .flatMap((volume) => checkVolume(volume, nowMs))
-    .sort((a, b) => Number(b.level === 'problem') - Number(a.level === 'problem'));
-  if (all.length <= volumeFindingsMax) return [...ofTargets, ...all];
-  const message = `${all.length - volumeFindingsMax} more volumes need attention`;
+function checkRecoveries({ Volumes, nowMs }: Storage): Finding[] {
+  const all = Volumes.flatMap((volume) => checkLost(volume, nowMs));
+  if (all.length <= volumeFindingsMax) return all;
+  const message = `${all.length - volumeFindingsMax} more volumes are on lost nodes`;
   const more: Finding = { topic, level: 'advice', message, fix: 'shoal backup status' };
-  return [...ofTargets, ...all.slice(0, volumeFindingsMax), more];
+  return [...all.slice(0, volumeFindingsMax), more];
 }
 
 function checkCopies({ copies }: Storage): Finding[] {
-  const advise = (has: (copy: NodeVolumeJson) => boolean, text: string): Finding[] => {
-    const names = copies.filter(has).map(placeText);
-    if (names.length === 0) return [];
-    return [{ topic, level: 'advice', message: `${text}: ${listText(names)}` }];
-  };
-  return [
-    ...advise(
-      ({ SetAside }) => SetAside === 'outdated' || SetAside === 'replaced',
-      'these former copies may have data that exists nowhere else, and stay until you remove them',
-    ),
-    ...advise(
-      ({ NodeBound, Backups, SetAside, Outdated }) =>
-        NodeBound === true && !SetAside && !Outdated && !Backups?.LastAt && !Backups?.Schedule,
-      'these volumes exist on one node only, and have no backup and no label shoal.backup.schedule',
-    ),
-  ];
+  const former = copies.filter(
+    ({ SetAside }) => SetAside === 'outdated' || SetAside === 'replaced',
+  );
+  if (former.length === 0) return [];
+  const text =
+    'these former copies may have data that exists nowhere else, and stay until you remove them';
+  return [{ topic, level: 'advice', message: `${text}: ${listText(former.map(placeText))}` }];
 }
 
 export function checkStorage(facts: Facts): Finding[] {
@@ -139,7 +109,7 @@ export function checkStorage(facts: Facts): Finding[] {
   const own = storage.Nodes.find(({ ID }) => ID === info?.Swarm.NodeID);
   return [
     ...storage.Nodes.flatMap((node) => checkNode(storage, node, node === own)),
-    ...checkBackups(storage),
+    ...checkRecoveries(storage),
     ...checkMachine(facts, own ? lackOf(storage, own) : []),
     ...checkCopies(storage),
   ];

@@ -1,13 +1,18 @@
 /** Checks the node's membership, and section 7 of the CIS Docker Benchmark on managers. Pure. */
 import type { Facts, Finding, SwarmSettings } from '../types.ts';
 
-export function checkSwarm({ machine, info }: Facts): Finding[] {
+export function checkSwarm({ machine, info, listed }: Facts): Finding[] {
   const topic = 'Swarm';
   if (info === undefined) {
     const message = 'shoald does not answer on its socket';
     return [{ topic, level: 'advice', message, fix: 'systemctl enable --now shoald' }];
   }
   const { Error: error, Warnings: ofSwarm } = info.Swarm;
+  const isListed = (text: string): boolean =>
+    typeof listed === 'object' &&
+    listed.some(
+      ({ Cause, NodeID = info.Swarm.NodeID }) => NodeID === info.Swarm.NodeID && Cause === text,
+    );
   // The firewall and the kernel have topics of their own.
   const isKnown = (text: string): boolean =>
     machine.networkLacks.includes(text) || text.startsWith('The firewall chain ');
@@ -15,13 +20,17 @@ export function checkSwarm({ machine, info }: Facts): Finding[] {
   // The API has the warnings of the swarm in both lists.
   const warnings = new Set(texts.map((text) => text.replace(/^WARNING: /, '')));
   return [
-    ...(error === '' ? [] : [{ topic, level: 'problem', message: error } as const]),
-    ...[...warnings].map(
-      (message): Finding =>
-        lostPackets.test(message)
-          ? { topic: 'Network', level: 'problem', message }
-          : { topic, level: 'advice', message },
-    ),
+    ...(error === '' || isListed(error)
+      ? []
+      : [{ topic, level: 'problem', message: error } as const]),
+    ...[...warnings]
+      .filter((text) => !isListed(text))
+      .map(
+        (message): Finding =>
+          lostPackets.test(message)
+            ? { topic: 'Network', level: 'problem', message }
+            : { topic, level: 'advice', message },
+      ),
   ];
 }
 

@@ -1,0 +1,35 @@
+/** Shows the leader's list of problems and its advice as findings. Pure. */
+import { groupBy } from '#lib/collections';
+import type { Facts, Finding, Listed, Topic } from '../types.ts';
+
+/** More findings of one topic and level would hide the rest of the report. */
+const findingsMax = 10;
+
+const topicsByType: Readonly<Record<string, Topic>> = {
+  route: 'Routes',
+  volume: 'Volumes and backups',
+  'backup-target': 'Volumes and backups',
+};
+
+function findingOf({ Kind, Severity, Object: { Type }, text, Remedy, Command }: Listed): Finding {
+  return {
+    topic: Kind === 'no-backup' ? 'Volumes and backups' : (topicsByType[Type] ?? 'Swarm'),
+    level: Severity === 'advice' ? 'advice' : 'problem',
+    message: Remedy === '' ? text : `${text}. ${Remedy}`,
+    fix: Command === '' ? undefined : Command,
+  };
+}
+
+export function checkProblems({ listed = [] }: Facts): Finding[] {
+  if (typeof listed === 'string') {
+    const message = `the problems of the swarm are unknown: ${listed}`;
+    return [{ topic: 'Swarm', level: 'advice', message }];
+  }
+  const groups = groupBy(listed.map(findingOf), ({ topic, level }) => `${topic} ${level}`);
+  return [...groups.values()].flatMap((findings) => {
+    const next = findings[findingsMax];
+    if (next === undefined) return findings;
+    const message = `and ${findings.length - findingsMax} more`;
+    return [...findings.slice(0, findingsMax), { ...next, message, fix: 'shoal status --all' }];
+  });
+}
