@@ -10,6 +10,7 @@ import type { EdgeNetworks, EdgePaths } from '#machine/network/edge/paths';
 import type { NetworkReport, TableSource } from '#machine/network/table-source';
 import type { EdgeReport, EdgeUpdate } from '#proto/gen/shoal';
 import type { EdgeSupport } from '#proto/gen/swarm';
+import { routeProblemsMax } from '#proto/model/edge/report-limits';
 import type { EdgeKeys } from './keys.ts';
 import { LeaderCall } from './leader-call.ts';
 import { hasRoutes } from './plan.ts';
@@ -148,6 +149,11 @@ export class NodeEdge implements EdgeFigures {
   #report(outcome: Outcome, keys: EdgeKeys | undefined, takenPorts: readonly string[]): void {
     this.#deps.conditions?.set(conditionKey, conditionOf(outcome));
     const origin = keys && this.#origins.get(keys);
-    origin?.call.report({ ...statusOf(outcome, takenPorts), appliedVersion: origin.version });
+    const faults = this.#loop?.faults.slice(0, routeProblemsMax) ?? [];
+    origin?.call.report({
+      ...statusOf(outcome, takenPorts),
+      faults,
+      appliedVersion: origin.version,
+    });
   }
 }

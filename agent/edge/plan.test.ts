@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import {
+  BackendFault,
   EndpointState,
   NetworkTable,
   TableEndpoint,
@@ -14,7 +15,11 @@ const { ENDPOINT_READY, ENDPOINT_STANDBY, ENDPOINT_DRAINING } = EndpointState;
 const host = 'shop.test';
 
 /** Node `silent` does not answer probes, and there is no path to node `far`. */
-function planOf(tasks: readonly Partial<TableEndpoint>[], canaryPercent = 10): EdgePlan {
+function planOf(
+  tasks: readonly Partial<TableEndpoint>[],
+  canaryPercent = 10,
+  faults: readonly BackendFault[] = [],
+): EdgePlan {
   const release = { canaryPercent, previewToken: 'token' };
   const common = { serviceId: 'web', routePorts: { [host]: 80 }, state: ENDPOINT_READY };
   const table = NetworkTable.create({
@@ -25,11 +30,15 @@ function planOf(tasks: readonly Partial<TableEndpoint>[], canaryPercent = 10): E
       TableEndpoint.create({ ...common, taskId: `${at}`, ...task }),
     ),
   });
-  return planEdge(table, {
-    silentNodes: new Set(['silent']),
-    pathTo: ({ nodeId }) =>
-      nodeId === 'far' ? { reason: 'no path' } : { address: '10.0.0.2', source: '' },
-  });
+  return planEdge(
+    table,
+    {
+      silentNodes: new Set(['silent']),
+      pathTo: ({ nodeId }) =>
+        nodeId === 'far' ? { reason: 'no path' } : { address: '10.0.0.2', source: '' },
+    },
+    faults,
+  );
 }
 
 test('edge plan: a canary at 10 % beside three tasks → it has a tenth of the weight', () => {
@@ -81,5 +90,24 @@ test('edge plan: any tasks → only ready ones get requests, and silent ones onl
       );
     },
   );
+  fc.assert(property, { seed: 1, numRuns: 50 });
+});
+
+test('edge plan: any tasks fail probes → they get requests only if their whole side fails', () => {
+  const tasks = fc.array(fc.record({ isCanary: fc.boolean(), fails: fc.boolean() }));
+  const property = fc.property(tasks, (all) => {
+    const faults = all.flatMap(({ fails }, at) =>
+      fails ? BackendFault.create({ taskId: `${at}`, port: 80 }) : [],
+    );
+    const endpoints = all.map(({ isCanary }) => ({ isCanary }));
+    const backends = planOf(endpoints, 10, faults).routes[0]?.backends ?? [];
+    const expected = all.map(
+      ({ isCanary, fails }) => !fails || all.every((it) => it.isCanary !== isCanary || it.fails),
+    );
+    assert.deepEqual(
+      backends.map(({ weight }) => weight > 0),
+      expected,
+    );
+  });
   fc.assert(property, { seed: 1, numRuns: 50 });
 });

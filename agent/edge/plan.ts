@@ -2,6 +2,7 @@
 import { backendWeightMax, type EdgeBackend, type EdgeRoute } from '#machine/edge/types';
 import type { EdgeNetworks } from '#machine/network/edge/paths';
 import {
+  type BackendFault,
   EndpointState,
   type NetworkTable,
   type TableEndpoint,
@@ -29,7 +30,12 @@ export function hasRoutes(table: NetworkTable): boolean {
   return table.services.some(({ routes }) => routes.length > 0);
 }
 
-export function planEdge(table: NetworkTable, paths: Paths): EdgePlan {
+export function planEdge(
+  table: NetworkTable,
+  paths: Paths,
+  faults: readonly BackendFault[] = [],
+): EdgePlan {
+  const faulty = new Set(faults.map(({ taskId, port }) => `${taskId} ${port}`));
   const byService = new Map<string, TableEndpoint[]>();
   const routed = table.endpoints.filter(isRouted);
   for (const endpoint of routed) {
@@ -45,7 +51,7 @@ export function planEdge(table: NetworkTable, paths: Paths): EdgePlan {
       if (routes.has(key)) continue;
       const { targets, problem } = targetsOf(key, byService.get(service.serviceId) ?? [], paths);
       if (problem !== undefined) problems.set(key, problem);
-      const backends = backendsOf(service, targets, paths.silentNodes);
+      const backends = backendsOf(service, targets, paths.silentNodes, faulty);
       const previewToken = service.release?.previewToken ?? '';
       routes.set(key, { host, path, isH2c, allowsHttp, previewToken, backends });
     }
@@ -82,10 +88,12 @@ function backendsOf(
   { release }: TableService,
   targets: readonly Target[],
   silentNodes: ReadonlySet<string>,
+  faulty: ReadonlySet<string>,
 ): EdgeBackend[] {
+  const failing = targets.filter(({ endpoint, port }) => faulty.has(`${endpoint.taskId} ${port}`));
   const inState = (...states: EndpointState[]): TableEndpoint[] =>
     targets.map(({ endpoint }) => endpoint).filter(({ state }) => states.includes(state));
-  const ready = answering(inState(ENDPOINT_READY), silentNodes);
+  const ready = without(failing, answering(inState(ENDPOINT_READY), silentNodes));
   const canaries = inState(ENDPOINT_READY, ENDPOINT_STANDBY).filter(({ isCanary }) => isCanary);
   const previews = answering(release === undefined ? [] : canaries, silentNodes);
   const canary = [...ready].filter(({ isCanary }) => isCanary).length;
@@ -96,6 +104,18 @@ function backendsOf(
     weight: ready.has(endpoint) ? weights[endpoint.isCanary ? 'canary' : 'stable'] : 0,
     isPreview: previews.has(endpoint),
   }));
+}
+
+/** A side of a release keeps its share even if all its tasks fail, so that the release notices. */
+function without(
+  failing: readonly Target[],
+  ready: ReadonlySet<TableEndpoint>,
+): ReadonlySet<TableEndpoint> {
+  if (failing.length === 0) return ready;
+  const sound = new Set(ready);
+  for (const { endpoint } of failing) sound.delete(endpoint);
+  const soundSides = new Set([...sound].map(({ isCanary }) => isCanary));
+  return new Set([...ready].filter((one) => sound.has(one) || !soundSides.has(one.isCanary)));
 }
 
 /** If all nodes are silent, the probes may be wrong, and trying is better than refusing. */

@@ -10,8 +10,9 @@ import { nothingToServe } from '#machine/edge/nothing';
 import type { EdgeProxy } from '#machine/edge/types';
 import type { EdgeNetworks } from '#machine/network/edge/paths';
 import type { NetworkReport } from '#machine/network/table-source';
-import type { EdgeTraffic, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
+import type { BackendFault, EdgeTraffic, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
+import { BackendWatch } from './backend-watch.ts';
 import type { EdgeKeys } from './keys.ts';
 import { type EdgePlan, hasRoutes, noPlan, planEdge } from './plan.ts';
 import type { Outcome } from './status.ts';
@@ -51,6 +52,7 @@ export class ProxyLoop {
   readonly traffic = new NodeTraffic();
   readonly #deps: ProxyLoopDeps;
   readonly #loop: ReconcileLoop;
+  readonly #watch: BackendWatch;
   /** True until the first look, because the proxy of an earlier daemon may run. */
   #mayRun = true;
   /** Whether the proxy has ended and removed its files. */
@@ -69,6 +71,7 @@ export class ProxyLoop {
   constructor(deps: ProxyLoopDeps) {
     this.#deps = deps;
     const { clock, log, networks, proxy } = deps;
+    this.#watch = new BackendWatch({ clock, proxy, onChange: () => this.changed() });
     const subscribe = (): (() => void) => {
       const ends = [networks.onChange(() => this.changed()), proxy.onExit(() => this.#exited())];
       return () => {
@@ -90,6 +93,10 @@ export class ProxyLoop {
   changed(): void {
     this.#isChanged = true;
     this.#loop.wake();
+  }
+
+  get faults(): readonly BackendFault[] {
+    return this.#watch.faults;
   }
 
   /** Undefined if this node has no routes to serve. */
@@ -143,7 +150,7 @@ export class ProxyLoop {
     const isDue = clock.monotonic() >= this.#applyAtMs;
     const { table } = networks;
     const keys = this.#deps.keys();
-    const plan = planOf(table, keys, networks);
+    const plan = planOf(table, keys, networks, this.faults);
     this.#isChanged = false;
     if (table !== undefined) this.traffic.follow(table, clock.monotonic());
     if (plan === undefined) {
@@ -152,6 +159,7 @@ export class ProxyLoop {
       if (this.#mayRun) this.#setMayRun(await this.#isRunning());
       return;
     }
+    this.#watch.follow(plan.routes);
     const isWanted = keys !== undefined && (plan.routes.length > 0 || keys.challenges.size > 0);
     const change = isWanted ? this.#serve(plan, keys, isDue) : this.#clear();
     const outcome = await change.catch((error: unknown) => this.#failed(plan, error));
@@ -248,6 +256,7 @@ export class ProxyLoop {
       log.debug('the proxy has not reported its traffic', { reason: explain(error) });
       return [];
     });
+    this.#watch.look(taken);
     const entries = this.traffic.count(taken);
     if (entries.length > 0) this.#deps.onTraffic(entries);
   }
@@ -270,9 +279,10 @@ function planOf(
   table: NetworkTable | undefined,
   keys: EdgeKeys | undefined,
   networks: EdgeNetworks,
+  faults: readonly BackendFault[],
 ): EdgePlan | undefined {
   if (keys?.isServing === false) return noPlan;
   if (table === undefined) return undefined;
   if (!hasRoutes(table)) return noPlan;
-  return keys && planEdge(table, networks);
+  return keys && planEdge(table, networks, faults);
 }

@@ -18,7 +18,7 @@ export interface Outcome {
 export function statusOf(
   outcome: Outcome,
   takenPorts: readonly string[],
-): Omit<EdgeStatus, 'appliedVersion'> {
+): Omit<EdgeStatus, 'appliedVersion' | 'faults'> {
   const { plan, omissions } = outcome;
   const failure = outcome.failure ?? (plan.routes.length > 0 ? takenPorts[0] : undefined);
   if (failure !== undefined) {

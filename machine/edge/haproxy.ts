@@ -33,9 +33,10 @@ import {
   slotOf,
 } from './layout.ts';
 import { Master } from './master.ts';
+import { probeTask } from './probe.ts';
 import { type MachineSettings, Program, programPaths, readMachineSettings } from './program.ts';
 import { requireFreePorts } from './taken-ports.ts';
-import type { BackendTraffic, EdgeDesired, EdgeProxy } from './types.ts';
+import type { BackendTraffic, EdgeDesired, EdgeProxy, ProbeResult, ProbeTarget } from './types.ts';
 import { Workers } from './workers.ts';
 
 /** An adopted process is not a child, so nothing reports its end. */
@@ -144,6 +145,10 @@ export class Haproxy implements EdgeProxy {
       }
       return this.#workers.takeTraffic();
     });
+  }
+
+  probe(target: ProbeTarget): Promise<ProbeResult> {
+    return probeTask(target, this.#deps.clock);
   }
 
   onExit(listener: () => void): () => void {

@@ -48,6 +48,16 @@ export interface BackendTraffic extends TrafficCounts {
   readonly taskId: string;
 }
 
+export interface ProbeTarget
+  extends Pick<EdgeBackend, 'address' | 'port' | 'source'>,
+    Pick<EdgeRoute, 'host' | 'isH2c'> {
+  /** Whether the task is known to speak plain HTTP. It then gets no TLS handshake. */
+  readonly isPlain: boolean;
+}
+
+/** `silent`: the task has accepted the connection. `answers` includes errors and a close. */
+export type ProbeResult = 'answers' | 'silent' | 'tls' | 'unreachable';
+
 /** The proxy outlives the daemon: a new daemon takes it over without disturbing a connection. */
 export interface EdgeProxy {
   /** Empty if the program is not installed. */
@@ -67,6 +77,8 @@ export interface EdgeProxy {
   endRequestsExcept(taskIds: ReadonlySet<string>): Promise<void>;
   /** The requests since the previous call, including those of backends that have gone since. */
   takeTraffic(): Promise<readonly BackendTraffic[]>;
+  /** Sends the task a request without effect. It counts in no traffic. Never rejects. */
+  probe(target: ProbeTarget): Promise<ProbeResult>;
   /** Calls `listener` when the proxy has ended by itself. Returns a function that removes it. */
   onExit(listener: () => void): () => void;
   /** Lets go of the proxy, which keeps serving. */

@@ -59,7 +59,11 @@ class Swarm extends TestCluster {
   async elect(): Promise<void> {
     for (const loop of this.#loops) await loop.stop();
     const { store, clock, random, network } = this;
-    const edge = { statusOf: () => undefined, recentOf: () => ({ periodMs: 0, totals: [] }) };
+    const edge = {
+      statusOf: () => undefined,
+      troubledRoutes: () => [],
+      recentOf: () => ({ periodMs: 0, totals: [] }),
+    };
     const confirm = async (): Promise<void> => {
       if (!this.hasMajority) throw new ShoalError('unavailable', 'no majority');
     };

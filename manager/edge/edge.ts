@@ -20,7 +20,7 @@ import { idlePeriodMs, publishDeadlineMs, recentMs, reconnectMs, retryMs } from 
 import { type EdgeAgent, type NodeEdgeStatus, NodeLink } from './node-link.ts';
 import { type Answer, type Publication, publicationOf } from './publication.ts';
 import { type EdgeObservations, hostnameOf } from './route-status.ts';
-import { TrafficTotals } from './traffic.ts';
+import { type RouteHistory, TrafficTotals } from './traffic.ts';
 import { type EdgeState, servingStateOf, stateFor, updatesBetween } from './updates.ts';
 
 export interface LeaderEdgeDeps {
@@ -117,8 +117,12 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
     return this.#traffic.totalsOf(serviceId);
   }
 
-  recentOf(serviceId: string, withinMs?: number): ReturnType<TrafficSource['recentOf']> {
-    return this.#traffic.recentOf(serviceId, withinMs);
+  recentOf(serviceId: string): ReturnType<TrafficSource['recentOf']> {
+    return this.#traffic.recentOf(serviceId);
+  }
+
+  troubledRoutes(): readonly RouteHistory[] {
+    return this.#traffic.troubledRoutes();
   }
 
   /** A node that is down or has no HAProxy is not expected to report requests. */

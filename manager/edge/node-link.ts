@@ -3,7 +3,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { Client, Sender } from '#lib/rpc/types';
 import { Wakeup } from '#lib/signal';
 import { printable } from '#lib/text/printable';
-import type { AgentService, EdgeReport, EdgeUpdate } from '#proto/gen/shoal';
+import type { AgentService, BackendFault, EdgeReport, EdgeUpdate } from '#proto/gen/shoal';
 import { routeProblemsMax } from '#proto/model/edge/report-limits';
 import { problemLengthMax } from './limits.ts';
 import type { EdgeState } from './updates.ts';
@@ -24,6 +24,7 @@ export interface NodeEdgeStatus {
   readonly problem: string;
   /** By route key. */
   readonly routeProblems: ReadonlyMap<string, string>;
+  readonly faults: readonly BackendFault[];
 }
 
 export class NodeLink {
@@ -104,10 +105,11 @@ export class NodeLink {
   }
 }
 
-function statusIn({ isFailing, problem, routeProblems }: EdgeReport): NodeEdgeStatus {
+function statusIn({ isFailing, problem, routeProblems, faults }: EdgeReport): NodeEdgeStatus {
   const entries = Object.entries(routeProblems).slice(0, routeProblemsMax);
   return {
     isFailing,
+    faults: faults.slice(0, routeProblemsMax),
     problem: printable(problem, problemLengthMax),
     routeProblems: new Map(entries.map(([key, text]) => [key, printable(text, problemLengthMax)])),
   };

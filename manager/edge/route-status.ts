@@ -1,5 +1,7 @@
 /** Lists the routes with their backends, certificates and traffic, and names their problems. Pure. */
+import { groupBy } from '#lib/collections';
 import type { ReadTx } from '#manager/store/types';
+import type { BackendFault } from '#proto/gen/shoal';
 import {
   EdgeNodeStatus,
   type ListRoutesResponse,
@@ -16,16 +18,19 @@ import { certificateProblemOf, certificateStatusOf } from '#proto/model/edge/cer
 import { servesRoutes } from '#proto/model/edge/edge-settings';
 import { portFor, routesOf, routingOf, type ServiceRoute } from '#proto/model/edge/routes';
 import type { TrafficSource } from '#proto/model/edge/traffic';
+import { problemRecords } from '#proto/model/problems';
 import { canaryCount, isSideBySide, isStandby } from '#proto/model/release/release';
 import { settings } from '#proto/model/settings/table';
 import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
 import type { NodeEdgeStatus } from './node-link.ts';
 import { listed } from './publication.ts';
+import type { RouteHistory } from './traffic.ts';
 
 /** What only the leader knows. */
 export interface EdgeObservations extends Pick<TrafficSource, 'recentOf'> {
   /** Undefined while the node does not report. */
   statusOf(nodeId: string): NodeEdgeStatus | undefined;
+  troubledRoutes(): readonly RouteHistory[];
 }
 
 export interface RouteListInput {
@@ -40,22 +45,68 @@ export function hostnameOf({ id, description }: Node): string {
   return description?.hostname || id;
 }
 
-export function listRoutes(input: RouteListInput): ListRoutesResponse {
-  const { view, observed } = input;
+export const rivalError = 'not served: an older service has this host';
+export const unservedText = `no node serves routes: none with shoald 0.3.0 or newer meets ${settings.edgeConstraint.name}`;
+
+export function routeProblemId(serviceId: string, key: string): string {
+  return `route/${serviceId}/${key}`;
+}
+
+export function certificateProblemId(stack: string, host: string): string {
+  return `certificate/${stack}/${host}`;
+}
+
+function servingNodes(view: ReadTx): Node[] {
   const [cluster] = view.cluster.all();
-  const services = view.service.all().filter(({ spec }) => routesOf(spec).length > 0);
-  const serving = view.node.all().filter((node) => servesRoutes(node, cluster));
-  serving.sort((a, b) => compare(hostnameOf(a), hostnameOf(b)));
-  const nodes = serving.map((node) =>
+  return view.node.all().filter((node) => servesRoutes(node, cluster));
+}
+
+/** The nodes that should serve routes. */
+export function edgeNodesOf(
+  view: ReadTx,
+  observed: EdgeObservations | undefined,
+): EdgeNodeStatus[] {
+  return servingNodes(view).map((node) =>
     EdgeNodeStatus.create({
       nodeId: node.id,
       hostname: hostnameOf(node),
       problem: nodeProblemOf(node, observed),
     }),
   );
+}
+
+export interface TaskFault extends BackendFault {
+  readonly task: Task;
+  /** Of the task's node. */
+  readonly hostname: string;
+}
+
+/** The ports of tasks that have failed the probe of some node, by the id of their service. */
+export function faultsOf(
+  view: ReadTx,
+  observed: EdgeObservations | undefined,
+): ReadonlyMap<string, readonly TaskFault[]> {
+  const faults = new Map<string, TaskFault>();
+  for (const fault of servingNodes(view).flatMap(
+    ({ id }) => observed?.statusOf(id)?.faults ?? [],
+  )) {
+    const task = view.task.get(fault.taskId);
+    const node = task && view.node.get(task.nodeId);
+    if (task === undefined || node === undefined) continue;
+    faults.set(`${task.id} ${fault.port}`, { ...fault, task, hostname: hostnameOf(node) });
+  }
+  return groupBy([...faults.values()], ({ task }) => task.serviceId);
+}
+
+export function listRoutes(input: RouteListInput): ListRoutesResponse {
+  const { view, observed } = input;
+  const services = view.service.all().filter(({ spec }) => routesOf(spec).length > 0);
+  const serving = servingNodes(view).sort((a, b) => compare(hostnameOf(a), hostnameOf(b)));
+  const nodes = edgeNodesOf(view, observed).sort((a, b) => compare(a.hostname, b.hostname));
   const ofNodes = {
     shared: sharedProblemOf(serving, observed),
     byRoute: byRoute(serving, observed),
+    faults: faultsOf(view, observed),
   };
   const routes = services.flatMap((service) => statusesOf(service, input, ofNodes));
   routes.sort((a, b) => compare(a.host, b.host) || compare(a.path, b.path));
@@ -70,6 +121,7 @@ interface NodeProblems {
   /** What concerns all routes. */
   readonly shared: string;
   readonly byRoute: ReadonlyMap<string, string>;
+  readonly faults: ReturnType<typeof faultsOf>;
 }
 
 function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProblems): RouteStatus[] {
@@ -78,6 +130,12 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
   const ready = tasks.filter((task) => isReady(view, task) && !isStandby(service, task));
   const desiredBackends = withCanaries(service, input.desiredTasks(service));
   const recent = observed?.recentOf(service.id);
+  const faults = ofNodes.faults.get(service.id) ?? [];
+  const causeOf = (id: string): string => {
+    const problem = problemRecords.get(view, id);
+    // It outlasts its cause by some seconds, and would contradict the number of backends.
+    return problem?.kind === 'route-down' ? '' : (problem?.cause ?? '');
+  };
   const rivals = routingOf(view).rivals.get(service.id);
   return routesOf(service.spec).map((route) => {
     const { host, path, port, key } = route;
@@ -89,19 +147,21 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
     });
     if (service.isHeld) return { ...common, error: 'not served: the service still runs in Docker' };
     // The other service may be of a stack that the user must not see.
-    if (rivals?.has(key)) return { ...common, error: 'not served: an older service has this host' };
-    const readyBackends = ready.filter((task) => portFor(task, key) !== undefined).length;
+    if (rivals?.has(key)) return { ...common, error: rivalError };
+    const backends = ready.filter((task) => portFor(task, key) !== undefined);
+    const isFaulty = (task: Task): boolean =>
+      faults.some((fault) => fault.task === task && fault.port === portFor(task, key));
     const problems = [
       ofNodes.shared,
-      certificateProblemOf(view, host, nowMs),
-      readyBackends > 0
-        ? ''
+      certificateProblemOf(view, host, nowMs) || causeOf(certificateProblemId(common.stack, host)),
+      backends.length > 0
+        ? causeOf(routeProblemId(service.id, key))
         : `no task is ready: ${whyNotReady(view, tasks, route, desiredBackends)}`,
       ofNodes.byRoute.get(key) ?? '',
     ];
     return {
       ...common,
-      readyBackends,
+      readyBackends: backends.filter((task) => !isFaulty(task)).length,
       certificate: certificateStatusOf(view, host),
       error: problems.filter((problem) => problem !== '').join('; '),
       traffic: recent === undefined ? [] : trafficOf(recent, key),
@@ -120,7 +180,7 @@ function withCanaries(service: Service, replicas: number): number {
   return replicas + canaryCount({ percent, holdMs: undefined }, replicas);
 }
 
-function isReady(view: ReadTx, task: Task): boolean {
+export function isReady(view: ReadTx, task: Task): boolean {
   const runs = observedState(task) === TaskState.RUNNING && task.desiredState === TaskState.RUNNING;
   return runs && !isDown(view.node.get(task.nodeId));
 }
@@ -175,10 +235,7 @@ function nodeProblemOf(node: Node, observed: EdgeObservations | undefined): stri
 
 /** A node that is down is only a problem of the routes if no other node serves them. */
 function sharedProblemOf(serving: readonly Node[], observed: EdgeObservations | undefined): string {
-  if (serving.length === 0) {
-    const { name } = settings.edgeConstraint;
-    return `no node serves routes: none with shoald 0.3.0 or newer meets ${name}`;
-  }
+  if (serving.length === 0) return unservedText;
   const up = serving.filter((node) => !isDown(node));
   if (up.length === 0) return 'all nodes that serve routes are down';
   const failing = up.filter((node) => observed?.statusOf(node.id)?.isFailing !== false);

@@ -16,21 +16,43 @@ import {
 import {
   bucketMs,
   latencyMsMax,
+  latencySamplesMin,
   recentMs,
   requestsPerEntryMax,
   revisionsPerRouteMax,
   waitingKeptMs,
 } from './limits.ts';
 
+/** The last minute of a route, without the requests that found no task. */
+export interface RouteHistory {
+  readonly serviceId: string;
+  readonly route: string;
+  /** The periods of `bucketMs` in which a request ended, newest first. The current one has age 0. */
+  readonly periods: readonly (TrafficCounts & { readonly ageMs: number })[];
+  /** How many more requests wait than before the last answers. Long polls do not add to it. */
+  readonly piledUp: number;
+  /** Since this manager leads. Undefined after only a few answers. */
+  readonly meanLatencyMs: number | undefined;
+}
+
+interface Waiting {
+  readonly count: number;
+  /** The count before the node's last answer. */
+  readonly usual: number;
+  readonly atMs: number;
+}
+
 interface Counter {
   readonly id: Pick<TrafficTotal, 'route' | 'revision' | 'isCanary'>;
   total: TrafficCounts;
   /** The last report of each node, by its id. */
-  readonly waiting: Map<string, { readonly count: number; readonly atMs: number }>;
+  readonly waiting: Map<string, Waiting>;
   /** By the number of the bucket. */
   readonly buckets: Map<number, TrafficCounts>;
   /** When it last had a request, or its route and tasks. */
   usedAtMs: number;
+  /** When a request last failed, was abandoned, or waited in addition to the usual ones. */
+  troubledAtMs: number;
 }
 
 /** Whether the route of the service still exists, and may get requests for this revision. */
@@ -62,8 +84,11 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
       if (counter === undefined) continue;
       counter.buckets.set(bucket, followedBy(counter.buckets.get(bucket) ?? noCounts, entry));
       counter.total = followedBy(counter.total, entry);
+      const last = counter.waiting.get(nodeId);
+      const usual = Math.min(entry.waiting, (entry.requests > 0 ? last?.count : last?.usual) ?? 0);
+      if (entry.errors + entry.abandoned + entry.waiting > usual) counter.troubledAtMs = nowMs;
       if (entry.waiting === 0) counter.waiting.delete(nodeId);
-      else counter.waiting.set(nodeId, { count: entry.waiting, atMs: nowMs });
+      else counter.waiting.set(nodeId, { count: entry.waiting, usual, atMs: nowMs });
       counter.usedAtMs = nowMs;
     }
   }
@@ -77,9 +102,9 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
     }));
   }
 
-  recentOf(serviceId: string, withinMs = recentMs): ReturnType<TrafficSource['recentOf']> {
+  recentOf(serviceId: string): ReturnType<TrafficSource['recentOf']> {
     const nowMs = this.#clock.monotonic();
-    const first = this.#firstRecentBucket(nowMs, withinMs);
+    const first = this.#firstRecentBucket(nowMs);
     const totals = this.#countersOf(serviceId).map((counter) => {
       const recent = [...counter.buckets].flatMap(([bucket, it]) => (bucket >= first ? it : []));
       return { ...counter.id, ...sumOf(recent), waiting: waitingOf(counter, nowMs) };
@@ -87,6 +112,40 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
     return {
       periodMs: nowMs - this.#startedAtMs - first * bucketMs,
       totals: totals.filter((total) => endedOf(total) > 0),
+    };
+  }
+
+  /** The routes on which a request of the last minute has failed or has waited. */
+  troubledRoutes(): RouteHistory[] {
+    const nowMs = this.#clock.monotonic();
+    const histories: RouteHistory[] = [];
+    for (const [serviceId, routes] of this.#services) {
+      for (const [route, counters] of routes) {
+        if (counters.every(({ troubledAtMs }) => nowMs - troubledAtMs > recentMs)) continue;
+        const ofTasks = counters.filter(({ id }) => id.revision !== 0);
+        histories.push({ serviceId, route, ...this.#historyOf(ofTasks, nowMs) });
+      }
+    }
+    return histories;
+  }
+
+  #historyOf(
+    counters: readonly Counter[],
+    nowMs: number,
+  ): Omit<RouteHistory, 'serviceId' | 'route'> {
+    const [first, last] = [this.#firstRecentBucket(nowMs), this.#bucketAt(nowMs)];
+    const periods: RouteHistory['periods'][number][] = [];
+    for (let bucket = last; bucket >= first; bucket--) {
+      const all = counters.flatMap(({ buckets }) => buckets.get(bucket) ?? []);
+      const counts = (all.length > 1 ? sumOf(all) : all[0]) ?? noCounts;
+      if (endedOf(counts) > 0) periods.push({ ...counts, ageMs: (last - bucket) * bucketMs });
+    }
+    const { requests, latencyMs } = sumOf(counters.map(({ total }) => total));
+    const waiting = counters.flatMap((counter) => reportsOf(counter, nowMs));
+    return {
+      periods,
+      piledUp: waiting.reduce((sum, { count, usual }) => sum + count - usual, 0),
+      meanLatencyMs: requests < latencySamplesMin ? undefined : latencyMs / requests,
     };
   }
 
@@ -126,6 +185,7 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
       waiting: new Map(),
       buckets: new Map(),
       usedAtMs: 0,
+      troubledAtMs: Number.NEGATIVE_INFINITY,
     };
     this.#services.set(serviceId, routes.set(route, [...counters, counter]));
     return counter;
@@ -135,14 +195,17 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
     return Math.floor((nowMs - this.#startedAtMs) / bucketMs);
   }
 
-  #firstRecentBucket(nowMs: number, withinMs = recentMs): number {
-    return Math.max(0, this.#bucketAt(nowMs - withinMs) + 1);
+  #firstRecentBucket(nowMs: number): number {
+    return Math.max(0, this.#bucketAt(nowMs - recentMs) + 1);
   }
 }
 
-function waitingOf({ waiting }: Counter, nowMs: number): number {
-  const current = [...waiting.values()].filter(({ atMs }) => nowMs - atMs <= waitingKeptMs);
-  return current.reduce((sum, { count }) => sum + count, 0);
+function reportsOf({ waiting }: Counter, nowMs: number): Waiting[] {
+  return [...waiting.values()].filter(({ atMs }) => nowMs - atMs <= waitingKeptMs);
+}
+
+function waitingOf(counter: Counter, nowMs: number): number {
+  return reportsOf(counter, nowMs).reduce((sum, { count }) => sum + count, 0);
 }
 
 /** A proxy may count an error a moment after its request, so errors may exceed the requests. */

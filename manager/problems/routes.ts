@@ -1,42 +1,71 @@
-/** Judges routes by what their clients get, and by their certificates and proxies. Pure. */
-import { type EdgeObservations, listRoutes } from '#manager/edge/route-status';
+/**
+ * Judges routes by what their clients get, and by their certificates and proxies. Pure. It reads the
+ * tasks of a service only if something speaks against one of its routes.
+ */
+import { groupBy } from '#lib/collections';
+import {
+  certificateProblemId,
+  type EdgeObservations,
+  edgeNodesOf,
+  faultsOf,
+  isReady,
+  rivalError,
+  routeProblemId,
+  type TaskFault,
+  unservedText,
+} from '#manager/edge/route-status';
+import type { RouteHistory } from '#manager/edge/traffic';
 import { hint } from '#manager/explain/finding';
+import { hasEnded, isActive, reportedAtMs } from '#manager/orchestrator/task';
 import type { ReadTx } from '#manager/store/types';
+import { BackendFaultKind } from '#proto/gen/shoal';
 import {
   type EdgeNodeStatus,
   HostCertificateIssuer,
   NodeStatusState,
   ProblemSeverity,
-  type RouteStatus,
+  type Service,
+  type Task,
 } from '#proto/gen/swarm';
 import { certificateOf, certificateProblemOf } from '#proto/model/edge/certificates';
-import { endedOf, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
+import {
+  isRoutedService,
+  portFor,
+  routesOf,
+  routingOf,
+  type ServiceRoute,
+} from '#proto/model/edge/routes';
+import { problemRecords } from '#proto/model/problems';
+import { isStandby } from '#proto/model/release/release';
+import { isJob } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { msOfTimestamp, rfc3339 } from '#proto/model/time';
+import { judgeTraffic } from './route-traffic.ts';
 import {
   ids,
   minuteMs,
   ofNode,
+  ofService,
   type ProblemObject,
   type Symptom,
   symptom,
+  theSwarm,
   undecided,
   type Verdict,
 } from './symptom.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
 
-/** Single failures of a quiet route are no problem. */
-const failuresMin = 5;
-const errorShareMax = 0.05;
-/** Visitors also leave pages that are only a little slow. */
-const abandonedShareMax = 0.2;
-/** Failures that have stopped for this long begin no problem, although they are in the last minute. */
-const stillFailsMs = 10_000;
+/** A node has watched the task for several seconds before it reports it. */
+const faultPatienceMs = 9_000;
 /** The leader renews a certificate when a third of its life is left. */
 const certificateLeftMin = 0.1;
 /** Only a person renews a certificate from a secret. */
 const secretLeftMsMin = 14 * 24 * 60 * minuteMs;
+/** A host that the leader cannot reach is ordered after 10 minutes, which often succeeds. */
+const unreachablePatienceMs = 15 * minuteMs;
+
+const seeRoutes = hint('See all routes', 'route', 'ls');
 
 export interface RouteFacts {
   readonly view: ReadTx;
@@ -44,76 +73,146 @@ export interface RouteFacts {
   readonly edge: EdgeObservations;
 }
 
-function keyOf({ host, path }: RouteStatus): string {
-  return `${host}${path}`;
+/** An application fails while its database is away, and is not at fault if that is planned. */
+interface StackState {
+  /** The symptom ids of the services that should have a ready task, and have none. */
+  readonly absent: readonly string[];
+  /** How long each of the others has had one. */
+  readonly upMs: number;
 }
 
-function ofRoute(route: RouteStatus, objectName = keyOf(route)): ProblemObject {
-  return { objectType: 'route', objectName, serviceId: route.serviceId, stack: route.stack };
+/** What is read once in a round. */
+interface Round extends RouteFacts {
+  readonly failing: ReadonlySet<string>;
+  readonly faults: ReadonlyMap<string, readonly TaskFault[]>;
+  readonly histories: ReadonlyMap<string, readonly RouteHistory[]>;
+  readonly rivals: ReturnType<typeof routingOf>['rivals'];
+  stateOf(stack: string): StackState;
 }
 
-function countsOf({ edge }: RouteFacts, route: RouteStatus, periodMs?: number): TrafficCounts {
-  const { totals } = edge.recentOf(route.serviceId, periodMs);
-  return sumOf(totals.filter((total) => total.route === keyOf(route)));
+function ofRoute(service: Service, objectName: string): ProblemObject {
+  return { ...ofService(service), objectType: 'route', objectName };
 }
 
-function trafficVerdict(route: RouteStatus, counts: TrafficCounts): Verdict | undefined {
-  const ended = endedOf(counts);
-  const hints = [hint('Read its output', 'service', 'logs', '--tail', '20', route.serviceName)];
-  const verdict = (kind: string, failures: number, what: string): Verdict => {
-    const share = Math.min(1, failures / ended);
-    const cause = `${Math.round(100 * share)}% of the requests of the last minute ${what}`;
-    return { kind, severity: CRITICAL, cause, hints };
-  };
-  const { errors, abandoned } = counts;
-  if (errors >= failuresMin && errors > errorShareMax * ended) {
-    return verdict('route-errors', errors, 'failed, or got a status of 500 or more');
-  }
-  if (abandoned < failuresMin || abandoned <= abandonedShareMax * ended) return undefined;
-  return verdict('route-hangs', abandoned, 'got no answer before their clients gave up');
-}
-
-function judgeRoute(
-  facts: RouteFacts,
-  route: RouteStatus,
+function stackStateOf(
+  { view, nowMs }: RouteFacts,
+  services: readonly Service[],
   failing: ReadonlySet<string>,
-): Symptom[] {
-  const id = `route/${route.serviceId}/${keyOf(route)}`;
-  const rootId = ids.tasks(route.serviceId);
-  if (route.desiredBackends === 0) return [];
-  if (route.readyBackends === 0) {
-    const isRival = route.error.startsWith('not served');
-    // A replica that starts or restarts as planned is no problem of its routes.
-    if (!isRival && !failing.has(rootId)) return [undecided(id)];
-    const cause = isRival ? route.error : `no task of ${route.serviceName} is ready`;
-    const hints = [hint('See all routes', 'route', 'ls')];
-    const verdict = { kind: 'route-down', severity: CRITICAL, cause, hints, rootId };
-    return [symptom(id, ofRoute(route), verdict)];
+): StackState {
+  const starts = (task: Task): boolean => isActive(task) && !hasEnded(task);
+  const absent: string[] = [];
+  let upMs = Number.POSITIVE_INFINITY;
+  for (const { id } of services.filter(({ spec }) => !isJob(spec))) {
+    const tasks = view.task.where('service', id);
+    const ages = tasks.flatMap((task) => (isReady(view, task) ? nowMs - reportedAtMs(task) : []));
+    const ageMs = Math.max(...ages);
+    if (ageMs >= 0) upMs = Math.min(upMs, ageMs);
+    const isMissed = ages.length === 0 && (failing.has(ids.tasks(id)) || tasks.some(starts));
+    if (isMissed) absent.push(ids.tasks(id));
   }
-  const verdict = trafficVerdict(route, countsOf(facts, route));
-  if (verdict === undefined) return [];
-  const { errors, abandoned } = countsOf(facts, route, stillFailsMs);
-  if (errors + abandoned === 0) return [undecided(id)];
-  return [symptom(id, ofRoute(route), { ...verdict, rootId })];
+  return { absent, upMs };
 }
 
-function judgeCertificate({ view, nowMs }: RouteFacts, route: RouteStatus): Symptom[] {
-  const certificate = certificateOf(view, route.host);
+/** Reads each stack once, and only on demand. The services outside stacks are unrelated. */
+function stackStates(facts: RouteFacts, failing: ReadonlySet<string>): Round['stateOf'] {
+  let stacks: ReadonlyMap<string | undefined, readonly Service[]> | undefined;
+  const states = new Map([['', stackStateOf(facts, [], failing)]]);
+  return (stack) => {
+    stacks ??= groupBy(facts.view.service.all(), (service) => ofService(service).stack);
+    const state = states.get(stack) ?? stackStateOf(facts, stacks.get(stack) ?? [], failing);
+    states.set(stack, state);
+    return state;
+  };
+}
+
+function faultVerdict(name: string, faults: readonly TaskFault[], ready: number): Verdict {
+  const [{ task, kind, port, hostname }] = faults as [TaskFault];
+  const more = faults.length > 1 ? ` and ${faults.length - 1} more` : '';
+  const which = `task ${name}.${task.slot || task.nodeId} on ${hostname}${more}`;
+  const isPartial = faults.length < ready;
+  const others = isPartial ? '; the other tasks get the requests' : '';
+  const common = { severity: isPartial ? WARNING : CRITICAL, patienceMs: faultPatienceMs };
+  if (kind === BackendFaultKind.TLS) {
+    const cause = `${which}: port ${port} expects HTTPS, but routes send plain HTTP${others}`;
+    const hints = [hint('Let the program serve plain HTTP, and name that port in the route')];
+    return { ...common, kind: 'route-errors', cause, hints };
+  }
+  const cause = `${which}: port ${port} accepts connections, but answers nothing${others}`;
+  const help = 'Replace the tasks, and give the service a health check';
+  const hints = [hint(help, 'service', 'update', '--force', name)];
+  return { ...common, kind: 'route-hangs', cause, hints, rootId: ids.node(task.nodeId) };
+}
+
+function verdictOn(
+  round: Round,
+  service: Service,
+  { key }: ServiceRoute,
+): Verdict | 'undecided' | undefined {
+  const { view, failing } = round;
+  const { objectName: name, stack = '' } = ofService(service);
+  const down = { kind: 'route-down', severity: CRITICAL, hints: [seeRoutes] };
+  if (round.rivals.get(service.id)?.has(key)) return { ...down, cause: rivalError };
+  const rootId = ids.tasks(service.id);
+  const ready = view.task
+    .where('service', service.id)
+    .filter((task) => isReady(view, task) && !isStandby(service, task))
+    .filter((task) => portFor(task, key) !== undefined);
+  if (ready.length === 0) {
+    // A replica that starts or restarts as planned is no problem of its routes.
+    if (!failing.has(rootId)) return 'undecided';
+    return { ...down, cause: `no task of ${name} is ready`, rootId };
+  }
+  const faults = (round.faults.get(service.id) ?? []).filter(
+    ({ task, port }) => ready.includes(task) && portFor(task, key) === port,
+  );
+  const history = round.histories.get(service.id)?.find(({ route }) => route === key);
+  const { absent, upMs } = round.stateOf(stack);
+  const traffic = history && judgeTraffic(history, upMs);
+  if (traffic === undefined && faults.length === 0) return undefined;
+  if (faults[0]?.kind === BackendFaultKind.TLS) return faultVerdict(name, faults, ready.length);
+  const failed = [rootId, ...absent].find((id) => failing.has(id));
+  if (failed === undefined && absent.length > 0) return 'undecided';
+  if (traffic === undefined || faults.length > 0) {
+    return { ...faultVerdict(name, faults, ready.length), ...(failed && { rootId: failed }) };
+  }
+  const hints = [hint('Read its output', 'service', 'logs', '--tail', '20', name)];
+  return { ...traffic, severity: CRITICAL, hints, rootId: failed };
+}
+
+function judgeService(round: Round, service: Service): Symptom[] {
+  if (service.spec?.replicated !== undefined && desiredReplicas(service) === 0) return [];
+  return routesOf(service.spec).flatMap((route) => {
+    const id = routeProblemId(service.id, route.key);
+    const verdict = verdictOn(round, service, route);
+    if (verdict === 'undecided') return undecided(id);
+    return verdict === undefined ? [] : symptom(id, ofRoute(service, route.key), verdict);
+  });
+}
+
+function judgeCertificate({ view, nowMs }: RouteFacts, host: string, owner: Service): Symptom[] {
+  const certificate = certificateOf(view, host);
   if (certificate === undefined) return [];
-  const { issuer, source, notBefore, notAfter } = certificate;
+  const { issuer, source, notBefore, notAfter, acme, error } = certificate;
   const isSecret = issuer === HostCertificateIssuer.SECRET;
   const leftMs = msOfTimestamp(notAfter) - nowMs;
   const lifeMs = msOfTimestamp(notAfter) - msOfTimestamp(notBefore);
   const leftMsMin = isSecret ? Math.min(secretLeftMsMin, lifeMs / 3) : certificateLeftMin * lifeMs;
-  const expiry = leftMs < leftMsMin ? `the certificate expires at ${rfc3339(notAfter)}` : '';
-  const cause = certificateProblemOf(view, route.host, nowMs) || expiry;
-  if (cause === '') return [];
-  const help = isSecret
-    ? hint('Store a new certificate', 'secret', 'update', source, 'FILE')
-    : hint('See all routes', 'route', 'ls');
-  const verdict = { kind: 'certificate', severity: leftMs < 0 ? CRITICAL : WARNING, cause };
-  const id = `certificate/${route.stack}/${route.host}`;
-  return [symptom(id, ofRoute(route, route.host), { ...verdict, hints: [help] })];
+  const endsSoon = leftMs < leftMsMin;
+  if (!endsSoon && error === '') return [];
+  const expiry = endsSoon && leftMs >= 0 ? `the certificate expires at ${rfc3339(notAfter)}` : '';
+  const causes = [expiry, certificateProblemOf(view, host, nowMs)];
+  const isUnderWay = !endsSoon && acme?.unreachableAt !== undefined && acme.failures === 0;
+  const renew = hint('Store a new certificate', 'secret', 'update', source, 'FILE');
+  const object = ofRoute(owner, host);
+  return [
+    symptom(certificateProblemId(object.stack ?? '', host), object, {
+      kind: 'certificate',
+      severity: leftMs < 0 ? CRITICAL : WARNING,
+      cause: causes.filter((cause) => cause !== '').join(': '),
+      hints: [isSecret ? renew : seeRoutes],
+      patienceMs: isUnderWay ? unreachablePatienceMs : undefined,
+    }),
+  ];
 }
 
 function judgeProxy({ view, edge }: RouteFacts, { nodeId, problem }: EdgeNodeStatus): Symptom[] {
@@ -127,25 +226,38 @@ function judgeProxy({ view, edge }: RouteFacts, { nodeId, problem }: EdgeNodeSta
       severity: edge.statusOf(nodeId)?.isFailing === false ? WARNING : CRITICAL,
       cause: `does not serve all routes: ${problem}`,
       hints: [hint('On that node, run', 'doctor')],
+      rootId: `condition/${nodeId}/edge`,
     }),
   ];
 }
 
+function judgeProxies(facts: RouteFacts): Symptom[] {
+  const nodes = edgeNodesOf(facts.view, facts.edge);
+  if (nodes.length > 0) return nodes.flatMap((node) => judgeProxy(facts, node));
+  const verdict = { kind: 'proxy', severity: CRITICAL, cause: unservedText, hints: [seeRoutes] };
+  return [symptom('proxy', theSwarm, verdict)];
+}
+
 /** `failing` has the ids of the symptoms of services. */
 export function judgeRoutes(facts: RouteFacts, failing: ReadonlySet<string>): Symptom[] {
-  const { view, nowMs, edge: observed } = facts;
-  const { routes, nodes } = listRoutes({
-    ...{ view, nowMs, observed },
-    desiredTasks: (service) => {
-      if (service.isHeld) return 0;
-      return service.spec?.replicated === undefined ? 1 : desiredReplicas(service);
-    },
-  });
-  if (routes.length === 0) return [];
-  const hosts = new Map(routes.map((route) => [`${route.stack}/${route.host}`, route]));
+  const { view, edge } = facts;
+  const { hosts, rivals } = routingOf(view);
+  if (hosts.size === 0) return [];
+  const histories = groupBy(edge.troubledRoutes(), ({ serviceId }) => serviceId);
+  const faults = faultsOf(view, edge);
+  const stateOf = stackStates(facts, failing);
+  const round = { ...facts, failing, faults, histories, rivals, stateOf };
+  const listed = problemRecords.all(view).filter(({ objectType }) => objectType === 'route');
+  const suspects = new Set([
+    ...[...histories.keys(), ...faults.keys(), ...rivals.keys()],
+    ...listed.map(({ serviceId }) => serviceId),
+  ]);
+  const isSuspect = ({ id }: Service): boolean =>
+    suspects.has(id) || (failing.size > 0 && failing.has(ids.tasks(id)));
+  const services = view.service.all().filter((one) => isSuspect(one) && isRoutedService(one));
   return [
-    ...routes.flatMap((route) => judgeRoute(facts, route, failing)),
-    ...[...hosts.values()].flatMap((route) => judgeCertificate(facts, route)),
-    ...nodes.flatMap((node) => judgeProxy(facts, node)),
+    ...services.flatMap((service) => judgeService(round, service)),
+    ...[...hosts].flatMap(([host, [owner]]) => (owner ? judgeCertificate(facts, host, owner) : [])),
+    ...judgeProxies(facts),
   ];
 }

@@ -11,6 +11,12 @@ export declare const LogLineKind: {
 };
 export type LogLineKind = (typeof LogLineKind)[keyof typeof LogLineKind];
 
+export declare const BackendFaultKind: {
+  readonly SILENT: 0;
+  readonly TLS: 1;
+};
+export type BackendFaultKind = (typeof BackendFaultKind)[keyof typeof BackendFaultKind];
+
 export declare const CaptureVolumesRequestStep: {
   readonly PREPARE: 0;
   readonly FINISH: 1;
@@ -572,11 +578,23 @@ export interface EdgeReport {
   readonly isFailing: boolean;
   /** Problems of single routes, by `HOST` or `HOST/PATH`. `problem` names no route, because users who are confined to a stack see it. */
   readonly routeProblems: Readonly<Record<string, string>>;
+  /** The ready tasks that have failed the node's own request. */
+  readonly faults: readonly BackendFault[];
 }
 export declare const EdgeReport: MessageType<EdgeReport>;
 export declare function createEdgeReport(init?: Partial<EdgeReport>): EdgeReport;
 export declare function readEdgeReport(reader: Reader, end: number): EdgeReport;
 export declare function writeEdgeReport(message: EdgeReport, writer: Writer): Writer;
+
+export interface BackendFault {
+  readonly taskId: string;
+  readonly port: number;
+  readonly kind: BackendFaultKind;
+}
+export declare const BackendFault: MessageType<BackendFault>;
+export declare function createBackendFault(init?: Partial<BackendFault>): BackendFault;
+export declare function readBackendFault(reader: Reader, end: number): BackendFault;
+export declare function writeBackendFault(message: BackendFault, writer: Writer): Writer;
 
 export interface EdgeTraffic {
   readonly serviceId: string;

@@ -9,6 +9,11 @@ export const LogLineKind = globalThis.Object.freeze({
   LOG_STDERR: 2,
 });
 
+export const BackendFaultKind = globalThis.Object.freeze({
+  SILENT: 0,
+  TLS: 1,
+});
+
 export const CaptureVolumesRequestStep = globalThis.Object.freeze({
   PREPARE: 0,
   FINISH: 1,
@@ -1722,7 +1727,7 @@ export function readEdgeCertificate(r, end) {
 export const EdgeCertificate = messageType('shoal.v1.EdgeCertificate', createEdgeCertificate, writeEdgeCertificate, readEdgeCertificate);
 
 export function createEdgeReport(init) {
-  return { appliedVersion: 0, problem: '', traffic: emptyList, isFailing: false, routeProblems: emptyMap, ...init };
+  return { appliedVersion: 0, problem: '', traffic: emptyList, isFailing: false, routeProblems: emptyMap, faults: emptyList, ...init };
 }
 export function writeEdgeReport(m, w) {
   if (m.appliedVersion !== 0) writeUint64(w.uint32(8), m.appliedVersion);
@@ -1734,6 +1739,7 @@ export function writeEdgeReport(m, w) {
     w.uint32(18).string(m.routeProblems[k]);
     w.ldelim();
   }
+  if (m.faults !== emptyList) for (const v of m.faults) writeBackendFault(v, w.uint32(50).fork()).ldelim();
   return w;
 }
 export function readEdgeReport(r, end) {
@@ -1770,6 +1776,10 @@ export function readEdgeReport(r, end) {
         m.routeProblems = withEntry(m.routeProblems, key, value);
         break;
       }
+      case 6: {
+        m.faults = withElement(m.faults, readBackendFault(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -1777,6 +1787,40 @@ export function readEdgeReport(r, end) {
   return m;
 }
 export const EdgeReport = messageType('shoal.v1.EdgeReport', createEdgeReport, writeEdgeReport, readEdgeReport);
+
+export function createBackendFault(init) {
+  return { taskId: '', port: 0, kind: 0, ...init };
+}
+export function writeBackendFault(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.port !== 0) w.uint32(16).uint32(m.port);
+  if (m.kind !== 0) w.uint32(24).int32(m.kind);
+  return w;
+}
+export function readBackendFault(r, end) {
+  const m = createBackendFault();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.port = r.uint32();
+        break;
+      }
+      case 3: {
+        m.kind = r.int32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BackendFault = messageType('shoal.v1.BackendFault', createBackendFault, writeBackendFault, readBackendFault);
 
 export function createEdgeTraffic(init) {
   return { serviceId: '', route: '', revision: 0, isCanary: false, requests: 0, errors: 0, latencyMs: 0, classified: 0, redirects: 0, clientErrors: 0, abandoned: 0, waiting: 0, ...init };

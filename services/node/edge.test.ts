@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { deferred, ignoreRejection } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import type { EdgeDesired } from '#machine/edge/types';
-import { EndpointState } from '#proto/gen/shoal';
+import { BackendFaultKind, EndpointState } from '#proto/gen/shoal';
 import { noCounts } from '#proto/model/edge/traffic-counts';
 import { EdgeWorld, host, keysPath } from './testing/edge-world.ts';
 
@@ -213,4 +213,38 @@ test('edge: requests wait → the leader counts them once, until no node reports
   world.proxy.crash();
   await world.clock.advanceAsync(6_000);
   assert.equal(world.leader.totalsOf('web')[0]?.waiting, 0);
+});
+
+test('edge: requests wait at a task → it keeps its share while it answers probes, and its requests always', async (t) => {
+  const world = await servingWorld(t);
+  const { proxy, clock, leader } = world;
+  const state = (): unknown => [
+    proxy.backendsFor(host).map(({ taskId }) => taskId),
+    leader.statusOf('n1')?.faults.map(({ taskId }) => taskId),
+  ];
+  await world.setTasks([ready, { ...ready, taskId: 't2', routePorts: { [host]: 81 } }]);
+  proxy.addTraffic({ route: host, taskId: 't1', requests: 5 });
+  await clock.advanceAsync(10_000);
+  assert.equal(proxy.probeCount, 0);
+  proxy.busy.add('t2');
+  proxy.addTraffic({ route: host, taskId: 't2', waiting: 3 });
+  await clock.advanceAsync(30_000);
+  assert.deepEqual([state(), proxy.probeCount], [[['t1', 't2'], []], 3]);
+  for (const result of ['silent', 'unreachable'] as const) {
+    proxy.probeResults.set(81, result);
+    await clock.advanceAsync(12_000);
+    assert.deepEqual([state(), [...proxy.busy]], [[['t1'], ['t2']], ['t2']]);
+  }
+  proxy.probeResults.clear();
+  await clock.advanceAsync(2_000);
+  assert.deepEqual(state(), [['t1', 't2'], []]);
+});
+
+test('edge: the only task refuses all requests and speaks TLS → reported, and still tried', async (t) => {
+  const { proxy, clock, leader } = await servingWorld(t);
+  proxy.probeResults.set(80, 'tls');
+  proxy.addTraffic({ route: host, taskId: 't1', requests: 1, clientErrors: 1 });
+  await clock.advanceAsync(4_000);
+  const fault = { taskId: 't1', port: 80, kind: BackendFaultKind.TLS };
+  assert.deepEqual([leader.statusOf('n1')?.faults, proxy.backendsFor(host).length], [[fault], 1]);
 });

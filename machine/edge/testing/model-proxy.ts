@@ -2,7 +2,15 @@
 
 import { ShoalError } from '#lib/errors';
 import { noCounts } from '#proto/model/edge/traffic-counts';
-import type { BackendTraffic, EdgeBackend, EdgeDesired, EdgeProxy, EdgeRoute } from '../types.ts';
+import type {
+  BackendTraffic,
+  EdgeBackend,
+  EdgeDesired,
+  EdgeProxy,
+  EdgeRoute,
+  ProbeResult,
+  ProbeTarget,
+} from '../types.ts';
 
 export class ModelProxy implements EdgeProxy {
   /** Empty for a node without the program. */
@@ -16,6 +24,9 @@ export class ModelProxy implements EdgeProxy {
   applyCount = 0;
   /** The tasks that have a request in flight. */
   readonly busy = new Set<string>();
+  /** What probes find, by port. Other ports answer. */
+  readonly probeResults = new Map<number, ProbeResult>();
+  probeCount = 0;
   /** Requests that get no answer, and whose clients keep waiting. */
   #waiting: BackendTraffic[] = [];
   #traffic: BackendTraffic[] = [];
@@ -56,6 +67,11 @@ export class ModelProxy implements EdgeProxy {
 
   async takeTraffic(): Promise<readonly BackendTraffic[]> {
     return [...this.#traffic.splice(0), ...this.#waiting];
+  }
+
+  async probe({ port }: ProbeTarget): Promise<ProbeResult> {
+    this.probeCount += 1;
+    return this.probeResults.get(port) ?? 'answers';
   }
 
   onExit(listener: () => void): () => void {

@@ -23,7 +23,11 @@ export interface Watched {
 
 export function watch(t: TestContext, { store, clock }: { store: Store; clock: Clock }): Watched {
   const [voters, begun]: [Voter[], string[]] = [[], []];
-  const edge = { statusOf: () => undefined, recentOf: () => ({ periodMs: 0, totals: [] }) };
+  const edge = {
+    statusOf: () => undefined,
+    troubledRoutes: () => [],
+    recentOf: () => ({ periodMs: 0, totals: [] }),
+  };
   const deps = { store, clock, log: nullLogger, edge, voters: () => voters };
   let keeper = new ProblemKeeper(deps);
   keeper.start();

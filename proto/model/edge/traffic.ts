@@ -15,11 +15,8 @@ export interface TrafficSource {
    * route or of a revision without tasks are dropped after a minute.
    */
   totalsOf(serviceId: string): readonly TrafficTotal[];
-  /** The counts of the last minute, or of a shorter time: `withinMs`, or that of this leader. */
-  recentOf(
-    serviceId: string,
-    withinMs?: number,
-  ): { readonly periodMs: number; readonly totals: TrafficTotal[] };
+  /** The counts of the last minute, or of the shorter time for which this manager has led. */
+  recentOf(serviceId: string): { readonly periodMs: number; readonly totals: TrafficTotal[] };
   /** The hostnames of the nodes that should report and do not: their requests are unknown. */
   silentNodes(): readonly string[];
 }

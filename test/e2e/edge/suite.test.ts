@@ -2,6 +2,7 @@
 import { after, before, describe } from 'node:test';
 import { certificateTests } from './certificates.ts';
 import { lab } from './lab.ts';
+import { problemTests } from './problems.ts';
 import { releaseTests } from './releases.ts';
 import { routeTests } from './routes.ts';
 
@@ -10,6 +11,7 @@ describe('three managers and a worker', () => {
   after(() => lab.down());
 
   describe('routes', routeTests);
+  describe('problems', problemTests);
   describe('releases', releaseTests);
   // Last, because it kills the managers.
   describe('certificates', certificateTests);

@@ -1,8 +1,10 @@
 // An application that makes updates hard: it listens late, and exits at once on SIGTERM.
 // Port 8080 speaks HTTP/1.1 and echoes on WebSockets; port 9090 answers like a gRPC server.
+// With TLS_PEM, port 8443 speaks HTTPS.
 import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
+import { createServer as createHttpsServer } from 'node:https';
 
 const { VERSION = '1', LISTEN_AFTER_MS = '0', FAIL_EVERY = '0', HANG_EVERY = '0' } = process.env;
 const kibibyte = 'x'.repeat(1024);
@@ -36,4 +38,7 @@ process.on('SIGTERM', () => process.exit(0));
 setTimeout(() => {
   server.listen(8080);
   grpc.listen(9090);
+  if (process.env.TLS_PEM === undefined) return;
+  const pem = Buffer.from(process.env.TLS_PEM, 'base64url');
+  createHttpsServer({ cert: pem, key: pem }, (_, response) => response.end()).listen(8443);
 }, Number(LISTEN_AFTER_MS));

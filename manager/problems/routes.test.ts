@@ -1,0 +1,233 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { must } from '#lib/assert';
+import { nullLogger } from '#lib/log';
+import { type EdgeObservations, listRoutes } from '#manager/edge/route-status';
+import { TrafficTotals } from '#manager/edge/traffic';
+import { TestCluster } from '#manager/orchestrator/testing/test-cluster';
+import { type BackendFault, BackendFaultKind, EdgeTraffic } from '#proto/gen/shoal';
+import {
+  AcmeProgress,
+  Annotations,
+  HostCertificate,
+  HostCertificateIssuer,
+  NodeDescription,
+  type Problem,
+  type RouteStatus,
+} from '#proto/gen/swarm';
+import { hostCertificates } from '#proto/model/edge/certificates';
+import { openProblems, severityText } from '#proto/model/problems';
+import { timestampOfMs } from '#proto/model/time';
+import { ProblemKeeper } from './keeper.ts';
+import { judgeRoutes } from './routes.ts';
+
+const host = 'shop.test';
+const dayMs = 86_400_000;
+const good = { requests: 20, latencyMs: 200 };
+const bad = { ...good, errors: 20 };
+
+type Report = Partial<EdgeTraffic> | undefined;
+
+class Site extends TestCluster {
+  readonly traffic = new TrafficTotals({ clock: this.clock });
+  faults: BackendFault[] = [];
+  proxyProblem = '';
+  /** The kinds of all problems that have been open. */
+  readonly seen = new Set<string>();
+  readonly edge: EdgeObservations = {
+    recentOf: (id) => this.traffic.recentOf(id),
+    troubledRoutes: () => this.traffic.troubledRoutes(),
+    statusOf: () => {
+      const { faults, proxyProblem: problem } = this;
+      return { faults, problem, isFailing: problem !== '', routeProblems: new Map() };
+    },
+  };
+
+  get problems(): Problem[] {
+    return openProblems(this.store.view);
+  }
+
+  get list(): string[] {
+    return this.problems.map((one) => `${one.rootId && '< '}${severityText(one)} ${one.kind}`);
+  }
+
+  get route(): RouteStatus {
+    const input = { view: this.store.view, nowMs: this.clock.now(), observed: this.edge };
+    return must(listRoutes({ ...input, desiredTasks: () => 2 }).routes[0], 'web has a route');
+  }
+
+  deploy(name: string, replicas: number, route?: string): Promise<void> {
+    const labels = { 'com.docker.stack.namespace': 'shop', ...(route && { 'shoal.route': route }) };
+    const annotations = Annotations.create({ name, labels });
+    return this.createService(name, { replicas, spec: { annotations } });
+  }
+
+  /** The node reports every 2 s. */
+  async serve(seconds: number, report?: Report | ((second: number) => Report)): Promise<void> {
+    for (let second = 0; second < seconds; second += 2) {
+      const counts = typeof report === 'function' ? report(second) : report;
+      const entry = EdgeTraffic.create({ serviceId: 'web', route: host, revision: 1, ...counts });
+      this.traffic.add(this.store.view, 'n1', [entry]);
+      await this.run(2_000, 1_000);
+      for (const { kind } of this.problems) this.seen.add(kind);
+    }
+  }
+
+  async certify(leftDays: number, init: Partial<HostCertificate> = {}): Promise<void> {
+    const endMs = this.clock.now() + leftDays * dayMs;
+    const [notBefore, notAfter] = [timestampOfMs(endMs - 90 * dayMs), timestampOfMs(endMs)];
+    const record = HostCertificate.create({ host, source: 'tls', notBefore, notAfter, ...init });
+    await this.store.update((tx) => hostCertificates.put(tx, record.host, record));
+  }
+}
+
+async function started(t: TestContext): Promise<Site> {
+  const site = new Site();
+  const { store, clock, edge } = site;
+  const keeper = new ProblemKeeper({ store, clock, edge, log: nullLogger, voters: () => [] });
+  t.after(() => Promise.all([site.stop(), keeper.stop()]));
+  await site.addNodes('n1');
+  const description = NodeDescription.create({ hostname: 'n1', edge: { haproxyVersion: '2.6' } });
+  await store.update((tx) => {
+    tx.update('node', { ...must(tx.node.get('n1'), 'just added'), description });
+  });
+  keeper.start();
+  await site.deploy('web', 2, host);
+  await site.serve(30);
+  return site;
+}
+
+const breakages: readonly (readonly [string, (second: number) => Report, string])[] = [
+  ['all requests fail', () => bad, 'route-errors'],
+  ['a tenth of the requests fail', () => ({ ...good, errors: 2 }), 'route-errors'],
+  ['a request every 4 s fails', (s) => (s % 4 ? {} : { requests: 1, errors: 1 }), 'route-errors'],
+  ['clients give up', () => ({ abandoned: 4, waiting: 4 }), 'route-hangs'],
+  ['clients wait without a timeout', () => ({ waiting: 8 }), 'route-hangs'],
+];
+for (const [situation, report, kind] of breakages) {
+  test(`route problems: ${situation} → listed within 28 s, also by route ls, until it is mended`, async (t) => {
+    const site = await started(t);
+    await site.serve(60, good);
+    await site.serve(28, report);
+    assert.deepEqual(site.list, [`critical ${kind}`]);
+    const [first] = site.problems;
+    assert.equal(site.route.error, first?.cause);
+    await site.serve(90, report);
+    assert.deepEqual(site.problems[0]?.since, first?.since);
+    await site.serve(24, good);
+    assert.deepEqual([site.list, site.route.error], [[], '']);
+  });
+}
+
+const polls = { requests: 50, latencyMs: 50 * 50_000, waiting: 50 };
+const harmless: readonly (readonly [string, (second: number) => Report])[] = [
+  ['bursts of 14 s at any phase', (s) => (s % 42 < 14 ? bad : good)],
+  ['bursts on a route that is idle otherwise', (s) => (s % 40 < 2 ? bad : {})],
+  ['one request in a hundred fails', () => ({ requests: 100, errors: 1 })],
+  ['requests find no task', () => ({ ...bad, revision: 0 })],
+  ['long polls of 50 s from the start', (s) => (s % 50 === 48 ? polls : { waiting: 50 })],
+  ['slow answers after one quick one', (s) => (s ? { waiting: s < 60 ? 8 : 0 } : { requests: 1 })],
+  ['one export takes minutes', (s) => (s < 10 ? good : { waiting: 1 })],
+  ['open pages poll after they have loaded', (s) => ({ ...(s < 10 && good), waiting: 9 })],
+];
+for (const [situation, report] of harmless) {
+  test(`route problems: ${situation} → none`, async (t) => {
+    const site = await started(t);
+    await site.serve(220, report);
+    assert.deepEqual([...site.seen], []);
+  });
+}
+
+test('route problems: errors while the database of the stack starts → none; if it fails, they follow from that', async (t) => {
+  const site = await started(t);
+  site.behave = ({ serviceId }) => (serviceId === 'db' ? 'slow' : 'healthy');
+  await site.deploy('db', 1);
+  await site.serve(60, bad);
+  site.behave = () => 'healthy';
+  await site.serve(2, bad);
+  await site.serve(20, good);
+  await site.updateService('web', { image: 'next' });
+  await site.serve(60, good);
+  assert.deepEqual([...site.seen], []);
+  site.behave = () => 'rejects';
+  await site.deploy('cache', 1);
+  await site.serve(60, bad);
+  assert.equal(site.problems.find(({ kind }) => kind === 'route-errors')?.rootId, 'tasks/cache');
+});
+
+test('route problems: a slow first start → none; no task can start, or a rival has the host → down', async (t) => {
+  const site = await started(t);
+  site.behave = () => 'slow';
+  await site.deploy('slow', 1, 'slow.test');
+  await site.serve(120);
+  assert.deepEqual([...site.seen], []);
+  site.behave = ({ serviceId }) => (serviceId === 'broken' ? 'rejects' : 'healthy');
+  await site.deploy('broken', 1, 'broken.test');
+  await site.deploy('rival', 1, host);
+  await site.serve(60);
+  const down = site.problems.filter(({ kind }) => kind === 'route-down');
+  assert.deepEqual(down.map(({ serviceId, rootId }) => `${serviceId} ${rootId}`).sort(), [
+    'broken tasks/broken',
+    'rival ',
+  ]);
+});
+
+test('route problems: tasks fail the probe of a node → named, and not counted as ready', async (t) => {
+  const site = await started(t);
+  const faults = (kind: BackendFaultKind): BackendFault[] =>
+    site.running('web').map(({ id }) => ({ taskId: id, port: 80, kind }));
+  site.faults = faults(BackendFaultKind.SILENT).slice(1);
+  await site.serve(14, good);
+  assert.deepEqual([site.list, site.route.readyBackends], [['warning route-hangs'], 1]);
+  assert.match(site.route.error, /^task web\.\d on n1: port 80 .* answers nothing; the other/);
+  site.faults = faults(BackendFaultKind.TLS);
+  await site.serve(14, bad);
+  assert.deepEqual([site.list, site.route.readyBackends], [['critical route-errors'], 0]);
+  assert.match(site.route.error, /and 1 more: port 80 expects HTTPS/);
+  await site.updateService('web', { image: 'next' });
+  await site.serve(90, good);
+  assert.deepEqual(site.list, []);
+});
+
+test('route problems: certificates → listed if they fail or end soon, not while an order waits', async (t) => {
+  const site = await started(t);
+  const { ACME, SECRET } = HostCertificateIssuer;
+  const waits = AcmeProgress.create({ unreachableAt: timestampOfMs(site.clock.now()) });
+  const cases: readonly (readonly [number, Partial<HostCertificate>, string, RegExp])[] = [
+    [80, { acme: AcmeProgress.create() }, '', /^$/],
+    [80, { acme: waits, error: 'no answer' }, '', /^no answer$/],
+    [80, { acme: { ...waits, failures: 1 }, error: 'refused' }, 'warning', /^refused$/],
+    [13, { issuer: ACME }, '', /^$/],
+    [13, { issuer: SECRET }, 'warning', /^the certificate expires at /],
+    [-1, { issuer: SECRET }, 'critical', /expired at .*secret update tls/],
+    [15, { issuer: SECRET }, '', /^$/],
+  ];
+  for (const [leftDays, init, severity, error] of cases) {
+    await site.certify(leftDays, init);
+    await site.serve(20);
+    assert.deepEqual(site.list, severity === '' ? [] : [`${severity} certificate`]);
+    assert.match(site.route.error, error);
+  }
+});
+
+test('route problems: a proxy fails, or no node can serve → critical', async (t) => {
+  const site = await started(t);
+  site.proxyProblem = 'port 80 is taken';
+  await site.serve(20);
+  assert.deepEqual(site.list, ['critical proxy']);
+  await site.store.update((tx) => {
+    const description = NodeDescription.create({ hostname: 'n1' });
+    tx.update('node', { ...must(tx.node.get('n1'), 'added'), description });
+  });
+  await site.serve(20);
+  assert.match(site.problems.map(({ cause }) => cause).join(), /^no node serves routes[^,]*$/);
+});
+
+test('route problems: sound routes with traffic → no task is read', async (t) => {
+  const site = await started(t);
+  await site.serve(10, good);
+  const { view } = site.store;
+  const reads = t.mock.method(view.task, 'where');
+  assert.deepEqual(judgeRoutes({ view, nowMs: site.clock.now(), edge: site.edge }, new Set()), []);
+  assert.equal(reads.mock.callCount(), 0);
+});
