@@ -26,6 +26,8 @@ export const revisionsPerRouteMax = 32;
 export const requestsPerEntryMax = 1e9;
 /** The highest mean latency that counts; a stream may last this long. */
 export const latencyMsMax = 24 * 3_600_000;
+/** A route on which no greater share of the requests fails is sound. */
+export const errorShareMax = 0.05;
 /** Fewer answers do not tell how long those of a route usually take. */
 export const latencySamplesMin = 10;
 /** A node repeats its waiting requests every 2 s. They stop counting after this time without that. */

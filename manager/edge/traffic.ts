@@ -15,6 +15,7 @@ import {
 } from '#proto/model/edge/traffic-counts';
 import {
   bucketMs,
+  errorShareMax,
   latencyMsMax,
   latencySamplesMin,
   recentMs,
@@ -51,7 +52,7 @@ interface Counter {
   readonly buckets: Map<number, TrafficCounts>;
   /** When it last had a request, or its route and tasks. */
   usedAtMs: number;
-  /** When a request last failed, was abandoned, or waited in addition to the usual ones. */
+  /** When too many requests last failed or were abandoned, or more waited than usual. */
   troubledAtMs: number;
 }
 
@@ -86,7 +87,8 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
       counter.total = followedBy(counter.total, entry);
       const last = counter.waiting.get(nodeId);
       const usual = Math.min(entry.waiting, (entry.requests > 0 ? last?.count : last?.usual) ?? 0);
-      if (entry.errors + entry.abandoned + entry.waiting > usual) counter.troubledAtMs = nowMs;
+      const isFailing = entry.errors + entry.abandoned > errorShareMax * endedOf(entry);
+      if (isFailing || entry.waiting > usual) counter.troubledAtMs = nowMs;
       if (entry.waiting === 0) counter.waiting.delete(nodeId);
       else counter.waiting.set(nodeId, { count: entry.waiting, usual, atMs: nowMs });
       counter.usedAtMs = nowMs;
@@ -115,7 +117,7 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
     };
   }
 
-  /** The routes on which a request of the last minute has failed or has waited. */
+  /** The routes on which, within the last minute, too many requests have failed or some waited. */
   troubledRoutes(): RouteHistory[] {
     const nowMs = this.#clock.monotonic();
     const histories: RouteHistory[] = [];

@@ -1,5 +1,5 @@
 /** Tells from the last minute of a route whether its requests keep failing or hanging. Pure. */
-import { bucketMs } from '#manager/edge/limits';
+import { bucketMs, errorShareMax } from '#manager/edge/limits';
 import type { RouteHistory } from '#manager/edge/traffic';
 import { endedOf, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
 import { minuteMs, type Verdict } from './symptom.ts';
@@ -22,7 +22,7 @@ const failures = [
   {
     kind: 'route-errors',
     counter: 'errors',
-    shareMax: 0.05,
+    shareMax: errorShareMax,
     text: 'fail, or get a status of 500 or more',
   },
   {
