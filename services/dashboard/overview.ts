@@ -42,7 +42,11 @@ export interface ServiceRow extends StackedRow {
   /** Null unless the leader chooses `Replicas`. */
   readonly Autoscale: AutoscaleStatusJson | null;
   readonly Schedule: string;
+  /** Of a schedule. It is in the past while a run waits for the one before. */
+  readonly NextRun?: number;
   readonly Ports: readonly string[];
+  /** The names of the volumes in the spec, except templates. */
+  readonly Volumes?: readonly string[];
   /** Ids of the networks, secrets and configs in the spec. */
   readonly Uses: readonly string[];
   readonly UpdateState: string;
@@ -71,6 +75,8 @@ export interface TaskRow {
   /** Orders tasks whatever the clocks said. Absent if a manager of version 0.2.0 wrote the task. */
   readonly CreatedVersion?: number;
   readonly Error?: string;
+  /** The names of the volumes that the spec gives as templates. */
+  readonly Volumes?: readonly string[];
   /** The task has an earlier spec of its service, or belongs to an earlier run of its job. */
   readonly Outdated?: true;
 }

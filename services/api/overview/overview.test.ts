@@ -183,6 +183,33 @@ describe('overview feed', () => {
     assert.doesNotMatch(text, new RegExp(`hunter2|${Data}|SWMTKN`));
   });
 
+  it('a schedule and volumes → the next run, and the names with templates expanded', async (t) => {
+    const { api, until } = await startFeed(t);
+    const Mounts = ['data', 'cache-{{.Task.Slot}}'].map((Source, at) => ({
+      Type: 'volume',
+      Source,
+      Target: `/${at}`,
+    }));
+    await api.call('POST', '/services/create', {
+      body: webSpec({
+        Labels: { 'shoal.schedule': '@hourly' },
+        Mode: { ReplicatedJob: {} },
+        TaskTemplate: { ContainerSpec: { Image: 'web:1', Mounts } },
+      }),
+    });
+    await api.backend.store.update((tx) =>
+      tx.create('task', makeTask(must(tx.service.all()[0], 'created'), 2, TaskState.RUNNING, 0)),
+    );
+    const cluster = new Cluster();
+    for (const message of await until('Synced')) cluster.apply(message);
+    const { ID, Volumes, NextRun = 0, CreatedAt } = must(cluster.list('service')[0], 'sent');
+    assert.deepEqual(
+      [Volumes, cluster.tasksByService.get(ID)[0]?.Volumes],
+      [['data'], ['cache-2']],
+    );
+    assert.ok(NextRun > CreatedAt && NextRun % 3_600_000 === 0);
+  });
+
   it('the leader is lost → the feed goes on and says why; the manager restarts → it ends', async (t) => {
     const { api, until } = await startFeed(t);
     const { swarm, store } = api.backend;

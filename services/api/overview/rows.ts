@@ -10,6 +10,7 @@ import {
   type Secret,
   type Service,
   type Task,
+  type TaskSpec,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { routesOf } from '#proto/model/edge/routes';
@@ -20,10 +21,13 @@ import { conditionsOf } from '#proto/model/node/conditions';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { matchesSpec } from '#proto/model/revision/revision';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
+import { nextDueMs } from '#proto/model/schedule/status';
 import { settings } from '#proto/model/settings/table';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState, taskStateText } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
+import { namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { namesOn } from '#proto/model/volumes/names';
 import type {
   Kind,
   NetworkRow,
@@ -81,11 +85,20 @@ function portText({ publishedPort, targetPort, protocol }: PortConfig): string {
   return `${publishedPort || '*'}:${targetPort}/${keyOf(PortConfigProtocol, protocol).toLowerCase()}`;
 }
 
+function volumeSources(spec: TaskSpec | undefined): string[] {
+  return namedVolumeMounts(spec).map(({ source }) => source);
+}
+
+function isTemplate(source: string): boolean {
+  return source.includes('{{');
+}
+
 function serviceRow(service: Service): ServiceRow {
   const { spec, updateStatus, endpoint } = service;
   const container = spec?.task?.container;
   const mode = serviceModeOf(spec);
   const routes = routesOf(spec).map(({ key }) => key);
+  const volumes = volumeSources(spec?.task).filter((source) => !isTemplate(source));
   const uses = new Set([
     ...attachmentsOf(spec?.task, spec).map(({ target }) => target),
     ...(endpoint?.virtualIps ?? []).map(({ networkId }) => networkId),
@@ -103,6 +116,8 @@ function serviceRow(service: Service): ServiceRow {
         : (spec?.replicatedJob?.totalCompletions ?? null),
     Autoscale: autoscaleJson(service) ?? null,
     Schedule: spec?.annotations?.labels[settings.schedule.name] ?? '',
+    ...ifSet('NextRun', nextDueMs(service)),
+    ...(volumes.length === 0 ? {} : { Volumes: volumes }),
     Ports: (endpoint?.ports ?? []).map(portText),
     Uses: [...uses],
     UpdateState: updateStateText(updateStatus),
@@ -123,6 +138,8 @@ function isCurrent(view: ReadTx, task: Task, service: Service): boolean {
 function taskRow(task: Task, view: ReadTx, sees: StackFilter): TaskRow | undefined {
   const service = view.service.get(task.serviceId);
   if (service === undefined || !sees(stackOf(service.spec?.annotations))) return undefined;
+  const templates = volumeSources(task.spec).filter(isTemplate);
+  const volumes = namesOn(task, templates, view.node.get(task.nodeId));
   return {
     ID: task.id,
     ServiceID: task.serviceId,
@@ -134,6 +151,7 @@ function taskRow(task: Task, view: ReadTx, sees: StackFilter): TaskRow | undefin
     Since: msOfTimestamp(task.status?.timestamp),
     ...(task.meta?.createdVersion ? { CreatedVersion: task.meta.createdVersion } : {}),
     ...(task.status?.err ? { Error: task.status.err } : {}),
+    ...(volumes.length === 0 ? {} : { Volumes: volumes }),
     ...(isCurrent(view, task, service) ? {} : { Outdated: true }),
   };
 }

@@ -4,7 +4,8 @@ import type {
   OperationJson,
   VolumeBackupJson,
 } from '#services/api-types/storage';
-import { compareHealth, type Health } from './health.ts';
+import { compareHealth } from './health.ts';
+import type { Health } from './tone.ts';
 import { type ProblemList, worstHealth } from './problems.ts';
 import { capitalized, compareNames } from './text.ts';
 

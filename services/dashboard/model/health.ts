@@ -7,13 +7,7 @@ import type { NodeRow, ServiceRow, TaskRow } from '../overview.ts';
 import type { Cluster } from './cluster.ts';
 import { countHealth, type ProblemList, worstHealth } from './problems.ts';
 import { isPresent, isUp, isWanted, phaseOf } from './tasks.ts';
-
-export type Tone = 'good' | 'busy' | 'warn' | 'bad' | 'idle';
-
-export interface Health {
-  readonly label: string;
-  readonly tone: Tone;
-}
+import type { Health, Tone } from './tone.ts';
 
 interface Counts {
   readonly desired: number;

@@ -10,7 +10,7 @@ import { serviceHealth } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
 import { isPresent, moveText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
-import { usagePoint } from './usage.ts';
+import { chartsOf, usagePoint } from './usage.ts';
 
 function clusterOf(service: Partial<ServiceRow>, tasks: readonly Partial<TaskRow>[]): Cluster {
   const cluster = new Cluster();
@@ -123,6 +123,17 @@ describe('dashboard: figures and texts', () => {
       memoryBytes: 6,
       networkBytes: 5,
     });
+  });
+
+  it('the history of a service → a time for each step, and gaps stay gaps', () => {
+    const [cpu, , disk] = chartsOf({
+      ...{ Start: new Date(600_000).toISOString(), StepSeconds: 300, Missing: [] },
+      ...{ CPUs: [null, 0, 1.5], MemoryBytes: [null, 1, 1] },
+      ...{ DiskReadBytesPerSecond: [null, 0, 2], DiskWrittenBytesPerSecond: [null, 0, 3] },
+    });
+    assert.deepEqual(cpu?.seconds, [600, 900, 1200]);
+    assert.deepEqual(cpu?.values, [null, 0, 150]);
+    assert.deepEqual(disk?.values, [null, 0, 5]);
   });
 
   it('images, sizes and ages → short forms', () => {

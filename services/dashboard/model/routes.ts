@@ -1,9 +1,9 @@
 /** Sums up routes and the steps of a release. */
 import type { ReleaseJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
 import { holdText, isBlueGreen } from '#services/service-spec/release-text';
-import type { Health, Tone } from './health.ts';
+import type { Health, Tone } from './tone.ts';
 import { type ProblemList, worstHealth } from './problems.ts';
-import { ageText } from './text.ts';
+import { ageText, dueText } from './text.ts';
 
 /** Undefined for a wildcard, which is not an address. */
 export function routeUrl(route: string): string | undefined {
@@ -23,7 +23,7 @@ export function expiryOf({ Certificate }: RouteJson, nowMs: number): string {
   if (Certificate === undefined) return '';
   const leftMs = Date.parse(Certificate.NotAfter) - nowMs;
   if (leftMs <= 0) return `expired ${ageText(-leftMs)}`;
-  return `expires in ${ageText(Math.max(leftMs, 1_000)).replace(/ ago$/, '')}`;
+  return `expires ${dueText(Math.max(leftMs, 1_000))}`;
 }
 
 export function revisionText({ Revision, Canary }: RouteTrafficJson): string {

@@ -36,6 +36,18 @@ export function ageText(ms: number): string {
   return `${Math.floor(distanceMs / unit[1])} ${unit[0]} ${direction}`;
 }
 
+/** `in 3 h`, for a time that is planned. */
+export function dueText(leftMs: number): string {
+  return leftMs < 1_000 ? 'due now' : `in ${ageText(leftMs).replace(/ ago$/, '')}`;
+}
+
+/** Joins words as a POSIX shell would read them. */
+export function shellText(words: readonly string[]): string {
+  return words
+    .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))
+    .join(' ');
+}
+
 export function withoutDigest(image: string): string {
   return image.split('@', 1)[0] ?? '';
 }

@@ -1,5 +1,52 @@
-/** Turns the reports of `/shoal/v1/services/{id}/stats` into the points of charts. */
+/** Turns the reports of tasks, and the history of the last day, into the points of charts. */
 import type { StatsJson } from '#services/api-types/tasks';
+import type { NodeUsageJson, ServiceUsageJson, UsageSeriesJson } from '#services/api-types/usage';
+import { bytesText } from './text.ts';
+
+export interface ChartData {
+  readonly title: string;
+  readonly seconds: readonly number[];
+  readonly values: UsageSeriesJson;
+  readonly unit: 'percent' | 'bytes' | 'bytes/s';
+  /** The top of the scale, if the values have a limit. */
+  readonly capacity?: number | undefined;
+}
+
+export function usageText(unit: ChartData['unit'], value: number): string {
+  if (unit === 'percent') return `${Number(value.toFixed(value < 10 ? 2 : 0))}%`;
+  return bytesText(value) + (unit === 'bytes' ? '' : '/s');
+}
+
+export const cpuTitle = 'CPU, 100% is one core';
+
+export function chartsOf(history: NodeUsageJson | ServiceUsageJson): readonly ChartData[] {
+  const { Start, StepSeconds, CPUs, MemoryBytes } = history;
+  const seconds = CPUs.map((_, at) => Date.parse(Start) / 1000 + at * StepSeconds);
+  const chart = (
+    title: string,
+    unit: ChartData['unit'],
+    values: UsageSeriesJson,
+    capacity?: number,
+  ): ChartData => ({ title, unit, values, capacity, seconds });
+  const percents = CPUs.map((cpus) => cpus && 100 * cpus);
+  if ('DiskUsedBytes' in history) {
+    const { Capacity, DiskUsedBytes } = history;
+    return [
+      chart(cpuTitle, 'percent', percents, Capacity && 100 * Capacity.CPUs),
+      chart('Memory', 'bytes', MemoryBytes, Capacity?.MemoryBytes),
+      chart('Disk', 'bytes', DiskUsedBytes, Capacity?.DiskBytes),
+    ];
+  }
+  const disk = history.DiskReadBytesPerSecond.map((read, at) => {
+    const written = history.DiskWrittenBytesPerSecond[at] ?? null;
+    return read === null ? written : read + (written ?? 0);
+  });
+  return [
+    chart(cpuTitle, 'percent', percents),
+    chart('Memory', 'bytes', MemoryBytes),
+    chart('Disk, read and written', 'bytes/s', disk),
+  ];
+}
 
 /** Sums over the tasks. */
 export interface UsagePoint {

@@ -115,12 +115,15 @@ export function dashboardTests(): void {
     await see('seen.1', '[aria-label=w1] .running');
   });
 
-  it('markup in a log → shown as text; usage → a chart', async () => {
+  it('markup in a log → shown as text; usage → a chart; settings → the command', async () => {
     await goTo('seen');
     await tab('logs');
     await see(markup, '[role=log]');
     await tab('usage');
     await page.locator('figure canvas').first().waitFor();
+    await tab('settings');
+    await see(markup, '.settings');
+    await see('node.hostname==w1', '.settings');
   });
 
   it('a terminal on another node → runs commands; leaving it ends them', async () => {
@@ -197,6 +200,8 @@ export function dashboardTests(): void {
   it('a phone → no page is wider than the screen', async () => {
     await page.setViewportSize({ width: 360, height: 740 });
     for (const [title, text] of Object.entries({
+      Status: 'Advice',
+      Volumes: 'No backup target yet',
       Events: 'active → drain',
       Networks: 'ingress',
       Services: 'whoami:1',
@@ -207,6 +212,13 @@ export function dashboardTests(): void {
       assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 360, title);
       assert.ok(await page.evaluate(menuFits), 'the menu is cut off');
     }
+  });
+
+  it('the service stays down → the first page lists it, and its badge names the problem', async () => {
+    await section('Status');
+    const listed = page.locator('[aria-label=Problems] [data-kind=missing-replicas]');
+    await listed.getByRole('link', { name: 'seen' }).click();
+    await see('Missing replicas', '.page-head .bad');
   });
 
   it('Ctrl-C → the command ends, and the page marks its picture as outdated', async () => {

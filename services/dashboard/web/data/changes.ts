@@ -2,6 +2,7 @@
 import { messageOf } from '#lib/errors';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { BackupRunJson } from '#services/api-types/storage';
 import { distributionPath, withPinnedImage } from '#services/service-spec/pinned-image';
 import { get, post } from './api.ts';
 
@@ -42,6 +43,16 @@ export function restart(serviceId: string): Promise<Warnings> {
     spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;
     return spec;
   });
+}
+
+/** Resolves when the backup has begun. */
+export async function backUp(Volume: string, Node: string): Promise<Warnings> {
+  const { Operations, Errors } = await post<BackupRunJson>('/shoal/v1/backups/run', {
+    Volume,
+    Node,
+  });
+  if (Operations.length === 0) throw new Error(Errors.join('\n') || 'No backup has begun.');
+  return Errors;
 }
 
 /** Undefined if the image names its digest. */

@@ -1,4 +1,4 @@
-/** One node: its machine, its tasks and its availability. */
+/** One node: its machine, its use, its tasks and its availability. */
 import type { VNode } from 'preact';
 import type { Cluster } from '../../model/cluster.ts';
 import { nodeHealth } from '../../model/health.ts';
@@ -7,12 +7,13 @@ import { bytesText, counted } from '../../model/text.ts';
 import type { NodeRow } from '../../overview.ts';
 import { setAvailability } from '../data/changes.ts';
 import { useLive } from '../data/live.ts';
+import { backupFact, useBackups } from '../parts/backups.tsx';
+import { DayCharts } from '../parts/day-charts.tsx';
 import { Action, type Closable, Confirm } from '../parts/dialog.tsx';
 import { Facts, NotFound, Notice, PageHead } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge } from '../parts/status.tsx';
 import { TaskTable } from '../parts/task-table.tsx';
-import { backupFact, useBackups } from './backups.tsx';
 
 export function roleText({ managers }: Cluster, { ID, Role }: NodeRow): string {
   return managers.Leader === ID ? 'leader' : Role;
@@ -78,7 +79,7 @@ function AvailabilityDialog({
 
 export function NodePage({ id }: { readonly id: string }): VNode {
   const { cluster, user } = useLive();
-  const volumes = useBackups().value?.Volumes ?? [];
+  const volumes = useBackups();
   const node = cluster.rows.node.get(id);
   if (node === undefined) return <NotFound what={`node "${id}"`} />;
   const offered = choices.filter(
@@ -120,6 +121,8 @@ export function NodePage({ id }: { readonly id: string }): VNode {
             .join(', '),
         }}
       />
+      <DayCharts of={`nodes/${id}`} />
+      <h2>Tasks</h2>
       <TaskTable tasks={cluster.tasksByNode.get(id)} />
     </>
   );

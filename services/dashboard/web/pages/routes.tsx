@@ -88,7 +88,9 @@ function RouteTable({
         State: (route) => (
           <div>
             <Badge {...routeHealth(problems, route)} />
-            {route.Error && <p class="detail">{route.Error}</p>}
+            {route.Error && problems.ofRoute(route).length === 0 && (
+              <p class="detail">{route.Error}</p>
+            )}
           </div>
         ),
         Backends: ({ ReadyBackends, DesiredBackends }) => `${ReadyBackends}/${DesiredBackends}`,

@@ -1,7 +1,7 @@
 /** The first page: whether all is well, the problems and advice. */
 import type { VNode } from 'preact';
 import type { StatusJson } from '#services/api-types/status';
-import type { Tone } from '../../model/health.ts';
+import type { Tone } from '../../model/tone.ts';
 import { countHealth } from '../../model/problems.ts';
 import { capitalized } from '../../model/text.ts';
 import { get } from '../data/api.ts';
@@ -24,13 +24,10 @@ function verdictOf({ cluster, user, problemsError }: Live): readonly [Tone, stri
   }
   if (!problems.isKnown) return ['idle', 'Asking the leader…', 'It keeps the list of problems.'];
   const count = countHealth(problems.all);
-  if (count !== undefined) return [count.tone, count.label, 'Each ends soon after its cause.'];
+  if (count !== undefined)
+    return [count.tone, count.label, 'The worst come first, each with what follows from it.'];
   const scope = user.Stacks.length > 0 ? 'your stacks or the nodes' : 'the swarm';
-  return [
-    'good',
-    'All is well',
-    `Nothing in ${scope} has been wrong for long enough to be listed.`,
-  ];
+  return ['good', 'All is well', `The leader finds no problem in ${scope}.`];
 }
 
 export function StatusPage(): VNode {
@@ -41,7 +38,7 @@ export function StatusPage(): VNode {
   const [tone, title, text] = verdictOf(live);
   return (
     <>
-      <PageHead title="Status" note="What needs attention, as shoal status and alerts say it." />
+      <PageHead title="Status" note="What needs attention, as it changes." />
       <div class={`verdict ${tone}`} role="status">
         <h2>{title}</h2>
         <p>{text}</p>

@@ -1,7 +1,7 @@
 /** The pieces that every page is made of. */
 import type { ComponentChildren, VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
-import type { Tone } from '../../model/health.ts';
+import type { Tone } from '../../model/tone.ts';
 import { Icon } from './icon.tsx';
 
 export interface Parent {

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { SwarmProblemJson } from '#services/api-types/status';
-import { groupsOf, type Problems, severityHealth } from '../../model/problems.ts';
+import { groupsOf, kindText, type Problems, severityHealth } from '../../model/problems.ts';
 import { capitalized, numberText } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
@@ -26,14 +26,16 @@ function Problem({ problem }: { readonly problem: SwarmProblemJson }): VNode {
       <div>
         <p class="row spread">
           <span>
-            <span class="muted">{capitalized(object.Type.replace('-', ' '))}</span>{' '}
+            {object.Name && (
+              <span class="muted">{capitalized(object.Type.replace('-', ' '))} </span>
+            )}
             <a class="name" href={linkOf(problem)}>
-              {object.Name || 'as a whole'}
+              {object.Name || 'The swarm'}
             </a>
           </span>
           {Since && (
             <span class="detail">
-              began <Age ms={Date.parse(Since)} />
+              {kindText(problem)}, began <Age ms={Date.parse(Since)} />
             </span>
           )}
         </p>

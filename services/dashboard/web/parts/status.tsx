@@ -1,8 +1,9 @@
 /** Small signs of state. Each has a text, so that colour is never the only sign. */
 import type { VNode } from 'preact';
-import { hasRollout, isJob, serviceHealth, type Tone } from '../../model/health.ts';
+import { hasRollout, isJob, serviceHealth } from '../../model/health.ts';
+import type { Tone } from '../../model/tone.ts';
 import type { Phase } from '../../model/tasks.ts';
-import { ageText, numberText } from '../../model/text.ts';
+import { ageText, dueText, numberText } from '../../model/text.ts';
 import type { ServiceRow } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 
@@ -22,6 +23,10 @@ export function Badge({
 
 export function Age({ ms }: { readonly ms: number }): VNode {
   return <time title={new Date(ms).toString()}>{ageText(useLive().nowMs - ms)}</time>;
+}
+
+export function Due({ ms }: { readonly ms: number }): VNode {
+  return <time title={new Date(ms).toString()}>{dueText(ms - useLive().nowMs)}</time>;
 }
 
 /** A bar of the tasks of a service, in the colours of the cluster's picture. */

@@ -63,12 +63,15 @@ export function Reasons({ service }: OfService): VNode {
   );
   // The steps of a sound rollout pass too quickly to be read.
   const problems = value?.Problems.filter(({ NeedsAction }) => NeedsAction || !hasRollout(service));
+  // A single reason without details would only repeat the listed problem.
+  const isListed = cluster.problems
+    .ofService(service.ID)
+    .some((one) => one.Object.Type === 'service');
+  const isRepeat = isListed && problems?.length === 1 && problems[0]?.Refusals.length === 0;
   return (
     <>
       <Notice>{error}</Notice>
-      {problems?.map((problem) => (
-        <Problem key={problem.Reason} {...problem} />
-      ))}
+      {!isRepeat && problems?.map((problem) => <Problem key={problem.Reason} {...problem} />)}
     </>
   );
 }

@@ -5,29 +5,31 @@ import { rollbackText, serviceHealth } from '../../model/health.ts';
 import { withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
-import { backupFact, useBackups } from '../pages/backups.tsx';
 import { RouteLink, ServiceRoutes } from '../pages/routes.tsx';
 import { modeText } from '../pages/services.tsx';
+import { backupFact, useBackups } from '../parts/backups.tsx';
+import { DayCharts } from '../parts/day-charts.tsx';
 import { Facts, NotFound, Notice, PageHead } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
-import { Badge, type OfService, Progress } from '../parts/status.tsx';
+import { Badge, Due, type OfService, Progress } from '../parts/status.tsx';
 import { TaskTable } from '../parts/task-table.tsx';
 import { ServiceActions } from './actions.tsx';
 import { History } from './history.tsx';
 import { Logs } from './logs.tsx';
 import { Reasons } from './reasons.tsx';
 import { Release } from './release.tsx';
+import { Settings } from './settings.tsx';
 import { TerminalTab } from './terminal.tsx';
 import { Usage } from './usage.tsx';
 
-const tabs = ['tasks', 'logs', 'history', 'usage', 'terminal', 'routes'];
+const tabs = ['tasks', 'logs', 'history', 'usage', 'terminal', 'settings', 'routes'];
 /** The tab of the routes has all of them. */
 const routesMax = 3;
 
 function ServiceFacts({ service }: OfService): VNode {
   const { cluster } = useLive();
-  const { Image, Stack, Schedule, Ports, Routes, Uses } = service;
-  const volumes = useBackups().value?.Volumes ?? [];
+  const { Image, Stack, Schedule, NextRun, Ports, Routes, Uses } = service;
+  const volumes = useBackups();
   const used = (kind: 'network' | 'secret' | 'config'): string =>
     Uses.flatMap((id) => cluster.rows[kind].get(id)?.Name ?? []).join(', ');
   return (
@@ -38,6 +40,7 @@ function ServiceFacts({ service }: OfService): VNode {
         Mode: modeText(service),
         'Last scaled': service.Autoscale?.Reason,
         Schedule,
+        'Next run': NextRun && <Due ms={NextRun} />,
         Stack: Stack && <a href={href('stacks', Stack)}>{Stack}</a>,
         Ports: Ports.join(', '),
         Routes: Routes && (
@@ -111,7 +114,14 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
       {shown === 'logs' && <Logs service={service} taskId={taskId} />}
       {shown === 'history' && <History service={service} />}
       {shown === 'routes' && <ServiceRoutes service={service} />}
-      {shown === 'usage' && <Usage key={service.ID} service={service} />}
+      {shown === 'usage' && (
+        <>
+          <DayCharts of={`services/${service.ID}`} />
+          <h2>Now</h2>
+          <Usage key={service.ID} service={service} />
+        </>
+      )}
+      {shown === 'settings' && <Settings service={service} />}
       {shown === 'terminal' && <TerminalTab key={taskId} service={service} taskId={taskId} />}
     </>
   );

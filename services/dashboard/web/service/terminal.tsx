@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
-import type { Health } from '../../model/health.ts';
+import type { Health } from '../../model/tone.ts';
 import { Notice } from '../parts/layout.tsx';
 import { Badge } from '../parts/status.tsx';
 import { type OfTask, TaskSelect } from './task-select.tsx';

@@ -1,4 +1,4 @@
-/** Processor, memory and network use of a service since the tab was opened. */
+/** Processor, memory and network use of a service since the tab was opened, and of each task. */
 
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -6,7 +6,13 @@ import { systemClock } from '#lib/clock';
 import { messageOf } from '#lib/errors';
 import type { StatsJson } from '#services/api-types/tasks';
 import { bytesText } from '../../model/text.ts';
-import { cpuPercentOf, type UsagePoint, usagePoint } from '../../model/usage.ts';
+import {
+  cpuPercentOf,
+  cpuTitle,
+  type UsagePoint,
+  usagePoint,
+  usageText,
+} from '../../model/usage.ts';
 import { open, readJsonLines } from '../data/api.ts';
 import { useLoad, useStream } from '../data/hooks.ts';
 import { Empty, Notice, Pending } from '../parts/layout.tsx';
@@ -16,18 +22,10 @@ import { Table } from '../parts/table.tsx';
 /** Ten minutes. */
 const pointsMax = 600;
 
-function percentText(value: number): string {
-  return `${Number(value.toFixed(2))}%`;
-}
-
 const charts = [
-  { title: 'CPU, 100% is one core', field: 'cpuPercent', format: percentText },
-  { title: 'Memory', field: 'memoryBytes', format: bytesText },
-  {
-    title: 'Network, in and out',
-    field: 'networkBytes',
-    format: (bytes: number): string => `${bytesText(bytes)}/s`,
-  },
+  { title: cpuTitle, field: 'cpuPercent', unit: 'percent' },
+  { title: 'Memory', field: 'memoryBytes', unit: 'bytes' },
+  { title: 'Network, in and out', field: 'networkBytes', unit: 'bytes/s' },
 ] as const;
 
 export function Usage({ service }: OfService): VNode {
@@ -35,7 +33,7 @@ export function Usage({ service }: OfService): VNode {
     report?: StatsJson;
     points: readonly UsagePoint[];
   }>({ points: [] });
-  const library = useLoad(() => import('./chart.tsx'), 'chart');
+  const library = useLoad(() => import('../parts/chart.tsx'), 'chart');
   const error = useStream(async (signal, onOpen) => {
     let previous: StatsJson | undefined;
     await readJsonLines<StatsJson>(
@@ -61,13 +59,12 @@ export function Usage({ service }: OfService): VNode {
   const seconds = points.map(({ timeMs }) => timeMs / 1000);
   return (
     <>
-      <Notice tone="warn">{report.Problems.join('\n')}</Notice>
+      <Notice tone="idle">{report.Problems.join('\n')}</Notice>
       <div class="charts">
         {charts.map(({ field, ...chart }) => (
           <Chart
             key={field}
             {...chart}
-            isBytes={field !== 'cpuPercent'}
             seconds={seconds}
             values={points.map((point) => point[field])}
           />
@@ -79,7 +76,7 @@ export function Usage({ service }: OfService): VNode {
         columns={{
           Task: ({ Name }) => <b>{Name.split('.', 2).join('.')}</b>,
           Node: ({ Node }) => Node,
-          CPU: ({ Usage }) => Usage && percentText(cpuPercentOf(Usage.CpuNanoseconds)),
+          CPU: ({ Usage }) => Usage && usageText('percent', cpuPercentOf(Usage.CpuNanoseconds)),
           Memory: ({ Usage }) => Usage && bytesText(Usage.Memory),
           Received: ({ Usage }) => Usage && bytesText(Usage.Received),
           Sent: ({ Usage }) => Usage && bytesText(Usage.Sent),

@@ -2,12 +2,11 @@
 import type { VNode } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
-import type { Health } from '../../model/health.ts';
+import type { Health } from '../../model/tone.ts';
 import { capitalized } from '../../model/text.ts';
 import { hasStatus } from '../data/api.ts';
 import { LiveContext, useOverview } from '../data/live.ts';
 import { useRoute } from '../data/route.ts';
-import { BackupsPage } from '../pages/backups.tsx';
 import { ClusterPage } from '../pages/cluster.tsx';
 import { DataPage } from '../pages/data.tsx';
 import { EventsPage } from '../pages/events.tsx';
@@ -17,6 +16,7 @@ import { RoutesPage } from '../pages/routes.tsx';
 import { ServicesPage } from '../pages/services.tsx';
 import { StackPage, StacksPage } from '../pages/stacks.tsx';
 import { StatusPage } from '../pages/status.tsx';
+import { VolumesPage } from '../pages/volumes.tsx';
 import { NotFound, Notice, type Parent, Pending } from '../parts/layout.tsx';
 import { ServicePage } from '../service/service.tsx';
 import { useShortcuts } from './keys.tsx';
@@ -40,7 +40,7 @@ function pageOf([section = '', name = '', tab = 'tasks', taskId = '']: readonly 
       return <NodePage id={name} />;
     case 'backups':
     case 'volumes':
-      return <BackupsPage />;
+      return <VolumesPage />;
     case 'services':
       return name === '' ? <ServicesPage /> : <ServicePage name={name} tab={tab} taskId={taskId} />;
     case 'stacks':

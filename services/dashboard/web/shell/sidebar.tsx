@@ -1,7 +1,7 @@
 /** The menu, the user and the state of the connection. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Health } from '../../model/health.ts';
+import type { Health } from '../../model/tone.ts';
 import { countHealth } from '../../model/problems.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';

@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
+import { type ChartData, usageText } from '../../model/usage.ts';
 
 const heightPixels = 150;
 const secondsMin = 60;
@@ -14,18 +15,18 @@ const axis: uPlot.Axis = {
 };
 const powersOfTwo = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
-export interface ChartProps {
-  readonly title: string;
-  readonly seconds: number[];
-  readonly values: number[];
-  readonly isBytes: boolean;
-  format(value: number): string;
+/** A value between two gaps has no line, so it gets a dot. */
+function lonePoints({ data: [, values = []] }: uPlot): number[] {
+  const isGap = (at: number): boolean => typeof values[at] !== 'number';
+  return [...values.keys()].filter((at) => !isGap(at) && isGap(at - 1) && isGap(at + 1));
 }
 
 function optionsOf(
-  { format, isBytes }: ChartProps,
+  { unit, capacity, seconds }: ChartData,
   onPoint: (index: number | undefined) => void,
 ): uPlot.Options {
+  const isBytes = unit !== 'percent';
+  const isLong = (seconds.at(-1) ?? 0) - (seconds[0] ?? 0) > 3_600;
   return {
     width: 0,
     height: heightPixels,
@@ -35,25 +36,34 @@ function optionsOf(
     cursor: { y: false, drag: { x: false } },
     scales: {
       x: { range: (_, min, max) => [Math.min(min, max - secondsMin), max] },
-      y: { range: (_, _min, max) => [0, Math.max(isBytes ? 1024 : 1, max * 1.2)] },
+      y: { range: (_, _min, max) => [0, capacity || Math.max(isBytes ? 1024 : 1, max * 1.2)] },
     },
     axes: [
-      { ...axis, size: 24, space: 60, values: '{HH}:{mm}:{ss}' },
+      { ...axis, size: 24, space: 60, values: isLong ? '{HH}:{mm}' : '{HH}:{mm}:{ss}' },
       {
         ...axis,
-        size: 62,
-        values: (_, ticks) => ticks.map(format),
+        size: 68,
+        values: (_, ticks) => ticks.map((tick) => usageText(unit, tick)),
         ...(isBytes ? { incrs: powersOfTwo } : {}),
       },
     ],
-    series: [{}, { stroke: '#3b82f6', fill: '#3b82f622', width: 2, points: { show: false } }],
+    series: [
+      {},
+      {
+        stroke: '#3b82f6',
+        fill: '#3b82f622',
+        width: 2,
+        points: { show: false, filter: lonePoints, size: 6, fill: '#3b82f6' },
+      },
+    ],
     hooks: { setCursor: [({ cursor }) => onPoint(cursor.idx ?? undefined)] },
   };
 }
 
 /** The figure is that of the point under the pointer, or else the newest. */
-export function Chart(props: ChartProps): VNode {
-  const { title, seconds, values, format } = props;
+export function Chart(props: ChartData): VNode {
+  const { title, seconds, values, unit, capacity } = props;
+  const data: uPlot.AlignedData = [[...seconds], [...values]];
   const [index, setIndex] = useState<number | undefined>(undefined);
   const element = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
@@ -62,7 +72,7 @@ export function Chart(props: ChartProps): VNode {
     if (parent === null) return undefined;
     const made = new uPlot(
       { ...optionsOf(props, setIndex), width: parent.clientWidth },
-      [seconds, values],
+      data,
       parent,
     );
     const observer = new ResizeObserver(() =>
@@ -75,12 +85,18 @@ export function Chart(props: ChartProps): VNode {
       made.destroy();
     };
   }, []);
-  useLayoutEffect(() => plot.current?.setData([seconds, values]), [seconds.at(-1)]);
+  useLayoutEffect(() => plot.current?.setData(data), [seconds.at(-1), values.at(-1)]);
+  const at = index ?? values.findLastIndex((each) => each !== null);
+  const value = values[at] ?? null;
+  // The newest step may be just beginning.
+  const isEarlier = index !== undefined || at < values.length - 2;
   return (
     <figure class="card total">
       <figcaption>
         <p>{title}</p>
-        <b>{format(values.at(index ?? -1) ?? 0)}</b>
+        <b>{value === null ? '–' : usageText(unit, value)}</b>
+        {capacity ? ` of ${usageText(unit, capacity)}` : ''}
+        {isEarlier && ` at ${new Date(1000 * (seconds[at] ?? 0)).toTimeString().slice(0, 5)}`}
       </figcaption>
       <div ref={element} />
     </figure>

@@ -1,0 +1,243 @@
+/** The volumes of all nodes with their backups, the backup targets, and the recent operations. */
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { NodeVolumeJson } from '#services/api-types/node';
+import type {
+  BackupStatusJson,
+  BackupTargetJson,
+  OperationJson,
+} from '#services/api-types/storage';
+import { operationHealth, targetHealth } from '../../model/backups.ts';
+import type { Health } from '../../model/tone.ts';
+import { capitalized, counted, matches } from '../../model/text.ts';
+import {
+  isOpen,
+  mayBackUp,
+  operationText,
+  type VolumeRow,
+  volumeRows,
+  volumeUsers,
+} from '../../model/volumes.ts';
+import { get } from '../data/api.ts';
+import { useLoad } from '../data/hooks.ts';
+import { useLive } from '../data/live.ts';
+import { href } from '../data/route.ts';
+import { BackUpDialog, BackupsDialog, backupsMs, LastBackup } from '../parts/backups.tsx';
+import { Empty, Filter, Notice, PageHead, Pending } from '../parts/layout.tsx';
+import { ProblemCards } from '../parts/problem-list.tsx';
+import { Age, Badge, Due } from '../parts/status.tsx';
+import { Table } from '../parts/table.tsx';
+import { ServiceLinks } from './services.tsx';
+
+interface VolumesJson {
+  readonly Volumes: readonly NodeVolumeJson[];
+  readonly Warnings?: readonly string[];
+}
+
+interface Opened {
+  readonly Dialog: typeof BackUpDialog;
+  readonly volume: VolumeRow;
+}
+
+function State({
+  health,
+  text,
+}: {
+  readonly health: Health;
+  readonly text?: string | undefined;
+}): VNode {
+  return (
+    <div>
+      <Badge {...health} />
+      {text && <p class="detail">{text}</p>}
+    </div>
+  );
+}
+
+function VolumeState({ volume }: { readonly volume: VolumeRow }): VNode {
+  const { health, backup, operation } = volume;
+  if (operation && isOpen(operation)) {
+    const label = `${capitalized(operation.Kind)}: ${operation.Phase}`;
+    return <State health={{ label, tone: 'busy' }} text={operationText(operation)} />;
+  }
+  const failure = operation?.Error && `The last ${operation.Kind} failed: ${operation.Error}`;
+  // The list above the table has the cause.
+  const isListed = health.tone === 'warn' || health.tone === 'bad';
+  return (
+    <State health={health} text={isListed ? '' : (backup?.Warning ?? backup?.Error ?? failure)} />
+  );
+}
+
+interface VolumeTableProps {
+  readonly volumes: readonly VolumeRow[];
+  readonly query: string;
+  onOpen(opened: Opened): void;
+}
+
+function VolumeTable({ volumes, query, onOpen }: VolumeTableProps): VNode {
+  const { cluster, user } = useLive();
+  const usersOf = volumeUsers(cluster);
+  const fits = (volume: VolumeRow): boolean =>
+    matches(
+      query,
+      volume.Name,
+      volume.Hostname,
+      volume.health.label,
+      ...usersOf(volume).map(({ Name }) => Name),
+    );
+  return (
+    <Table
+      rows={volumes.filter(fits)}
+      empty={<Empty>No volumes to show.</Empty>}
+      columns={{
+        Volume: (volume) => (
+          <div>
+            <b>{volume.Name}</b>
+            <p class="detail">
+              on{' '}
+              {volume.NodeState === 'removed' ? (
+                volume.Hostname
+              ) : (
+                <a href={href('nodes', volume.NodeID)}>{volume.Hostname}</a>
+              )}
+              {volume.NodeState !== 'ready' && `, which is ${volume.NodeState}`}
+              {volume.note && `, ${volume.note}`}
+            </p>
+          </div>
+        ),
+        Services: (volume) => <ServiceLinks services={usersOf(volume)} />,
+        State: (volume) => <VolumeState volume={volume} />,
+        'Last backup': ({ backup }) => (
+          <div>
+            <LastBackup backup={backup?.LastBackup} />
+            {backup?.NextAt && (
+              <p class="detail" title={backup.Schedule}>
+                next <Due ms={Date.parse(backup.NextAt)} />
+              </p>
+            )}
+          </div>
+        ),
+        Actions: (volume) =>
+          (mayBackUp(user, volume) || volume.backup?.LastBackup) && (
+            <span class="row actions">
+              {mayBackUp(user, volume) && (
+                <button
+                  type="button"
+                  disabled={
+                    volume.NodeState !== 'ready' ||
+                    (volume.operation && isOpen(volume.operation)) === true
+                  }
+                  onClick={() => onOpen({ Dialog: BackUpDialog, volume })}
+                >
+                  Back up now
+                </button>
+              )}
+              {volume.backup?.LastBackup && (
+                <button type="button" onClick={() => onOpen({ Dialog: BackupsDialog, volume })}>
+                  Backups
+                </button>
+              )}
+            </span>
+          ),
+      }}
+    />
+  );
+}
+
+function TargetTable({ targets }: { readonly targets: readonly BackupTargetJson[] }): VNode | null {
+  const { user, cluster } = useLive();
+  if (targets.length === 0 && user.Role !== 'admin') return null;
+  return (
+    <Table
+      rows={targets.map((target) => ({ ...target, ID: target.Name }))}
+      empty={
+        <Empty command="shoal backup target create NAME --url URL --password-secret SECRET">
+          No backup target yet.
+        </Empty>
+      }
+      columns={{
+        'Backup target': ({ Name, URL }) => (
+          <div>
+            <b>{Name}</b>
+            {URL && <p class="detail">{URL}</p>}
+          </div>
+        ),
+        State: (target) => (
+          <State health={targetHealth(cluster.problems, target)} text={target.Warning} />
+        ),
+        'Cluster state': ({ LastStateBackup }) => <LastBackup backup={LastStateBackup} />,
+      }}
+    />
+  );
+}
+
+function Operations({
+  all,
+  query,
+}: {
+  readonly all: readonly OperationJson[];
+  readonly query: string;
+}): VNode | null {
+  const rows = all
+    .map((each) => ({ ...each, names: each.Volumes.map(({ Name }) => Name).join(', ') }))
+    .filter(({ names, From, To }) => matches(query, names, From.Hostname, To.Hostname))
+    .reverse();
+  if (all.length === 0) return null;
+  return (
+    <Table
+      rows={rows}
+      empty={<Empty>No operation matches.</Empty>}
+      columns={{
+        Operation: ({ Kind, names }) => (
+          <span>
+            {Kind} <b>{names}</b>
+          </span>
+        ),
+        Node: ({ From, To }) =>
+          From.NodeID === To.NodeID ? To.Hostname : `${From.Hostname} → ${To.Hostname}`,
+        State: (each) => <State health={operationHealth(each)} text={operationText(each)} />,
+        Started: ({ CreatedAt }) => <Age ms={Date.parse(CreatedAt)} />,
+      }}
+    />
+  );
+}
+
+export function VolumesPage(): VNode {
+  const { cluster, nowMs } = useLive();
+  const [query, setQuery] = useState('');
+  const [opened, setOpened] = useState<Opened | undefined>(undefined);
+  // Progress is asked for more often than the rest, and at once after a dialog.
+  const progress = [cluster.managers, opened];
+  const operations =
+    useLoad(get<OperationJson[]>, '/shoal/v1/volume-operations', progress).value ?? [];
+  const causes = [Math.floor(nowMs / backupsMs), operations.map(({ Phase }) => Phase).join()];
+  const status = useLoad(get<BackupStatusJson>, '/shoal/v1/backups/status', causes);
+  const { value, error } = useLoad(get<VolumesJson>, '/shoal/v1/volumes', causes);
+  const { problems } = cluster;
+  const backups = status.value?.Volumes ?? [];
+  return (
+    <>
+      <PageHead title="Volumes" note={value ? counted(value.Volumes.length, 'volume') : ''}>
+        <Filter label="Filter volumes" value={query} onChange={setQuery} />
+      </PageHead>
+      <ProblemCards
+        problems={[...problems.ofType('volume'), ...problems.ofType('backup-target')]}
+      />
+      <Notice tone="idle">{value?.Warnings?.join('\n')}</Notice>
+      {value === undefined || status.value === undefined ? (
+        <Pending error={error ?? status.error} />
+      ) : (
+        <>
+          <VolumeTable
+            volumes={volumeRows(cluster, { volumes: value.Volumes, backups, operations })}
+            query={query}
+            onOpen={setOpened}
+          />
+          <TargetTable targets={status.value.Targets} />
+          <Operations all={operations} query={query} />
+        </>
+      )}
+      {opened && <opened.Dialog volume={opened.volume} onClose={() => setOpened(undefined)} />}
+    </>
+  );
+}
