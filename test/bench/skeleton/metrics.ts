@@ -127,6 +127,8 @@ const idle: readonly Metric[] = [
   { id: 'cpuIdle', what: 'CPU per node, idle', unit: 'ms/s', goal: ratioAtMost(0.7) },
   { id: 'cpuIdleWorker', what: '  workers only', unit: 'ms/s' },
   { id: 'cpuIdle100', what: '  with 100 tasks', unit: 'ms/s', goal: ratioAtMost(0.9) },
+  { id: 'cpuIdleServices', what: '  with 1,000 services', unit: 'ms/s' },
+  { id: 'status1000', what: 'shoal status, 1,000 services', unit: 's', goal: valueAtMost(0.5) },
   {
     id: 'memoryIdle',
     what: 'memory, largest manager, idle',

@@ -8,6 +8,7 @@ import {
 } from '../nomad/measurements.ts';
 import { idle, idleWithTasks } from './idle.ts';
 import { leaderCut, leaderKilled } from './leader-loss.ts';
+import { idleWithServices, status } from './many-services.ts';
 import type { Measurement } from './measurement.ts';
 import { metrics, nomadGoals } from './metrics.ts';
 import { hundredReplicas, oneNode, tenReplicas } from './replicas.ts';
@@ -30,6 +31,8 @@ const measurements: readonly Measurement[] = [
   oneNode,
   rollingUpdate,
   idleWithTasks,
+  idleWithServices,
+  status,
   restart,
   { ...writes, nomad: nomadWrites },
   { ...leaderKilled, nomad: nomadLeaderKilled },

@@ -1,0 +1,60 @@
+/** Measures what 1,000 services cost an idle cluster, and how long `shoal status` takes with them. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { mapInBatches } from '#lib/slices';
+import { median } from '../../measure/summary.ts';
+import { checkout } from '../checkout.ts';
+import { createService } from '../cluster/swarm-api.ts';
+import { idleCpu } from './idle.ts';
+import {
+  type Measurement,
+  type Setting,
+  secondsSince,
+  stepMs,
+  type Values,
+} from './measurement.ts';
+import { timeToRun } from './replicas.ts';
+
+const services = 1_000;
+/** The other services have no replica: the cost of 1,000 containers would hide the manager's. */
+const replicas = 10;
+const statusRuns = 11;
+
+async function createAll(setting: Setting): Promise<void> {
+  const names = Array.from({ length: services - 1 }, (_, at) => `many-${at}`);
+  await mapInBatches(names, (name) => createService(setting.client, { name, replicas: 0 }));
+  await timeToRun(setting, { name: 'many', replicas });
+}
+
+/** From the start of the launcher to its exit. */
+function timeStatus({ cluster, leader }: Setting): Values {
+  const launcher = join(checkout.root, 'infra', 'commands', 'shoal');
+  const follower = cluster.managers.find((host) => host !== leader) ?? leader;
+  const args = ['-H', `unix://${cluster.socket(follower)}`, 'status'];
+  const seconds = Array.from({ length: statusRuns }, () => {
+    const began = performance.now();
+    const result = spawnSync(launcher, args, { encoding: 'utf8', timeout: stepMs });
+    if (result.status === 0 && result.stdout.includes(`${services} services`)) {
+      return secondsSince(began);
+    }
+    throw new Error(`shoal status failed: ${result.error ?? `${result.stdout}${result.stderr}`}`);
+  });
+  return { status1000: median(seconds) };
+}
+
+export const idleWithServices: Measurement = {
+  name: 'idle with services',
+  prepare: createAll,
+  run: async (setting) => ({ cpuIdleServices: (await idleCpu(setting)).node }),
+};
+
+export const status: Measurement = {
+  name: 'status',
+  once: 'all',
+  async run(setting) {
+    // Docker Swarm and older versions have no status.
+    if ((await setting.client.request('GET', '/shoal/v1/status')).status === 404) return {};
+    await createAll(setting);
+    return timeStatus(setting);
+  },
+};
