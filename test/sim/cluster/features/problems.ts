@@ -40,6 +40,7 @@ const name = 'ailing';
 const listedWithinMs = { node: 21_000, loop: 32_000 };
 /** Long enough for those times, also if the lost node was the leader. */
 const lastingMs = 40_000;
+const lookPeriodMs = 1_000;
 /** The program runs for 0.7 s, and is restarted after 2 s. */
 const crashGapMsMax = 4_000;
 /** These faults keep nothing but their own host from the leader. */
@@ -87,6 +88,10 @@ class Watch {
         (one) => one.nodeId === id && one.kind === 'node-down',
       );
     }
+  }
+
+  hasRequired(object: string): boolean {
+    return this.#counted.has(object);
   }
 
   #onCrash(host: SimHost): void {
@@ -178,7 +183,12 @@ function start(cluster: SimCluster): Behaviour {
     if (begun.loop) return;
     begun.loop = true;
     await deployAiling(cluster, random, 1);
-    await cluster.sleep(lastingMs);
+    // Other faults excuse the leader for a while, so the loop may have to outlast them.
+    for (let calmMs = 0; calmMs < lastingMs && !watch.hasRequired(name); ) {
+      await cluster.sleep(lookPeriodMs);
+      if (cluster.isCalm) calmMs += lookPeriodMs;
+      if (findService(cluster, name) === undefined) return;
+    }
     await deployAiling(cluster, random, 2);
   };
   const outage = async (random: Random): Promise<void> => {
