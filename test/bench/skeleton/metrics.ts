@@ -129,6 +129,7 @@ const idle: readonly Metric[] = [
   { id: 'cpuIdle100', what: '  with 100 tasks', unit: 'ms/s', goal: ratioAtMost(0.9) },
   { id: 'cpuIdleServices', what: '  with 1,000 services', unit: 'ms/s' },
   { id: 'status1000', what: 'shoal status, 1,000 services', unit: 's', goal: valueAtMost(0.5) },
+  { id: 'statusCpu', what: '  CPU of the command and all managers', unit: 'ms' },
   {
     id: 'memoryIdle',
     what: 'memory, largest manager, idle',
