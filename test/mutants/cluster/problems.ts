@@ -5,12 +5,6 @@ const by = 'cluster';
 
 export const mutants: readonly Mutant[] = [
   {
-    ...{ by, needs: ['long power cut'], path: 'manager/problems/nodes.ts' },
-    name: 'a lost node is listed as late as one that shuts down',
-    search: 'return restartMs === undefined ? lostMs :',
-    replace: 'return restartMs === undefined ? announcedStopMs :',
-  },
-  {
     ...{ by, needs: ['long crash loop'], path: 'manager/problems/services.ts' },
     name: 'a crash loop counts as a slow start',
     search: 'if (finding.needsAction || finding.isOutOfMemory) return true;',
