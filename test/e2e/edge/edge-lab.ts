@@ -23,6 +23,8 @@ export const app = [...mounts, 'busybox', process.execPath, join(testdata, 'app.
 
 export class EdgeLab extends Lab {
   readonly hosts: readonly string[];
+  /** More flags for `lab up`. */
+  upFlags: readonly string[] = [];
   readonly #managers: number;
 
   constructor(managers: number, workers: number) {
@@ -44,7 +46,7 @@ export class EdgeLab extends Lab {
 
   async start(): Promise<void> {
     const workers = this.hosts.length - this.#managers;
-    await this.up('--managers', `${this.#managers}`, '--workers', `${workers}`);
+    await this.up('--managers', `${this.#managers}`, '--workers', `${workers}`, ...this.upFlags);
     await buildImages(this.images);
     const archive = join(this.images, 'busybox.tar');
     await Promise.all(this.hosts.map((host) => this.mustDocker(host, 'load', '-qi', archive)));

@@ -2,6 +2,7 @@
  * Upkeep under load: five nodes with locked managers are upgraded from the last release and rebooted,
  * and the manager with the database is replaced. Clients come through a balancer.
  */
+import { Receiver } from '../clients/receiver.ts';
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,6 +26,7 @@ const timeoutMs = 30 * 60_000;
 const lab = new AppsLab(2, 3);
 const pool = new Writers('sql');
 const balancer = new Balancer(lab);
+const receiver = new Receiver(lab);
 const keyFile = join(lab.directory, 'unlock-key');
 /** The files of the database's image. Its client must not be a task, which a drain would move. */
 const clientRoot = join(lab.directory, 'client');
@@ -181,6 +183,14 @@ describe('the upkeep of five nodes', () => {
     assert.deepEqual([await processes(), errors], [before, []]);
   });
 
+  // Alerts need this version on all managers.
+  test('another upgrade, with a receiver of alerts → the same tasks', async () => {
+    await receiver.start();
+    const before = await processes();
+    await underLoad(0, async () => mustDo(`upgrade --package ${await packageOf('next', root)}`));
+    assert.deepEqual(await processes(), before);
+  });
+
   test('all nodes reboot → the database stops cleanly, and all availabilities return', async () => {
     assert.match(await mustDo('reboot --if-required'), /No node needs a reboot/);
     for (const host of lab.hosts) await lab.mustExec(host, 'touch', '/run/reboot-required');
@@ -192,6 +202,11 @@ describe('the upkeep of five nodes', () => {
     assert.equal(await ofNodes('Availability'), 'Pause Drain Active Active Active');
     const labels = (await lab.nodes('m1')).flatMap(({ Spec }) => Object.keys(Spec.Labels ?? {}));
     assert.deepEqual(labels, []);
+  });
+
+  test('the upgrade and the reboots → no problem is listed, and no alert was sent', async () => {
+    assert.match(await lab.cli('status'), /^No problems/);
+    assert.deepEqual(receiver.alerts(), []);
   });
 
   test('the manager with both services is replaced as the manual says → they run on elsewhere', async () => {
