@@ -1,4 +1,5 @@
 /** The open problems of the swarm. The leader writes them, and every view of health reads them. */
+import { withoutStorageDetail } from '#lib/restic/problems';
 import { Problem } from '#proto/gen/swarm';
 import { type ResourceView, StoredKind } from './stored/stored-kind.ts';
 import { msOfTimestamp, rfc3339 } from './time.ts';
@@ -53,4 +54,10 @@ export function sortedProblems(problems: readonly Problem[]): Problem[] {
 
 export function openProblems(view: ResourceView): Problem[] {
   return sortedProblems(problemRecords.all(view));
+}
+
+/** The cause for all but admins: the errors of a backup target may name its URL. */
+export function viewerCause({ objectType, cause }: Problem): string {
+  if (objectType === 'backup-target') return 'its backups need attention: ask an admin';
+  return objectType === 'volume' ? withoutStorageDetail(cause) : cause;
 }

@@ -1,6 +1,6 @@
 /** The open problems of the swarm, as `shoal status` lists them. Only the leader has these. */
 import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
-import { severityText } from '#proto/model/problems';
+import { severityText, viewerCause } from '#proto/model/problems';
 import { msOfTimestamp } from '#proto/model/time';
 import { type Family, family, msPerSecond } from '../family.ts';
 
@@ -24,5 +24,9 @@ export const problemFamilies: readonly Family<readonly Problem[]>[] = [
       },
       msOfTimestamp(problem.since) / msPerSecond,
     ]),
+  ),
+  // The text may change while a problem lasts, which would restart an alert on the series above.
+  family('shoal_problem_info', 'The cause of an open problem, and what helps.', (problems) =>
+    problems.map((problem) => [{ id: problem.id, cause: viewerCause(problem), command: problem.command }, 1]),
   ),
 ];

@@ -1,18 +1,17 @@
 /** What a viewer or operator sees of the swarm's problems. */
-import { withoutStorageDetail } from '#lib/restic/problems';
 import type { GetStatusResponse, Problem, UserSpec } from '#proto/gen/swarm';
 import { coversStack } from '#proto/model/access/roles';
+import { viewerCause } from '#proto/model/problems';
 
 /** Every user sees the nodes. Backup targets belong to no stack. */
 function sees(user: UserSpec, { objectType, stack }: Problem): boolean {
   return objectType === 'node' || objectType === 'swarm' || coversStack(user, stack);
 }
 
-/** The errors of a target may name its URL, and those of a proxy the routes of any stack. */
-function causeFor(user: UserSpec, { objectType, kind, cause }: Problem): string {
-  if (objectType === 'backup-target') return 'its backups need attention: ask an admin';
-  if (kind === 'proxy' && user.stacks.length > 0) return 'does not serve all routes: ask an admin';
-  return objectType === 'volume' ? withoutStorageDetail(cause) : cause;
+/** The errors of a proxy may name the routes of any stack. */
+function causeFor(user: UserSpec, problem: Problem): string {
+  const hidden = problem.kind === 'proxy' && user.stacks.length > 0;
+  return hidden ? 'does not serve all routes: ask an admin' : viewerCause(problem);
 }
 
 export function ownProblems(user: UserSpec, all: readonly Problem[]): Problem[] {
