@@ -27,6 +27,9 @@ export const problemFamilies: readonly Family<readonly Problem[]>[] = [
   ),
   // The text may change while a problem lasts, which would restart an alert on the series above.
   family('shoal_problem_info', 'The cause of an open problem, and what helps.', (problems) =>
-    problems.map((problem) => [{ id: problem.id, cause: viewerCause(problem), command: problem.command }, 1]),
+    problems.map((problem) => [
+      { id: problem.id, cause: viewerCause(problem), command: problem.command },
+      1,
+    ]),
   ),
 ];

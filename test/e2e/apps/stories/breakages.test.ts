@@ -155,7 +155,8 @@ const sideBySide: Readonly<Record<string, Breakage>> = {
   'a disk that fills': {
     problems: [{ kind: 'disk-filling', object: 'm3', cause: /free/ }],
     harm: async () => {
-      const script = 'fallocate -l $(( $(df --output=avail -k "$0" | tail -1) - 35000 ))K "$0/ballast"';
+      const script =
+        'fallocate -l $(( $(df --output=avail -k "$0" | tail -1) - 35000 ))K "$0/ballast"';
       await mustRun('sh', ['-c', script, lab.path('m3', 'data')]);
     },
     mend: async () => rmSync(lab.path('m3', 'data', 'ballast')),
@@ -189,7 +190,10 @@ function entryOf({ kind, object }: Expected) {
 
 function awaitAlert(part: 'Begun' | 'Ended', { ID }: SwarmProblemJson): Promise<SwarmProblemJson> {
   return waitFor(`${ID} in ${part} of an alert`, longMs, async () =>
-    receiver.alerts().flatMap((alert) => alert[part]).find((problem) => problem.ID === ID),
+    receiver
+      .alerts()
+      .flatMap((alert) => alert[part])
+      .find((problem) => problem.ID === ID),
   );
 }
 
@@ -235,7 +239,9 @@ describe('breakages', () => {
     await receiver.start();
     await lab.deploy('shop', 'shop');
     await lab.trustRoutes();
-    await posts.start(postingWriter(lab, '--http2', { path: '/orders', fields: '', status: 201 }, 5));
+    await posts.start(
+      postingWriter(lab, '--http2', { path: '/orders', fields: '', status: 201 }, 5),
+    );
     dashboard = spawn('node', lab.cliArguments(['dashboard', '--no-open']));
     const link = await createInterface(dashboard.stdout)[Symbol.asyncIterator]().next();
     browser = await launchBrowser();

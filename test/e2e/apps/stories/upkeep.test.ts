@@ -2,7 +2,7 @@
  * Upkeep under load: five nodes with locked managers are upgraded from the last release and rebooted,
  * and the manager with the database is replaced. Clients come through a balancer.
  */
-import { Receiver } from '../clients/receiver.ts';
+
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,6 +14,7 @@ import { labScript } from '../../support/lab-folder.ts';
 import { scriptsOf } from '../../support/manual.ts';
 import { waitFor } from '../../support/wait.ts';
 import { Balancer } from '../clients/balancer.ts';
+import { Receiver } from '../clients/receiver.ts';
 import { psql, query } from '../clients/session.ts';
 import { assertEachOnce, pooledWriter, Writers } from '../clients/writers.ts';
 import { AppsLab, deadlineMs, domain, password } from '../lab.ts';
