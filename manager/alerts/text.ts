@@ -1,6 +1,7 @@
 /** Words a message as plain text, and fits it into a receiver's limit. Pure. */
 import { groupBy } from '#lib/collections';
 import { humanDuration } from '#lib/text/human-duration';
+import { objectWords, problemWords } from '#lib/text/problem-text';
 import { visible } from '#lib/text/visible';
 import type { AlertMessage, Problem } from '#proto/gen/swarm';
 import { severityText } from '#proto/model/problems';
@@ -37,12 +38,11 @@ function count({ length }: { readonly length: number }): string {
 }
 
 function objectText({ objectType, objectName }: Problem): string {
-  return objectType === 'swarm' ? 'the swarm' : `${objectType.replace('-', ' ')} ${objectName}`;
+  return objectWords(objectType, objectName);
 }
 
 function problemText(problem: Problem): string {
-  const isSentence = /^(is|has|needs|does) /.test(problem.cause);
-  return `${objectText(problem)}${isSentence ? '' : ':'} ${problem.cause}`;
+  return problemWords(objectText(problem), problem.cause);
 }
 
 /** The worst of the problems gives the label. */

@@ -1,5 +1,6 @@
 /** Renders the screen of `shoal status`. Pure. */
 import { humanDuration } from '#lib/text/human-duration';
+import { objectWords, problemWords } from '#lib/text/problem-text';
 import { visible } from '#lib/text/visible';
 import type { StackCountsJson, StatusJson, SwarmProblemJson } from '#services/api-types/status';
 import type { Style } from '../../output/streams.ts';
@@ -18,14 +19,11 @@ function count(number: number, noun: string): string {
 }
 
 export function objectText({ Object: { Type, Name } }: SwarmProblemJson): string {
-  return Type === 'swarm' ? 'the swarm' : `${Type.replace('-', ' ')} ${Name}`;
+  return objectWords(Type, Name);
 }
 
-/** Causes of nodes and of the swarm continue the object's name; others follow a colon. */
 export function problemText(problem: SwarmProblemJson): string {
-  const isSentence = /^(is|has|needs|does) /.test(problem.Cause);
-  if (problem.Cause.startsWith('the swarm ')) return visible(problem.Cause);
-  return visible(`${objectText(problem)}${isSentence ? '' : ':'} ${problem.Cause}`);
+  return visible(problemWords(objectText(problem), problem.Cause));
 }
 
 /** The command stays on one line, so that it can be copied. */
