@@ -117,12 +117,12 @@ const sideBySide: Readonly<Record<string, Breakage>> = {
   'an update that pauses': failingUpdate('pause', 'update-paused'),
   'an update that is rolled back': failingUpdate('rollback', 'update-aborted'),
   'a shop that has lost its table': {
-    problems: [{ kind: 'route-errors', object: domain, cause: /% of the requests .* failed/ }],
+    problems: [{ kind: 'route-errors', object: domain, cause: /% of the requests fail/ }],
     harm: () => sql('alter table orders rename to lost'),
     mend: () => sql('alter table lost rename to orders'),
   },
   'an application that answers no request': {
-    problems: [{ kind: 'route-hangs', object: 'slow.test', cause: /no answer/ }],
+    problems: [{ kind: 'route-hangs', object: 'slow.test', cause: /answers nothing|no answer/ }],
     harm: async () => {
       await lab.createApp('slow', '--route slow.test:8080 --env HANG_EVERY=1');
       const ca = await lab.cli('route ca');
