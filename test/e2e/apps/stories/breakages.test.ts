@@ -181,7 +181,8 @@ async function find({ kind, object, cause }: Expected): Promise<SwarmProblemJson
 async function seriesOf({ ID }: SwarmProblemJson): Promise<string> {
   const curl = ['curl', '-fsS', '--noproxy', '*', '127.0.0.1:9323/metrics'];
   const lines = (await lab.mustExec(await lab.leader('m1'), ...curl)).split('\n');
-  return lines.filter((line) => line.includes(`id="${ID}"`)).join('\n');
+  const own = lines.filter((line) => line.includes(`id="${ID}"`));
+  return own.join('\n').replaceAll('\\"', '"');
 }
 
 function entryOf({ kind, object }: Expected) {
