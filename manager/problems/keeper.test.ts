@@ -16,6 +16,7 @@ import {
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
 import { withRebootMark } from '#proto/model/node/reboot';
+import { openProblems } from '#proto/model/problems';
 import { outOfMemoryText } from '#proto/model/task-state';
 import { durationOfMs } from '#proto/model/time';
 import { adviceOf } from './advice.ts';
@@ -267,6 +268,19 @@ test('problems: a job has waited for a node, and then runs for long → the prob
   await cluster.addNodes('n3');
   await pass(cluster, 25);
   assert.deepEqual(list(), []);
+});
+
+test('problems: a task finds a node at last, and starts slowly → the cause follows', async (t) => {
+  const [cluster] = await started(t);
+  const causes = (): string => openProblems(cluster.store.view)[0]?.cause ?? '';
+  cluster.behave = () => 'slow';
+  const placement = Placement.create({ constraints: ['node.hostname==n3'] });
+  await cluster.createService('web', { replicas: 1, task: { placement } });
+  await pass(cluster, 25);
+  assert.match(causes(), /no suitable node/);
+  await cluster.addNodes('n3');
+  await pass(cluster, 40);
+  assert.match(causes(), /is (preparing|starting)/);
 });
 
 test('problems: a judge throws → that is listed, what it has found stays, and the others go on', async (t) => {

@@ -1,6 +1,13 @@
 /** Judges the tasks and the last update of a service, by the findings of `service explain`. Pure. */
 import { findingsOf } from '#manager/explain/explain';
-import { type Finding, hint, listedMax, type Scope, serviceName } from '#manager/explain/finding';
+import {
+  type Finding,
+  type Hint,
+  hint,
+  listedMax,
+  type Scope,
+  serviceName,
+} from '#manager/explain/finding';
 import type { Explained } from '#manager/explain/placement';
 import { awaitedService } from '#manager/explain/task';
 import { compareAge } from '#manager/orchestrator/slot';
@@ -150,24 +157,37 @@ function severityOf({ view, service }: Scope, troubles: readonly Explained[]): P
   return view.task.where('service', service.id).some(serves) ? WARNING : CRITICAL;
 }
 
-function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Symptom[] {
+function explainHint(scope: Scope): Hint {
+  return hint('See all reasons', 'service', 'explain', serviceName(scope));
+}
+
+/** A listed problem stays until the tasks run. If it was a wait, it names what they do now. */
+function judgeRecovery(scope: Scope, ofTasks: readonly Explained[]): Symptom[] {
   const { view, service } = scope;
+  const id = ids.tasks(service.id);
+  const starting = ofTasks.find(({ finding }) => !['ended', 'failing'].includes(finding.kind));
+  const { kind, severity = WARNING, rootId } = problemRecords.get(view, id) ?? {};
+  if (starting && (kind === 'missing-replicas' || kind === 'waits-for-data')) {
+    const verdict = { severity, rootId, cause: causeOf(starting), hints: [explainHint(scope)] };
+    return [symptom(id, ofService(service), { ...verdict, kind: 'missing-replicas' })];
+  }
+  // The run of a job that follows a failed one may fail, too.
+  const mayRecur = isJob(service.spec) && (kind === 'job-failed' || kind === 'out-of-memory');
+  const isRetried = mayRecur && view.task.where('service', service.id).some(isOpen);
+  return starting || isRetried ? [undecided(id)] : [];
+}
+
+function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Symptom[] {
+  const { service } = scope;
   const id = ids.tasks(service.id);
   const ofTasks = findings.filter(
     ({ finding, tasks }) => tasks.length > 0 || (finding.kind === 'nodes' && finding.needsAction),
   );
   const troubles = ofTasks.filter((one) => isTrouble(scope, one));
   const [worst] = troubles;
-  if (worst === undefined) {
-    const isStarting = ofTasks.some(({ finding }) => !['ended', 'failing'].includes(finding.kind));
-    // The run of a job that follows a failed one may fail, too.
-    const { kind } = problemRecords.get(view, id) ?? {};
-    const mayRecur = isJob(service.spec) && (kind === 'job-failed' || kind === 'out-of-memory');
-    const isRetried = mayRecur && view.task.where('service', service.id).some(isOpen);
-    return isStarting || isRetried ? [undecided(id)] : [];
-  }
+  if (worst === undefined) return judgeRecovery(scope, ofTasks);
   const { finding, tasks } = worst;
-  const explain = hint('See all reasons', 'service', 'explain', serviceName(scope));
+  const explain = explainHint(scope);
   const count = tasks.length > 1 ? `${tasks.length} tasks: ` : '';
   return [
     symptom(id, ofService(service), {
