@@ -5,9 +5,9 @@ import type {
   VolumeBackupJson,
 } from '#services/api-types/storage';
 import { compareHealth } from './health.ts';
-import type { Health } from './tone.ts';
 import { type ProblemList, worstHealth } from './problems.ts';
 import { capitalized, compareNames } from './text.ts';
+import type { Health } from './tone.ts';
 
 /** Its listed problem, or else its state. */
 export function volumeBackupHealth(problems: ProblemList, volume: VolumeBackupJson): Health {

@@ -3,8 +3,8 @@ import { groupBy } from '#lib/collections';
 import type { RouteJson } from '#services/api-types/edge';
 import type { SwarmProblemJson } from '#services/api-types/status';
 import { routeName } from '#services/service-spec/route-text';
-import type { Health } from './tone.ts';
 import { capitalized, counted } from './text.ts';
+import type { Health } from './tone.ts';
 
 export type Problems = readonly SwarmProblemJson[];
 

@@ -1,9 +1,9 @@
 /** Sums up routes and the steps of a release. */
 import type { ReleaseJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
 import { holdText, isBlueGreen } from '#services/service-spec/release-text';
-import type { Health, Tone } from './tone.ts';
 import { type ProblemList, worstHealth } from './problems.ts';
 import { ageText, dueText } from './text.ts';
+import type { Health, Tone } from './tone.ts';
 
 /** Undefined for a wildcard, which is not an address. */
 export function routeUrl(route: string): string | undefined {

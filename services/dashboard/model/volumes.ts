@@ -7,8 +7,8 @@ import type { ServiceRow } from '../overview.ts';
 import { volumeBackupHealth } from './backups.ts';
 import type { Cluster } from './cluster.ts';
 import { compareHealth } from './health.ts';
-import type { Health } from './tone.ts';
 import { bytesText, compareNames } from './text.ts';
+import type { Health } from './tone.ts';
 
 type Place = Pick<NodeVolumeJson, 'Name' | 'NodeID' | 'Hostname' | 'NodeState'>;
 

@@ -1,9 +1,9 @@
 /** The first page: whether all is well, the problems and advice. */
 import type { VNode } from 'preact';
 import type { StatusJson } from '#services/api-types/status';
-import type { Tone } from '../../model/tone.ts';
 import { countHealth } from '../../model/problems.ts';
 import { capitalized } from '../../model/text.ts';
+import type { Tone } from '../../model/tone.ts';
 import { get } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
 import { type Live, useLive } from '../data/live.ts';

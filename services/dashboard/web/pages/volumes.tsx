@@ -8,8 +8,8 @@ import type {
   OperationJson,
 } from '#services/api-types/storage';
 import { operationHealth, targetHealth } from '../../model/backups.ts';
-import type { Health } from '../../model/tone.ts';
 import { capitalized, counted, matches } from '../../model/text.ts';
+import type { Health } from '../../model/tone.ts';
 import {
   isOpen,
   mayBackUp,

@@ -1,9 +1,9 @@
 /** Small signs of state. Each has a text, so that colour is never the only sign. */
 import type { VNode } from 'preact';
 import { hasRollout, isJob, serviceHealth } from '../../model/health.ts';
-import type { Tone } from '../../model/tone.ts';
 import type { Phase } from '../../model/tasks.ts';
 import { ageText, dueText, numberText } from '../../model/text.ts';
+import type { Tone } from '../../model/tone.ts';
 import type { ServiceRow } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 

@@ -2,8 +2,8 @@
 import type { VNode } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
-import type { Health } from '../../model/tone.ts';
 import { capitalized } from '../../model/text.ts';
+import type { Health } from '../../model/tone.ts';
 import { hasStatus } from '../data/api.ts';
 import { LiveContext, useOverview } from '../data/live.ts';
 import { useRoute } from '../data/route.ts';

@@ -1,8 +1,8 @@
 /** The menu, the user and the state of the connection. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Health } from '../../model/tone.ts';
 import { countHealth } from '../../model/problems.ts';
+import type { Health } from '../../model/tone.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Icon } from '../parts/icon.tsx';
