@@ -28,15 +28,18 @@ test('formats: a lost node with services, and an end → grouped text, and the s
     ...{ id: 'n', objectType: 'node', objectName: 'w2', severity: WARNING, cause: 'is down' },
     ...{ remedy: 'There, run', command: 'shoal doctor' },
   });
-  const begun = [node, ...[...'abcde'].map((name) => service(name, 'waits', 'n'))];
+  const route = { ...service('e', 'fails', 'n'), objectType: 'route', kind: 'route-errors' };
+  const begun = [node, ...[...'abcd'].map((name) => service(name, 'waits', 'n')), route];
   const [ended, createdAt] = [[service('f', 'crashes')], timestampOfMs(300_000)];
   const message = AlertMessage.create({ id: 'id', createdAt, begun, ended, open: 6 });
   const { body, headers } = request('ntfy', message);
   assert.deepEqual(body.split('\n'), [
     'CRITICAL: node w2 is down',
     '  There, run: shoal doctor',
-    ...[...'abc'].map((name) => `  ↳ service ${name}: waits`),
-    '  ↳ and 2 more: service d, service e',
+    '  ↳ service a: waits',
+    '  ↳ route e: fails',
+    '  ↳ service b: waits',
+    '  ↳ and 2 more: service c, service d',
     'ENDED after 5 minutes: service f: crashes',
     'Swarm abc, led by m1, has 6 problems.',
   ]);

@@ -58,11 +58,14 @@ function helpLines({ remedy, command }: Problem): string[] {
 function groupLines(group: readonly Problem[]): string[] {
   const [root, ...followers] = group;
   if (root === undefined) return [];
-  const named = followers.slice(explainedMax);
+  // One of each kind comes first, so that many services do not hide a route that fails.
+  const ofKinds = [...groupBy(followers, ({ kind }) => kind).values()];
+  const ranked = [...new Set([...ofKinds.flatMap((same) => same.slice(0, 1)), ...followers])];
+  const named = ranked.slice(explainedMax);
   return [
     `${labelOf(group)}: ${problemText(root)}`,
     ...helpLines(root),
-    ...followers.slice(0, explainedMax).map((one) => `  ↳ ${problemText(one)}`),
+    ...ranked.slice(0, explainedMax).map((one) => `  ↳ ${problemText(one)}`),
     ...(named.length > 0
       ? [`  ↳ and ${named.length} more: ${named.map(objectText).join(', ')}`]
       : []),

@@ -15,6 +15,7 @@ import {
   NodeStatusState,
   Placement,
 } from '#proto/gen/swarm';
+import { openProblems } from '#proto/model/problems';
 import { changeNode, pass, started } from './testing/watch.ts';
 
 const dayMs = 86_400_000;
@@ -77,6 +78,8 @@ test('node problems: two disks and a firewall, beside a lost node → the worse 
     'warning network n2',
     'warning node-down n1',
   ]);
+  const follower = openProblems(cluster.store.view).find(({ rootId }) => rootId !== '');
+  assert.equal(follower?.cause, 'does not reach other nodes');
 });
 
 test('node problems: a certificate of a year has 30 days left → listed until it is renewed; a damaged one is not', async (t) => {

@@ -116,7 +116,9 @@ function judgeCondition(node: Node, condition: NodeCondition, lostId: string): S
   const hints = [hint('On that node, run', 'doctor')];
   const severity = refusesTasks ? CRITICAL : WARNING;
   const rootId = summary === unreachedSummary ? lostId : '';
-  return [symptom(id, ofNode(node), { kind: type, severity, cause: message, hints, rootId })];
+  // The message blames a firewall, which misleads while a node is lost.
+  const cause = rootId === '' ? message : summary;
+  return [symptom(id, ofNode(node), { kind: type, severity, cause, hints, rootId })];
 }
 
 const validities = new WeakMap<Uint8Array, Validity | undefined>();
