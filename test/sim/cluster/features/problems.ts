@@ -3,6 +3,7 @@
  * are listed in time. After convergence, only what is still wrong is listed, and in the end nothing.
  */
 import type { Random } from '#lib/random';
+import { isActive } from '#manager/orchestrator/task';
 import {
   NodeRole,
   NodeSpecAvailability,
@@ -136,6 +137,13 @@ function lacksReplicas(cluster: SimCluster, service: Service): boolean {
   return runningContainers(cluster, nameOf(service)).length < Math.max(1, slots.length);
 }
 
+/** Whether a task has no address or no node. In a start-first update, the old one runs meanwhile. */
+function hasUnplaced({ view }: SimCluster, { id }: Service): boolean {
+  return view.task
+    .where('service', id)
+    .some((task) => isActive(task) && task.nodeId === '' && Boolean(task.status?.err));
+}
+
 /** Whether the present image of a replica has ended by itself. No run lasts until that is forgiven. */
 function hasCrashed(cluster: SimCluster, { id }: Service): boolean {
   return taskLog(cluster)
@@ -161,6 +169,7 @@ function isStillTrue(cluster: SimCluster, { kind, serviceId }: Problem): boolean
     return service.updateStatus?.state === UpdateStatusUpdateState.ROLLBACK_COMPLETED;
   }
   if (kind === 'crash-loop' || kind === 'out-of-memory') return hasCrashed(cluster, service);
+  if (kind === 'missing-replicas' && hasUnplaced(cluster, service)) return true;
   const lacks = ['missing-replicas', 'waits-for-data', 'job-failed', 'route-down'];
   return lacks.includes(kind) && lacksReplicas(cluster, service);
 }
