@@ -52,6 +52,7 @@ for (const [name, settings, nodes] of interrupted) {
           name: 'db',
           hostname: 'a',
           isBrief: true,
+          isInOperation: true,
         },
       ],
     );
