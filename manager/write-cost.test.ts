@@ -52,6 +52,8 @@ async function costAmong(t: TestContext, services: number, spec: ServiceSpec): P
     }
   };
   await rest();
+  // A new leader judges every service once, a few in each turn.
+  for (let turn = 0; turn < services / 10; turn++) await settle();
   let commits = 0;
   store.watch(() => commits++);
   const objectsRead = countReads(t);
