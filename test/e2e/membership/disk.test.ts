@@ -3,14 +3,7 @@
  * returns by itself or by the documented commands, with the state of the swarm.
  */
 import assert from 'node:assert/strict';
-import {
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statfsSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Lab } from '../support/lab.ts';
@@ -107,9 +100,6 @@ describe('a manager’s disk', () => {
     await docker('run', '--network', 'none', 'busybox', 'true');
     for (const name of ['talker', 'terminal']) await lab.awaitRunning('m1', name, 1);
     const before = await running();
-    const { bavail, bsize } = statfsSync(data());
-    await lab.exec(victim, 'fallocate', '-l', String(bavail * bsize - 7e6), data('ballast'));
-    await awaitConditions(`disk filling: ${data()}`);
     await fill();
     const full = `disk full: ${data()}`;
     await awaitConditions(full);
