@@ -58,7 +58,7 @@ function aboutAlerts(view: ReadTx): Problem[] {
   if (!cluster || secretNameOf(swarmLabels(view), 'receiver') !== '') return [];
   const help = hint('Send alerts to a chat, a phone or a mailbox, as shown by', 'alert', '--help');
   return [
-    advice('no-alerts', theSwarm, 'has no receiver of alerts: a problem reaches nobody', help),
+    advice('no-alerts', theSwarm, 'has no receiver of alerts: problems are not announced', help),
   ];
 }
 

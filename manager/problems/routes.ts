@@ -158,7 +158,7 @@ function verdictOn(
     .filter((task) => isReady(view, task) && !isStandby(service, task))
     .filter((task) => portFor(task, key) !== undefined);
   if (ready.length === 0) {
-    // A replica that starts or restarts as planned is no problem of its routes.
+    // A planned start or restart of a replica does not count against its routes.
     if (!failing.has(rootId)) return 'undecided';
     return { ...down, cause: `no task of ${name} is ready`, rootId };
   }

@@ -13,7 +13,7 @@ export interface OneOff {
   readonly serviceId: string;
   /** For `service debug`: the task whose processes and network it shares. Otherwise empty. */
   readonly targetTaskId: string;
-  /** Who has started it, as in `events/actor.ts`. */
+  /** The user that started it, as in `events/actor.ts`. */
   readonly actor: string;
   /** The size of its terminal at the start; zero if unknown. */
   readonly columns: number;

@@ -63,7 +63,7 @@ export function readTotals(
   };
 }
 
-/** The whole machine, without its reads and writes. Waiting for a disk is no processor time. */
+/** The whole machine, without its reads and writes. I/O wait does not count as CPU time. */
 export function readNodeTotals(
   readFile: ReadKernelFile,
 ): Totals & { readonly cpus: number; readonly memoryTotalBytes: number } {

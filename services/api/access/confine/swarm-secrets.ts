@@ -6,8 +6,8 @@ import { settings } from '#proto/model/settings/table';
 import type { ResourceView } from '#proto/model/stored/stored-kind';
 
 /**
- * A target's secrets open the backups of all stacks and the cluster's state with its keys. Who has
- * the URL of alerts can forge them, and who replaces it gets them. A replaced version may still work.
+ * A target's secrets open the backups of all stacks and the cluster's state with its keys. The
+ * alert URL lets a user forge alerts, or redirect them. A replaced version may still work.
  */
 export function swarmUseOf(
   view: ResourceView & ClusterView,
