@@ -5,13 +5,14 @@ const lastValues = ['59', '23', '31', '12', '6'];
 const lastNames = ['', '', '', 'DEC', 'SAT'];
 
 /**
- * Removes spaces around the expression, and turns tabs into spaces and a step from a start, such as
- * `5/15`, into a range: `5-59/15`. Any other text stays as it is.
+ * Removes spaces around the expression, and turns tabs into spaces, `@Daily` into `@daily`, and a
+ * step from a start, such as `5/15`, into a range: `5-59/15`. Any other text stays as it is.
  */
 export function plainCronForm(text: string): string {
   let field = -1;
   return text
     .trim()
+    .replace(/^@[a-z]+$/i, (word) => word.toLowerCase())
     .replaceAll('\t', ' ')
     .replace(/\S+/g, (values) => {
       field++;

@@ -1,4 +1,5 @@
 /** Durations in Go's notation, such as `1m30s`, as docker's commands and files have them. */
+import { durationText } from './units.ts';
 
 const unitNs: Readonly<Record<string, number>> = {
   ns: 1,
@@ -34,6 +35,38 @@ export function parseDurationWith(
 /** Parses a Go duration into milliseconds. Unlike `parseDuration`, it accepts years. */
 export function parseDurationMs(text: string): number {
   return nanosecondsOf(text, {}) / 1e6;
+}
+
+const unitWords: readonly (readonly [RegExp, string])[] = [
+  [/^(s|secs?|seconds?)$/i, 's'],
+  [/^(mins?|minutes?)$/i, 'm'],
+  [/^(h|hrs?|hours?)$/i, 'h'],
+  [/^(d|days?)$/i, 'd'],
+  [/^(w|weeks?)$/i, 'w'],
+];
+const hourNs = 3600e9;
+export const dayUnits = { d: 24 * hourNs, w: 7 * 24 * hourNs } as const;
+
+/**
+ * Rewrites `1d`, `2 Hours` or `1h 30m` in Go's notation. An invalid text stays as it is, and so does
+ * `1M`, which may mean a month.
+ */
+export function plainDuration(text: string): string {
+  if (text.length > lengthMax) return text;
+  const short = text
+    .trim()
+    .replace(
+      /(?<=\d) *([a-z]+) */gi,
+      (_, unit: string) => unitWords.find(([word]) => word.test(unit))?.[1] ?? unit,
+    );
+  try {
+    const ns = nanosecondsOf(short, dayUnits);
+    if (!/[dw]/.test(short)) return short;
+    const rest = Math.round(ns % hourNs);
+    return `${Math.floor(ns / hourNs)}h${rest === 0 ? '' : durationText(rest)}`;
+  } catch {
+    return text;
+  }
 }
 
 function nanosecondsOf(text: string, moreUnits: Readonly<Record<string, number>>): number {

@@ -2,6 +2,7 @@
 
 import { own } from '#lib/objects';
 import { parseBytes, parsePairs } from '#lib/text/units';
+import { parseLabels, plainLabels } from '#proto/model/settings/spelling';
 import type { MountJson } from '#services/api-types/specs';
 import { combine, fieldsOf, type Meanings } from './fields.ts';
 
@@ -52,19 +53,24 @@ const meanings: Meanings<MountJson> = {
   'tmpfs-size': (size) => ({ TmpfsOptions: { SizeBytes: parseBytes(size) } }),
   type: (word) => ({ Type: word.toLowerCase() }),
   'volume-driver': (Name) => ({ VolumeOptions: { DriverConfig: { Name } } }),
-  'volume-label': (pair) => ({ VolumeOptions: { Labels: parsePairs([pair]) } }),
+  // `parseMount` reads all of them together.
+  'volume-label': () => ({}),
   'volume-nocopy': (word, key) => ({ VolumeOptions: { NoCopy: flag(word, key) } }),
   'volume-opt': (pair) => ({ VolumeOptions: { DriverConfig: { Options: parsePairs([pair]) } } }),
   'volume-subpath': (Subpath) => ({ VolumeOptions: { Subpath } }),
 };
 
 export function parseMount(text: string): MountJson {
-  const parts = fieldsOf(text).map((field) => {
+  const fields = fieldsOf(text);
+  const parts = fields.map((field) => {
     const key = field.key.trim();
     const meaning = own(meanings, key);
     if (meaning === undefined) throw new Error(`unknown option '${key}' in '${text}'`);
     return meaning(field.value ?? '', key);
   });
+  const labels = fields.filter(({ key }) => key.trim() === 'volume-label');
+  const Labels = plainLabels(parseLabels(labels.map(({ value }) => value ?? '')));
+  if (labels.length > 0) parts.push({ VolumeOptions: { Labels } });
   const mount = combine<MountJson>({ Type: 'volume', Target: '' }, parts);
   check(mount, text);
   return mount;

@@ -12,7 +12,6 @@ import {
   sortedBy,
   withoutRepetitions,
 } from '#proto/model/revision/lists';
-import { withPlainSchedule } from '#proto/model/schedule/schedule';
 import { settings } from '#proto/model/settings/table';
 import type {
   ContainerSpecJson,
@@ -106,14 +105,13 @@ function normalPorts(ports: readonly PortJson[]): PortJson[] {
   );
 }
 
-/** Returns the spec with its lists and schedule in normal form. Networks and preferences keep their order. */
+/** Returns the spec with its lists in normal form. Networks and preferences keep their order. */
 export function withNormalLists(spec: ServiceSpecJson): ServiceSpecJson {
   const { ContainerSpec, Placement, Networks = [], Resources } = spec.TaskTemplate;
   const generic = Resources?.Reservations?.GenericResources ?? [];
   const GenericResources = sortedBy(generic, (one) => one.DiscreteResourceSpec?.Kind ?? '');
   return {
     ...spec,
-    Labels: withPlainSchedule(spec.Labels ?? {}),
     TaskTemplate: {
       ...spec.TaskTemplate,
       ContainerSpec: normalContainer(ContainerSpec),

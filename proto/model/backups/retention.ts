@@ -39,4 +39,15 @@ function parseRetention(text: string): Retention {
   return counts;
 }
 
-export const retention: ValueType<Retention> = { syntax, parse: parseRetention };
+/** Rewrites `Daily = 7` and `daily: 7`. */
+function plainRetention(text: string): string {
+  const parts = text.toLowerCase().split(/[=:]/);
+  return parts.map((part) => part.trim()).join('=');
+}
+
+export const retention = {
+  syntax,
+  parse: parseRetention,
+  joiner: ',',
+  plain: plainRetention,
+} as const satisfies ValueType<Retention>;

@@ -1,6 +1,8 @@
 /** The syntax of a release's steps: `10%:5m,50%:manual`, or `blue-green`. */
-import { parseDuration } from '#lib/text/duration';
+
+import { parseDuration, plainDuration } from '#lib/text/duration';
 import { nearestWord } from '#lib/text/nearest-word';
+import { plainList } from '../settings/values.ts';
 
 export interface ReleaseStep {
   /** The canary's share of the traffic; 0 in a blue-green release. */
@@ -37,6 +39,15 @@ export function parseSteps(text: string): readonly ReleaseStep[] {
     }
   }
   return steps;
+}
+
+/** Rewrites words in any case, days, and steps on lines of their own. */
+export function plainSteps(text: string): string {
+  return plainList(text, (step) =>
+    step
+      .replace(/\b(blue-green|none|manual)$/i, (word) => word.toLowerCase())
+      .replace(/(?<=: ?)\d.*/, plainDuration),
+  );
 }
 
 function parseStep(step: string): ReleaseStep {

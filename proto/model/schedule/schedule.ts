@@ -1,10 +1,9 @@
 /** When a job runs by itself. */
 import { CronExpression } from '#lib/cron/cron-expression';
-import { plainCronForm } from '#lib/cron/plain-form';
 import type { ServiceSpec } from '#proto/gen/swarm';
 import { isJob } from '../revision/iteration.ts';
 import { forStoredWith, invalidLabel, parseLabel, read } from '../settings/read.ts';
-import { type Labels, settings } from '../settings/table.ts';
+import { settings } from '../settings/table.ts';
 
 const label = settings.schedule.name;
 
@@ -19,15 +18,6 @@ export interface Schedule {
 /** Whether a job runs by its schedule, also if the schedule is invalid. */
 export function hasSchedule(spec: ServiceSpec | undefined): boolean {
   return isJob(spec) && spec?.annotations?.labels[label] !== undefined;
-}
-
-/**
- * Returns the labels with the schedule in the form that is stored. A leader of version 0.2.0 cannot
- * read other spellings, and would never start the job.
- */
-export function withPlainSchedule(labels: Labels): Labels {
-  const text = labels[label];
-  return text === undefined ? labels : { ...labels, [label]: plainCronForm(text) };
 }
 
 /** Undefined if the service has no schedule. Throws `invalid_argument` with the label. */

@@ -36,6 +36,7 @@ export interface HttpCheck {
 
 export const httpCheck: ValueType<HttpCheck> = {
   syntax: ':PORT[/PATH]',
+  plain: (text) => text.trim(),
   parse: (text) => {
     if (text.length > pathBytesMax) throw new Error(`it has more than ${pathBytesMax} characters`);
     const refuse = (why: string): never => {

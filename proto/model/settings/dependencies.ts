@@ -1,5 +1,5 @@
 /** The notation of the services that another one waits for: `db:healthy,migrate:completed`. */
-import type { ValueType } from './values.ts';
+import { plainList, type ValueType } from './values.ts';
 
 /** `started`: a container was started; `healthy`: a task runs, and its health check succeeded. */
 export const conditions = ['started', 'healthy', 'completed'] as const;
@@ -51,7 +51,12 @@ function parseDependencies(text: string): Dependency[] {
   return items.map(parseDependency);
 }
 
-export const dependencies: ValueType<Dependency[]> = { syntax, parse: parseDependencies };
+export const dependencies: ValueType<Dependency[]> = {
+  syntax,
+  parse: parseDependencies,
+  joiner: ',',
+  plain: (text) => plainList(text, (entry) => entry.replace(/:.*/, (words) => words.toLowerCase())),
+};
 
 export function formatDependencies(list: readonly Dependency[]): string {
   return list

@@ -3,6 +3,7 @@
  * fields when they update an object. Validation, flags, the rights of users and the manual follow
  * this table, so a new setting needs a row here and the code that acts on it.
  */
+import { plainCronForm } from '#lib/cron/plain-form';
 import { defaultVolumeRetention, retention } from '../backups/retention.ts';
 import { acmeDirectory, acmeDns, acmeEmail, acmeProfile } from '../edge/acme-values.ts';
 import { edgeConstraint, trustedProxy } from '../edge/edge-values.ts';
@@ -10,7 +11,7 @@ import { parseRoute, routeLabel, routeSyntax } from '../edge/route.ts';
 import { parseGpus } from '../host-access/gpus.ts';
 import { deviceKey } from '../kernel/devices.ts';
 import { replicasMax } from '../limits.ts';
-import { parseSteps, stepsSyntax } from '../release/steps.ts';
+import { parseSteps, plainSteps, stepsSyntax } from '../release/steps.ts';
 import { httpCheck, secretVariable } from './container-values.ts';
 import { dependencies } from './dependencies.ts';
 import * as values from './values.ts';
@@ -94,7 +95,8 @@ const delay = duration('0s', '24h');
 const device = { syntax: '/PATH[:/PATH][:rwm] or a CDI name', parse: deviceKey };
 const gpuRequest = { syntax: 'all, a number or device=ID,…', parse: parseGpus };
 const route = { syntax: routeSyntax, parse: parseRoute };
-const steps = { syntax: stepsSyntax, parse: parseSteps };
+const steps = { syntax: stepsSyntax, parse: parseSteps, joiner: ',', plain: plainSteps };
+const cron = { ...text('a cron expression'), plain: plainCronForm };
 const formats = word('json', 'slack', 'discord', 'ntfy');
 const alertFormat = {
   ...formats,
@@ -103,7 +105,7 @@ const alertFormat = {
 
 export const settings = {
   // `schedule/schedule.ts` parses these two together, which keeps the cron library out of `shoal`.
-  schedule: schedule('shoal.schedule', text('a cron expression'), {
+  schedule: schedule('shoal.schedule', cron, {
     flag: '--schedule <cron>',
     help: 'Run a job at these times ("0 3 * * *")',
   }),
@@ -260,7 +262,7 @@ export const settings = {
     help: 'Whether tasks with volumes on a drained node stop and wait, move with them, or run on',
   }),
   // `backups/policy.ts` parses these two together.
-  backupSchedule: backups('shoal.backup.schedule', text('a cron expression'), {
+  backupSchedule: backups('shoal.backup.schedule', cron, {
     help: 'Back up the volume at these times ("0 3 * * *")',
   }),
   backupTimezone: backups('shoal.backup.timezone', text('the name of a time zone'), {

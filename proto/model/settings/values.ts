@@ -1,5 +1,5 @@
 /** The types of the values of settings: how each is written and parsed. */
-import { parseDuration } from '#lib/text/duration';
+import { parseDuration, plainDuration } from '#lib/text/duration';
 import { nameLengthMax, shortListMax } from '../limits.ts';
 
 export interface ValueType<T> {
@@ -11,6 +11,10 @@ export interface ValueType<T> {
   readonly choices?: readonly string[];
   /** Stands between the entries of a list. */
   readonly separator?: string;
+  /** Stands between the parts of a value that is valid only as a whole, unlike a list. */
+  readonly joiner?: string;
+  /** Rewrites other spellings to the one that `parse` takes. `spelling.ts` applies it. */
+  readonly plain?: (text: string) => string;
 }
 
 const nsPerMs = 1e6;
@@ -23,16 +27,25 @@ function checked<T>(syntax: string, parse: (text: string) => T | undefined): Val
   const refuse = (text: string): never => {
     throw new Error(`${JSON.stringify(text)} is not ${syntax}`);
   };
-  return { syntax, parse: (text) => parse(text) ?? refuse(text) };
+  return { syntax, parse: (text) => parse(text) ?? refuse(text), plain: (text) => text.trim() };
 }
 
 export function text(syntax: string): ValueType<string> {
   return { syntax, parse: (value) => value };
 }
 
+const switchWords: ReadonlyMap<string, string> = new Map(
+  Object.entries({ yes: 'true', on: 'true', no: 'false', off: 'false' }),
+);
+
 export function word<const T extends string>(...choices: readonly T[]): ValueType<T> {
   const syntax = `${choices.slice(0, -1).join(', ')} or ${choices.at(-1)}`;
-  return { ...checked(syntax, (value) => choices.find((known) => known === value)), choices };
+  const find = (value: string | undefined): T | undefined => choices.find((one) => one === value);
+  const plain = (value: string): string => {
+    const lower = value.trim().toLowerCase();
+    return find(lower) ?? find(switchWords.get(lower)) ?? value;
+  };
+  return { ...checked(syntax, find), choices, plain };
 }
 
 export function count(max: number): ValueType<number> {
@@ -55,10 +68,11 @@ export function percentage(max: number): ValueType<number> {
 
 /** Parses to milliseconds. */
 export function duration(min: string, max: string): ValueType<number> {
-  return checked(`a duration from ${min} to ${max}`, (value) => {
+  const type = checked(`a duration from ${min} to ${max}`, (value) => {
     const ns = parseDuration(value);
     return ns >= parseDuration(min) && ns <= parseDuration(max) ? ns / nsPerMs : undefined;
   });
+  return { ...type, plain: plainDuration };
 }
 
 export const query: ValueType<string> = {
@@ -108,6 +122,17 @@ export function entriesOf(value: string | undefined, separator = ','): string[] 
   return entries.filter((entry) => entry !== '');
 }
 
+/** Takes line breaks for separators, and rewrites each entry. A plain list keeps its spaces. */
+export function plainList(
+  value: string,
+  plain?: (entry: string) => string,
+  separator = ',',
+): string {
+  const given = entriesOf(value.replace(/[\r\n]/g, separator), separator);
+  const joined = given.map((entry) => plain?.(entry) ?? entry).join(separator);
+  return /[\r\n\t]/.test(value) || joined !== given.join(separator) ? joined : value;
+}
+
 export function list<T>(entry: ValueType<T>, separator = ','): ValueType<T[]> {
   const parse = (value: string): T[] => {
     const entries = entriesOf(value, separator);
@@ -117,5 +142,6 @@ export function list<T>(entry: ValueType<T>, separator = ','): ValueType<T[]> {
     if (entries.length <= shortListMax) return entries.map(entry.parse);
     throw new Error(`there are ${entries.length} entries, ${shortListMax} are allowed`);
   };
-  return { syntax: `${entry.syntax}; several are separated by "${separator}"`, parse, separator };
+  const syntax = `${entry.syntax}; several are separated by "${separator}"`;
+  return { syntax, parse, separator, plain: (value) => plainList(value, entry.plain, separator) };
 }

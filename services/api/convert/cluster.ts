@@ -16,6 +16,7 @@ import {
   TaskDefaults,
 } from '#proto/gen/swarm';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
+import { plainLabels } from '#proto/model/settings/spelling';
 import { defaultTaskHistoryLimit } from '#proto/model/spec-defaults';
 import { expectedTlsInfo } from '#proto/model/tls-info';
 import { metaJson } from './meta.ts';
@@ -129,7 +130,7 @@ export function mergeClusterSpec(json: unknown, base: ClusterSpec): ClusterSpec 
   const history = explicitNumber(json, 'Orchestration', 'TaskHistoryRetentionLimit');
   const keep = explicitNumber(json, 'Raft', 'KeepOldSnapshots');
   const baseCa = base.caConfig ?? CAConfig.create();
-  const labels = sent.annotations?.labels ?? {};
+  const labels = plainLabels(sent.annotations?.labels ?? {}, base.annotations?.labels);
   const name = sent.annotations?.name || (base.annotations?.name ?? '');
   return ClusterSpec.create({
     ...base,

@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { parseDuration } from '#lib/text/duration';
 import { parseInteger } from '#lib/text/units';
 import { permissions, settings, settingsOn } from '#proto/model/settings/table';
+import { plainList } from '#proto/model/settings/values';
 import type { ClusterSpecJson } from '#services/api-types/specs';
 import { collect } from '../collect.ts';
 import { readCertificates } from './read-certificates.ts';
@@ -75,7 +76,7 @@ export function applyClusterFlags(before: ClusterSpecJson, flags: ClusterFlags):
     changed.EncryptionConfig = { ...before.EncryptionConfig, AutoLockManagers: flags.autolock };
   }
   // Empty values are sent, because managers keep the settings that a request does not mention.
-  const allow = flags.allow && policyOf(flags.allow.join(','));
+  const allow = flags.allow && policyOf(plainList(flags.allow.join(',').toLowerCase()));
   const labels = flaggedLabels(settingsOn('cluster'), { ...flags, allow });
   if (Object.keys(labels).length === 0) return { ...before, ...changed };
   return { ...before, ...changed, Labels: { ...before.Labels, ...labels } };

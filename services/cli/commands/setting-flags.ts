@@ -1,4 +1,5 @@
 /** The flags that set `shoal.*` labels. The managers validate the values. */
+import { plainLabels } from '#proto/model/settings/spelling';
 import { allSettings, type Labels, type Setting } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 
@@ -31,7 +32,7 @@ export function flaggedLabels(
     );
     labels[name] = kept.map(({ entry }) => entry).join(type.separator);
   }
-  return labels;
+  return plainLabels(labels);
 }
 
 /** Applies the changes. An empty value removes a label, with the settings that need it. */

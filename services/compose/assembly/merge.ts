@@ -10,6 +10,7 @@ import { lastByTarget, pairNodes } from '../document/readers.ts';
 import { buildMapping } from '../model/build.ts';
 import { device } from '../model/host-access.ts';
 import { hostEntry } from '../model/hosts.ts';
+import { labelNodes } from '../model/labels.ts';
 import { type Port, portKey, portsOf } from '../model/ports.ts';
 import { type ReferenceKind, referenceKey, referenceSource } from '../model/references.ts';
 import { tmpfsKey } from '../model/tmpfs.ts';
@@ -106,6 +107,9 @@ const pairs: Merge = (before, after) =>
     { ...before, value: pairNodes(before) },
     { ...after, value: pairNodes(after) },
   );
+
+const labels: Merge = (before, after) =>
+  pairs({ ...before, value: labelNodes(before) }, { ...after, value: labelNodes(after) });
 
 function hostsByName(node: Node): Node {
   if (!isList(node.value)) return node;
@@ -233,11 +237,11 @@ export const mergeServices: Merge = mapping({
   entrypoint: replaced,
   healthcheck: mapping({ test: replaced }),
   environment: pairs,
-  labels: pairs,
+  labels,
   annotations: pairs,
   sysctls: pairs,
   extra_hosts: hosts,
-  deploy: mapping({ labels: pairs }),
+  deploy: mapping({ labels }),
   dns: joined,
   dns_search: joined,
   dns_opt: joined,
@@ -254,7 +258,7 @@ export const mergeServices: Merge = mapping({
   logging,
 });
 
-const labelled = mapping({ labels: pairs });
+const labelled = mapping({ labels });
 const network = mapping({
   labels: pairs,
   ipam: mapping({ config: pools }),

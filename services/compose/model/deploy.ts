@@ -1,10 +1,10 @@
 /** Reads `deploy` of a service. */
+
 import { parseRatio } from '#lib/text/units';
 import {
   count,
   list,
   oneOf,
-  pairs,
   parsed,
   type Reader,
   shape,
@@ -12,6 +12,7 @@ import {
   texts,
 } from '../document/readers.ts';
 import { reservedDevices } from './host-access.ts';
+import { labels } from './labels.ts';
 import { bytes, cpus, duration, memoryLimit, pidsLimit } from './quantities.ts';
 
 /** Compose also takes the words of `restart`. */
@@ -38,7 +39,7 @@ export const readDeploy = shape({
   mode: oneOf('replicated', 'global', 'replicated-job', 'global-job'),
   replicas: count,
   endpoint_mode: oneOf('vip', 'dnsrr'),
-  labels: pairs(''),
+  labels,
   update_config: rollout,
   rollback_config: rollout,
   restart_policy: shape({

@@ -1,7 +1,9 @@
 /** Reads networks, volumes, secrets and configs, the top-level objects beside the services. */
+
 import { ignore } from '../document/findings.ts';
 import { entryOf, errorAt, hostPath, isMap, type Node } from '../document/node.ts';
 import { flag, list, pairs, type Reader, shape, table, text } from '../document/readers.ts';
+import { labels } from './labels.ts';
 
 interface Named {
   readonly name?: string;
@@ -56,7 +58,7 @@ export const readNetwork = named(
 );
 
 export const readVolume = named(
-  shape({ name: text, external, driver: text, driver_opts: table(text), labels: pairs('') }),
+  shape({ name: text, external, driver: text, driver_opts: table(text), labels }),
 );
 
 const dataShape = shape({

@@ -1,11 +1,9 @@
 /** Reads durations, sizes and file modes. */
-import { parseDurationWith } from '#lib/text/duration';
+import { dayUnits, parseDurationWith } from '#lib/text/duration';
 import { parseBytes, parseCpus } from '#lib/text/units';
 import { integer, parsed, type Reader, text } from '../document/readers.ts';
 
-const dayNs = 24 * 3600e9;
-
-export const duration = parsed((given) => parseDurationWith(given, { d: dayNs, w: 7 * dayNs }));
+export const duration = parsed((given) => parseDurationWith(given, dayUnits));
 export const bytes = parsed(parseBytes);
 export const cpus = parsed(parseCpus);
 

@@ -24,6 +24,7 @@ import { envFiles, labelFiles } from './env-files.ts';
 import { environment } from './environment.ts';
 import { hostAccessKeys } from './host-access.ts';
 import { hosts } from './hosts.ts';
+import { labels } from './labels.ts';
 import { ports } from './ports.ts';
 import { bytes, cpus, duration, memoryLimit, pidsLimit } from './quantities.ts';
 import { references } from './references.ts';
@@ -96,7 +97,7 @@ export const readService = shape(
     entrypoint,
     environment,
     env_file: envFiles,
-    labels: pairs(''),
+    labels,
     label_file: labelFiles,
     hostname: text,
     user: text,

@@ -40,3 +40,22 @@ test('compose: a wrong env or http → refused with its place', () => {
   ] as const;
   for (const [keys, reason] of cases) assert.throws(() => labelsOf(load(keys)), reason);
 });
+
+test('compose: a list as a repeated label, a YAML list or lines → joined; a later file replaces it', () => {
+  const expected = { 'shoal.secret-env': 'one,two' };
+  for (const form of [
+    '[shoal.secret-env=one, shoal.secret-env=two]',
+    '{shoal.secret-env: [one, two]}',
+    '{shoal.secret-env: "one\\ntwo\\n"}',
+  ]) {
+    assert.deepEqual(labelsOf(load(`labels: ${form}`)), expected);
+    assert.deepEqual(labelsOf(load('labels: [shoal.secret-env=x]', `labels: ${form}`)), expected);
+  }
+  assert.throws(() => load('labels: {other: [a, b]}'), /must be a text/);
+});
+
+test('compose: another setting twice → the last one in its plain spelling, with a warning', () => {
+  const loaded = load('labels: [shoal.volumes.away=wait, shoal.volumes.away=Move]');
+  assert.deepEqual(labelsOf(loaded), { 'shoal.volumes.away': 'move' });
+  assert.match(loaded.warnings.join(), /labels\[0\] is ignored: a later entry sets the same label/);
+});

@@ -91,6 +91,7 @@ const forbidden = (): readonly (readonly [RegExp, container: object, task?: obje
   [/capability/, { CapabilityAdd: ['CAP_SYS_ADMIN'] }],
   [/capability/, { CapabilityAdd: ['ALL'] }],
   [/privileged\)/, { Labels: { 'shoal.privileged': 'true' } }],
+  [/privileged\)/, { Labels: { 'shoal.privileged': 'Yes\n' } }],
   [/devices\)/, { Labels: { 'shoal.gpus': 'all' } }],
   [/namespaces\)/, { Labels: { 'shoal.host-namespaces': 'pid' } }],
   [/seccomp/, { Privileges: { Seccomp: { Mode: 'unconfined' } } }],

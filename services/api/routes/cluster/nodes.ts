@@ -1,4 +1,5 @@
 /** `/nodes`: the nodes of the cluster. */
+
 import { ShoalError } from '#lib/errors';
 import {
   type ListNodesRequestFilters,
@@ -9,6 +10,7 @@ import {
 } from '#proto/gen/swarm';
 import { conditionsOf, summarize } from '#proto/model/node/conditions';
 import { usedFeatures } from '#proto/model/node/features';
+import { withPlainLabels } from '#proto/model/settings/spelling';
 import { membershipWords, nodeJson, nodeSpec, roleWords } from '../../convert/node.ts';
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
@@ -81,8 +83,9 @@ async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   const nodeVersion = Version.create({ index: versionParam(request, 'node') });
   const spec = nodeSpec.decode(await requiredJson(request), '');
   const node = await resolveNode(control, request, request.param('id'));
+  const annotations = withPlainLabels(spec.annotations, node.spec?.annotations);
   // Clients cannot change the membership.
-  const kept = { ...spec, membership: node.spec?.membership ?? spec.membership };
+  const kept = { ...spec, annotations, membership: node.spec?.membership ?? spec.membership };
   const change = { nodeId: node.id, nodeVersion, spec: kept };
   await control.updateNode(change, callOptions(request));
   return empty();

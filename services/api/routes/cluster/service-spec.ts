@@ -14,7 +14,6 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { hasRoutes } from '#proto/model/edge/routes';
-import { withPlainSchedule } from '#proto/model/schedule/schedule';
 import { isSameService } from '#services/service-spec/compare';
 import { chooseRoutePorts } from '#services/service-spec/route-ports';
 import { specJson } from '../../convert/history.ts';
@@ -65,10 +64,7 @@ export async function readServiceSpec(
   control: Control,
   request: ApiRequest,
 ): Promise<ServiceSpec> {
-  const sent = serviceSpec.decode(await requiredJson(request), '');
-  const { annotations: given } = sent;
-  const annotations = given && { ...given, labels: withPlainSchedule(given.labels) };
-  const spec = { ...sent, annotations };
+  const spec = serviceSpec.decode(await requiredJson(request), '');
   if (spec.networks.length === 0 && (spec.task?.networks.length ?? 0) === 0) return spec;
   return {
     ...spec,

@@ -17,6 +17,7 @@ import {
 } from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
 import { openProblems } from '#proto/model/problems';
+import { withPlainSettings } from '#proto/model/settings/spelling';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
 import { droppedKeptWarnings } from '#proto/model/volumes/kept';
@@ -110,7 +111,7 @@ async function inspect({ backend, user }: RouteDeps, request: ApiRequest): Promi
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
   const read = withSwapSettings(await readServiceSpec(deps, control, request), request);
-  const spec = withRequestAuth(read, request);
+  const spec = withRequestAuth(withPlainSettings(read), request);
   await refuseIgnoredFeatures(control, request, spec);
   const query = CreateServiceRequest.create({ spec, mark: parseMark(request.header(markHeader)) });
   const { service } = await control.createService(query, callOptions(request));
@@ -160,7 +161,8 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const rollback = rollbackOf(request);
   const read = await readServiceSpec(deps, control, request);
   const current = await resolveService(control, request, request.param('id'));
-  const whole = withSwapSettings(withStoredAddresses(read, current), request, current);
+  const plain = withPlainSettings(read, current.spec);
+  const whole = withSwapSettings(withStoredAddresses(plain, current), request, current);
   const routed = rollback === Rollback.NONE ? withRoutePorts(whole, current) : undefined;
   const sent = withStoredNotation(routed?.spec ?? whole, current);
   const next = rollback === Rollback.NONE ? sent : current.previousSpec;

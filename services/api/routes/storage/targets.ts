@@ -1,6 +1,8 @@
 /** `/shoal/v1/backup-targets`: the restic repositories of the swarm. */
+import { plainCronForm } from '#lib/cron/plain-form';
 import { ShoalError } from '#lib/errors';
 import { type BackupTargetResponse, BackupTargetSpec, TargetCheck } from '#proto/gen/swarm';
+import { retention } from '#proto/model/backups/retention';
 import type { BackupTargetJson, SavedTargetJson } from '#services/api-types/storage';
 import type { Reader } from '../../convert/reader.ts';
 import { targetJson } from '../../convert/storage.ts';
@@ -29,14 +31,16 @@ async function named(deps: RouteDeps, request: ApiRequest): Promise<BackupTarget
 function specOf(name: string, body: Reader, before?: BackupTargetJson): BackupTargetSpec {
   const text = (field: (typeof fields)[number]): string =>
     body.has(field) ? body.text(field) : (before?.[field] ?? '');
+  const times = (field: (typeof fields)[number]): string =>
+    plainCronForm(text(field)).replace(/^off$/i, 'off');
   return BackupTargetSpec.create({
     name,
     url: text('URL'),
     passwordSecret: text('PasswordSecret'),
     secret: text('Secret'),
-    schedule: text('Schedule'),
-    keep: text('Keep'),
-    checkSchedule: text('CheckSchedule'),
+    schedule: times('Schedule'),
+    keep: retention.plain(text('Keep')),
+    checkSchedule: times('CheckSchedule'),
   });
 }
 

@@ -4,11 +4,12 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { parseInteger, parsePairs } from '#lib/text/units';
+import { parseInteger } from '#lib/text/units';
 import { parseRoute, routeKey, routeSyntax } from '#proto/model/edge/route';
 import { deviceKey } from '#proto/model/kernel/devices';
+import { parseLabels, plainLabels } from '#proto/model/settings/spelling';
 import { settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
+import { entriesOf, plainList } from '#proto/model/settings/values';
 import type {
   MountJson,
   NetworkAttachmentJson,
@@ -50,7 +51,7 @@ function mergedLabels(
   removed: readonly string[],
 ): Record<string, string> {
   const kept = Object.entries(before ?? {}).filter(([key]) => !removed.includes(key));
-  return { ...Object.fromEntries(kept), ...parsePairs(added) };
+  return { ...Object.fromEntries(kept), ...plainLabels(parseLabels(added)) };
 }
 
 /** Converts NAME:IP or NAME=IP to the API's `IP NAME`. */
@@ -137,7 +138,7 @@ const appliers: Readonly<Record<ListName, Apply>> = {
   },
   route: (spec, added, removed) => {
     const { name } = settings.route;
-    const news = added.flatMap((text) => entriesOf(text));
+    const news = added.flatMap((text) => entriesOf(plainList(text)));
     if (news.length < added.length) throw new Error(`a route is empty: write ${routeSyntax}`);
     const keys = removed.flatMap((text) => entriesOf(text)).map(keyOfRoute);
     const gone = (item: string): boolean => keys.includes(keyOfRoute(item));

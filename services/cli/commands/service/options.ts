@@ -45,6 +45,8 @@ interface PlainOption {
   readonly flags: string;
   readonly text: string;
   readonly choices?: readonly string[] | undefined;
+  /** Rewrites other spellings of the choices. */
+  readonly plain?: Setting['type']['plain'];
   /** What a new service has without the option; `update` leaves the present value. */
   readonly initial?: string | undefined;
   readonly isRepeatable?: boolean;
@@ -67,7 +69,7 @@ function optionsOf(...rows: readonly Setting[]): Group['options'] {
     }
     if (!flags.includes('<')) return [{ flags, text }];
     if (type.separator !== undefined) return [{ flags, text, isRepeatable: true }];
-    return [{ flags, text, choices: type.choices, initial }];
+    return [{ flags, text, choices: type.choices, plain: type.plain, initial }];
   });
 }
 
@@ -455,9 +457,11 @@ function listOptions(option: ListOption, isUpdate: boolean): Option[] {
 }
 
 function plainOption(settings: PlainOption, isUpdate: boolean): Option {
-  const { flags, text, choices, initial, isRepeatable } = settings;
+  const { flags, text, choices, plain, initial, isRepeatable } = settings;
   const option = new Option(flags, text);
   if (choices !== undefined) option.choices(choices);
+  const check = option.parseArg;
+  if (check && plain) option.argParser((value, previous) => check(plain(value), previous));
   if (isRepeatable === true) option.argParser(collect);
   // Only named in the help: the manager fills in what a spec leaves out.
   if (initial !== undefined && !isUpdate) option.default(undefined, initial);

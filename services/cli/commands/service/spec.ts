@@ -198,7 +198,7 @@ function applyCapabilities(container: ContainerSpecJson, flags: ServiceFlags): v
 function applySettings(spec: ServiceSpecJson, flags: ServiceFlags): void {
   const changes = flaggedLabels(settingsOn('service'), flags);
   for (const { name } of [settings.release, settings.imageFollow]) {
-    if (changes[name] === 'none') changes[name] = '';
+    if (changes[name]?.toLowerCase() === 'none') changes[name] = '';
   }
   for (const { name } of flags.autoscale === false ? topicOf(settings.scaleMax) : []) {
     if (changes[name]) throw new Error('--no-autoscale conflicts with other autoscaling flags');
