@@ -4,6 +4,7 @@ import { EdgeUpdate } from '#proto/gen/shoal';
 
 export interface EdgeKeys extends Omit<EdgeDesired, 'routes'> {
   readonly isServing: boolean;
+  readonly usersKey: string;
 }
 
 export const noKeys: EdgeKeys = {
@@ -12,6 +13,7 @@ export const noKeys: EdgeKeys = {
   challenges: new Map(),
   trustedProxies: [],
   isLeaving: false,
+  usersKey: '',
 };
 
 export function withUpdate(before: EdgeKeys, update: EdgeUpdate): EdgeKeys {
@@ -22,15 +24,15 @@ export function withUpdate(before: EdgeKeys, update: EdgeUpdate): EdgeKeys {
   for (const host of update.removedCertificates) certificates.delete(host);
   const challenges = new Map([...before.challenges, ...Object.entries(update.setChallenges)]);
   for (const token of update.removedChallenges) challenges.delete(token);
-  const { isServing, trustedProxies, isLeaving } = update.settings ?? before;
-  return { isServing, trustedProxies, isLeaving, certificates, challenges };
+  const { isServing, trustedProxies, isLeaving, usersKey } = update.settings ?? before;
+  return { isServing, trustedProxies, isLeaving, usersKey, certificates, challenges };
 }
 
 /** The update that leads from `noKeys` to `keys`. */
 export function asUpdate(keys: EdgeKeys): EdgeUpdate {
-  const { isServing, trustedProxies, isLeaving, certificates, challenges } = keys;
+  const { isServing, trustedProxies, isLeaving, usersKey, certificates, challenges } = keys;
   return EdgeUpdate.create({
-    settings: { isServing, trustedProxies, isLeaving },
+    settings: { isServing, trustedProxies, isLeaving, usersKey },
     setCertificates: [...certificates].map(([host, certificate]) => ({ host, ...certificate })),
     setChallenges: Object.fromEntries(challenges),
     isComplete: true,

@@ -2,6 +2,7 @@
 
 import type { BackendTraffic } from '#machine/edge/types';
 import type { EdgeTraffic, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
+import { withoutGuard } from '#proto/model/edge/options';
 import { routeKey } from '#proto/model/edge/route';
 import { isRouted } from '#proto/model/edge/routes';
 import { followedBy, noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
@@ -51,7 +52,7 @@ export class NodeTraffic {
     for (const endpoint of endpoints.filter(isRouted)) {
       const { taskId, serviceId, revision, routePorts } = endpoint;
       this.#tasks.set(taskId, endpoint, nowMs);
-      for (const route of Object.keys(routePorts)) {
+      for (const route of Object.keys(routePorts).map(withoutGuard)) {
         this.#sources.set(sourceKey({ serviceId, route, revision }), true, nowMs);
       }
     }

@@ -11,6 +11,7 @@ import type { Logger } from '#lib/log';
 import type { NetworkTable, TablePort } from '#proto/gen/shoal';
 import {
   createNetworkTable,
+  createRouteOptions,
   createTableEndpoint,
   createTableNode,
   createTablePort,
@@ -55,6 +56,7 @@ function complete(table: Partial<NetworkTable>): NetworkTable {
         ...service,
         ports: completePorts(service),
         routes: (service.routes ?? []).map(createTableRoute),
+        routeOptions: service.routeOptions && createRouteOptions(service.routeOptions),
         release: service.release && createTableRelease(service.release),
       }),
     ),

@@ -2,6 +2,7 @@
  * Gives each routed host a certificate at once, from a secret or from the swarm's authority, and
  * marks the hosts for which `orders.ts` orders one. The loop's periodic rounds notice expiry.
  */
+
 import type { Clock } from '#lib/clock';
 import type { Random } from '#lib/random';
 import { issueLeaf } from '#lib/tls/certificate';
@@ -9,7 +10,8 @@ import { generateKeys } from '#lib/tls/keys';
 import type { Planner } from '#manager/loop/leader-loop';
 import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/store/types';
 import { type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
-import { certificateOf } from '#proto/model/edge/certificates';
+import { certificateOf, routeAuthorityOf } from '#proto/model/edge/certificates';
+import { optionsOf } from '#proto/model/edge/options';
 import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
 import { certificateSecretOf, hasRoutes, routedHosts } from '#proto/model/edge/routes';
 import { secretCertificate } from '#proto/model/edge/secret-certificate';
@@ -51,6 +53,12 @@ function plannerOf(view: ReadTx, nowMs: number): (host: string) => HostPlan | un
   };
 }
 
+/** Passwords need the swarm's authority, even if it signs no certificate. See `usersKeyOf`. */
+function hasUsers(view: ReadTx, host: string): boolean {
+  const services = routedHosts(view).get(host) ?? [];
+  return services.some(({ spec }) => optionsOf(spec)?.usersSecret !== undefined);
+}
+
 export class CertificateKeeper implements Planner {
   readonly #deps: KeeperDeps;
   #isStale = false;
@@ -85,7 +93,8 @@ export class CertificateKeeper implements Planner {
       const next = plan(record.host);
       return next === undefined || next.needsSigning || !deepEqual(next.record, record);
     });
-    this.#waiting = [...outdated.map(({ host }) => host), ...lacking];
+    const keyless = routeAuthorityOf(view) ? [] : routed.filter((host) => hasUsers(view, host));
+    this.#waiting = [...outdated.map(({ host }) => host), ...lacking, ...keyless];
   }
 
   fill(tx: WriteTx, changesMax: number): void {
@@ -94,6 +103,7 @@ export class CertificateKeeper implements Planner {
     for (let cost = 0; cost < changesMax; ) {
       const host = this.#waiting.pop();
       if (host === undefined) return;
+      if (hasUsers(tx, host)) ensureRouteAuthority(tx, nowMs, this.#deps.random);
       const next = plan(host);
       const record = next?.needsSigning ? this.#signed(tx, next.record, nowMs) : next?.record;
       putCertificate(tx, host, record);

@@ -10,10 +10,10 @@ import { abortable, deferred } from '#lib/signal';
 import type { Change, ReadTx, Store } from '#manager/store/types';
 import type { EdgeUpdate } from '#proto/gen/shoal';
 import { type Node, NodeStatusState, type Service, type Task } from '#proto/gen/swarm';
-import { hostCertificates } from '#proto/model/edge/certificates';
+import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
 import type { ChallengeBoard } from '#proto/model/edge/challenges';
 import { servesRoutes } from '#proto/model/edge/edge-settings';
-import { hasRoutes, routedHosts, routesOf } from '#proto/model/edge/routes';
+import { hasRoutes, isRoutedService, routesOf } from '#proto/model/edge/routes';
 import type { TrafficSource, TrafficTotal } from '#proto/model/edge/traffic';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { idlePeriodMs, publishDeadlineMs, recentMs, reconnectMs, retryMs } from './limits.ts';
@@ -148,7 +148,7 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
     const { store, clock } = this.#deps;
     const { view } = store;
     const nowMs = clock.monotonic();
-    this.#hasRoutes = routedHosts(view).size > 0;
+    this.#hasRoutes = view.service.all().some(isRoutedService);
     const nodes = this.#hasRoutes ? view.node.all().filter(takesCall) : [];
     const ids = new Set(nodes.map(({ id }) => id));
     // A node deletes its keys when it has neither a call nor a route.
@@ -259,7 +259,9 @@ function hasProgram({ description }: Node): boolean {
 
 /** Whether the change may alter what `servingStateOf` returns. */
 function isAboutState(change: Change): boolean {
-  if (change.table === 'resource') return change.object.kind === hostCertificates.kind;
+  if (change.table === 'resource') {
+    return [hostCertificates, routeAuthorities].some(({ kind }) => kind === change.object.kind);
+  }
   if (change.table !== 'service') return change.table === 'cluster';
   return hasRoutes(change.object.spec) || hasRoutes(change.previous?.spec);
 }

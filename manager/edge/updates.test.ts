@@ -16,9 +16,12 @@ import { type EdgeState, notServing, stateFor, updatesBetween } from './updates.
 const names = fc.constantFrom('a', 'b', 'c', 'd', 'constructor');
 const chains = fc.constantFrom('one', 'two', 'x'.repeat(updateBytesMax / 3));
 const serving: fc.Arbitrary<EdgeState> = fc.record({
-  settings: fc
-    .tuple(fc.subarray(['10.0.0.0/8']), fc.boolean())
-    .map(([trustedProxies, isLeaving]) => ({ isServing: true, trustedProxies, isLeaving })),
+  settings: fc.record({
+    isServing: fc.constant(true),
+    trustedProxies: fc.subarray(['10.0.0.0/8']),
+    isLeaving: fc.boolean(),
+    usersKey: names,
+  }),
   certificates: fc
     .array(fc.record({ host: names, chain: chains, key: names }))
     .map((all) => new Map(all.map((each) => [each.host, { ...each }]))),
@@ -40,9 +43,9 @@ test('edge updates: any sequence of states → the node has each one, from small
       const certificates = new Map(
         [...keys.certificates].map(([host, it]) => [host, { host, ...it }]),
       );
-      const { isServing, trustedProxies, isLeaving, challenges } = keys;
+      const { isServing, trustedProxies, isLeaving, usersKey, challenges } = keys;
       assert.deepEqual(
-        { settings: { isServing, trustedProxies, isLeaving }, certificates, challenges },
+        { settings: { isServing, trustedProxies, isLeaving, usersKey }, certificates, challenges },
         { ...wanted },
       );
       assert.deepEqual(updatesBetween(wanted, wanted), []);

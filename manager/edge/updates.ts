@@ -1,10 +1,12 @@
 /** Decides what the edge of a node should have, and which updates bring it there. Pure. */
+
 import type { ReadTx } from '#manager/store/types';
 import { type EdgeCertificate, EdgeSettings, EdgeUpdate } from '#proto/gen/shoal';
 import type { Cluster, Node } from '#proto/gen/swarm';
 import { certificateOf } from '#proto/model/edge/certificates';
 import { edgeSettingsOf, servesRoutes } from '#proto/model/edge/edge-settings';
 import { routedHosts } from '#proto/model/edge/routes';
+import { usersKeyOf } from '#proto/model/edge/users';
 import { deepEqual } from '#proto/model/equal';
 import { isDrainedForReboot } from '#proto/model/node/reboot';
 import { readStored } from '#proto/model/settings/read';
@@ -37,7 +39,7 @@ export function servingStateOf(view: ReadTx): EdgeState {
   }
   const { trustedProxies } = edgeSettingsOf(view.cluster.all()[0]);
   return {
-    settings: { isServing: true, trustedProxies, isLeaving: false },
+    settings: { isServing: true, trustedProxies, isLeaving: false, usersKey: usersKeyOf(view) },
     certificates,
     challenges,
   };

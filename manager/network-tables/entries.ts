@@ -2,6 +2,7 @@
  * Builds the rows of a network's table from the store's objects. All functions are pure.
  * `undefined` means that the object has no row in the table.
  */
+
 import { unlessInvalid } from '#lib/errors';
 import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import { parseIp } from '#lib/ip/ip-block';
@@ -48,6 +49,7 @@ import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
 import { fateOf } from './lost-tasks.ts';
 import type { NodeReports } from './node-reports.ts';
+import { tableOptionsOf, tablePortsOf } from './route-options.ts';
 import { revisionOfTask } from './task-revision.ts';
 
 /** Length of a container's short id. */
@@ -115,7 +117,7 @@ function routedPart(
   service: Service | undefined,
 ): Partial<TableEndpoint> {
   return {
-    routePorts: task.routePorts,
+    routePorts: tablePortsOf(task, service),
     revision: service === undefined ? 0 : revisionOfTask(view, service, task),
     isEncrypted: task.networks.some(({ network }) => isEncrypted(network?.spec)),
   };
@@ -254,7 +256,8 @@ export function serviceOf(
     );
     if (ports.length + routes.length === 0) return undefined;
     const release = tableReleaseOf(service);
-    return TableService.create({ ...commonPart(service), ports, routes, release });
+    const routeOptions = tableOptionsOf(view, service);
+    return TableService.create({ ...commonPart(service), ports, routes, release, routeOptions });
   }
   const virtualIps = (endpoint?.virtualIps ?? [])
     .filter(({ networkId }) => networkId === network.id)

@@ -2,9 +2,12 @@
  * The tables of all networks. Commits and reports only mark rows as stale; `refresh` then updates
  * the tables once for all of them.
  */
+
 import type { Change, Commit, ReadTx, Store } from '#manager/store/types';
 import type { Cluster, Network, Node, Service } from '#proto/gen/swarm';
+import { routeAuthorities } from '#proto/model/edge/certificates';
 import { edgeSettingsOf } from '#proto/model/edge/edge-settings';
+import { optionsOf } from '#proto/model/edge/options';
 import { hasRoutes, routingOf } from '#proto/model/edge/routes';
 import { deepEqual } from '#proto/model/equal';
 import { attachmentsOf } from '#proto/model/network';
@@ -55,6 +58,7 @@ export class Tables {
   #version: number;
   /** The services that lack a route because another one has it. */
   #outranked: readonly string[] = [];
+  #areUsersStale = false;
   #areRoutesStale = false;
 
   /** `epoch` increases with every new leader, so that versions do too. */
@@ -70,7 +74,7 @@ export class Tables {
 
   /** Whether `refresh` has anything to do. */
   get isStale(): boolean {
-    return this.#stale.size > 0 || this.#areRoutesStale;
+    return this.#stale.size > 0 || this.#areRoutesStale || this.#areUsersStale;
   }
 
   get(networkId: string): Table | undefined {
@@ -126,6 +130,7 @@ export class Tables {
   /** Updates all stale rows. */
   refresh(): RefreshResult {
     if (this.#areRoutesStale) this.#markOutranked();
+    if (this.#areUsersStale) this.#markUsers();
     const stale = this.#stale;
     this.#stale = new Map();
     const changed = new Map<string, string[]>();
@@ -207,6 +212,12 @@ export class Tables {
       case 'cluster':
         this.#markEdgeNodes(change.object, change.previous, gatewayId);
         return;
+      case 'secret':
+        this.#areUsersStale = true;
+        return;
+      case 'resource':
+        this.#areUsersStale ||= change.object.kind === routeAuthorities.kind;
+        return;
       case 'network': {
         const { id } = change.object;
         const isNew = change.kind === 'create' || !this.#tables.has(id);
@@ -249,6 +260,16 @@ export class Tables {
     const gatewayId = this.#gatewayId();
     if (gatewayId === undefined) return;
     for (const id of [...before, ...this.#outranked]) this.#staleOf(gatewayId).services.add(id);
+  }
+
+  /** The digests of passwords depend on a secret, and on the swarm's authority for routes. */
+  #markUsers(): void {
+    this.#areUsersStale = false;
+    const gatewayId = this.#gatewayId();
+    if (gatewayId === undefined) return;
+    for (const { id, spec } of this.#view.service.all()) {
+      if (optionsOf(spec)?.usersSecret !== undefined) this.#staleOf(gatewayId).services.add(id);
+    }
   }
 
   #markEdgeNodes(now: Cluster, before: Cluster | undefined, gatewayId: string | undefined): void {

@@ -550,6 +550,8 @@ export interface EdgeSettings {
   readonly trustedProxies: readonly string[];
   /** The node reboots or leaves soon: it fails the health check of balancers, and serves its routes. */
   readonly isLeaving: boolean;
+  /** Part of the salt of each `PasswordDigest`. */
+  readonly usersKey: string;
 }
 export declare const EdgeSettings: MessageType<EdgeSettings>;
 export declare function createEdgeSettings(init?: Partial<EdgeSettings>): EdgeSettings;
@@ -1192,7 +1194,7 @@ export interface TableEndpoint {
   readonly started: boolean;
   /** Whether the task belongs to the canary of a release. */
   readonly isCanary: boolean;
-  /** On the gateway network: the ports on which the task serves routes, by `HOST` or `HOST/PATH`. */
+  /** On the gateway network: the ports on which the task serves routes, by `HOST` or `HOST/PATH`. The key begins with `!` if nodes that do not know `RouteOptions` must not use the task. */
   readonly routePorts: Readonly<Record<string, number>>;
   /** For a task with routes: the number of its revision in `service history`. */
   readonly revision: number;
@@ -1223,14 +1225,59 @@ export interface TableService {
   readonly release: TableRelease | undefined;
   /** How long a task that is to stop waits for its requests to end; 0 for the default. */
   readonly drainMs: number;
+  /** For all routes of the service but those of a fallback. Absent if it has no options. */
+  readonly routeOptions: RouteOptions | undefined;
 }
 export declare const TableService: MessageType<TableService>;
 export declare function createTableService(init?: Partial<TableService>): TableService;
 export declare function readTableService(reader: Reader, end: number): TableService;
 export declare function writeTableService(message: TableService, writer: Writer): Writer;
 
+/** See the labels `shoal.route.*`. */
+export interface RouteOptions {
+  /** A protection cannot be applied, so the routes answer 503. */
+  readonly isClosed: boolean;
+  /** CIDR blocks; empty for all clients. */
+  readonly allow: readonly string[];
+  /** Each with a slash at the start and none at the end. */
+  readonly denyPaths: readonly string[];
+  /** Empty if no password is needed. */
+  readonly users: readonly PasswordDigest[];
+  /** The login service; empty for none. */
+  readonly authHost: string;
+  /** With its query. */
+  readonly authPath: string;
+  /** In lower case. */
+  readonly authHeaders: readonly string[];
+  /** The requests of one client in a second or minute; 0 for no limit. */
+  readonly limit: number;
+  readonly isLimitPerMinute: boolean;
+  /** An empty value removes the header. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly compress: boolean;
+  readonly strip: boolean;
+  readonly canonical: string;
+  /** The tasks speak HTTPS. */
+  readonly isTls: boolean;
+  readonly log: boolean;
+}
+export declare const RouteOptions: MessageType<RouteOptions>;
+export declare function createRouteOptions(init?: Partial<RouteOptions>): RouteOptions;
+export declare function readRouteOptions(reader: Reader, end: number): RouteOptions;
+export declare function writeRouteOptions(message: RouteOptions, writer: Writer): Writer;
+
+export interface PasswordDigest {
+  readonly name: string;
+  /** See `proto/model/edge/password-digest.ts`. Useless without `EdgeSettings.users_key`. */
+  readonly digest: string;
+}
+export declare const PasswordDigest: MessageType<PasswordDigest>;
+export declare function createPasswordDigest(init?: Partial<PasswordDigest>): PasswordDigest;
+export declare function readPasswordDigest(reader: Reader, end: number): PasswordDigest;
+export declare function writePasswordDigest(message: PasswordDigest, writer: Writer): Writer;
+
 export interface TableRoute {
-  /** In lower case. It may begin with `*.`. */
+  /** In lower case. It may begin with `*.`. The fallback has `*:80` and `*:443`. */
   readonly host: string;
   /** Empty for the whole host; otherwise with a slash at the start and none at the end. */
   readonly path: string;

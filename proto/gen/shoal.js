@@ -1659,12 +1659,13 @@ export function readEdgeUpdate(r, end) {
 export const EdgeUpdate = messageType('shoal.v1.EdgeUpdate', createEdgeUpdate, writeEdgeUpdate, readEdgeUpdate);
 
 export function createEdgeSettings(init) {
-  return { isServing: false, trustedProxies: emptyList, isLeaving: false, ...init };
+  return { isServing: false, trustedProxies: emptyList, isLeaving: false, usersKey: '', ...init };
 }
 export function writeEdgeSettings(m, w) {
   if (m.isServing !== false) w.uint32(8).bool(m.isServing);
   if (m.trustedProxies !== emptyList) for (const v of m.trustedProxies) w.uint32(18).string(v);
   if (m.isLeaving !== false) w.uint32(24).bool(m.isLeaving);
+  if (m.usersKey !== '') w.uint32(34).string(m.usersKey);
   return w;
 }
 export function readEdgeSettings(r, end) {
@@ -1682,6 +1683,10 @@ export function readEdgeSettings(r, end) {
       }
       case 3: {
         m.isLeaving = r.bool();
+        break;
+      }
+      case 4: {
+        m.usersKey = r.string();
         break;
       }
       default:
@@ -3634,7 +3639,7 @@ export function readTableEndpoint(r, end) {
 export const TableEndpoint = messageType('shoal.v1.TableEndpoint', createTableEndpoint, writeTableEndpoint, readTableEndpoint);
 
 export function createTableService(init) {
-  return { serviceId: '', name: '', virtualIps: emptyList, aliases: emptyList, affinity: false, ports: emptyList, routes: emptyList, release: undefined, drainMs: 0, ...init };
+  return { serviceId: '', name: '', virtualIps: emptyList, aliases: emptyList, affinity: false, ports: emptyList, routes: emptyList, release: undefined, drainMs: 0, routeOptions: undefined, ...init };
 }
 export function writeTableService(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -3646,6 +3651,7 @@ export function writeTableService(m, w) {
   if (m.routes !== emptyList) for (const v of m.routes) writeTableRoute(v, w.uint32(58).fork()).ldelim();
   if (m.release !== undefined) writeTableRelease(m.release, w.uint32(66).fork()).ldelim();
   if (m.drainMs !== 0) w.uint32(72).uint32(m.drainMs);
+  if (m.routeOptions !== undefined) writeRouteOptions(m.routeOptions, w.uint32(82).fork()).ldelim();
   return w;
 }
 export function readTableService(r, end) {
@@ -3689,6 +3695,10 @@ export function readTableService(r, end) {
         m.drainMs = r.uint32();
         break;
       }
+      case 10: {
+        m.routeOptions = readRouteOptions(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -3696,6 +3706,142 @@ export function readTableService(r, end) {
   return m;
 }
 export const TableService = messageType('shoal.v1.TableService', createTableService, writeTableService, readTableService);
+
+export function createRouteOptions(init) {
+  return { isClosed: false, allow: emptyList, denyPaths: emptyList, users: emptyList, authHost: '', authPath: '', authHeaders: emptyList, limit: 0, isLimitPerMinute: false, headers: emptyMap, compress: false, strip: false, canonical: '', isTls: false, log: false, ...init };
+}
+export function writeRouteOptions(m, w) {
+  if (m.isClosed !== false) w.uint32(8).bool(m.isClosed);
+  if (m.allow !== emptyList) for (const v of m.allow) w.uint32(18).string(v);
+  if (m.denyPaths !== emptyList) for (const v of m.denyPaths) w.uint32(26).string(v);
+  if (m.users !== emptyList) for (const v of m.users) writePasswordDigest(v, w.uint32(34).fork()).ldelim();
+  if (m.authHost !== '') w.uint32(42).string(m.authHost);
+  if (m.authPath !== '') w.uint32(50).string(m.authPath);
+  if (m.authHeaders !== emptyList) for (const v of m.authHeaders) w.uint32(58).string(v);
+  if (m.limit !== 0) w.uint32(64).uint32(m.limit);
+  if (m.isLimitPerMinute !== false) w.uint32(72).bool(m.isLimitPerMinute);
+  if (m.headers !== emptyMap) for (const k of globalThis.Object.keys(m.headers)) {
+    w.uint32(82).fork().uint32(10).string(k);
+    w.uint32(18).string(m.headers[k]);
+    w.ldelim();
+  }
+  if (m.compress !== false) w.uint32(88).bool(m.compress);
+  if (m.strip !== false) w.uint32(96).bool(m.strip);
+  if (m.canonical !== '') w.uint32(106).string(m.canonical);
+  if (m.isTls !== false) w.uint32(112).bool(m.isTls);
+  if (m.log !== false) w.uint32(120).bool(m.log);
+  return w;
+}
+export function readRouteOptions(r, end) {
+  const m = createRouteOptions();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.isClosed = r.bool();
+        break;
+      }
+      case 2: {
+        m.allow = withElement(m.allow, r.string());
+        break;
+      }
+      case 3: {
+        m.denyPaths = withElement(m.denyPaths, r.string());
+        break;
+      }
+      case 4: {
+        m.users = withElement(m.users, readPasswordDigest(r, readEnd(r)));
+        break;
+      }
+      case 5: {
+        m.authHost = r.string();
+        break;
+      }
+      case 6: {
+        m.authPath = r.string();
+        break;
+      }
+      case 7: {
+        m.authHeaders = withElement(m.authHeaders, r.string());
+        break;
+      }
+      case 8: {
+        m.limit = r.uint32();
+        break;
+      }
+      case 9: {
+        m.isLimitPerMinute = r.bool();
+        break;
+      }
+      case 10: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.headers = withEntry(m.headers, key, value);
+        break;
+      }
+      case 11: {
+        m.compress = r.bool();
+        break;
+      }
+      case 12: {
+        m.strip = r.bool();
+        break;
+      }
+      case 13: {
+        m.canonical = r.string();
+        break;
+      }
+      case 14: {
+        m.isTls = r.bool();
+        break;
+      }
+      case 15: {
+        m.log = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RouteOptions = messageType('shoal.v1.RouteOptions', createRouteOptions, writeRouteOptions, readRouteOptions);
+
+export function createPasswordDigest(init) {
+  return { name: '', digest: '', ...init };
+}
+export function writePasswordDigest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.digest !== '') w.uint32(18).string(m.digest);
+  return w;
+}
+export function readPasswordDigest(r, end) {
+  const m = createPasswordDigest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.digest = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PasswordDigest = messageType('shoal.v1.PasswordDigest', createPasswordDigest, writePasswordDigest, readPasswordDigest);
 
 export function createTableRoute(init) {
   return { host: '', path: '', isH2c: false, allowsHttp: false, ...init };

@@ -1,4 +1,4 @@
-/** The types of the entries in the swarm's settings for the edge. */
+/** The types of the entries in the settings for the edge. */
 import { bitsOf, blockAround, formatIpBlock, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import { constraintMistake, parseConstraint } from '../constraint.ts';
 import type { ValueType } from '../settings/values.ts';
@@ -13,7 +13,7 @@ export const edgeConstraint: ValueType<string> = {
 };
 
 /** Parses to a CIDR block in its canonical form. */
-export const trustedProxy: ValueType<string> = {
+export const addressBlock: ValueType<string> = {
   syntax: 'an address or a CIDR block',
   parse: (text) => {
     const ip = parseIp(text);
@@ -24,6 +24,6 @@ export const trustedProxy: ValueType<string> = {
       around === undefined
         ? 'write an address or a block such as 10.0.0.0/24'
         : `write ${formatIpBlock(around)} for the block, or the address alone`;
-    throw new Error(`${JSON.stringify(text)} is not ${trustedProxy.syntax}: ${advice}`);
+    throw new Error(`${JSON.stringify(text)} is not ${addressBlock.syntax}: ${advice}`);
   },
 };

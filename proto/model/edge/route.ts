@@ -72,6 +72,14 @@ export function parseRoute(text: string): Route {
   return { host, path, port: port === undefined ? undefined : Number(port) };
 }
 
+/** Parses a path with the rules of a route's. Throws an error that says what is wrong. */
+export function parsePath(text: string): string {
+  const path = text.replace(/\/$/, '');
+  const problem = path.startsWith('/') ? pathProblem(path) : 'write / and a name, such as /admin';
+  if (problem === undefined) return path;
+  throw new Error(`${JSON.stringify(text.slice(0, quotedLengthMax))} is not a path: ${problem}`);
+}
+
 const addressAdvice = 'a route needs a DNS name, not an IP address';
 
 /** Recognizes what people write instead of a route. */

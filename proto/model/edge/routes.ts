@@ -4,11 +4,12 @@ import { stackOf } from '../access/roles.ts';
 import { compareCreation } from '../clocks/creation-order.ts';
 import { forStored, readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
+import { fallbackHosts, isFallback } from './fallback.ts';
 import { HostClaims, type Rival } from './host-claims.ts';
 import { defaultPortAmong, routeKey } from './route.ts';
 
 export interface ServiceRoute {
-  /** In lower case and ASCII. It may begin with `*.`. */
+  /** In lower case and ASCII. It may begin with `*.`, or be one of `fallbackHosts`. */
   readonly host: string;
   /** Empty for the whole host; otherwise with a slash at the start and none at the end. */
   readonly path: string;
@@ -38,13 +39,21 @@ const storedRoutes = forStored((spec: ServiceSpec): readonly ServiceRoute[] => {
     const allowsHttp = readStored(labels, settings.routeHttp) === 'serve';
     if (!routes.has(key)) routes.set(key, { host, path, key, port, isH2c, allowsHttp });
   }
+  const fallback = readStored(labels, settings.routeFallback);
+  for (const scheme of ['http', 'https'] as const) {
+    if (fallback === undefined) break;
+    const [host, port] = [fallbackHosts[scheme], fallback[scheme]];
+    routes.set(host, { host, path: '', key: host, port, isH2c: false, allowsHttp: true });
+  }
   return [...routes.values()];
 });
 
 /** The routes that the spec asks for. Invalid ones, which older managers store, are left out. */
 export function routesOf(spec: ServiceSpec | undefined): readonly ServiceRoute[] {
-  if (spec?.annotations?.labels[settings.route.name] === undefined) return noRoutes;
-  if ((spec.replicatedJob ?? spec.globalJob) !== undefined) return noRoutes;
+  const labels = spec?.annotations?.labels;
+  const label = labels?.[settings.route.name] ?? labels?.[settings.routeFallback.name];
+  if (label === undefined) return noRoutes;
+  if ((spec?.replicatedJob ?? spec?.globalJob) !== undefined) return noRoutes;
   return storedRoutes(spec) ?? noRoutes;
 }
 
@@ -92,11 +101,13 @@ export function isRoutedService({ spec, isHeld }: Service): boolean {
 export interface Routing {
   /** By host: the services that serve it, oldest first. */
   readonly hosts: ReadonlyMap<string, readonly Service[]>;
+  /** The service that gets all other hosts. */
+  readonly fallback: Service | undefined;
   /** By service id and route key: the older service because of which a route is not served. */
   readonly rivals: ReadonlyMap<string, ReadonlyMap<string, Rival>>;
 }
 
-const noRouting: Routing = { hosts: new Map(), rivals: new Map() };
+const noRouting: Routing = { hosts: new Map(), fallback: undefined, rivals: new Map() };
 
 /** By the first routed service: the last result, and the services that it was made from. */
 const routings = new WeakMap<Service, { services: readonly Service[]; routing: Routing }>();
@@ -105,6 +116,7 @@ function routingAmong(services: readonly Service[]): Routing {
   const claims = new HostClaims();
   const hosts = new Map<string, Service[]>();
   const rivals = new Map<string, Map<string, Rival>>();
+  let fallback: Service | undefined;
   for (const service of services.toSorted(compareCreation)) {
     const stack = stackOf(service.spec?.annotations);
     for (const route of routesOf(service.spec)) {
@@ -115,10 +127,11 @@ function routingAmong(services: readonly Service[]): Routing {
       }
       claims.add(service, route);
       const sharing = hosts.get(route.host) ?? [];
-      if (sharing.at(-1) !== service) hosts.set(route.host, [...sharing, service]);
+      if (isFallback(route)) fallback = service;
+      else if (sharing.at(-1) !== service) hosts.set(route.host, [...sharing, service]);
     }
   }
-  return { hosts, rivals };
+  return { hosts, fallback, rivals };
 }
 
 /**

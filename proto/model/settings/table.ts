@@ -6,72 +6,28 @@
 import { plainCronForm } from '#lib/cron/plain-form';
 import { defaultVolumeRetention, retention } from '../backups/retention.ts';
 import { acmeDirectory, acmeDns, acmeEmail, acmeProfile } from '../edge/acme-values.ts';
-import { edgeConstraint, trustedProxy } from '../edge/edge-values.ts';
-import { parseRoute, routeLabel, routeSyntax } from '../edge/route.ts';
+import { addressBlock, edgeConstraint } from '../edge/edge-values.ts';
 import { parseGpus } from '../host-access/gpus.ts';
 import { deviceKey } from '../kernel/devices.ts';
 import { replicasMax } from '../limits.ts';
 import { parseSteps, plainSteps, stepsSyntax } from '../release/steps.ts';
 import { httpCheck, secretVariable } from './container-values.ts';
 import { dependencies } from './dependencies.ts';
+import { routeSettings } from './route-rows.ts';
+import { type Carrier, permissions, rowsOf, type Setting } from './row.ts';
 import * as values from './values.ts';
+
+export { type Carrier, type Permission, permissions, type Setting } from './row.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 
-/**
- * An object that has settings. `container` is the container spec of a service, and `mount` has the
- * labels of a volume in one of its mounts.
- */
-export type Carrier = 'service' | 'container' | 'mount' | 'node' | 'cluster' | 'secret' | 'config';
-
-export const permissions = ['privileged', 'devices', 'host-namespaces'] as const;
-export type Permission = (typeof permissions)[number];
 export const hostNamespaces = ['pid', 'ipc', 'uts', 'cgroup'] as const;
-
-export interface Setting<T = unknown> {
-  readonly name: string;
-  /** Settings of one topic are validated together, and stand together in the help. */
-  readonly topic: string;
-  readonly on: readonly [Carrier, ...Carrier[]];
-  /** The lowest role that may set it, or `shoal` if only Shoal writes it. */
-  readonly setBy: 'operator' | 'admin' | 'shoal';
-  readonly type: values.ValueType<T>;
-  readonly help: string;
-  /** The default. */
-  readonly initial?: string;
-  /** What an invalid stored value counts as, if not as the default. */
-  readonly ifInvalid?: string;
-  /** `NAME` or `NAME=VALUE` of the label without which this one has no effect. */
-  readonly needs?: string;
-  /** What the cluster must allow for any value but the default. */
-  readonly permission?: Permission;
-  /** The flag of `shoal` that sets the whole value, in commander's notation. */
-  readonly flag?: string;
-  /** The repeatable flag that adds to a list, with the help of its `-add` and `-rm` forms. */
-  readonly listFlag?: { readonly name: string; readonly add: string; readonly remove: string };
-  /** Flags that each add one entry to a list (`host`) or remove it (`private`). */
-  readonly entryFlags?: readonly { entry: string; flag: string; help: string }[];
-  /** The keys of a service in a Compose file that set it. */
-  readonly compose?: readonly string[];
-}
-
-type Details = Omit<Setting, 'name' | 'topic' | 'on' | 'setBy' | 'type'>;
-type Row = <T, const D extends Details>(
-  name: string,
-  type: values.ValueType<T>,
-  details: D,
-) => Setting<T> & D;
-
-function rowsOf(topic: string, setBy: Setting['setBy'], ...on: Setting['on']): Row {
-  return (name, type, details) => ({ name, topic, on, setBy, type, ...details });
-}
 
 const schedule = rowsOf('schedule', 'operator', 'service');
 const autoscaling = rowsOf('autoscaling', 'operator', 'service');
 const rebalancing = rowsOf('rebalancing', 'operator', 'service');
 const startOrder = rowsOf('start order', 'operator', 'service');
 const network = rowsOf('network', 'operator', 'service');
-const routes = rowsOf('routes', 'operator', 'service');
 const releases = rowsOf('releases', 'operator', 'service');
 const following = rowsOf('following', 'operator', 'service');
 const volumes = rowsOf('volumes', 'operator', 'service', 'container');
@@ -94,7 +50,6 @@ const { count, duration, list, percentage, text, word } = values;
 const delay = duration('0s', '24h');
 const device = { syntax: '/PATH[:/PATH][:rwm] or a CDI name', parse: deviceKey };
 const gpuRequest = { syntax: 'all, a number or device=ID,…', parse: parseGpus };
-const route = { syntax: routeSyntax, parse: parseRoute };
 const steps = { syntax: stepsSyntax, parse: parseSteps, joiner: ',', plain: plainSteps };
 const cron = { ...text('a cron expression'), plain: plainCronForm };
 const formats = word('json', 'slack', 'discord', 'ntfy');
@@ -186,34 +141,7 @@ export const settings = {
     flag: '--affinity <string>',
     help: 'Connect a client to the same task each time',
   }),
-  route: routes(routeLabel, list(route), {
-    initial: '',
-    listFlag: { name: 'route', add: 'Add a route, or replace it', remove: 'Remove a route' },
-    help: `Serve the service by HTTPS under a name (${routeSyntax})`,
-  }),
-  routeProtocol: routes('shoal.route.protocol', word('http', 'h2c'), {
-    initial: 'http',
-    needs: 'shoal.route',
-    flag: '--route-protocol <string>',
-    help: 'What the tasks speak; h2c for gRPC',
-  }),
-  routeHttp: routes('shoal.route.http', word('redirect', 'serve'), {
-    initial: 'redirect',
-    needs: 'shoal.route',
-    flag: '--route-http <string>',
-    help: 'What happens to requests without TLS',
-  }),
-  routeCertificate: routes('shoal.route.certificate', text('the name of a secret'), {
-    needs: 'shoal.route',
-    flag: '--route-certificate <secret>',
-    help: 'Secret with the certificate and its key, in PEM',
-  }),
-  routeDrain: routes('shoal.route.drain', duration('1s', '1h'), {
-    initial: '10s',
-    needs: 'shoal.route',
-    flag: '--route-drain <duration>',
-    help: 'How long a task that is to stop may finish its requests',
-  }),
+  ...routeSettings,
   release: releases('shoal.release', steps, {
     flag: '--release <steps>',
     help: 'Update in steps that hold (10%:5m,50%:manual, or blue-green)',
@@ -360,7 +288,7 @@ export const settings = {
     flag: '--edge-constraint <list>',
     help: 'Only nodes that meet these constraints serve routes and hold their keys',
   }),
-  trustedProxies: edge('shoal.edge.trusted-proxies', list(trustedProxy), {
+  trustedProxies: edge('shoal.edge.trusted-proxies', list(addressBlock), {
     initial: '',
     flag: '--edge-trusted-proxies <list>',
     help: 'Balancers in front of the nodes, whose forwarded headers are believed',

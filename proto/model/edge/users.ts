@@ -1,0 +1,87 @@
+/** Reads the users of a route from the secret that its service names. */
+import { isShoalError, ShoalError } from '#lib/errors';
+import { sha256Hex } from '#lib/sha256';
+import { printable } from '#lib/text/printable';
+import { decodeText } from '#lib/text/text-file';
+import type { ResourceView } from '../stored/stored-kind.ts';
+import { routeAuthorityOf } from './certificates.ts';
+import { type SecretsView, secretNamed } from './secret-certificate.ts';
+
+export interface RouteUser {
+  readonly name: string;
+  readonly password: string;
+}
+
+/** Each node receives a digest for each user. */
+export const usersMax = 200;
+const nameLengthMax = 64;
+const passwordLengthMax = 256;
+
+/** What htpasswd, htdigest and similar tools write after the name. */
+const hashes: readonly (readonly [RegExp, string])[] = [
+  [/^\$+apr1\$/, 'an MD5 hash of htpasswd'],
+  [/^\$+2[abxy]?\$/, 'a bcrypt hash'],
+  [/^\$+[\w-]{1,20}[$,]/, 'a hash of crypt'],
+  [/^\{[\w.-]{1,20}\}/, 'a hash with a scheme such as {SHA}'],
+  [/^[^:]*:([\da-f]{32}|[\da-f]{64})$/, 'a hash of htdigest'],
+  [
+    /^([./a-z\d]{13}|_[./a-z\d]{19})($|[:,])/i,
+    'a DES hash of crypt (if it is a password, make it one character longer)',
+  ],
+];
+
+function lineProblem({ name, password }: RouteUser, earlier: readonly RouteUser[]): string {
+  if (name === '' || password === '') return 'write NAME:PASSWORD';
+  if (/[\p{Cc}\p{Cf}]/u.test(name + password)) return 'it has an invisible character';
+  if (name.length > nameLengthMax) return `a name has at most ${nameLengthMax} characters`;
+  const user = `user ${JSON.stringify(name)}`;
+  const [, hash] = hashes.find(([form]) => form.test(password)) ?? [];
+  if (hash !== undefined) {
+    return `${user} has what looks like ${hash}, and routes need the password itself`;
+  }
+  if (password.length > passwordLengthMax) {
+    return `the password of ${user} has more than ${passwordLengthMax} characters`;
+  }
+  return earlier.some((one) => one.name === name) ? `${user} is listed twice` : '';
+}
+
+/** Throws `invalid_argument` with the line. `file` begins the message, which has no password. */
+export function parseUsers(data: Uint8Array, file: string): RouteUser[] {
+  const refuse = (reason: string): never => {
+    throw new ShoalError('invalid_argument', `${file}${reason}`);
+  };
+  const users: RouteUser[] = [];
+  const lines = decodeText(data, file).split(/\r\n?|\n/);
+  for (const [index, line] of lines.map((one) => one.trim()).entries()) {
+    if (line === '' || line.startsWith('#')) continue;
+    const [name = '', ...rest] = line.split(':');
+    const user = { name: name.trim(), password: rest.join(':').trim() };
+    const problem = lineProblem(user, users);
+    if (problem !== '') refuse(`, line ${index + 1}: ${problem}`);
+    if (users.push(user) > usersMax) refuse(` has more than ${usersMax} users`);
+  }
+  return users.length > 0 ? users : refuse(' has no users: write one NAME:PASSWORD on each line');
+}
+
+/** Returns the users in the secret, or why there are none. */
+export function usersIn(view: SecretsView, name: string): readonly RouteUser[] | string {
+  const secret = secretNamed(view, name);
+  if (secret === undefined) {
+    return `secret ${printable(name, 100)} does not exist: create it with lines NAME:PASSWORD`;
+  }
+  try {
+    return parseUsers(secret.spec?.data ?? new Uint8Array(0), `secret ${name}`);
+  } catch (error) {
+    if (!isShoalError(error)) throw error;
+    return error.message;
+  }
+}
+
+/**
+ * Part of each digest of a password. All nodes get the digests, but only those that serve routes get
+ * this key, so the others cannot try passwords. Empty until the swarm has its authority for routes.
+ */
+export function usersKeyOf(view: ResourceView): string {
+  const authority = routeAuthorityOf(view);
+  return authority === undefined ? '' : sha256Hex(`route users ${authority.keyPem}`);
+}
