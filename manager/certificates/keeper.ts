@@ -1,6 +1,7 @@
 /**
  * Gives each routed host a certificate at once, from a secret or from the swarm's authority, and
- * marks the hosts for which `orders.ts` orders one. The loop's periodic rounds notice expiry.
+ * marks the hosts for which `orders.ts` orders one. It also ends the waits of `moves.ts`. The loop's
+ * periodic rounds notice expiry.
  */
 
 import type { Clock } from '#lib/clock';
@@ -15,7 +16,9 @@ import { optionsOf } from '#proto/model/edge/options';
 import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
 import { certificateSecretOf, hasRoutes, routedHosts } from '#proto/model/edge/routes';
 import { secretCertificate } from '#proto/model/edge/secret-certificate';
+import { servicesThatWait } from '#proto/model/edge/waits';
 import { deepEqual } from '#proto/model/equal';
+import { mayEndWait, planMove } from './moves.ts';
 import { type HostPlan, planRouted, planUnrouted, withBundle } from './plan.ts';
 import { acmeIn, putCertificate, storedCertificates } from './records.ts';
 
@@ -49,7 +52,8 @@ function plannerOf(view: ReadTx, nowMs: number): (host: string) => HostPlan | un
     const [name] = services.flatMap(({ spec }) => certificateSecretOf(spec) ?? []);
     const secret =
       name === undefined ? undefined : { name, content: secretCertificate(view, name, host) };
-    return planRouted(stored, { host, secret, ...settings }, nowMs);
+    const plan = planRouted(stored, { host, secret, ...settings }, nowMs);
+    return { ...plan, record: { ...plan.record, move: planMove(view, plan, nowMs) } };
   };
 }
 
@@ -63,6 +67,7 @@ export class CertificateKeeper implements Planner {
   readonly #deps: KeeperDeps;
   #isStale = false;
   #hasHosts = false;
+  #hasWaitingRoutes = false;
   /** The hosts whose records have to change. */
   #waiting: string[] = [];
 
@@ -88,6 +93,7 @@ export class CertificateKeeper implements Planner {
     const lacking = routed.filter((host) => certificateOf(view, host) === undefined);
     const stored = storedCertificates(view);
     this.#hasHosts = routed.length + stored.length > 0;
+    this.#hasWaitingRoutes = servicesThatWait(view).length > 0;
     const plan = plannerOf(view, nowMs);
     const outdated = stored.filter((record) => {
       const next = plan(record.host);
@@ -112,6 +118,7 @@ export class CertificateKeeper implements Planner {
   }
 
   #matters(change: Change): boolean {
+    if (this.#hasWaitingRoutes && mayEndWait(change)) return true;
     if (change.table === 'cluster' || change.table === 'secret') return this.#hasHosts;
     if (change.table !== 'service') return false;
     const { kind, object, previous } = change;

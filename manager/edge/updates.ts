@@ -7,6 +7,7 @@ import { certificateOf } from '#proto/model/edge/certificates';
 import { edgeSettingsOf, servesRoutes } from '#proto/model/edge/edge-settings';
 import { routedHosts } from '#proto/model/edge/routes';
 import { usersKeyOf } from '#proto/model/edge/users';
+import { isHostWaiting } from '#proto/model/edge/waits';
 import { deepEqual } from '#proto/model/equal';
 import { isDrainedForReboot } from '#proto/model/node/reboot';
 import { readStored } from '#proto/model/settings/read';
@@ -34,7 +35,8 @@ export function servingStateOf(view: ReadTx): EdgeState {
   const challenges = new Map<string, string>();
   for (const host of routedHosts(view).keys()) {
     const { chain = '', key = '', challenge } = certificateOf(view, host) ?? {};
-    if (chain !== '' && key !== '') certificates.set(host, { host, chain, key });
+    const isSent = chain !== '' && key !== '' && !isHostWaiting(view, host);
+    if (isSent) certificates.set(host, { host, chain, key });
     if (challenge !== undefined) challenges.set(challenge.token, challenge.answer);
   }
   const { trustedProxies } = edgeSettingsOf(view.cluster.all()[0]);

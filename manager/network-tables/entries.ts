@@ -30,6 +30,7 @@ import {
 import { specInForce } from '#proto/model/depends-on';
 import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
 import { drainMsOf, isRouted, servedRoutesOf } from '#proto/model/edge/routes';
+import { isRouteWaiting } from '#proto/model/edge/waits';
 import { hostnameBytesMax } from '#proto/model/limits';
 import { hasAffinity } from '#proto/model/mesh/affinity';
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
@@ -251,9 +252,11 @@ export function serviceOf(
   const { endpoint } = service;
   if (isGateway(network)) {
     const ports = meshPortsOf(endpoint);
-    const routes = servedRoutesOf(view, service).map(({ host, path, isH2c, allowsHttp }) =>
-      TableRoute.create({ host, path, isH2c, allowsHttp }),
-    );
+    const routes = servedRoutesOf(view, service)
+      .filter((route) => !isRouteWaiting(view, route))
+      .map(({ host, path, isH2c, allowsHttp }) =>
+        TableRoute.create({ host, path, isH2c, allowsHttp }),
+      );
     if (ports.length + routes.length === 0) return undefined;
     const release = tableReleaseOf(service);
     const routeOptions = tableOptionsOf(view, service);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { servingStateOf } from '#manager/edge/updates';
 import { recordChange } from '#manager/history/revisions';
 import { EndpointState, type TableEndpoint, TableRoute, type TableService } from '#proto/gen/shoal';
 import {
@@ -8,14 +9,16 @@ import {
   Cluster,
   ClusterSpec,
   Driver,
+  HostCertificate,
   ReleaseStatus,
   ReleaseStatusState,
-  type Service,
+  Service,
   ServiceRevisionCause,
   ServiceSpec,
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { hostCertificates } from '#proto/model/edge/certificates';
 import type { Labels } from '#proto/model/settings/table';
 import { messagePace } from './limits.ts';
 import { openAgent, withCluster } from './testing/small-cluster.ts';
@@ -188,5 +191,31 @@ test('tables: HAProxy or the edge constraint changes → the rows say which node
     const cluster = Cluster.create({ id: 'c', spec: ClusterSpec.create({ annotations }) });
     await bench.store.update((tx) => tx.create('cluster', cluster));
     assert.deepEqual(await edges(), ['n2']);
+  });
+});
+
+test('tables: a route waits behind a fallback → no row and no key until it moves or the fallback goes', async () => {
+  await withCluster(async (bench) => {
+    const agent = await openAgent(bench, 'n3');
+    const annotations = Annotations.create({ labels: { 'shoal.route.fallback': 'true' } });
+    const proxy = Service.create({ id: 'proxy', spec: ServiceSpec.create({ annotations }) });
+    await bench.store.update((tx) => tx.create('service', proxy));
+    const sent = (): unknown[] => [
+      row(agent, 'gw', 'web')?.routes.map(({ path }) => path),
+      servingStateOf(bench.store.view).certificates.size,
+    ];
+    const move = async (...paths: string[]): Promise<unknown[]> => {
+      const record = HostCertificate.create({ chain: 'c', key: 'k', move: { paths } });
+      await bench.store.update((tx) => hostCertificates.put(tx, 'a.test', record));
+      await deliver(bench);
+      return sent();
+    };
+    await change(bench, 'web', { 'shoal.route': 'a.test/a,a.test/b' });
+    assert.deepEqual([sent(), row(agent, 'gw', 'proxy')?.routes.length], [[undefined, 0], 2]);
+    assert.deepEqual(await move(), [undefined, 0]);
+    assert.deepEqual(await move('/a'), [['/a'], 1]);
+    await bench.store.update((tx) => tx.remove('service', 'proxy'));
+    await deliver(bench);
+    assert.deepEqual(sent(), [['/a', '/b'], 1]);
   });
 });

@@ -5,10 +5,11 @@
 
 import type { Change, Commit, ReadTx, Store } from '#manager/store/types';
 import type { Cluster, Network, Node, Service } from '#proto/gen/swarm';
-import { routeAuthorities } from '#proto/model/edge/certificates';
+import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
 import { edgeSettingsOf } from '#proto/model/edge/edge-settings';
 import { optionsOf } from '#proto/model/edge/options';
 import { hasRoutes, routingOf } from '#proto/model/edge/routes';
+import { servicesThatWait } from '#proto/model/edge/waits';
 import { deepEqual } from '#proto/model/equal';
 import { attachmentsOf } from '#proto/model/network';
 import { nodeKey } from '#proto/model/table-rows';
@@ -56,7 +57,7 @@ export class Tables {
   /** Each commit and each report asks for it. */
   #gateway: Network | undefined;
   #version: number;
-  /** The services that lack a route because another one has it. */
+  /** The services that lack a route because another one has it, or because it waits. */
   #outranked: readonly string[] = [];
   #areUsersStale = false;
   #areRoutesStale = false;
@@ -216,6 +217,7 @@ export class Tables {
         this.#areUsersStale = true;
         return;
       case 'resource':
+        this.#areRoutesStale ||= change.object.kind === hostCertificates.kind;
         this.#areUsersStale ||= change.object.kind === routeAuthorities.kind;
         return;
       case 'network': {
@@ -255,7 +257,8 @@ export class Tables {
   /** A service may gain or lose a route through the change of another one. */
   #markOutranked(): void {
     const before = this.#outranked;
-    this.#outranked = [...routingOf(this.#view).rivals.keys()];
+    const waiting = servicesThatWait(this.#view).map(({ id }) => id);
+    this.#outranked = [...routingOf(this.#view).rivals.keys(), ...waiting];
     this.#areRoutesStale = false;
     const gatewayId = this.#gatewayId();
     if (gatewayId === undefined) return;

@@ -3435,11 +3435,23 @@ export interface HostCertificate {
   readonly acme: AcmeProgress | undefined;
   /** When to replace a certificate from an ACME authority. */
   readonly renewal: Renewal | undefined;
+  /** Set while a fallback exists. If it is absent, all routes of the host are served. */
+  readonly move: HostMove | undefined;
 }
 export declare const HostCertificate: MessageType<HostCertificate>;
 export declare function createHostCertificate(init?: Partial<HostCertificate>): HostCertificate;
 export declare function readHostCertificate(reader: Reader, end: number): HostCertificate;
 export declare function writeHostCertificate(message: HostCertificate, writer: Writer): Writer;
+
+/** How far a host has moved from the fallback to its routes. */
+export interface HostMove {
+  /** The paths of the routes that are served. The host's other routes wait. */
+  readonly paths: readonly string[];
+}
+export declare const HostMove: MessageType<HostMove>;
+export declare function createHostMove(init?: Partial<HostMove>): HostMove;
+export declare function readHostMove(reader: Reader, end: number): HostMove;
+export declare function writeHostMove(message: HostMove, writer: Writer): Writer;
 
 /** How far the leader has come in ordering a certificate. A new leader continues from here. */
 export interface AcmeProgress {

@@ -9372,7 +9372,7 @@ export function readKeyRotation(r, end) {
 export const KeyRotation = messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
 export function createHostCertificate(init) {
-  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, source: '', unroutedAt: undefined, acme: undefined, renewal: undefined, ...init };
+  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, source: '', unroutedAt: undefined, acme: undefined, renewal: undefined, move: undefined, ...init };
 }
 export function writeHostCertificate(m, w) {
   if (m.host !== '') w.uint32(10).string(m.host);
@@ -9387,6 +9387,7 @@ export function writeHostCertificate(m, w) {
   if (m.unroutedAt !== undefined) writeTimestamp(m.unroutedAt, w.uint32(82).fork()).ldelim();
   if (m.acme !== undefined) writeAcmeProgress(m.acme, w.uint32(90).fork()).ldelim();
   if (m.renewal !== undefined) writeRenewal(m.renewal, w.uint32(98).fork()).ldelim();
+  if (m.move !== undefined) writeHostMove(m.move, w.uint32(106).fork()).ldelim();
   return w;
 }
 export function readHostCertificate(r, end) {
@@ -9442,6 +9443,10 @@ export function readHostCertificate(r, end) {
         m.renewal = readRenewal(r, readEnd(r));
         break;
       }
+      case 13: {
+        m.move = readHostMove(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -9449,6 +9454,30 @@ export function readHostCertificate(r, end) {
   return m;
 }
 export const HostCertificate = messageType('docker.swarmkit.v1.HostCertificate', createHostCertificate, writeHostCertificate, readHostCertificate);
+
+export function createHostMove(init) {
+  return { paths: emptyList, ...init };
+}
+export function writeHostMove(m, w) {
+  if (m.paths !== emptyList) for (const v of m.paths) w.uint32(10).string(v);
+  return w;
+}
+export function readHostMove(r, end) {
+  const m = createHostMove();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.paths = withElement(m.paths, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HostMove = messageType('docker.swarmkit.v1.HostMove', createHostMove, writeHostMove, readHostMove);
 
 export function createAcmeProgress(init) {
   return { settingsDigest: '', failures: 0, retryAt: undefined, limitedBy: '', order: undefined, record: undefined, unreachableAt: undefined, ...init };

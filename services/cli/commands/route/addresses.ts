@@ -1,5 +1,6 @@
 /** Tells the user where services with routes answer, after a command has made them. */
 import { visible } from '#lib/text/visible';
+import { isFallback, waitingPrefix } from '#proto/model/edge/fallback';
 import { routeLabel } from '#proto/model/edge/route';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
@@ -12,7 +13,9 @@ export function routesText({ Labels }: ServiceSpecJson): string {
   return Labels?.[routeLabel] ?? '';
 }
 
-function notesOn(routes: readonly RouteJson[], hasWaited: boolean): string[] {
+function notesOn(all: readonly RouteJson[], hasWaited: boolean): string[] {
+  const waiting = all.filter((route) => route.Error?.startsWith(waitingPrefix));
+  const routes = all.filter((it) => !waiting.includes(it) && !isFallback({ host: it.Host }));
   const isOwn = routes.some(({ Certificate }) => Certificate?.Issuer === 'swarm');
   const authority =
     "The swarm's own authority has signed the certificate: " +
@@ -22,6 +25,8 @@ function notesOn(routes: readonly RouteJson[], hasWaited: boolean): string[] {
   const errors = hasWaited ? routes.filter((route) => route.Error !== undefined) : [];
   return [
     ...routes.map((route) => `${route.ServiceName} is at https://${routeName(route)}`),
+    ...waiting.map((route) => `${routeName(route)} ${route.Error}`),
+    ...(waiting.length > 0 ? ['"shoal route ls" shows when it has moved.'] : []),
     ...(isOwn ? [authority] : []),
     ...errors.map((route) => `warning: ${routeName(route)}: ${route.Error}`),
   ];

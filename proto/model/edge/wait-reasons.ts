@@ -1,0 +1,140 @@
+/** Why a route cannot take over from the fallback yet. Each function returns '' if it can. */
+import {
+  type Cluster,
+  type HostCertificate,
+  HostCertificateIssuer,
+  type Node,
+  NodeStatusState,
+  type Service,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
+import { observedState } from '../task-state.ts';
+import { msOfTimestamp } from '../time.ts';
+import { acmeSettingsOf, isPrivateName } from './acme-settings.ts';
+import { certificateOf } from './certificates.ts';
+import { waitingPrefix } from './fallback.ts';
+import { optionsOf } from './options.ts';
+import { isWildcard, type Route, wildcardOver } from './route.ts';
+import { portFor, routedHosts, type ServiceRoute, servedRoutesOf } from './routes.ts';
+import type { SecretsView } from './secret-certificate.ts';
+import { traefikHostsOf } from './traefik-hosts.ts';
+import { usersIn } from './users.ts';
+import { isCovered, isHostWaiting, isRouteWaiting, type WaitView } from './waits.ts';
+
+const { ACME, SECRET } = HostCertificateIssuer;
+
+export interface MoveView extends WaitView, SecretsView {
+  readonly cluster: { all(): readonly Cluster[] };
+  readonly task: { where(index: 'service', id: string): readonly Task[] };
+  readonly node: { get(id: string): Node | undefined };
+}
+
+export interface HostRoute extends ServiceRoute {
+  readonly service: Service;
+}
+
+export function routesOfHost(view: WaitView, host: string): HostRoute[] {
+  return (routedHosts(view).get(host) ?? []).flatMap((service) =>
+    servedRoutesOf(view, service).flatMap((route) =>
+      route.host === host ? { ...route, service } : [],
+    ),
+  );
+}
+
+function certificateObstacle(view: MoveView, record: HostCertificate, nowMs: number): string {
+  const { host, issuer, source, error, acme, notBefore, notAfter } = record;
+  const isValid = msOfTimestamp(notBefore) <= nowMs && nowMs <= msOfTimestamp(notAfter);
+  const isOrdered = acme !== undefined;
+  const isIssued = issuer === ACME && source === acmeSettingsOf(view.cluster.all()[0])?.directory;
+  // A renewal that fails leaves the certificate as good as it was.
+  if (isOrdered && isIssued && isValid) return '';
+  if (isOrdered || error !== '') return 'its certificate has not been issued yet';
+  if (issuer !== SECRET && !isPrivateName(host)) {
+    return (
+      "clients would not trust the swarm's own certificate: run " +
+      '"shoal swarm update --acme-email ADDRESS", or name a secret with --route-certificate'
+    );
+  }
+  return isValid ? '' : 'its certificate is not valid now';
+}
+
+function hasReadyTask(view: MoveView, { service, key }: HostRoute): boolean {
+  return view.task
+    .where('service', service.id)
+    .some(
+      (task) =>
+        observedState(task) === TaskState.RUNNING &&
+        task.desiredState === TaskState.RUNNING &&
+        portFor(task, key) !== undefined &&
+        view.node.get(task.nodeId)?.status?.state !== NodeStatusState.DOWN,
+    );
+}
+
+function loginObstacle(view: MoveView, route: HostRoute): string {
+  const { authHost = '', authPath = '' } = optionsOf(route.service.spec)?.options ?? {};
+  if (authHost === '') return '';
+  const [path = ''] = authPath.split('?');
+  const [login] = [authHost, wildcardOver(authHost) ?? authHost].flatMap((host) =>
+    routesOfHost(view, host)
+      .filter((one) => isCovered(path, [one.path]))
+      .sort((a, b) => b.path.length - a.path.length),
+  );
+  const name = `its login service ${authHost}${path}`;
+  if (login === undefined) return `${name} has no route`;
+  if (!hasReadyTask(view, login)) return `${name} has no ready task`;
+  // The routes of one host move together.
+  const isBehind = login.host !== route.host && isRouteWaiting(view, login);
+  return isBehind ? `${name} has not moved yet` : '';
+}
+
+/** A route for the whole host would take the requests of services that have none for it yet. */
+function neighbourObstacle(view: MoveView, { host, path }: HostRoute): string {
+  if (path !== '') return '';
+  const hosts = routedHosts(view);
+  const isTaken = (name: string): boolean => name === host || wildcardOver(name) === host;
+  for (const service of view.service.all()) {
+    if (hosts.get(host)?.includes(service)) continue;
+    const name = traefikHostsOf(service.spec?.annotations?.labels).find(
+      (one) => isTaken(one) && !hosts.get(one)?.includes(service),
+    );
+    // The service may be of a stack that the user must not see.
+    if (name !== undefined) {
+      return `another service has a Traefik rule for ${name}: give it a route, or remove the rule`;
+    }
+  }
+  const below = isWildcard(host) ? [...hosts.keys()].filter((name) => name !== host) : [];
+  const waiting = below.find((name) => isTaken(name) && isHostWaiting(view, name));
+  return waiting === undefined ? '' : `${waiting} has not moved yet`;
+}
+
+export function routeObstacle(view: MoveView, route: HostRoute): string {
+  const { problem, usersSecret } = optionsOf(route.service.spec) ?? {};
+  const users = problem ?? (usersSecret && usersIn(view, usersSecret));
+  if (typeof users === 'string') return `route ${route.key} would be closed: ${users}`;
+  if (!hasReadyTask(view, route)) return `route ${route.key} has no ready task`;
+  return loginObstacle(view, route) || neighbourObstacle(view, route);
+}
+
+/** The first routes of a host move together, because one of them may cover the others. */
+export function hostObstacle(view: MoveView, record: HostCertificate, nowMs: number): string {
+  return routesOfHost(view, record.host).reduce(
+    (obstacle, route) => obstacle || routeObstacle(view, route),
+    certificateObstacle(view, record, nowMs),
+  );
+}
+
+/** For users. Undefined if the route does not wait. */
+export function whyRouteWaits(
+  view: MoveView,
+  { host, path }: Pick<Route, 'host' | 'path'>,
+  nowMs: number,
+): string | undefined {
+  if (!isRouteWaiting(view, { host, path })) return undefined;
+  const record = certificateOf(view, host);
+  const route = routesOfHost(view, host).find((one) => one.path === path);
+  const obstacle = isHostWaiting(view, host)
+    ? record && hostObstacle(view, record, nowMs)
+    : route && routeObstacle(view, route);
+  return `${waitingPrefix}${obstacle || 'it is about to move'}`;
+}
