@@ -5,7 +5,8 @@ import { unavailable, type WebResponse } from './network.ts';
 
 export type Json = Readonly<Record<string, unknown>>;
 
-const detailLengthMax = 500;
+/** Let's Encrypt ends its refusal of a paused name with a signed link, which must stay whole. */
+const detailLengthMax = 2_000;
 const urlLengthMax = 2_000;
 /** The longest limit of Let's Encrypt lasts a week. */
 export const retryAfterMsMax = 7 * 86_400_000;
