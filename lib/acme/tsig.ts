@@ -15,26 +15,37 @@ const typeTsig = 250;
 const fudgeSeconds = 300;
 const timeBytes = 6;
 const additionalCountAt = 10;
+const nameLengthMax = 253;
 const algorithms = ['sha1', 'sha224', 'sha256', 'sha384', 'sha512'].map((hash) => `hmac-${hash}`);
+
+/**
+ * A comment, a quoted string, punctuation, a word, or a stray character. `//` inside a word begins
+ * no comment, because base64 may have it.
+ */
+const lexeme = /(?:#|\/\/)[^\r\n]*|\/\*.*?(?:\*\/|$)|[{};]|"([^"]*)"|((?:(?!\/\*)[^\s{};"#])+|")/gs;
 
 /** Returns the name, algorithm and secret, as far as the text has them. */
 function fieldsOf(text: string): readonly (string | undefined)[] {
-  const lines = text.split(/[\r\n]/).filter((line) => !/^\s*(?:#|\/\/)/.test(line));
-  const words = lines.flatMap((line) => line.split(/[\s{};"]/)).filter((word) => word !== '');
-  if (words.length > 1) {
-    const after = (keyword: string): string | undefined =>
-      words.includes(keyword) ? words[words.lastIndexOf(keyword) + 1] : undefined;
-    return [words[0] === 'key' ? words[1] : undefined, after('algorithm'), after('secret')];
+  const words = [...text.matchAll(lexeme)].flatMap(([, quoted, bare]) => quoted ?? bare ?? []);
+  if (words.length === 1) {
+    const [secret, name, algorithm = 'hmac-sha256', ...more] = `${words[0]}`.split(':').reverse();
+    return more.length > 0 ? [] : [name, algorithm, secret];
   }
-  const [secret, name, algorithm = 'hmac-sha256'] = (words[0] ?? '').split(':').reverse();
-  return [name, algorithm, secret];
+  // The file is three pairs of a keyword and its value.
+  if (words.length !== 6) return [];
+  const values = new Map([0, 2, 4].map((at) => [words[at]?.toLowerCase(), words[at + 1]]));
+  return [values.get('key'), values.get('algorithm'), values.get('secret')?.replace(/\s/g, '')];
+}
+
+function isBase64(text: string): boolean {
+  return /^[A-Za-z0-9+/]{4,}={0,2}$/.test(text) && text.replaceAll('=', '').length % 4 !== 1;
 }
 
 /** Reads BIND's key file, or `[ALGORITHM:]NAME:SECRET`. Errors quote nothing of the text. */
 export function parseTsigKey(text: string): TsigKey {
   const [name = '', given = '', secret = ''] = fieldsOf(text);
-  const isKey = /^[\w.-]{1,253}$/.test(name) && /^[A-Za-z0-9+/]{4,}={0,2}$/.test(secret);
-  if (!isKey || text.split('{').length > 2) {
+  const isName = name.length <= nameLengthMax && /^[\w-]{1,63}(?:\.[\w-]{1,63})*\.?$/.test(name);
+  if (!isName || !isBase64(secret)) {
     const message = 'it is neither one key as tsig-keygen writes it nor [ALGORITHM:]NAME:BASE64';
     throw new ShoalError('invalid_argument', message);
   }
