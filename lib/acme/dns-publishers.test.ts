@@ -103,10 +103,28 @@ test('TSIG key: the usual ways to write it → the same key; others → an error
     `key acme{secret "${secret}";algorithm HMAC-SHA256;}; // rotated yearly`,
     `hmac-sha256:ACME:${secret}\n`,
     `acme:${secret}`,
+    keyFile.replace(
+      secret,
+      `${secret.slice(0, 20)} ${secret.slice(20, 40)}\n\t${secret.slice(40)}`,
+    ),
+    keyFile.replace('";\n}', '"; // keep this secret safe\n}'),
+    `${keyFile}# the algorithm is fixed; secret "AAAA"; {`,
+    `/* key "old" {\n secret "AAAA"; }; */ KEY acme/**/{ Algorithm "hmac-sha256"; SECRET ${secret};};`,
+    `acme:${secret} # for ns1`,
   ];
   for (const text of texts) assert.deepEqual(parseTsigKey(text), key);
   assert.equal(key.secret.length, 32);
-  for (const text of ['', secret, keyFile + keyFile, `hmac-md5:acme:${secret}`, 'acme:no base64']) {
+  for (const text of ['key a { algorithm hmac-sha1; secret "//8A//8A"; };', 'a://8A//8A']) {
+    assert.deepEqual([...parseTsigKey(text).secret], [255, 255, 0, 255, 255, 0]);
+  }
+  const wrong = [
+    ...['', secret, keyFile + keyFile, `hmac-md5:acme:${secret}`, 'acme:no base64'],
+    ...[`a..b:${secret}`, `x:hmac-sha256:acme:${secret}`, `acme:${secret.slice(0, 41)}`],
+    keyFile.replace(`"${secret}"`, `${secret.slice(0, 20)} ${secret.slice(20)}`),
+    keyFile.slice(0, keyFile.indexOf(secret) + 20),
+    `key:\n  - id: acme\n    algorithm: hmac-sha256\n    secret: ${secret}\n`,
+  ];
+  for (const text of wrong) {
     assert.throws(() => parseTsigKey(text), { code: 'invalid_argument', message: /^(?!.*c2Vj)it/ });
   }
 });
@@ -115,4 +133,5 @@ test('hook credentials: a token, none, or several lines → a bearer, no header,
   assert.deepEqual(authorizationOf('token\r\n'), { authorization: 'Bearer token' });
   assert.deepEqual(authorizationOf(''), {});
   assert.throws(() => authorizationOf('user: a\npassword: b'), /neither USER:PASSWORD/);
+  assert.throws(() => authorizationOf('user:caf\uFFFD'), /in UTF-8/);
 });

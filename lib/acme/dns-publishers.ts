@@ -48,19 +48,29 @@ const refusals: Readonly<Record<number, string>> = {
 export function authorizationOf(credentials: string): Readonly<Record<string, string>> {
   const text = credentials.trim();
   if (text === '') return {};
-  if (text.includes(':') && !/[\r\n]/.test(text)) {
+  if (text.includes(':') && !/[\r\n\uFFFD]/.test(text)) {
     return { authorization: `Basic ${Buffer.from(text).toString('base64')}` };
   }
   if (/^[!-~]+$/.test(text)) return { authorization: `Bearer ${text}` };
-  throw new ShoalError('invalid_argument', 'it is neither USER:PASSWORD nor a token');
+  throw new ShoalError(
+    'invalid_argument',
+    'it is neither USER:PASSWORD nor a token, on one line in UTF-8',
+  );
+}
+
+export interface HookOptions {
+  readonly url: string;
+  readonly ca: string;
+  /** From `authorizationOf`. */
+  readonly authorization: Readonly<Record<string, string>>;
 }
 
 /** Speaks the protocol of lego's `httpreq` provider. */
 export function hookPublisher(
-  { url, ca, credentials }: Readonly<Record<'url' | 'ca' | 'credentials', string>>,
+  { url, ca, authorization }: HookOptions,
   { network, clock }: PublisherDeps,
 ): DnsPublisher {
-  const headers = { 'content-type': 'application/json', ...authorizationOf(credentials) };
+  const headers = { 'content-type': 'application/json', ...authorization };
   const peer = `the DNS hook at ${new URL(url).host}`;
   return async (action, { name, value }, signal) => {
     const body = JSON.stringify({ fqdn: `${name}.`, value });

@@ -8,7 +8,7 @@ import { abortable, withEither } from '#lib/signal';
 
 export interface WebRequest {
   readonly url: string;
-  readonly method: 'GET' | 'HEAD' | 'POST';
+  readonly method: 'GET' | 'HEAD' | 'POST' | 'DELETE';
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
   /** Roots to trust beside the system's, PEM. */

@@ -119,9 +119,11 @@ export class SystemNetwork implements AcmeNetwork {
   async getFrom(address: string, url: string, signal: AbortSignal): Promise<WebResponse> {
     const target = new URL(url);
     const headers = { host: target.host };
-    target.hostname = address.includes(':') ? `[${address}]` : address;
+    const hostname = address.includes(':') ? `[${address}]` : address;
     try {
-      if (new URL(url).hostname === target.hostname) throw unavailable(`cannot use ${address}`);
+      // The setter would ignore an address with a scope, and the request would go to the name.
+      if (!URL.canParse(`http://${hostname}`)) throw unavailable(`cannot use ${address}`);
+      target.hostname = hostname;
       const { default: undici } = await import('undici');
       const dispatcher = new undici.Agent({ connect: { rejectUnauthorized: false } });
       return await send(dispatcher, target, { method: 'GET', headers }, signal);
@@ -178,6 +180,8 @@ export class SystemNetwork implements AcmeNetwork {
 
   async #nameServersOf(name: string): Promise<readonly string[]> {
     for (let zone = name; zone.includes('.'); zone = zone.slice(zone.indexOf('.') + 1)) {
+      // For an alias, a resolver names the servers of its target.
+      if ((await this.aliasOf(zone)) !== undefined) continue;
       try {
         const servers = await this.#resolver().resolveNs(zone);
         if (servers.length > 0) return servers;

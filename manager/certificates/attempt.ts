@@ -4,6 +4,7 @@
  */
 import * as acme from '#lib/acme/answers';
 import type { Account } from '#lib/acme/client';
+import type { DnsPublisher, TextRecord } from '#lib/acme/dns-publishers';
 import { dnsAnswer, jwkOf, keyAuthorization } from '#lib/acme/jws';
 import { unavailable } from '#lib/acme/network';
 import { isShoalError, ShoalError } from '#lib/errors';
@@ -19,8 +20,9 @@ import type { ChallengeBoard } from '#proto/model/edge/challenges';
 import { isWildcard } from '#proto/model/edge/route';
 import { msOfTimestamp, rfc3339, timestampOfMs } from '#proto/model/time';
 import type { Authority } from './accounts.ts';
-import { type DnsDeps, publisherOf, recordNameOf, waitForRecord } from './dns-challenges.ts';
-import { checkName, type NameProblem } from './name-check.ts';
+import { type DnsDeps, publisherOf, recordNamesOf, waitForRecord } from './dns-challenges.ts';
+import { checkName } from './name-check.ts';
+import type { NameProblem } from './name-problems.ts';
 import { putCertificate } from './records.ts';
 import { afterFailure, afterIssue, isFrom, withProgress } from './schedule.ts';
 
@@ -248,20 +250,41 @@ export class Attempt {
     const { host, authority, signal } = this.#options;
     const publish = publisherOf(this.#deps.store.view, authority.settings, this.#deps);
     if (publish === undefined) throw unavailable('the swarm has no --acme-dns');
-    const name = await recordNameOf(host, this.#deps, signal);
-    const record = { name, value: dnsAnswer(jwk, token) };
+    const names = await recordNamesOf(host, this.#deps, signal);
+    const value = dnsAnswer(jwk, token);
     const old = this.#record?.acme?.record;
-    if (old && old.value !== record.value) {
+    if (old && (old.value !== value || !names.includes(old.name))) {
       // An old value does not disturb a validation, so the order goes on.
       await publish('cleanup', old, signal).catch((error: unknown) => {
         if (!isShoalError(error)) throw error;
         this.#notes.push(`an earlier record was not removed: ${error.message}`);
       });
     }
-    await this.#write((stored) => withProgress(stored, { record }));
-    await publish('present', record, signal);
+    const record = await this.#present(publish, names, value);
     if (await waitForRecord(record, this.#deps, signal)) return;
-    this.#notes.push(`the record ${printable(name)} did not appear on all servers of its zone`);
+    const name = printable(record.name);
+    this.#notes.push(`the record ${name} did not appear on all servers of its zone`);
+  }
+
+  /** Uses the first name that the provider takes. If it takes none, the first error counts. */
+  async #present(
+    publish: DnsPublisher,
+    names: readonly string[],
+    value: string,
+  ): Promise<TextRecord> {
+    const errors: ShoalError[] = [];
+    for (const name of names) {
+      const record = { name, value };
+      await this.#write((stored) => withProgress(stored, { record }));
+      try {
+        await publish('present', record, this.#options.signal);
+        return record;
+      } catch (error) {
+        if (!isShoalError(error, 'unavailable')) throw error;
+        errors.push(error);
+      }
+    }
+    throw errors[0];
   }
 
   async #download(account: Account, order: acme.Order, key: string): Promise<Bundle> {

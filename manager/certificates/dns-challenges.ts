@@ -1,19 +1,21 @@
 /** Publishes the records of DNS challenges where the swarm's settings say, and waits for them. */
+import { cloudflarePublisher } from '#lib/acme/cloudflare';
 import { type DnsPublisher, hookPublisher, updatePublisher } from '#lib/acme/dns-publishers';
 import type { AcmeNetwork } from '#lib/acme/network';
-import { parseTsigKey } from '#lib/acme/tsig';
 import type { Clock } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { newId } from '#lib/ids';
 import { poll } from '#lib/poll';
 import type { Random } from '#lib/random';
 import { abortable } from '#lib/signal';
-import { decodeLoosely } from '#lib/text/text-file';
 import type { ReadTx } from '#manager/store/types';
 import type { DnsChallenge } from '#proto/gen/swarm';
+import { readDnsSecret } from '#proto/model/edge/acme-secret';
 import type { AcmeSettings } from '#proto/model/edge/acme-settings';
 import { secretNamed } from '#proto/model/edge/secret-certificate';
 
 const aliasesMax = 8;
+/** The random label is no longer than `_acme-challenge`, so it fits into the longest name. */
+const siblingChars = 14;
 const pollMs = 2_000;
 /** The leader may see other servers than the authority does, so it goes on after this time. */
 const spreadMsMax = 300_000;
@@ -33,33 +35,40 @@ export function publisherOf(
   deps: DnsDeps,
 ): DnsPublisher | undefined {
   if (dns === undefined) return undefined;
-  try {
-    const data = dnsSecret === '' ? new Uint8Array(0) : secretNamed(view, dnsSecret)?.spec?.data;
-    if (data === undefined) throw new ShoalError('not_found', 'it does not exist');
-    const credentials = decodeLoosely(Buffer.from(data));
-    if (dns.kind === 'hook') return hookPublisher({ url: dns.url, ca, credentials }, deps);
-    const key = dnsSecret === '' ? undefined : parseTsigKey(credentials);
-    return updatePublisher({ ...dns, key }, deps);
-  } catch (error) {
-    if (!isShoalError(error)) throw error;
-    const message = `secret ${dnsSecret} cannot serve as --acme-dns-secret: ${error.message}`;
-    throw new ShoalError('failed_precondition', message);
+  const access = readDnsSecret(dns, dnsSecret, secretNamed(view, dnsSecret));
+  switch (access.kind) {
+    case 'cloudflare':
+      return cloudflarePublisher({ ...access, ca }, deps);
+    case 'hook':
+      return hookPublisher({ ...access, ca }, deps);
+    case 'rfc2136':
+      return updatePublisher(access, deps);
   }
 }
 
-/** Follows CNAME records, with which users delegate the challenges to a zone of their own. */
-export async function recordNameOf(
+/**
+ * Returns the names at which the authority would find the record, the best first. It follows CNAME
+ * records, with which users delegate the challenges to a zone of their own. A wildcard CNAME also
+ * answers for the name, but a record at the name itself overrides it. Its target comes later,
+ * because it usually belongs to someone else.
+ */
+export async function recordNamesOf(
   host: string,
-  { network }: DnsDeps,
+  { network, random }: DnsDeps,
   signal: AbortSignal,
-): Promise<string> {
+): Promise<readonly string[]> {
+  const aliasOf = (name: string): Promise<string | undefined> =>
+    abortable(network.aliasOf(name, signal), signal);
+  const names = new Set<string>();
   let name = `_acme-challenge.${host.replace(/^\*\./, '')}`;
   for (let count = 0; count < aliasesMax; count++) {
-    const alias = await abortable(network.aliasOf(name, signal), signal);
+    const alias = await aliasOf(name);
     if (alias === undefined) break;
+    const sibling = name.replace(/^[^.]*/, `_${newId(random).slice(-siblingChars)}`);
+    if ((await aliasOf(sibling)) === alias) names.add(name);
     name = alias;
   }
-  return name;
+  return [...names.add(name)];
 }
 
 /** Returns false if a server of the zone still lacks the record when the time is up. */

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { unavailable } from '#lib/acme/network';
 import { refusal } from '#lib/acme/testing/stub-authority';
+import { failure } from '#lib/acme/testing/stub-cloudflare';
 import { renewalIdOf } from '#lib/tls/certificate';
 import { chainProblem, isKeyOf } from '#lib/tls/verify';
 import { HostCertificateIssuer } from '#proto/gen/swarm';
@@ -27,6 +28,14 @@ async function begin(world: World, routes = host, settings = {}): Promise<World>
   await setRoutes(world.store, routes);
   await world.run();
   return world;
+}
+
+async function beginWithCloudflare(world: World, routes: string, zone: string): Promise<World> {
+  const token = 'T'.repeat(40);
+  world.cloudflare.addZone(zone);
+  world.cloudflare.tokens.set(token, { permissions: ['Zone:Read', 'DNS:Edit'], zones: [zone] });
+  await setSecret(world.store, 'dns', `CF_DNS_API_TOKEN=${token}\n`);
+  return begin(world, routes, { dns: 'cloudflare', 'dns-secret': 'dns' });
 }
 
 function assertIssued(world: World, name = host, authority = world.authority): void {
@@ -171,6 +180,15 @@ test('order: a rate limit → named, and no request before its end, whatever cha
   assert.equal(authority.requests.length, count);
   await world.run(2 * minuteMs);
   assertIssued(world);
+});
+
+test('order: the authority has paused the name → its link stays whole', async () => {
+  const world = new World();
+  const link = `https://portal.example.com/unpause?jwt=${'x'.repeat(700)}`;
+  const paused = refusal(429, 'rateLimited', `${'The name is paused. '.repeat(20)}Visit: ${link}`);
+  world.authority.intercept = (step) => (step === 'new-order' ? paused : undefined);
+  await begin(world);
+  assert.ok(world.problem(host).includes(link));
 });
 
 test('order: bad nonces, then a lost account → the client recovers by itself', async () => {
@@ -326,4 +344,70 @@ test('DNS: the route is removed during the order → its record is removed', asy
   await setRoutes(world.store, '');
   await world.run();
   assert.equal(world.records.size, 0);
+});
+
+test('DNS: a wildcard CNAME → the record goes to the name itself, also after a delegation', async () => {
+  const world = new World();
+  world.aliases.set('*.example.com', 'balancer.cloud.example.net');
+  world.aliases.set('_acme-challenge.example.org', 'org.example.com');
+  world.isLagging = true;
+  await begin(world, `${wildcard},*.example.org`, { dns: model.hookUrl });
+  const names = [...world.records].map((record) => record.split(' ')[0]).sort();
+  assert.deepEqual(names, ['_acme-challenge.example.com.', 'org.example.com.']);
+  world.isLagging = false;
+  await world.run(5_000);
+  assertIssued(world, wildcard);
+  assertIssued(world, '*.example.org');
+});
+
+test("DNS: only the target of a wildcard CNAME is in the provider's zone → the record goes there", async () => {
+  const world = new World();
+  world.aliases.set('*.example.com', 'home.example.net');
+  await beginWithCloudflare(world, wildcard, 'example.net');
+  assertIssued(world, wildcard);
+  assert.deepEqual(world.cloudflare.records, []);
+});
+
+test("DNS: neither a name nor its wildcard CNAME is in the provider's zone → the error has the name", async () => {
+  const world = new World();
+  world.aliases.set('*.example.com', 'home.example.net');
+  await beginWithCloudflare(world, wildcard, 'example.org');
+  assert.match(world.problem(wildcard), /no zone for _acme-challenge.example.com: .*Zone:Read/);
+});
+
+test('Cloudflare: the leader changes at any request → one order each, and no record stays', async () => {
+  const changes = fc.array(fc.integer({ min: 1, max: 12 }), { minLength: 1, maxLength: 4 });
+  const property = fc.asyncProperty(changes, async (planned) => {
+    const world = new World();
+    const { cloudflare } = world;
+    let isChanging = false;
+    cloudflare.intercept = () => {
+      if (isChanging || !planned.includes(cloudflare.requests.length)) return undefined;
+      isChanging = true;
+      queueMicrotask(() => void world.changeLeader().then(() => (isChanging = false)));
+      return undefined;
+    };
+    world.addresses.set('example.com', [model.otherServer]);
+    await beginWithCloudflare(world, `${wildcard},example.com`, 'example.com');
+    await world.run(3 * minuteMs);
+    assertIssued(world, wildcard);
+    assertIssued(world, 'example.com');
+    assert.deepEqual([world.authority.orders.length, cloudflare.records], [2, []]);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 15 });
+});
+
+test('Cloudflare: a rate limit → no request for its 5 minutes, then the same order', async () => {
+  const world = new World();
+  const { cloudflare } = world;
+  cloudflare.intercept = () => failure(429, 971, 'Please wait');
+  await beginWithCloudflare(world, wildcard, 'example.com');
+  cloudflare.intercept = () => undefined;
+  await world.changeLeader();
+  await world.run(5 * minuteMs - 5_000);
+  assert.match(world.problem(wildcard), /^a rate limit of Cloudflare is reached: .*; next attempt/);
+  assert.equal(cloudflare.requests.length, 1);
+  await world.run(minuteMs);
+  assertIssued(world, wildcard);
+  assert.equal(world.authority.orders.length, 1);
 });

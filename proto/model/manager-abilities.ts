@@ -9,6 +9,7 @@ import { type Node, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
 import { type ClusterView, hasAlerts, swarmLabels } from './alerts/records.ts';
 import { mountsWithBackups } from './backups/labels.ts';
 import { backupTargets } from './backups/targets.ts';
+import { usesCloudflare } from './edge/acme-settings.ts';
 import { hasRoutes } from './edge/routes.ts';
 import { allowedIn, needsHostAccess, type PolicyView } from './host-access/policy.ts';
 import { httpCheckOf } from './http-check.ts';
@@ -98,6 +99,9 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
     },
     obstacles: {
       alerts: (view) => hasAlerts(swarmLabels(view)) && ignored('the swarm has alerts'),
+      cloudflare: (view) =>
+        usesCloudflare(swarmLabels(view)) &&
+        ': its version does not know --acme-dns cloudflare, and would renew no certificate',
     },
   },
 };

@@ -1,7 +1,9 @@
 /** A store with the leader's two loops for certificates, and a model of the internet around it. */
 import { parseJson, textOf } from '#lib/acme/answers';
+import { cloudflareApi } from '#lib/acme/cloudflare';
 import { type AcmeNetwork, unavailable, type WebRequest } from '#lib/acme/network';
 import { StubAuthority } from '#lib/acme/testing/stub-authority';
+import { StubCloudflare } from '#lib/acme/testing/stub-cloudflare';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
@@ -83,6 +85,7 @@ export class World {
   readonly store = createTestStore(this.clock);
   /** Other names point to the edge. */
   readonly addresses = new Map<string, readonly string[]>();
+  /** A name that begins with `*.` is a wildcard. */
   readonly aliases = new Map<string, string>();
   /** Each is `NAME VALUE`. */
   readonly records = new Set<string>();
@@ -92,6 +95,7 @@ export class World {
   readonly authorities: StubAuthority[] = [];
   /** Under the default directory's name. No request leaves the process. */
   readonly authority = this.addAuthority(defaultDirectory);
+  readonly cloudflare = new StubCloudflare();
   hookStatus = 200;
   /** Whether the authority reaches the edge, whatever the leader sees. */
   isReachable = true;
@@ -104,8 +108,7 @@ export class World {
   addAuthority(directory: string): StubAuthority {
     const look = (type: string, host: string, token: string): readonly string[] => {
       const name = `_acme-challenge.${host}`;
-      if (type === 'dns-01')
-        return this.isLagging ? [] : this.#texts(this.aliases.get(name) ?? name);
+      if (type === 'dns-01') return this.isLagging ? [] : this.#texts(this.#aliasOf(name) ?? name);
       return this.isReachable ? [edgeAnswer(this.store, token) ?? ''] : [];
     };
     const authority = new StubAuthority(directory, { clock: this.clock, look });
@@ -143,7 +146,14 @@ export class World {
 
   #texts(name: string): string[] {
     const pairs = [...this.records].map((record) => record.split(' '));
-    return pairs.flatMap(([owner, value = '']) => (owner === `${name}.` ? [value] : []));
+    const texts = pairs.flatMap(([owner, value = '']) => (owner === `${name}.` ? [value] : []));
+    return [...texts, ...this.cloudflare.textsOf(name)];
+  }
+
+  /** A wildcard answers only for names without records. */
+  #aliasOf(name: string): string | undefined {
+    const wildcard = this.#texts(name).length === 0 ? name.replace(/^[^.]*/, '*') : '';
+    return this.aliases.get(name) ?? this.aliases.get(wildcard);
   }
 
   #start(): () => Promise<void> {
@@ -152,6 +162,7 @@ export class World {
         const { origin } = new URL(request.url);
         const authority = this.authorities.find(({ directory }) => directory.startsWith(origin));
         if (authority !== undefined) return authority.fetch(request);
+        if (request.url.startsWith(cloudflareApi)) return this.cloudflare.fetch(request);
         if (!request.url.startsWith(hookUrl)) throw unavailable(`cannot reach ${origin}`);
         this.hookRequests.push(request);
         const { fqdn, value } = parseJson(request.body ?? '');
@@ -169,7 +180,7 @@ export class World {
         return { status: body === undefined ? 404 : 200, headers: {}, body: body ?? '' };
       },
       exchange: () => Promise.reject(unavailable('the model has no DNS server')),
-      aliasOf: async (name) => this.aliases.get(name),
+      aliasOf: async (name) => this.#aliasOf(name),
       textsOf: async (name) => [this.#texts(name), this.isLagging ? [] : this.#texts(name)],
     };
     const { store, clock } = this;

@@ -50,6 +50,7 @@ export const acmeProfile: ValueType<string> = {
 
 /** Where the leader publishes the records of DNS challenges. */
 export type DnsTarget =
+  | { readonly kind: 'cloudflare' }
   | {
       readonly kind: 'rfc2136';
       readonly host: string;
@@ -64,9 +65,10 @@ export type DnsTarget =
     };
 
 export const acmeDns: ValueType<DnsTarget | undefined> = {
-  syntax: 'rfc2136://HOST[:PORT][/ZONE], or the http or https URL of a hook',
+  syntax: 'cloudflare, rfc2136://HOST[:PORT][/ZONE], or the http or https URL of a hook',
   parse: (text) => {
     if (text === '') return undefined;
+    if (text.toLowerCase() === 'cloudflare') return { kind: 'cloudflare' };
     const url = urlOf(text, ['rfc2136:', 'http:', 'https:'], acmeDns.syntax);
     if (text.includes('?')) {
       throw new Error('the URL must not have a query: put credentials into --acme-dns-secret');

@@ -315,13 +315,13 @@ export const settings = {
   }),
   acmeDns: acme('shoal.acme.dns', acmeDns, {
     initial: '',
-    flag: '--acme-dns <url>',
-    help: 'Where to publish DNS challenges, which wildcard routes need',
+    flag: '--acme-dns <provider>',
+    help: 'Where to publish DNS challenges, which wildcard routes need: cloudflare, or a URL',
   }),
   acmeDnsSecret: acme('shoal.acme.dns-secret', text('the name of a secret'), {
     initial: '',
     flag: '--acme-dns-secret <name>',
-    help: 'Secret with the TSIG key, or the credentials of the hook',
+    help: "Secret with Cloudflare's API token, the TSIG key, or the credentials of the hook",
   }),
   alertSecret: alerts('shoal.alert.secret', text('the name of a secret'), {
     initial: '',

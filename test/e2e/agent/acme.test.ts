@@ -1,27 +1,37 @@
 /**
  * The leader's orders against pebble, over the real network code, all on loopback. A small server
- * stands in for the edge, and a hook passes DNS records to pebble's test server.
+ * stands in for the edge. A hook, and a stand-in for Cloudflare's API, pass DNS records to pebble's
+ * test server.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
+import type { AddressInfo, Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
+import { json, text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import type { AcmeNetwork } from '#lib/acme/network';
+import { cloudflareApi } from '#lib/acme/cloudflare';
+import type { AcmeNetwork, WebRequest } from '#lib/acme/network';
 import { SystemNetwork } from '#lib/acme/system-network';
+import { StubCloudflare } from '#lib/acme/testing/stub-cloudflare';
 import { systemClock } from '#lib/clock';
 import { tryConnection } from '#lib/ip/reach';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
 import { chainProblem } from '#lib/tls/verify';
-import { edgeAnswer, setAcme, setRoutes, startLeader } from '#manager/certificates/testing/world';
+import {
+  edgeAnswer,
+  setAcme,
+  setRoutes,
+  setSecret,
+  startLeader,
+} from '#manager/certificates/testing/world';
 import { createTestStore } from '#manager/store/testing/test-store';
 import { HostCertificateIssuer } from '#proto/gen/swarm';
 import { certificateOf } from '#proto/model/edge/certificates';
@@ -31,7 +41,7 @@ const loopback = '127.0.0.1';
 const folder = mkdtempSync(join(tmpdir(), 'shoal-acme-'));
 const store = createTestStore(systemClock);
 const tls = serverCertificate([loopback], Date.now() + 86_400_000);
-const ports = { acme: 0, roots: 0, dns: 0, records: 0, edge: 0 };
+const ports = { acme: 0, roots: 0, dns: 0, records: 0, edge: 0, cloudflare: 0 };
 const programs: ChildProcess[] = [];
 const published = new Set<string>();
 let pebbleLog = '';
@@ -39,14 +49,36 @@ let stopLeader: () => Promise<void>;
 /** Runs when the authority fetches a token, before it gets the answer. */
 let onValidation = async (): Promise<void> => {};
 
+async function changeText(action: 'set' | 'clear', host: string, value = ''): Promise<void> {
+  const url = `http://${loopback}:${ports.records}/${action}-txt`;
+  await (await fetch(url, { method: 'POST', body: JSON.stringify({ host, value }) })).text();
+}
+
+const cloudflare = new StubCloudflare();
+const cloudflareServer = createTlsServer(
+  { cert: tls.leaf + tls.intermediate, key: tls.key },
+  async (request, response) => {
+    const before = cloudflare.records.map(({ name }) => name);
+    const { status, headers, body } = cloudflare.fetch({
+      url: `https://${loopback}${request.url}`,
+      method: request.method as WebRequest['method'],
+      headers: request.headers as Record<string, string>,
+      body: await text(request),
+      ca: '',
+    });
+    for (const name of new Set([...before, ...cloudflare.records.map((one) => one.name)])) {
+      await changeText('clear', `${name}.`);
+      for (const value of cloudflare.textsOf(name)) await changeText('set', `${name}.`, value);
+    }
+    response.writeHead(status, headers).end(body);
+  },
+);
+
 const edge = createServer(async (request, response) => {
   const last = request.url?.split('/').at(-1) ?? '';
   if (request.method === 'POST') {
     const { fqdn, value } = (await json(request)) as Record<'fqdn' | 'value', string>;
-    const url = `http://${loopback}:${ports.records}/${last === 'present' ? 'set' : 'clear'}-txt`;
-    await (
-      await fetch(url, { method: 'POST', body: JSON.stringify({ host: fqdn, value }) })
-    ).text();
+    await changeText(last === 'present' ? 'set' : 'clear', fqdn, value);
     published[last === 'present' ? 'add' : 'delete'](value);
   } else if (request.headers['user-agent'] !== 'shoal') await onValidation();
   response.end(edgeAnswer(store, last));
@@ -59,7 +91,10 @@ const system = new SystemNetwork({
 });
 
 const network: AcmeNetwork = {
-  fetch: (request, signal) => system.fetch(request, signal),
+  fetch: (request, signal) => {
+    const url = request.url.replace(new URL(cloudflareApi).host, `${loopback}:${ports.cloudflare}`);
+    return system.fetch({ ...request, url }, signal);
+  },
   exchange: (server, message, signal) => system.exchange(server, message, signal),
   addressesOf: (host) => system.addressesOf(host),
   getFrom: (address, url, signal) =>
@@ -115,6 +150,7 @@ function startPebble(): void {
 
 before(async () => {
   ports.edge = await listen(edge);
+  ports.cloudflare = await listen(cloudflareServer);
   const holders = (['acme', 'roots', 'dns', 'records'] as const).map(async (name) => {
     const server = createServer();
     ports[name] = await listen(server);
@@ -134,7 +170,7 @@ before(async () => {
 
 after(async () => {
   for (const program of programs) program.kill('SIGKILL');
-  edge.close().closeAllConnections();
+  for (const server of [edge, cloudflareServer]) server.close().closeAllConnections();
   rmSync(folder, { recursive: true });
   await stopLeader();
 });
@@ -194,4 +230,26 @@ test('pebble: a wildcard and a hook → a certificate by DNS, and no record stay
   await setRoutes(store, '*.example.test');
   await assertIssued('*.example.test');
   await waitFor('the removal of the record', 10_000, async () => published.size === 0);
+});
+
+test('pebble: Cloudflare, with a token that lacks a permission, then a good one → advice, a certificate', async () => {
+  const [host, name] = ['*.apps.example.test', '_acme-challenge.apps.example.test'];
+  const [weak, good] = ['W'.repeat(40), 'G'.repeat(40)];
+  const foreign = cloudflare.addRecord(cloudflare.addZone('example.test'), name, '"of another"');
+  cloudflare.tokens.set(weak, { permissions: ['Zone:Read'] });
+  cloudflare.tokens.set(good, { permissions: ['Zone:Read', 'DNS:Edit'], zones: ['example.test'] });
+  const earlier = orderCount();
+  await setSecret(store, 'cloudflare', weak);
+  await setAcme(store, { dns: 'cloudflare', 'dns-secret': 'cloudflare' });
+  await setRoutes(store, host);
+  const error = await waitFor(
+    'an error',
+    30_000,
+    async () => certificateOf(store.view, host)?.error || undefined,
+  );
+  assert.match(error, /refuses to add the record .* needs the permission DNS:Edit/);
+  await setSecret(store, 'cloudflare', `\uFEFFCF_DNS_API_TOKEN=${good}\r\n`);
+  await assertIssued(host);
+  await waitFor('the removal of the record', 10_000, async () => cloudflare.records.length === 1);
+  assert.deepEqual([cloudflare.records, orderCount()], [[foreign], earlier + 1]);
 });
