@@ -22,6 +22,7 @@ import { managerSubsystem } from '#proto/model/unlock-key';
 import { validateClusterSpec } from '#proto/model/validate/cluster';
 import { refuseBadAlertSettings } from './alerts/checks.ts';
 import { refuseBadAcmeSettings } from './data/certificate-checks.ts';
+import { refuseBadDnsSettings } from './data/dns-secret-checks.ts';
 import { matchesFilters } from './filters.ts';
 import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
 import { redactCluster } from './redact.ts';
@@ -80,6 +81,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     const newSpec = storedSpec(spec, cluster.spec, caConfig);
     refuseEdgeOnTakenPorts(tx, newSpec);
     refuseBadAcmeSettings(tx, newSpec, cluster.spec);
+    refuseBadDnsSettings(tx, newSpec);
     refuseBadAlertSettings(tx, newSpec);
     return tx.update('cluster', {
       ...cluster,

@@ -11,6 +11,7 @@ import { refuseLockout, refuseUsedByTargets } from '../backups/secrets.ts';
 import { redactSecret } from '../redact.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { refuseBadReplacement, refuseUsedForCertificates } from './certificate-checks.ts';
+import { refuseBadDnsSecret } from './dns-secret-checks.ts';
 import { DataObjects } from './objects.ts';
 
 type Verb = 'get' | 'create' | 'update' | 'remove';
@@ -19,8 +20,10 @@ type DataMethods = `${Verb}${'Secret' | 'Config'}` | 'listSecrets' | 'listConfig
 export function dataHandlers(deps: ControlDeps): Pick<ControlHandlers, DataMethods> {
   const { store, clock, random } = deps;
   const secrets = new DataObjects('secret', store, {
+    beforeCreate: refuseBadDnsSecret,
     beforeReplace: (view, next) => {
       refuseBadReplacement(view, next, clock.now());
+      refuseBadDnsSecret(view, next);
       refuseBadAlertSecret(view, next);
     },
     beforeRemove: (view, secret) => {

@@ -38,6 +38,7 @@ function matcher(filters: CommonFilters | undefined): (object: Objects[DataKind]
 /** Further reasons to refuse a change. They run in its transaction. */
 export interface DataChecks<K extends DataKind> {
   readonly beforeReplace?: (view: ReadTx, next: Objects[K]) => void;
+  readonly beforeCreate?: (view: ReadTx, next: Objects[K]) => void;
   readonly beforeRemove?: (view: ReadTx, object: Objects[K]) => void;
 }
 
@@ -73,7 +74,10 @@ export class DataObjects<K extends DataKind> {
       const earlier = mayReplace ? inheritedLabels(tx[this.#kind], name) : [];
       validateSettings(this.#kind, object.spec?.annotations?.labels, [{}, ...earlier]);
       const holder = this.#byName(tx, name);
-      if (holder === undefined) return tx.create(this.#kind, object);
+      if (holder === undefined) {
+        this.#checks.beforeCreate?.(tx, object);
+        return tx.create(this.#kind, object);
+      }
       // Names are unique ignoring case, but services look for the exact name.
       const isSameName = holder.spec?.annotations?.name === name && !isInternal(holder);
       if (mayReplace && isSameName) {

@@ -1,0 +1,40 @@
+/** Refuses a secret for DNS challenges that the leader could not use at its next order. */
+import { explain, ShoalError } from '#lib/errors';
+import type { ReadTx } from '#manager/store/types';
+import type { ClusterSpec, Secret } from '#proto/gen/swarm';
+import { swarmLabels } from '#proto/model/alerts/records';
+import { readDnsSecret } from '#proto/model/edge/acme-secret';
+import { secretNamed } from '#proto/model/edge/secret-certificate';
+import { requireOfManagers } from '#proto/model/manager-abilities';
+import { parseLabel, readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
+
+const { acmeDns, acmeDnsSecret } = settings;
+
+/** Checks only a change of the provider or the secret, because older managers store any pair. */
+export function refuseBadDnsSettings(view: ReadTx, { annotations }: ClusterSpec): void {
+  const [labels, stored] = [annotations?.labels ?? {}, swarmLabels(view)];
+  const dns = readStored(labels, acmeDns);
+  const isSame = [acmeDns, acmeDnsSecret].every(({ name }) => labels[name] === stored[name]);
+  if (dns === undefined || isSame) return;
+  if (dns.kind === 'cloudflare') {
+    requireOfManagers(view, 'knowsSecretEnv', 'the swarm cannot use --acme-dns cloudflare');
+  }
+  const name = labels[acmeDnsSecret.name] ?? '';
+  parseLabel(acmeDnsSecret.name, () => readDnsSecret(dns, name, secretNamed(view, name)));
+}
+
+/** Refuses new data for the secret that the swarm names. `swarm init` names it before it exists. */
+export function refuseBadDnsSecret(view: ReadTx, next: Secret): void {
+  const labels = swarmLabels(view);
+  const dns = readStored(labels, acmeDns);
+  const name = next.spec?.annotations?.name ?? '';
+  if (dns === undefined || labels[acmeDnsSecret.name] !== name) return;
+  const stored = secretNamed(view, name)?.spec?.data;
+  if (stored && next.spec && Buffer.compare(stored, next.spec.data) === 0) return;
+  try {
+    readDnsSecret(dns, name, next);
+  } catch (error) {
+    throw new ShoalError('invalid_argument', `with the new data, ${explain(error)}`);
+  }
+}
