@@ -6,6 +6,7 @@
  *                                     files or, while clients are attached, named pipes
  *   <folder>/1.log, 2.log, …          the rotated log
  */
+
 import { mkdir, open, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { explain } from '#lib/errors';
@@ -15,6 +16,7 @@ import { isFifo, PipeEnds } from '../pipes/fifo.ts';
 import type { OutputChunk } from '../runtime/process.ts';
 import type { FrameStream } from './frame.ts';
 import type { LogLimits } from './limits.ts';
+import { LogChanges } from './log-changes.ts';
 import { type LogMark, PipedLog } from './piped-log.ts';
 import { LineTimes, RawCopier, type RawCopierDeps } from './raw-copier.ts';
 import { SegmentWriter } from './segments.ts';
@@ -87,15 +89,12 @@ export async function continueRawFiles(folder: string, limits: LogLimits): Promi
   }
 }
 
-export class ContainerLog {
+export class ContainerLog extends LogChanges {
   readonly folder: string;
   readonly #writer: SegmentWriter;
   /** Empty if the output comes through pipes. */
   readonly #copiers: readonly RawCopier[];
   readonly #piped: PipedLog;
-  readonly #waiting = new Set<() => void>();
-  #version = 0;
-  #isComplete = false;
   /** Whether a write of piped output has failed. Only the first failure is logged. */
   #isFailing = false;
 
@@ -106,12 +105,13 @@ export class ContainerLog {
     times: LineTimes,
     { clock, logger }: RawCopierDeps,
   ) {
+    super();
     this.folder = folder;
     this.#writer = writer;
     this.#copiers = copiers;
     this.#piped = new PipedLog(writer, times, {
       clock,
-      onWritten: () => this.#changed(),
+      onWritten: () => this.changed(),
       onError: (error) => {
         if (this.#isFailing) return;
         this.#isFailing = true;
@@ -146,23 +146,13 @@ export class ContainerLog {
     return this.#piped.mark(onMark);
   }
 
-  /** Increases with every batch of lines. */
-  get version(): number {
-    return this.#version;
-  }
-
-  /** Whether the log will get no more lines. */
-  get isComplete(): boolean {
-    return this.#isComplete;
-  }
-
   /** Copies a batch of each stream. Returns whether there is more to copy. */
   async copyBatch(atEnd: boolean): Promise<boolean> {
     let more = false;
     for (const copier of this.#copiers) {
       if (await copier.copyBatch(atEnd)) more = true;
     }
-    this.#changed();
+    this.changed();
     return more;
   }
 
@@ -174,30 +164,11 @@ export class ContainerLog {
 
   /** Stops writing and ends readers. Keeps the files. */
   async close(): Promise<void> {
-    if (this.#isComplete) return;
-    this.#isComplete = true;
+    if (this.isComplete) return;
+    this.setComplete();
     await this.#piped.finish();
     for (const copier of this.#copiers) await copier.close();
     await this.#writer.close();
-    this.#changed();
-  }
-
-  /** Resolves once the version differs from `seen`, the log is complete or the signal aborts. */
-  async whenChanged(seen: number, signal: AbortSignal): Promise<void> {
-    if (this.#version !== seen || this.#isComplete || signal.aborted) return;
-    await new Promise<void>((resolve) => {
-      const done = (): void => {
-        this.#waiting.delete(done);
-        signal.removeEventListener('abort', done);
-        resolve();
-      };
-      this.#waiting.add(done);
-      signal.addEventListener('abort', done, { once: true });
-    });
-  }
-
-  #changed(): void {
-    this.#version++;
-    for (const wake of [...this.#waiting]) wake();
+    this.changed();
   }
 }

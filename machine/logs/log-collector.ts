@@ -27,7 +27,8 @@ import {
   rawPaths,
 } from './container-log.ts';
 import { copyPace, type LogLimits, limitsOf } from './limits.ts';
-import { type LogChanges, readLog } from './log-reader.ts';
+import type { LogChanges } from './log-changes.ts';
+import { readLog } from './log-reader.ts';
 import type { LogMark } from './piped-log.ts';
 import { createBlock } from './raw-copier.ts';
 

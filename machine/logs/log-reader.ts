@@ -2,42 +2,58 @@
  * Reads a container's rotated log, filtered by stream, time and count, and follows it if asked to.
  * A reader that is slower than the rotation continues with the oldest remaining file.
  */
+
 import type { LogLine, LogQuery } from '../runtime/types.ts';
 import { Cursor } from './cursor.ts';
 import { type FrameHead, type FrameStream, forEachFrame, renderFrameTime } from './frame.ts';
 import { lineFeed } from './line-splitter.ts';
-
-/** Reports new lines to readers that follow the log. Absent if the container is not running. */
-export interface LogChanges {
-  readonly version: number;
-  readonly isComplete: boolean;
-  whenChanged(seen: number, signal: AbortSignal): Promise<void>;
-}
+import type { LogChanges } from './log-changes.ts';
+import { listSegments } from './segment-files.ts';
 
 function isLine({ kind }: FrameHead): boolean {
   return kind === 'stdout' || kind === 'stderr';
 }
 
-function matches(head: FrameHead, query: LogQuery): boolean {
+function matches(head: FrameHead, frames: Buffer, start: number, query: LogQuery): boolean {
   if (head.kind !== 'stdout' && head.kind !== 'stderr') return false;
   if (!query[head.kind]) return false;
   if (query.sinceMs !== undefined && head.timeMs < query.sinceMs) return false;
-  return query.untilMs === undefined || head.timeMs <= query.untilMs;
+  if (query.untilMs !== undefined && head.timeMs > query.untilMs) return false;
+  return query.filter?.(frames, start) ?? true;
 }
 
-async function countMatches(folder: string, query: LogQuery): Promise<number> {
-  const cursor = new Cursor(folder);
+async function countMatches(folder: string, segment: number, query: LogQuery): Promise<number> {
+  const cursor = new Cursor(folder, { segment, offset: 0 });
   let count = 0;
   try {
     for await (const frames of cursor.readBlocks()) {
-      forEachFrame(frames, (head) => {
-        if (matches(head, query)) count++;
+      if (cursor.segment !== segment) break;
+      forEachFrame(frames, (head, start) => {
+        if (matches(head, frames, start, query)) count++;
       });
     }
     return count;
   } finally {
     await cursor.close();
   }
+}
+
+/**
+ * Finds the file in which the last `tail` matching lines begin, and counts the matches from there
+ * on. It goes one match further, so that a reader passes the last line even if `tail` is 0.
+ */
+async function findTail(
+  folder: string,
+  query: LogQuery,
+  tail: number,
+): Promise<{ readonly segment: number; readonly count: number }> {
+  const segments = await listSegments(folder);
+  let count = 0;
+  for (const segment of segments.toReversed()) {
+    count += await countMatches(folder, segment, query);
+    if (count > tail) return { segment, count };
+  }
+  return { segment: 0, count };
 }
 
 /** Selected lines that lie next to each other in a block. */
@@ -70,8 +86,9 @@ class Selection {
     this.#query = query;
   }
 
-  /** `count` lines of the log match the query. */
-  applyTail(count: number, tail: number): void {
+  /** `count` lines match the query, from the file with the number `segment` on. */
+  applyTail(segment: number, count: number, tail: number): void {
+    this.#segment = segment;
     this.#skip = Math.max(0, count - tail);
     // Without `follow`, lines that are written from now on do not count.
     if (!this.#query.follow) this.#left = count - this.#skip;
@@ -90,7 +107,7 @@ class Selection {
     let span: Span | undefined;
     let end = 0;
     forEachFrame(frames, (head, start) => {
-      if (!this.#takes(head)) return;
+      if (!this.#takes(head, matches(head, frames, start, this.#query))) return;
       if (span === undefined || !acceptsRuns || !continues(span, head, frames)) {
         span = { first: head, start: end, end, count: 0 };
         spans.push(span);
@@ -110,9 +127,8 @@ class Selection {
   }
 
   /** Passes a frame. Returns whether it is selected. */
-  #takes(head: FrameHead): boolean {
+  #takes(head: FrameHead, isMatch: boolean): boolean {
     const { untilMs = Number.POSITIVE_INFINITY } = this.#query;
-    const isMatch = matches(head, this.#query);
     this.isOver ||= head.timeMs > untilMs || (isMatch && this.#skip === 0 && this.#left === 0);
     if (this.isOver) return false;
     if (isLine(head)) {
@@ -132,8 +148,8 @@ class Selection {
 
 /**
  * Yields the lines of the log in the order in which they were copied, in batches that are never
- * empty. With `follow`, it continues until the log is complete. It ends without an error when the
- * signal aborts.
+ * empty. With `follow` and `changes`, it continues until the log is complete. It ends without an
+ * error when the signal aborts.
  */
 export async function* readLog(
   folder: string,
@@ -143,8 +159,9 @@ export async function* readLog(
 ): AsyncGenerator<readonly LogLine[]> {
   const selection = new Selection(query);
   const { tail } = query;
-  if (tail !== undefined) selection.applyTail(await countMatches(folder, query), tail);
-  const cursor = new Cursor(folder);
+  const { segment = 0, count = 0 } = tail === undefined ? {} : await findTail(folder, query, tail);
+  if (tail !== undefined) selection.applyTail(segment, count, tail);
+  const cursor = new Cursor(folder, { segment, offset: 0 });
   try {
     for (;;) {
       // Take the version before reading, so that lines appended meanwhile cause another round.

@@ -19,6 +19,8 @@ export interface LogQuery {
   /** Only lines at or after this time, in milliseconds since 1970. */
   readonly sinceMs: number | undefined;
   readonly untilMs: number | undefined;
+  /** Only lines that pass this test. The line begins at `start`, and other bytes follow it. */
+  readonly filter?: ((bytes: Buffer, start: number) => boolean) | undefined;
   /** Whether one `LogLine` may hold several lines, which is much cheaper. */
   readonly acceptsRuns?: boolean;
   /**

@@ -9,7 +9,7 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { Cursor } from '../cursor.ts';
-import type { LogChanges } from '../log-reader.ts';
+import type { LogChanges } from '../log-changes.ts';
 import type { Pace } from './pace.ts';
 import { loadSentPosition, type SentPosition, saveSentPosition } from './sent-position.ts';
 import type { LogSink, RetryRules } from './types.ts';
