@@ -3,7 +3,7 @@ import type { Clock } from '#lib/clock';
 import { sleep } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import type { MergeControl } from '#lib/merge/merge';
-import type { Containers, LogLine, LogQuery } from '#machine/runtime/types';
+import type { ContainerInfo, Containers, LogLine, LogQuery } from '#machine/runtime/types';
 import {
   createTaskLogLine,
   LogLineKind,
@@ -25,6 +25,12 @@ export interface LogCallsDeps {
   whenStarted(signal: AbortSignal): Promise<void>;
   /** Whether the task may still start its container. */
   isActive(taskId: string): boolean;
+}
+
+export interface TaskLogDeps extends Omit<LogCallsDeps, 'whenStarted' | 'containers'> {
+  readonly containers: Pick<Containers, 'logs' | 'logAttributes'> & {
+    inspect(id: string): Promise<Pick<ContainerInfo, 'state'> | undefined>;
+  };
 }
 
 const kinds = { stdout: LogLineKind.LOG_STDOUT, stderr: LogLineKind.LOG_STDERR } as const;
@@ -59,7 +65,7 @@ async function* unlessMissing(
 export async function* readTaskLog(
   request: TaskLogRequest & { readonly index: number },
   selection: LogSelection,
-  { clock, containers, containerIdOf, isActive }: Omit<LogCallsDeps, 'whenStarted'>,
+  { clock, containers, containerIdOf, isActive }: TaskLogDeps,
   { signal, push, setLive, onIdle, onGap }: TaskLogControl,
 ): AsyncGenerator<readonly TaskLogLine[]> {
   const id = containerIdOf(request.taskId);

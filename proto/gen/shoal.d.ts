@@ -91,6 +91,8 @@ export interface LogSelection {
   readonly untilMs: number;
   /** Whether the caller understands `TaskLogLine.more_lines`. Older nodes ignore it. */
   readonly acceptsRuns: boolean;
+  /** Only for `ReadRouteLogs`: the host of the requests, which may begin with `*.`; empty for all. */
+  readonly host: string;
 }
 export declare const LogSelection: MessageType<LogSelection>;
 export declare function createLogSelection(init?: Partial<LogSelection>): LogSelection;
@@ -1662,6 +1664,7 @@ export declare const AgentService: {
     readonly uploadVolume: Method<UploadVolumeRequest, VolumeProgress, false, true>;
     readonly downloadVolume: Method<DownloadVolumeRequest, VolumeProgress, false, true>;
     readonly readLogs: Method<ReadLogsRequest, ReadLogsResponse, true, true>;
+    readonly readRouteLogs: Method<ReadLogsRequest, ReadLogsResponse, true, true>;
     readonly runInTask: Method<RunInTaskRequest, RunInTaskResponse, true, true>;
     readonly connectToTask: Method<ConnectToTaskRequest, TaskBytes, true, true>;
     readonly listTaskProcesses: Method<ListTaskProcessesRequest, ListTaskProcessesResponse, false, false>;

@@ -168,7 +168,7 @@ export function readReadLogsRequest(r, end) {
 export const ReadLogsRequest = messageType('shoal.v1.ReadLogsRequest', createReadLogsRequest, writeReadLogsRequest, readReadLogsRequest);
 
 export function createLogSelection(init) {
-  return { stdout: false, stderr: false, follow: false, sinceMs: 0, untilMs: 0, acceptsRuns: false, ...init };
+  return { stdout: false, stderr: false, follow: false, sinceMs: 0, untilMs: 0, acceptsRuns: false, host: '', ...init };
 }
 export function writeLogSelection(m, w) {
   if (m.stdout !== false) w.uint32(8).bool(m.stdout);
@@ -177,6 +177,7 @@ export function writeLogSelection(m, w) {
   if (m.sinceMs !== 0) writeUint64(w.uint32(32), m.sinceMs);
   if (m.untilMs !== 0) writeUint64(w.uint32(40), m.untilMs);
   if (m.acceptsRuns !== false) w.uint32(48).bool(m.acceptsRuns);
+  if (m.host !== '') w.uint32(58).string(m.host);
   return w;
 }
 export function readLogSelection(r, end) {
@@ -206,6 +207,10 @@ export function readLogSelection(r, end) {
       }
       case 6: {
         m.acceptsRuns = r.bool();
+        break;
+      }
+      case 7: {
+        m.host = r.string();
         break;
       }
       default:
@@ -5081,6 +5086,14 @@ export const AgentService = {
     },
     readLogs: {
       path: '/shoal.v1.Agent/ReadLogs',
+      request: ReadLogsRequest,
+      response: ReadLogsResponse,
+      requestStream: true,
+      responseStream: true,
+      roles: ["manager"],
+    },
+    readRouteLogs: {
+      path: '/shoal.v1.Agent/ReadRouteLogs',
       request: ReadLogsRequest,
       response: ReadLogsResponse,
       requestStream: true,

@@ -6,6 +6,7 @@
 import { chown } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import { readMachine as readResources } from '#agent/description/node-description';
+import { routeLogCalls } from '#agent/logs/route-log-calls';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
@@ -29,6 +30,8 @@ import { rebootWatch } from '#machine/conditions/reboot-watch';
 import { Reserve } from '#machine/conditions/reserve';
 import { Haproxy } from '#machine/edge/haproxy';
 import { nothingToServe } from '#machine/edge/nothing';
+import { AccessLogs } from '#machine/logs/access-logs';
+import { accessLogLimits } from '#machine/logs/access-retention';
 import { type Machine, type MachineDeps, openMachine } from '#machine/machine';
 import { DockerFirewall } from '#machine/network/firewall/docker-firewall';
 import { hasChain, openKernel } from '#machine/network/kernel/open';
@@ -83,6 +86,7 @@ interface SharedDeps extends DaemonDeps, MachineDeps {
 export class Daemon {
   readonly #flags: Flags;
   readonly #deps: SharedDeps;
+  readonly #accessLogs: AccessLogs;
   readonly #rebootWatch: ReturnType<typeof rebootWatch>;
   #machine: Machine | undefined;
   #swarm: SwarmBackend | undefined;
@@ -99,6 +103,9 @@ export class Daemon {
     const reserve = new Reserve(`${flags.dataRoot}/reserve`, deps);
     const diskWatch = new DiskWatch(flags, { ...deps, reserve, conditions });
     this.#rebootWatch = rebootWatch({ ...deps, conditions });
+    const folder = pathsOf(flags.dataRoot, flags.execRoot).accessLogs;
+    const accessLogs = new AccessLogs({ folder, limits: accessLogLimits }, { ...deps, diskWatch });
+    this.#accessLogs = accessLogs;
     const kernel = openKernel({ netnsDirectory }, { run: runCommand, clock: deps.clock });
     this.#deps = {
       ...deps,
@@ -127,6 +134,7 @@ export class Daemon {
     const groupId = await socketGroupId(this.#flags.group);
     await diskWatch.start();
     this.#rebootWatch.start();
+    this.#accessLogs.start();
     const version = readVersion();
     const facts = await readMachine(this.#flags, version, this.#deps);
     const sockets = await this.#chooseSockets(groupId);
@@ -161,7 +169,7 @@ export class Daemon {
         transport: systemTransport,
         readMachine: readResources,
         networkInterfaces,
-        daemonCalls: this.#calls,
+        daemonCalls: { ...this.#calls, ...routeLogCalls({ clock, accessLogs: this.#accessLogs }) },
         ...leaderNetworksOf(registries),
         tagDigests: machine.runtime.registries,
       },
@@ -302,6 +310,7 @@ export class Daemon {
     }
     await this.#archive?.stop(containersEndWithinMs !== undefined);
     await runtime?.close();
+    await this.#accessLogs.stop();
     await this.#rebootWatch.stop();
     await this.#deps.diskWatch.stop();
   }

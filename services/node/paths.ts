@@ -20,6 +20,7 @@ export interface Paths {
   /** Exists if this machine is a clone of another node. */
   readonly cloneMark: string;
   readonly daemonId: string;
+  readonly accessLogs: string;
 }
 
 export function pathsOf(dataRoot: string, execRoot: string): Paths {
@@ -35,5 +36,6 @@ export function pathsOf(dataRoot: string, execRoot: string): Paths {
     lock: join(swarm, 'lock.json'),
     cloneMark: join(swarm, 'clone'),
     daemonId: join(dataRoot, 'engine-id'),
+    accessLogs: join(dataRoot, 'access-logs'),
   };
 }

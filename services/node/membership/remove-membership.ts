@@ -50,12 +50,17 @@ interface RemoveMembershipDeps {
  * The node's state and certificate go last: after a crash they make the node ask for another leave.
  */
 export async function removeMembership(
-  { swarm, dataRoot, execRoot, certificates, raft, raftKey }: Paths,
+  { swarm, dataRoot, execRoot, certificates, raft, raftKey, accessLogs }: Paths,
   { disk, lock, machine }: RemoveMembershipDeps,
 ): Promise<void> {
   const keys = (await disk.list(certificates)).filter((name) => name !== certificateName);
   const first = [...keys.map((name) => join(certificates, name)), raftKey, raft];
-  const folders = [join(dataRoot, 'worker'), join(dataRoot, 'network'), join(execRoot, 'secrets')];
+  const folders = [
+    join(dataRoot, 'worker'),
+    join(dataRoot, 'network'),
+    accessLogs,
+    join(execRoot, 'secrets'),
+  ];
   const sync = async (): Promise<void> => {
     for (const each of [certificates, swarm, dataRoot, join(dataRoot, 'containers')]) {
       await unlessMissing(disk.syncDirectory(each));
