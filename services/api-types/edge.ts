@@ -19,3 +19,28 @@ export interface RouteAuthorityJson {
 export type ReleaseJson = NonNullable<ReturnType<typeof releaseWithTokenJson>>;
 export type ReleaseStepJson = Item<ReleaseJson['Steps']>;
 export type ReleaseFiguresJson = NonNullable<NonNullable<ReleaseJson['Verdict']>['Canary']>;
+
+/** A request in the access log. Texts that are unknown are empty. */
+export interface RequestJson {
+  /** When the request ended, in RFC 3339. */
+  readonly Time: string;
+  readonly Node: string;
+  readonly NodeID: string;
+  readonly Client: string;
+  readonly User: string;
+  readonly Method: string;
+  readonly Host: string;
+  readonly Path: string;
+  readonly Protocol: string;
+  readonly Status: number;
+  readonly Bytes: number;
+  readonly DurationMs: number;
+  readonly Service: string;
+  readonly ServiceID: string;
+  /** The name of the task, or its ID if the managers have forgotten it. */
+  readonly Task: string;
+  readonly TaskID: string;
+}
+
+/** A line of `GET /shoal/v1/routes/logs`. `Stopped` comes last if the daemon stops first. */
+export type RouteLogJson = RequestJson | { readonly Warning: string } | { readonly Stopped: true };

@@ -1,6 +1,6 @@
 /** Merges the entries of service logs, and makes the entry that says what is missing. */
 import type { Clock } from '#lib/clock';
-import { Merge } from '#lib/merge/merge';
+import { Merge, type MergeLimits } from '#lib/merge/merge';
 import { runBytes, splitRun } from '#proto/model/logging/line-run';
 import type { ArchivedTask } from '../archive/types.ts';
 import { clusterLogLimits } from './limits.ts';
@@ -12,8 +12,11 @@ const entryTraits = {
   split: splitRun,
 };
 
-export function newEntryMerge(clock: Clock): Merge<LogEntry> {
-  return new Merge<LogEntry>(clusterLogLimits, entryTraits, { clock });
+export function newEntryMerge(
+  clock: Clock,
+  limits: MergeLimits = clusterLogLimits,
+): Merge<LogEntry> {
+  return new Merge<LogEntry>(limits, entryTraits, { clock });
 }
 
 /** In Docker's words, which scripts look for. */

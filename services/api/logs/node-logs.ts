@@ -28,7 +28,7 @@ export interface NodeLogsDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly archive?: Pick<Archive, 'log'> | undefined;
-  agentOf(nodeId: string): Client<typeof AgentService>;
+  agentOf(nodeId: string): Pick<Client<typeof AgentService>, 'readLogs'>;
 }
 
 interface Progress {

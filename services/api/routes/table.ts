@@ -11,6 +11,7 @@ import { logRoutes } from './cluster/logs.ts';
 import { nodeRoutes } from './cluster/nodes.ts';
 import { oneOffRoutes } from './cluster/one-off.ts';
 import { portForwardRoutes } from './cluster/port-forward.ts';
+import { routeLogRoutes } from './cluster/route-logs.ts';
 import { secretAndConfigRoutes } from './cluster/secrets-and-configs.ts';
 import { serviceRoutes } from './cluster/services.ts';
 import { statusRoutes } from './cluster/status.ts';
@@ -60,6 +61,7 @@ export const routeTable: Routes = withAudit([
   ...nodeRoutes,
   ...serviceRoutes,
   ...edgeRoutes,
+  ...routeLogRoutes,
   ...taskRoutes,
   ...insideTaskRoutes,
   ...oneOffRoutes,

@@ -14,29 +14,32 @@ export interface LogFlags {
   readonly details?: boolean;
 }
 
-export function addLogFlags(command: Command): void {
+/** Adds the flags that select lines by their time and number. */
+export function addRangeFlags(command: Command): void {
   command
     .option('-f, --follow', 'Keep printing new lines as they arrive')
     .option('-n, --tail <string>', 'Start with this many of the latest lines', 'all')
     .option('--since <string>', 'Show logs since a timestamp or relative time (10m)')
-    .option('--until <string>', 'Show logs before a timestamp or relative time (10m)')
+    .option('--until <string>', 'Show logs before a timestamp or relative time (10m)');
+}
+
+export function addLogFlags(command: Command): void {
+  addRangeFlags(command);
+  command
     .option('-t, --timestamps', 'Show timestamps')
     .option('--details', 'Also print the labels and variables that the log options select');
 }
 
-export function logQuery(flags: LogFlags, nowMs: number): NonNullable<CallOptions['query']> {
+export function rangeQuery(flags: LogFlags, nowMs: number): NonNullable<CallOptions['query']> {
   const timeOf = (text: string | undefined): string | undefined =>
     text === undefined ? undefined : parseTimestamp(text, nowMs);
-  return {
-    stdout: '1',
-    stderr: '1',
-    follow: flags.follow,
-    timestamps: flags.timestamps,
-    details: flags.details,
-    tail: flags.tail,
-    since: timeOf(flags.since),
-    until: timeOf(flags.until),
-  };
+  const { follow, tail } = flags;
+  return { follow, tail, since: timeOf(flags.since), until: timeOf(flags.until) };
+}
+
+export function logQuery(flags: LogFlags, nowMs: number): NonNullable<CallOptions['query']> {
+  const { follow, timestamps, details } = flags;
+  return { stdout: '1', stderr: '1', follow, timestamps, details, ...rangeQuery(flags, nowMs) };
 }
 
 const multiplexedType = 'application/vnd.docker.multiplexed-stream';

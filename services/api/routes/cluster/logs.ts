@@ -2,6 +2,7 @@
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { LogQuery } from '#machine/runtime/types';
+import type { LogSelection } from '#proto/gen/shoal';
 import { ListServicesRequestFilters, type Task } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
 import { hasReadableLog, unreadableLogText } from '#proto/model/logging/log-driver';
@@ -10,6 +11,7 @@ import {
   forgottenOfService,
   forgottenOfServices,
 } from '../../archive/forgotten-tasks.ts';
+import type { Backend } from '../../backend.ts';
 import { type Answer, stream } from '../../http/answer.ts';
 import { multiplexedType, rawType } from '../../http/frames.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -31,17 +33,28 @@ function linesOf({ clock }: RouteDeps, request: ApiRequest): LogQuery {
   return { ...query, follow: query.follow && !isPast };
 }
 
-function queryOf(lines: LogQuery, serviceId: string | undefined): ClusterLogQuery {
-  const { stdout, stderr, follow, tail, sinceMs = 0, untilMs = 0 } = lines;
+export function selectionOf(lines: LogQuery): Partial<LogSelection> {
+  const { stdout, stderr, follow, sinceMs = 0, untilMs = 0 } = lines;
   return {
-    selection: {
-      ...{ stdout, stderr, follow },
-      sinceMs: Math.max(0, Math.floor(sinceMs)),
-      untilMs: Math.max(0, Math.floor(untilMs)),
-    },
-    tail,
-    serviceId: follow ? serviceId : undefined,
+    ...{ stdout, stderr, follow },
+    sinceMs: Math.max(0, Math.floor(sinceMs)),
+    untilMs: Math.max(0, Math.floor(untilMs)),
   };
+}
+
+function queryOf(lines: LogQuery, serviceId: string | undefined): ClusterLogQuery {
+  const { follow, tail } = lines;
+  return { selection: selectionOf(lines), tail, serviceId: follow ? serviceId : undefined };
+}
+
+/** Aborts when the client leaves, or when a followed log has reached `until`. */
+export function endOfLogs(
+  { clock }: RouteDeps,
+  request: ApiRequest,
+  { follow, untilMs }: Pick<LogQuery, 'follow' | 'untilMs'>,
+): AbortSignal {
+  const endMs = follow && untilMs !== undefined ? untilMs + untilGraceMs : undefined;
+  return signalUntil(clock, endMs, request.signal);
 }
 
 function openLogs({ backend, clock, random }: RouteDeps, query: ClusterLogQuery): ClusterLogs {
@@ -54,9 +67,7 @@ function noLog(): ShoalError {
 }
 
 function answer(deps: RouteDeps, request: ApiRequest, logs: ClusterLogs, isTty: boolean): Answer {
-  const { follow, untilMs } = linesOf(deps, request);
-  const endMs = follow && untilMs !== undefined ? untilMs + untilGraceMs : undefined;
-  const signal = signalUntil(deps.clock, endMs, request.signal);
+  const signal = endOfLogs(deps, request, linesOf(deps, request));
   // Without frames, a client cannot tell where the details after a terminal's prompt begin.
   const isFramed = !isTty || request.flag('frames');
   const format = {
@@ -67,8 +78,12 @@ function answer(deps: RouteDeps, request: ApiRequest, logs: ClusterLogs, isTty: 
   return stream(renderEntries(logs.entries(signal), format), isFramed ? multiplexedType : rawType);
 }
 
-/** Call this before listing the tasks, so that none is missed between the list and the changes. */
-function watchTasks({ backend }: RouteDeps, { signal }: ApiRequest, logs: ClusterLogs): void {
+/** Call this before listing the objects, so that none is missed between the list and the changes. */
+export function watchCommits(
+  backend: Backend,
+  { signal }: ApiRequest,
+  logs: Pick<ClusterLogs, 'apply'>,
+): void {
   const unwatch = backend.swarm.watch((commit) => logs.apply(commit));
   signal.addEventListener('abort', unwatch, { once: true });
   if (signal.aborted) unwatch();
@@ -80,7 +95,7 @@ async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer
   const service = await resolveService(control, request, request.param('id'));
   const query = queryOf(linesOf(deps, request), service.id);
   const logs = openLogs(deps, query);
-  if (query.serviceId !== undefined) watchTasks(deps, request, logs);
+  if (query.serviceId !== undefined) watchCommits(backend, request, logs);
   const tasks = await listTasks(control, request, { serviceIds: [service.id] });
   const spec = service.spec?.task;
   const { name, options } = spec?.logDriver ?? {};
@@ -97,7 +112,7 @@ async function stackLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
   const lines = linesOf(deps, request);
   const query = { ...queryOf(lines, undefined), stack: lines.follow ? stack : undefined };
   const logs = openLogs(deps, query);
-  if (lines.follow) watchTasks(deps, request, logs);
+  if (lines.follow) watchCommits(backend, request, logs);
   const filters = ListServicesRequestFilters.create({ labels: { [stackLabel]: stack } });
   const { services } = await control.listServices({ filters }, callOptions(request));
   if (services.length === 0) throw new ShoalError('not_found', `nothing found in stack: ${stack}`);

@@ -15,7 +15,7 @@ import type { RouteDeps } from '../deps.ts';
 import { requireContainer } from './find.ts';
 
 /** `all` and negative numbers mean all lines, as in Docker. */
-function tailOf(request: ApiRequest): number | undefined {
+export function tailOf(request: ApiRequest): number | undefined {
   const raw = request.text('tail');
   if (raw === '' || raw === 'all') return undefined;
   const lines = request.integer('tail') ?? -1;

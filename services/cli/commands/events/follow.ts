@@ -1,11 +1,9 @@
 /** Reads `/events`, and continues after the last cursor when the connection is lost. */
-import type { IncomingMessage } from 'node:http';
-import { ApiError, linesOf } from '../../client.ts';
-import type { Context } from '../../context.ts';
 
-/** Long enough for an upgrade of the daemon, or a quick reboot. */
-const resumeWithinMs = 60_000;
-const retryPauseMs = 500;
+import type { IncomingMessage } from 'node:http';
+import { linesOf } from '../../client.ts';
+import type { Context } from '../../context.ts';
+import { reopenStream } from '../../reopen.ts';
 
 type Query = Readonly<Record<string, string | undefined>>;
 type FollowDeps = Pick<Context, 'client' | 'note' | 'nowMs' | 'sleep'>;
@@ -31,23 +29,6 @@ async function* eventsOf(answer: IncomingMessage, progress: Progress): AsyncGene
   }
 }
 
-async function reopen(deps: FollowDeps, query: Query): Promise<IncomingMessage> {
-  const endMs = deps.nowMs() + resumeWithinMs;
-  for (;;) {
-    await deps.sleep(retryPauseMs, new AbortController().signal);
-    try {
-      return await deps.client().open('GET', '/events', { query });
-    } catch (cause) {
-      if (!(cause instanceof Error) || (cause instanceof ApiError && cause.status < 500))
-        throw cause;
-      if (deps.nowMs() < endMs) continue;
-      throw new Error(`${cause.message}\nContinue on any manager with --after ${query.after}`, {
-        cause,
-      });
-    }
-  }
-}
-
 /** An older daemon ignores parameters that it does not know, and would send the wrong events. */
 function cursorOf(answer: IncomingMessage, { after, audit, nodes }: Query): string | undefined {
   const cursor = answer.headers['shoal-cursor']?.toString();
@@ -66,6 +47,7 @@ export async function* followEvents(deps: FollowDeps, wanted: Query): AsyncGener
     if (progress.isComplete || progress.cursor === undefined) return;
     deps.note(`The connection was lost. Resuming after ${progress.cursor}\n`);
     query = { ...query, after: progress.cursor };
-    answer = await reopen(deps, query);
+    const advice = `Continue on any manager with --after ${query.after}`;
+    answer = await reopenStream(deps, '/events', query, advice);
   }
 }

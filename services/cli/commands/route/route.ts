@@ -1,4 +1,5 @@
 /** `shoal route`: shows the routes of the services, and the swarm's authority for them. */
+
 import type { Command } from 'commander';
 import { humanDuration } from '#lib/text/human-duration';
 import { visible } from '#lib/text/visible';
@@ -15,6 +16,7 @@ import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ellipsis } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { addRouteLogsCommand } from './logs.ts';
 
 interface ListFlags extends ListOptions {
   readonly filter: readonly string[];
@@ -137,5 +139,6 @@ export function routeCommand(context: Context): Command {
     )
     .examples('shoal route ca > routes-ca.pem')
     .action(() => printAuthority(context));
+  addRouteLogsCommand(route, context);
   return route;
 }
