@@ -2,6 +2,7 @@
  * Finds the tasks that take requests and do not serve them. Traffic only raises a suspicion, because
  * long polls look the same; a probe decides. A task that serves its clients is never probed.
  */
+
 import type { Clock } from '#lib/clock';
 import type {
   BackendTraffic,
@@ -11,6 +12,7 @@ import type {
   ProbeTarget,
 } from '#machine/edge/types';
 import { type BackendFault, BackendFaultKind } from '#proto/gen/shoal';
+import { isFallback } from '#proto/model/edge/fallback';
 import { routeKey } from '#proto/model/edge/route';
 import { sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
 
@@ -64,13 +66,14 @@ export class BackendWatch {
   follow(routes: readonly EdgeRoute[]): void {
     const before = this.#backends;
     [this.#backends, this.#byRoute] = [new Map(), new Map()];
-    for (const route of routes) {
-      const { host, isH2c } = route;
+    // The fallback expects the PROXY protocol, and watches its own sites.
+    for (const route of routes.filter((one) => !isFallback(one))) {
+      const { host, isH2c, options: { isTls = false } = {} } = route;
       for (const { taskId, address, port, source } of route.backends) {
-        const key = `${taskId} ${address} ${port} ${source} ${isH2c}`;
+        const key = `${taskId} ${address} ${port} ${source} ${isH2c} ${isTls}`;
         const backend = this.#backends.get(key) ??
           before.get(key) ?? {
-            ...{ taskId, target: { host, isH2c, address, port, source }, fault: undefined },
+            ...{ taskId, target: { host, isH2c, isTls, address, port, source }, fault: undefined },
             ...{ isPlain: false, unansweredLooks: 0, hasRefused: false, probeAtMs: 0 },
           };
         this.#backends.set(key, backend);

@@ -4,7 +4,6 @@ import { EdgeUpdate } from '#proto/gen/shoal';
 
 export interface EdgeKeys extends Omit<EdgeDesired, 'routes'> {
   readonly isServing: boolean;
-  readonly usersKey: string;
 }
 
 export const noKeys: EdgeKeys = {

@@ -1,4 +1,5 @@
 /** Derives the routes and backends of the proxy from the table of the gateway network. Pure. */
+
 import { backendWeightMax, type EdgeBackend, type EdgeRoute } from '#machine/edge/types';
 import type { EdgeNetworks } from '#machine/network/edge/paths';
 import {
@@ -8,9 +9,12 @@ import {
   type TableEndpoint,
   type TableService,
 } from '#proto/gen/shoal';
+import { isFallback } from '#proto/model/edge/fallback';
+import { guardedKey, isGuarded } from '#proto/model/edge/options';
 import { routeKey } from '#proto/model/edge/route';
 import { isRouted, portFor } from '#proto/model/edge/routes';
 import { sideWeights } from '#proto/model/release/weights';
+import { lotsOf } from './affinity.ts';
 
 export type Paths = Pick<EdgeNetworks, 'pathTo' | 'silentNodes'>;
 
@@ -28,6 +32,19 @@ const { ENDPOINT_READY, ENDPOINT_STANDBY, ENDPOINT_DRAINING } = EndpointState;
 
 export function hasRoutes(table: NetworkTable): boolean {
   return table.services.some(({ routes }) => routes.length > 0);
+}
+
+/**
+ * While there is a fallback, it keeps each host for which the node has no certificate, so that a
+ * client never gets an untrusted one instead of the fallback's.
+ */
+export function withoutUncertified(
+  plan: EdgePlan,
+  certificates: ReadonlyMap<string, unknown>,
+): EdgePlan {
+  if (!plan.routes.some(isFallback)) return plan;
+  const routes = plan.routes.filter((route) => isFallback(route) || certificates.has(route.host));
+  return { ...plan, routes };
 }
 
 export function planEdge(
@@ -49,11 +66,15 @@ export function planEdge(
     for (const { host, path, isH2c, allowsHttp } of service.routes) {
       const key = routeKey({ host, path });
       if (routes.has(key)) continue;
-      const { targets, problem } = targetsOf(key, byService.get(service.serviceId) ?? [], paths);
+      const owner = service.serviceId;
+      const options = isFallback({ host }) ? undefined : service.routeOptions;
+      const portKey = isGuarded(options) ? guardedKey(key) : key;
+      const { targets, problem } = targetsOf(portKey, byService.get(owner) ?? [], paths);
       if (problem !== undefined) problems.set(key, problem);
       const backends = backendsOf(service, targets, paths.silentNodes, faulty);
       const previewToken = service.release?.previewToken ?? '';
-      routes.set(key, { host, path, isH2c, allowsHttp, previewToken, backends });
+      const route = { owner, host, path, isH2c, allowsHttp, previewToken, options, backends };
+      routes.set(key, { ...route, ...affinityOf(service, targets, backends) });
     }
   }
   const draining = routed.filter(({ state }) => state === ENDPOINT_DRAINING);
@@ -104,6 +125,24 @@ function backendsOf(
     weight: ready.has(endpoint) ? weights[endpoint.isCanary ? 'canary' : 'stable'] : 0,
     isPreview: previews.has(endpoint),
   }));
+}
+
+/** `backends` are those of `targets`, in their order. */
+function affinityOf(
+  { affinity, release }: TableService,
+  targets: readonly Target[],
+  backends: readonly EdgeBackend[],
+): Pick<EdgeRoute, 'lots' | 'previewLots'> {
+  if (!affinity) return { lots: [], previewLots: [] };
+  const side = (isCanary: boolean): EdgeBackend[] =>
+    backends.filter(({ weight }, at) => {
+      const isOfCanary = release !== undefined && targets[at]?.endpoint.isCanary === true;
+      return weight > 0 && isOfCanary === isCanary;
+    });
+  return {
+    lots: lotsOf(side(false), side(true), release?.canaryPercent),
+    previewLots: lotsOf(backends.filter(({ isPreview }) => isPreview)),
+  };
 }
 
 /** A side of a release keeps its share even if all its tasks fail, so that the release notices. */

@@ -14,7 +14,7 @@ import type { BackendFault, EdgeTraffic, NetworkTable, TableEndpoint } from '#pr
 import { deepEqual } from '#proto/model/equal';
 import { BackendWatch } from './backend-watch.ts';
 import type { EdgeKeys } from './keys.ts';
-import { type EdgePlan, hasRoutes, noPlan, planEdge } from './plan.ts';
+import { type EdgePlan, hasRoutes, noPlan, planEdge, withoutUncertified } from './plan.ts';
 import type { Outcome } from './status.ts';
 import { keptMs, NodeTraffic } from './traffic.ts';
 
@@ -186,8 +186,8 @@ export class ProxyLoop {
     this.#mayRun = true;
     this.#isCleared = false;
     this.#applyAtMs = clock.monotonic() + repairPeriodMs;
-    const { certificates, challenges, trustedProxies, isLeaving } = keys;
-    const desired = { routes: plan.routes, certificates, challenges, trustedProxies, isLeaving };
+    const { isServing: _, ...rest } = keys;
+    const desired = { ...rest, routes: plan.routes };
     return { plan, failure: undefined, omissions: await proxy.apply(desired) };
   }
 
@@ -284,5 +284,5 @@ function planOf(
   if (keys?.isServing === false) return noPlan;
   if (table === undefined) return undefined;
   if (!hasRoutes(table)) return noPlan;
-  return keys && planEdge(table, networks, faults);
+  return keys && withoutUncertified(planEdge(table, networks, faults), keys.certificates);
 }

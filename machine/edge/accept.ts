@@ -3,7 +3,10 @@
  * line ends are syntax. Managers validate routes too, but the node does not rely on that.
  */
 import { isIPv4 } from 'node:net';
-import { blockAround, formatIpBlock } from '#lib/ip/ip-block';
+import { blockAround, formatIpBlock, parseIpBlock } from '#lib/ip/ip-block';
+import { RouteOptions } from '#proto/gen/shoal';
+import { isFallback } from '#proto/model/edge/fallback';
+import * as values from '#proto/model/edge/option-values';
 import { backendWeightMax, type EdgeBackend, type EdgeDesired, type EdgeRoute } from './types.ts';
 
 const hostLengthMax = 253;
@@ -15,7 +18,9 @@ const quotedLengthMax = 100;
 
 const hostPattern = /^(\*\.)?[a-z0-9_-]+(\.[a-z0-9_-]+)*$/;
 const pathPattern = /^(\/(?!\.\.?(\/|$))[\w.~!$&'()*+,=@-]+)*$/;
-const taskIdPattern = /^[\w-]{1,64}$/;
+const idPattern = /^[\w-]{1,64}$/;
+const userPattern = /^\P{Cc}{1,64}$/u;
+const digestPattern = /^[\dA-F]{64}$/;
 const challengeTokenPattern = /^[\w-]{1,256}$/;
 const challengeAnswerPattern = /^[\w.-]{1,512}$/;
 
@@ -24,7 +29,7 @@ export interface Accepted extends Omit<EdgeDesired, 'certificates'> {
   readonly problems: readonly string[];
 }
 
-export function accept(desired: EdgeDesired): Accepted {
+export function accept(desired: EdgeDesired, hasLua: boolean): Accepted {
   const problems: string[] = [];
   const routes = new Map<string, EdgeRoute>();
   for (const route of desired.routes) {
@@ -40,7 +45,16 @@ export function accept(desired: EdgeDesired): Accepted {
       problems.push(`route ${quoted(key)} leaves out task ${quoted(backend.taskId)}: ${reason}`);
       return false;
     });
-    routes.set(key, { ...route, backends });
+    const { options } = route;
+    const closure = options && optionsProblem(options, desired.usersKey !== '', hasLua);
+    if (closure !== undefined) problems.push(`route ${quoted(key)} is closed: ${closure}`);
+    const isClosed = closure !== undefined || options?.isClosed === true;
+    const hasAll = !isClosed && backends.length === route.backends.length;
+    routes.set(key, {
+      ...route,
+      ...(hasAll ? {} : { backends, lots: [], previewLots: [] }),
+      ...(isClosed && { backends: [], options: RouteOptions.create({ isClosed }) }),
+    });
   }
   const challenges = [...desired.challenges].filter(([token, answer]) => {
     if (challengeTokenPattern.test(token) && challengeAnswerPattern.test(answer)) return true;
@@ -58,6 +72,7 @@ export function accept(desired: EdgeDesired): Accepted {
     challenges: new Map(challenges),
     trustedProxies: [...new Set(trustedProxies)].sort(),
     isLeaving: desired.isLeaving,
+    usersKey: desired.usersKey,
     problems,
   };
 }
@@ -71,15 +86,40 @@ export function quoted(text: string): string {
   return JSON.stringify(start);
 }
 
-function routeProblem({ host, path }: EdgeRoute): string | undefined {
-  if (!isHost(host)) return 'its host is not a DNS name in lower case';
+function optionsProblem(
+  options: RouteOptions,
+  hasUsersKey: boolean,
+  hasLua: boolean,
+): string | undefined {
+  const { allow, denyPaths, users, authHost, authPath, authHeaders, canonical } = options;
+  if (users.length > 0 && !hasUsersKey) return 'this node lacks the key for its passwords';
+  if (authHost !== '' && !hasLua) return 'its login needs HAProxy 2.6 or newer, built with Lua';
+  const headers = Object.values(options.headers);
+  const isValid = {
+    allow: allow.every((block) => parseIpBlock(block) !== undefined),
+    'deny-paths': denyPaths.every((path) => path.length <= pathLengthMax && pathPattern.test(path)),
+    users: users.every(({ name, digest }) => userPattern.test(name) && digestPattern.test(digest)),
+    auth: authHost === '' || (isHost(authHost) && values.loginPathPattern.test(authPath)),
+    'auth-headers': authHeaders.every((name) => values.headerNamePattern.test(name)),
+    headers:
+      headers.every((value) => values.headerValuePattern.test(value)) &&
+      headers.join('').length <= values.headersLengthMax,
+    canonical: canonical === '' || isHost(canonical),
+  };
+  const [invalid] = Object.entries(isValid).find(([, holds]) => !holds) ?? [];
+  return invalid && `its option ${invalid} is invalid`;
+}
+
+function routeProblem({ owner, host, path }: EdgeRoute): string | undefined {
+  if (!idPattern.test(owner)) return 'the ID of its service is invalid';
+  if (!isHost(host) && !isFallback({ host })) return 'its host is not a DNS name in lower case';
   if (path.length > pathLengthMax) return `its path is longer than ${pathLengthMax} characters`;
   return pathPattern.test(path) ? undefined : 'its path has an invalid segment';
 }
 
 function backendProblem(backend: EdgeBackend): string | undefined {
   const { taskId, address, source, port, weight } = backend;
-  if (!taskIdPattern.test(taskId)) return 'its ID is invalid';
+  if (!idPattern.test(taskId)) return 'its ID is invalid';
   if (!isIPv4(address)) return `${quoted(address)} is not an IPv4 address`;
   // HAProxy would connect to the address that the client has called, which is its own.
   if (address === '0.0.0.0') return 'it has no address';

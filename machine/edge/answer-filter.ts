@@ -29,9 +29,6 @@ core.register_filter("answer", Answer, function(class) return class end)
 `;
 }
 
-/** For the global section. Each thread has its own interpreter, so that none waits for a lock. */
-export const loadFilter: readonly string[] = [`lua-load-per-thread ${filterFile}`];
-
 /** For a frontend. An interim answer, such as 103, does not count. */
 export const useFilter: readonly string[] = [
   'filter lua.answer',

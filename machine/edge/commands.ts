@@ -6,7 +6,7 @@ import {
   type Features,
   serverArguments,
 } from './config.ts';
-import { type Layout, type MapFile, serversOf } from './layout.ts';
+import { type Layout, type MapFile, mapFiles, serversOf } from './layout.ts';
 
 export interface Command {
   readonly line: string;
@@ -14,6 +14,8 @@ export interface Command {
   readonly payload?: string;
   /** Matches the answer of a success. Without it, a success has no answer. */
   readonly success?: RegExp;
+  /** It removes what a request that is under way may be about to look up. */
+  readonly isLate?: boolean;
 }
 
 export interface Change {
@@ -28,14 +30,24 @@ export interface Change {
 
 /** HAProxy 2.4 needs this to add and delete servers. Later versions accept it. */
 const experimental = 'experimental-mode on;';
+/** A line must fit into one buffer of HAProxy. */
+const batchBytesMax = 16_384;
 
 /** Adds before it removes, so that each route has a server and a certificate at every step. */
 export function commandsFor(change: Change): Command[] {
   const { served, next } = change;
   const before = serversOf(served);
   const after = serversOf(next);
-  // A preview's key contains its route's entry, so it must be there first.
-  const maps: readonly MapFile[] = ['challenges.map', 'previews.map', 'routes.map', 'node.map'];
+  const removals = (...files: readonly MapFile[]): Command[] =>
+    batched(
+      files.flatMap((file) =>
+        gone(served.maps[file], next.maps[file]).map((key) => `del map ${file} ${key}`),
+      ),
+    );
+  const late = [
+    ...removals('previews.map', 'options.map', 'prefixes.map'),
+    ...gone(served.certificates, next.certificates).flatMap(deleteCertificate),
+  ];
   const reweighted = (isWanted: (from: number, to: number) => boolean): Command[] =>
     [...after]
       .filter(([server, weight]) => isWanted(before.get(server) ?? weight, weight))
@@ -48,14 +60,24 @@ export function commandsFor(change: Change): Command[] {
     ...[...next.certificates].flatMap(([host, digest]) =>
       served.certificates.get(host) === digest ? [] : putCertificate(host, change),
     ),
-    ...maps.flatMap((file) => putEntries(file, served.maps[file], next.maps[file])),
-    ...maps.flatMap((file) =>
-      gone(served.maps[file], next.maps[file]).map((key) => ({ line: `del map ${file} ${key}` })),
-    ),
+    ...mapFiles.flatMap((file) => batched(putEntries(file, served.maps[file], next.maps[file]))),
+    ...removals('challenges.map', 'node.map', 'routes.map'),
     ...reweighted((from, to) => to < from),
     ...gone(before, after).map((server) => ({ line: `set server ${server} state maint` })),
-    ...gone(served.certificates, next.certificates).flatMap(deleteCertificate),
+    ...late.map((command) => ({ ...command, isLate: true })),
   ];
+}
+
+/** Joins commands that have no answer. */
+function batched(lines: readonly string[]): Command[] {
+  const batches: string[] = [];
+  for (const line of lines) {
+    const last = batches.pop();
+    if (last === undefined) batches.push(line);
+    else if (last.length + line.length < batchBytesMax) batches.push(`${last};${line}`);
+    else batches.push(last, line);
+  }
+  return batches.map((line) => ({ line }));
 }
 
 /** Fails while the server has a connection. */
@@ -111,12 +133,10 @@ function putEntries(
   file: MapFile,
   before: ReadonlyMap<string, string>,
   after: ReadonlyMap<string, string>,
-): Command[] {
+): string[] {
   return [...after]
     .filter(([key, value]) => before.get(key) !== value)
-    .map(([key, value]) => ({
-      line: `${before.has(key) ? 'set' : 'add'} map ${file} ${key} ${value}`,
-    }));
+    .map(([key, value]) => `${before.has(key) ? 'set' : 'add'} map ${file} ${key} ${value}`);
 }
 
 function gone(before: ReadonlyMap<string, unknown>, after: ReadonlyMap<string, unknown>): string[] {

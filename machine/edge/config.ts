@@ -1,14 +1,19 @@
 /** Writes HAProxy's configuration. All paths in it are relative to the proxy's directory. */
 import { sha256Hex } from '#lib/sha256';
-import { filterFile, filterSource, loadFilter, useFilter } from './answer-filter.ts';
-import { type Layout, mapFiles, parseServerName, slotName } from './layout.ts';
+import { filterFile, filterSource, useFilter } from './answer-filter.ts';
+import { type Layout, type Link, mapFiles, parseServerName } from './layout.ts';
+import { loginFile, loginSocket, loginSource, passedBytesMax } from './login.ts';
+import { limitsStore, limitsTable, responseHeaderRules, useServer } from './option-rules.ts';
 import {
   awaitSmallBody,
   closeWhileLeaving,
   headersKiBMax,
+  passingRules,
+  questionRules,
   requestRules,
   type Scheme,
 } from './rules.ts';
+import { type SlotKind, slotKinds, slotName } from './slots.ts';
 
 export const configFile = 'haproxy.cfg';
 export const certificateList = 'certificates.list';
@@ -17,16 +22,19 @@ export const defaultCertificate = 'default.pem';
 export const workerSocket = 'worker.sock';
 /** The root directory of the workers. */
 export const jailDirectory = 'jail';
+const tlsSocket = 'tls.sock';
 
 /** Counts the requests of each server whose answer has begun and not yet ended. */
 export const streamsTable = 'streams';
 
 const schemes: readonly Scheme[] = ['http', 'https'];
+/** The room in a buffer for the headers that options add. */
+const rewriteBytes = passedBytesMax + 1024;
 /**
  * HAProxy runs no rule for headers that do not fit into a buffer. Many HTTP/2 clients send at most
  * 64 KiB, so with this size they get status 431 instead of a protocol error.
  */
-const bufferBytes = 72 * 1024;
+const bufferBytes = 71 * 1024 + rewriteBytes;
 /** In HTTP/2, each cookie may be a field of its own. */
 const headerFieldsMax = 1_000;
 
@@ -44,6 +52,7 @@ export interface Listen {
 /** A change of any of these needs a reload. */
 export interface Settings extends Features, Listen {
   readonly hasFilters: boolean;
+  readonly hasFallback: boolean;
   readonly uid: number;
   readonly gid: number;
   readonly threads: number;
@@ -59,7 +68,7 @@ export function renderFiles(settings: Settings, layout: Layout): Map<string, str
       file,
       textOf([...layout.maps[file]].map(([key, value]) => `${key} ${value}`)),
     ]),
-    [filterFile, filterSource(noAnswerText)],
+    ...scripts,
     ['trusted.list', textOf(settings.trustedProxies)],
     // The first certificate is for unknown names. It must not tell which hosts exist.
     [certificateList, textOf([`${defaultCertificate} !*`, ...certificates])],
@@ -69,7 +78,7 @@ export function renderFiles(settings: Settings, layout: Layout): Map<string, str
 
 /** Differs if a worker needs a reload, also after an upgrade of Shoal that changed the rules. */
 export function settingsDigest(settings: Settings): string {
-  return sha256Hex(JSON.stringify([settings, fixedSections(settings), filterSource(noAnswerText)]));
+  return sha256Hex(JSON.stringify([settings, fixedSections(settings), scripts, slotLines]));
 }
 
 /** A host can be longer than the name of a file. */
@@ -77,18 +86,31 @@ export function certificateFile(host: string): string {
   return `${certificateDirectory}/${sha256Hex(host).slice(0, 32)}.pem`;
 }
 
-/** The filter keeps a certificate with several names from replacing those of other hosts. */
+/**
+ * The filters keep a certificate with several names from replacing those of other hosts. Some
+ * clients send the name with its final dot.
+ */
 export function certificateLine(host: string): string {
-  return `${certificateFile(host)} ${host}`;
+  return `${certificateFile(host)} ${host} ${host}.`;
 }
 
 /** What follows the name of a server, in the configuration and in `add server`. */
 export function serverArguments(name: string, weight: number, features: Features): string {
-  const { address, source, isH2c } = parseServerName(name);
+  const { address, source, link } = parseServerName(name);
+  // Tasks have no names that a certificate could be checked against.
+  const tls = 'ssl verify none sni var(txn.host) alpn h2,http/1.1';
+  const links: Record<Link, string[]> = {
+    h1: [],
+    h2: [h2Arguments(features)],
+    tls: [tls],
+    'proxy-http': ['send-proxy-v2'],
+    'proxy-https': ['send-proxy-v2', tls],
+    'proxy-tcp': ['send-proxy-v2'],
+  };
   return [
     `${address} weight ${weight}`,
     ...(source === '' ? [] : [`source ${source}`]),
-    ...(isH2c ? [h2Arguments(features)] : []),
+    ...links[link],
   ].join(' ');
 }
 
@@ -101,11 +123,20 @@ function fixedSections(settings: Settings): string[] {
   return [
     '# shoald writes this file and overwrites any change.',
     ...section('global', globalLines(settings)),
+    ...section('defaults tcp', ['mode tcp', ...connectionLines]),
     ...section('defaults', defaultLines(settings)),
     ...section(`backend ${streamsTable}`, [
       'stick-table type string len 128 size 100k expire 10s store conn_cur',
     ]),
+    ...section(`backend ${limitsTable}`, [limitsStore]),
     ...schemes.flatMap((scheme) => schemeSections(scheme, settings)),
+    ...section('frontend login', [
+      `bind ${jailSocket(loginSocket, settings)}`,
+      ...questionRules(),
+      trackStream,
+      useSlot,
+    ]),
+    ...(settings.hasFallback ? passingSections(settings) : []),
   ];
 }
 
@@ -125,14 +156,20 @@ function globalLines({ uid, gid, threads, connectionsMax, hasFilters }: Settings
     'ssl-default-bind-ciphers ECDHE+AESGCM:ECDHE+CHACHA20',
     'ssl-load-extra-files none',
     `tune.bufsize ${bufferBytes}`,
+    `tune.maxrewrite ${rewriteBytes}`,
     `tune.http.maxhdr ${headerFieldsMax}`,
-    ...(hasFilters ? loadFilter : []),
+    // Each thread has its own interpreter, so that none waits for a lock.
+    ...(hasFilters ? scripts.map(([file]) => `lua-load-per-thread ${file}`) : []),
   ];
 }
 
 const noAnswerText =
   'The service gave no valid answer, ' +
   `or one with headers above ${headersKiBMax} KiB or ${headerFieldsMax} fields.`;
+const scripts: readonly [string, string][] = [
+  [filterFile, filterSource(noAnswerText)],
+  [loginFile, loginSource],
+];
 const errorTexts = [
   [400, 'The request is invalid.'],
   [408, 'The request took too long to arrive.'],
@@ -141,26 +178,35 @@ const errorTexts = [
   [504, 'The service did not answer in time.'],
 ] as const;
 
+const connectionLines = [
+  'balance roundrobin',
+  // Only a request that was never sent is tried again, each time on another task.
+  'retries 3',
+  'option redispatch 1',
+  // Long enough for one lost SYN.
+  'timeout connect 2s',
+  // Finds the connections that a task has lost in a reboot while this node's daemon was away.
+  'option srvtcpka',
+  'srvtcpka-idle 30s',
+  // These limit silence, not the length of a stream.
+  'timeout client 10m',
+  'timeout server 1h',
+  'timeout tunnel 1h',
+  'timeout client-fin 30s',
+];
+
 function defaultLines({ hasIdleClose }: Settings): string[] {
   return [
     'mode http',
-    'balance roundrobin',
+    ...connectionLines,
     // Keep no idle connection to a task. The task may close it at any moment, and the proxy cannot
     // tell whether a request that was on its way has run.
     'http-reuse never',
     'max-session-srv-conns 0',
-    // Only a request that was never sent is tried again, each time on another task.
-    'retries 3',
     'retry-on conn-failure',
-    'option redispatch 1',
     'option abortonclose',
     // An old worker must not close an idle connection on which a request may be on its way.
     ...(hasIdleClose ? ['option idle-close-on-response'] : []),
-    // Long enough for one lost SYN.
-    'timeout connect 2s',
-    // Finds the connections that a task has lost in a reboot while this node's daemon was away.
-    'option srvtcpka',
-    'srvtcpka-idle 30s',
     'timeout http-request 15s',
     // Older versions give a TLS handshake as long as `timeout client`.
     '.if version_atleast(2.9)',
@@ -168,14 +214,34 @@ function defaultLines({ hasIdleClose }: Settings): string[] {
     '.endif',
     // Longer than the 60 s after which most balancers close their idle connections.
     'timeout http-keep-alive 75s',
-    // These limit silence, not the length of a stream.
-    'timeout client 10m',
-    'timeout server 1h',
-    'timeout tunnel 1h',
-    'timeout client-fin 30s',
     ...errorTexts.map(
       ([status, text]) => `http-error status ${status} content-type text/plain string "${text}\\n"`,
     ),
+  ];
+}
+
+const trackStream = `http-response track-sc0 srv_name,concat(/,txn.target) table ${streamsTable}`;
+const useSlot = 'use_backend %[var(txn.target),field(1,:)]';
+
+function jailSocket(name: string, { uid }: Settings): string {
+  return `unix@${jailDirectory}/${name} uid ${uid} mode 600`;
+}
+
+function publicAddresses(scheme: Scheme, { addresses, ports }: Settings): string[] {
+  return addresses.map((one) => `${one.includes(':') ? 'ipv6' : 'ipv4'}@${one}:${ports[scheme]}`);
+}
+
+/** One line for all addresses: each line would have its own copy of every certificate. */
+function bindLines(scheme: Scheme, settings: Settings): string[] {
+  if (scheme === 'http') return [`bind ${publicAddresses(scheme, settings).join(',')} v6only`];
+  // The socket stays when the fallback goes, because an old worker may still use it.
+  const addresses = [
+    ...(settings.hasFallback ? [] : publicAddresses(scheme, settings)),
+    jailSocket(tlsSocket, settings),
+  ];
+  return [
+    `bind ${addresses.join(',')} v6only ssl crt-list ${certificateList} alpn h2,http/1.1`,
+    'tcp-request connection expect-proxy layer4 unless { src -m found }',
   ];
 }
 
@@ -184,26 +250,21 @@ function defaultLines({ hasIdleClose }: Settings): string[] {
  * connections to the current worker, through a socket in the jail.
  */
 function schemeSections(scheme: Scheme, settings: Settings): string[] {
-  const port = settings.ports[scheme];
-  const tls = scheme === 'https' ? ` ssl crt-list ${certificateList} alpn h2,http/1.1` : '';
   // Without HTTP/2 this hop would lose gRPC's trailers.
   const protocol = scheme === 'https' || settings.hasWebSocketOption ? h2Arguments(settings) : '';
-  const addresses = settings.addresses.map((address) =>
-    address.includes(':') ? `ipv6@${address}:${port}` : `ipv4@${address}:${port}`,
-  );
   return [
     ...section(`frontend ${scheme}`, [
-      // One line for all addresses: each line would have its own copy of every certificate.
-      `bind ${addresses.join(',')} v6only${tls}`,
-      `bind unix@${jailDirectory}/${scheme}.sock uid ${settings.uid} mode 600 accept-proxy`,
+      ...bindLines(scheme, settings),
+      `bind ${jailSocket(`${scheme}.sock`, settings)} accept-proxy`,
       ...(settings.hasFilters ? useFilter : []),
       awaitSmallBody,
       'http-request allow if { stopping }',
-      ...requestRules(scheme, settings.trustedProxies.length > 0),
-      `http-response track-sc0 srv_name,concat(/,txn.target) table ${streamsTable}`,
+      ...requestRules(scheme, settings),
+      trackStream,
       closeWhileLeaving,
+      ...responseHeaderRules(),
       `use_backend successor-${scheme} unless { var(txn.target) -m found }`,
-      'use_backend %[var(txn.target),field(1,:)]',
+      useSlot,
     ]),
     ...section(`backend successor-${scheme}`, [
       `server worker unix@/${scheme}.sock send-proxy-v2 ${protocol}`,
@@ -211,16 +272,46 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
   ];
 }
 
-function slotSections(features: Features, { slotCount, pools }: Layout): string[] {
+/** With a fallback, port 443 reads the name in a handshake before anything is decrypted. */
+function passingSections(settings: Settings): string[] {
+  return [
+    ...section('frontend tls from tcp', [
+      `bind ${publicAddresses('https', settings).join(',')} v6only`,
+      ...passingRules('decrypt'),
+    ]),
+    ...section('backend decrypt from tcp', [`server worker unix@/${tlsSocket} send-proxy-v2`]),
+  ];
+}
+
+/** Event streams are left out, because compression would hold their events back. */
+const compressedTypes = [
+  ...['html', 'plain', 'css', 'csv', 'javascript', 'xml'].map((type) => `text/${type}`),
+  ...['javascript', 'json', 'manifest+json', 'xml', 'rss+xml', 'atom+xml', 'wasm'].map(
+    (type) => `application/${type}`,
+  ),
+  'image/svg+xml',
+];
+
+const slotLines: Readonly<Record<SlotKind, readonly string[]>> = {
+  plain: [useServer],
+  gzip: [useServer, 'compression algo gzip', `compression type ${compressedTypes.join(' ')}`],
+  tcp: [],
+};
+
+function slotSections(features: Features, { slots, pools }: Layout): string[] {
   const servers = new Map([...pools.values()].map((pool) => [pool.slot, pool.servers]));
-  return Array.from({ length: slotCount }, (_, slot) =>
-    section(
-      `backend ${slotName(slot)}`,
-      [...(servers.get(slot) ?? [])].map(
+  const sectionOf = (kind: SlotKind, slot: number): string[] =>
+    section(`backend ${slotName(slot)}${kind === 'tcp' ? ' from tcp' : ''}`, [
+      ...slotLines[kind],
+      ...[...(servers.get(slot) ?? [])].map(
         ([name, weight]) => `server ${name} ${serverArguments(name, weight, features)}`,
       ),
-    ),
-  ).flat();
+    ]);
+  return slotKinds.flatMap((kind) =>
+    Array.from({ length: slots[kind].count }, (_, at) =>
+      sectionOf(kind, slots[kind].first + at),
+    ).flat(),
+  );
 }
 
 function section(head: string, lines: readonly string[]): string[] {

@@ -8,7 +8,7 @@ import type { Layout } from './layout.ts';
 
 const servedFile = 'served.json';
 /** A daemon that finds another format reloads HAProxy. */
-const servedFormat = 1;
+const servedFormat = 2;
 
 /** What the current worker has. It is saved only while the worker and the files agree with it. */
 export interface Served {
@@ -54,11 +54,7 @@ export class ProxyFiles {
       const saved = JSON.parse(text ?? '', (_, value) =>
         Array.isArray(value?.entries) ? new Map(value.entries) : value,
       ) as { readonly format?: number; readonly served?: Served } | null;
-      if (saved?.format !== servedFormat || saved.served === undefined) return undefined;
-      const { layout } = saved.served;
-      // Shoal 0.3 does not have this map. Its worker has other rules, so it is reloaded anyway.
-      const maps = { ...layout.maps, 'node.map': layout.maps['node.map'] ?? new Map() };
-      return { ...saved.served, layout: { ...layout, maps } };
+      return saved?.format === servedFormat ? saved.served : undefined;
     } catch {
       return undefined;
     }

@@ -4,16 +4,18 @@
  * reload restores it.
  */
 import { rm } from 'node:fs/promises';
-import type { Clock, Timer } from '#lib/clock';
+import { type Clock, sleep, type Timer } from '#lib/clock';
 import { explain, messageOf, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import { keepHeapTight } from '#lib/memory/collector';
 import { runCommand } from '#lib/process/command';
 import type { Random } from '#lib/random';
+import { isFallback } from '#proto/model/edge/fallback';
 import { type Accepted, accept } from './accept.ts';
 import { noFilterWarning } from './answer-filter.ts';
 import { throwAwayBundle } from './certificates.ts';
+import { closingCommands, showRoutes } from './closing.ts';
 import { type Command, commandsFor, deleteServer, hasSucceeded } from './commands.ts';
 import {
   defaultCertificate,
@@ -23,18 +25,11 @@ import {
   settingsDigest,
 } from './config.ts';
 import { ProxyFiles, type Served } from './files.ts';
-import {
-  freshLayout,
-  isNearlyFull,
-  type Layout,
-  nextLayout,
-  serversOf,
-  slotName,
-  slotOf,
-} from './layout.ts';
+import { freshLayout, isNearlyFull, type Layout, nextLayout, serversOf } from './layout.ts';
 import { Master } from './master.ts';
 import { probeTask } from './probe.ts';
 import { type MachineSettings, Program, programPaths, readMachineSettings } from './program.ts';
+import { slotName, slotOf } from './slots.ts';
 import { requireFreePorts } from './taken-ports.ts';
 import type { BackendTraffic, EdgeDesired, EdgeProxy, ProbeResult, ProbeTarget } from './types.ts';
 import { Workers } from './workers.ts';
@@ -50,6 +45,8 @@ export const retiredKeepMs = 15 * 60_000;
 const sweepMs = 60_000;
 /** Each change derives the state of all routes again, which leaves garbage in proportion to them. */
 const manyRoutes = 100;
+/** Each thread of the worker finishes the rules of its current request in this time. */
+const settleMs = 100;
 
 export interface HaproxyOptions {
   /** For the configuration, the sockets and the keys. It should be in memory. */
@@ -106,15 +103,21 @@ export class Haproxy implements EdgeProxy {
       }
       const { path, version: _, ...features } = await this.#program.require(isRunning);
       this.#machine ??= await readMachineSettings(this.#options.listen);
-      const accepted = accept(desired);
+      const accepted = accept(desired, features.hasFilters);
       const { trustedProxies } = accepted;
-      const settings = { ...this.#machine, ...features, trustedProxies };
+      const hasFallback = accepted.routes.some(isFallback);
+      const settings = { ...this.#machine, ...features, trustedProxies, hasFallback };
       if (!isRunning) {
         // Also removes keys that are no longer wanted, should the start fail.
         await this.#end(false);
         await requireFreePorts(settings);
       }
-      const problems = await this.#converge(desired, accepted, settings, path);
+      const problems = await this.#converge(desired, accepted, settings, path).catch(
+        async (error: unknown) => {
+          if (isRunning) await this.#closeProtected(accepted);
+          throw error;
+        },
+      );
       return [...problems, ...accepted.problems, ...this.#files.certificates.problems()];
     });
   }
@@ -239,10 +242,12 @@ export class Haproxy implements EdgeProxy {
     if (commands.length === 0) return next;
     await this.#files.write(renderFiles(settings, next));
     this.#workers.learn(worker, next);
+    const firstLate = commands.find(({ isLate }) => isLate);
     for (const command of commands) {
+      if (command === firstLate) await sleep(this.#deps.clock, settleMs);
       const answer = await this.#send(command);
       if (hasSucceeded(command, answer)) continue;
-      const fields = { command: command.line, answer: answer.trim() };
+      const fields = { command: command.line.split(' ', 4).join(' '), answer: answer.trim() };
       this.#deps.log.warn('HAProxy has refused a command and will be reloaded', fields);
       return undefined;
     }
@@ -251,6 +256,14 @@ export class Haproxy implements EdgeProxy {
     for (const server of serversOf(next).keys()) retired.delete(server);
     await this.#master.clearLog();
     return next;
+  }
+
+  /** The worker serves an earlier state, in which these routes may be open. */
+  async #closeProtected(accepted: Accepted): Promise<void> {
+    const shown = await this.#send({ line: showRoutes });
+    const commands = closingCommands({ ...accepted, certificates: new Map() }, shown);
+    if (commands.length > 0) this.#served = undefined;
+    for (const command of commands) await this.#send(command);
   }
 
   /** Starts or reloads HAProxy. One bad certificate fails that, so it tries again without. */
@@ -272,7 +285,7 @@ export class Haproxy implements EdgeProxy {
         this.#retired.clear();
         this.#workers.learn(worker, layout);
         this.#startWatching();
-        const fields = { worker, routes: accepted.routes.length, slots: layout.slotCount };
+        const fields = { worker, routes: accepted.routes.length, slots: layout.pools.size };
         log.info(isReload ? 'reloaded HAProxy' : 'started HAProxy', fields);
         if (!settings.hasFilters) log.warn(noFilterWarning);
         return { worker, layout };

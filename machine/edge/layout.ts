@@ -1,20 +1,41 @@
-/**
- * Places routes in HAProxy. HAProxy cannot add a backend while it runs, so its configuration has a
- * number of equal backends, the slots. A route takes a free slot, and maps lead requests to it.
- */
+/** Places routes in HAProxy. A route takes a free slot, and maps lead requests to it. */
+import { groupBy } from '#lib/collections';
 import { sha256Hex } from '#lib/sha256';
+import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
+import { isProtected } from '#proto/model/edge/options';
 import type { Accepted } from './accept.ts';
+import { optionEntries } from './option-entries.ts';
+import {
+  freeSlot,
+  freshRanges,
+  type SlotKind,
+  type SlotRanges,
+  slotKinds,
+  slotName,
+} from './slots.ts';
 import type { EdgeBackend, EdgeRoute } from './types.ts';
 
-/** An empty slot costs about 8 KiB. */
-export const slotsMin = 256;
-
-export const mapFiles = ['routes.map', 'previews.map', 'challenges.map', 'node.map'] as const;
+/** In the order in which they get new entries: each is ready before another one refers to it. */
+export const mapFiles = [
+  'challenges.map',
+  'options.map',
+  'prefixes.map',
+  'previews.map',
+  'routes.map',
+  'node.map',
+] as const;
 export type MapFile = (typeof mapFiles)[number];
+
+/**
+ * How the proxy talks to a server. The last three begin with the PROXY protocol, and are also the
+ * keys in `node.map` of the fallback's slots.
+ */
+export type Link = 'h1' | 'h2' | 'tls' | 'proxy-http' | 'proxy-https' | 'proxy-tcp';
 
 /** The servers of a route, or those of its preview. */
 export interface Pool {
   readonly slot: number;
+  readonly kind: SlotKind;
   /** `HOST` or `HOST/PATH`. */
   readonly route: string;
   /** Weights by the server's name. */
@@ -22,26 +43,22 @@ export interface Pool {
 }
 
 export interface Layout {
-  readonly slotCount: number;
-  /** Slots are taken in turn, so that a retried request does not meet the slot's next route. */
-  readonly nextSlot: number;
+  readonly slots: SlotRanges;
   readonly pools: ReadonlyMap<string, Pool>;
   readonly maps: Readonly<Record<MapFile, ReadonlyMap<string, string>>>;
   /** Digests by host. */
   readonly certificates: ReadonlyMap<string, string>;
 }
 
-export interface Wanted extends Pick<Accepted, 'routes' | 'challenges'> {
+export interface Wanted extends Pick<Accepted, 'routes' | 'challenges' | 'usersKey' | 'isLeaving'> {
   readonly certificates: Layout['certificates'];
-  readonly isLeaving?: boolean;
 }
 
-/** The layout for a new worker, in which at least half of the slots are free. */
+/** The layout for a new worker. */
 export function freshLayout(wanted: Wanted): Layout {
-  const needed = wanted.routes.length + wanted.routes.filter(hasPreview).length;
-  let slot = 0;
-  const placed = place(wanted, () => slot++);
-  return { ...placed, slotCount: Math.max(slotsMin, 2 * needed), nextSlot: slot };
+  const { pools } = place(wanted, () => 0);
+  const slots = freshRanges([...pools.values()].map(({ kind }) => kind));
+  return placeAmong(wanted, { slots, pools: new Map() }, []).layout;
 }
 
 /**
@@ -53,81 +70,117 @@ export function nextLayout(
   served: Layout,
   blocked: Iterable<number>,
 ): Layout | undefined {
-  const { slotCount } = served;
+  const { layout, isFull } = placeAmong(wanted, served, blocked);
+  return isFull ? undefined : layout;
+}
+
+function placeAmong(
+  wanted: Wanted,
+  served: Pick<Layout, 'slots' | 'pools'>,
+  blocked: Iterable<number>,
+): { readonly layout: Layout; readonly isFull: boolean } {
   const taken = new Set([...blocked, ...[...served.pools.values()].map(({ slot }) => slot)]);
-  let nextSlot = served.nextSlot;
+  const slots = { ...served.slots };
   let isFull = false;
-  const placed = place(wanted, (key) => {
+  const placed = place(wanted, (key, kind) => {
     const kept = served.pools.get(key);
     if (kept !== undefined) return kept.slot;
-    isFull ||= taken.size >= slotCount;
-    if (isFull) return 0;
-    while (taken.has(nextSlot)) nextSlot = (nextSlot + 1) % slotCount;
-    taken.add(nextSlot);
-    return nextSlot;
+    const slot = isFull ? undefined : freeSlot(slots[kind], taken);
+    isFull = slot === undefined;
+    if (slot === undefined) return 0;
+    taken.add(slot);
+    slots[kind] = { ...slots[kind], next: slot };
+    return slot;
   });
-  return isFull ? undefined : { ...placed, slotCount, nextSlot };
+  return { layout: { ...placed, slots }, isFull };
 }
 
 /** Whether to reload now, while no new route waits for it. */
-export function isNearlyFull({ pools, slotCount }: Layout): boolean {
-  return pools.size > (slotCount * 7) / 8;
+export function isNearlyFull({ pools, slots }: Layout): boolean {
+  const used = groupBy([...pools.values()], ({ kind }) => kind);
+  return slotKinds.some((kind) => (used.get(kind)?.length ?? 0) > (slots[kind].count * 7) / 8);
 }
+
+const fallbackLinks: Readonly<Record<string, readonly Link[]>> = {
+  [fallbackHosts.http]: ['proxy-http'],
+  [fallbackHosts.https]: ['proxy-https', 'proxy-tcp'],
+};
 
 function place(
-  { routes, challenges, certificates, isLeaving }: Wanted,
-  slotFor: (key: string) => number,
-): Pick<Layout, 'pools' | 'maps' | 'certificates'> {
+  { routes, challenges, certificates, isLeaving, usersKey }: Wanted,
+  slotFor: (key: string, kind: SlotKind) => number,
+): Omit<Layout, 'slots'> {
   const pools = new Map<string, Pool>();
-  const targets = new Map<string, string>();
-  const previews = new Map<string, string>();
-  for (const each of routes) {
-    const route = each.host + each.path;
-    const addPool = (key: string, backends: readonly EdgeBackend[]): string => {
-      const slot = slotFor(key);
-      const servers = new Map(backends.map((one) => [serverName(one, each.isH2c), one.weight]));
-      pools.set(key, { slot, route, servers });
-      return slotName(slot);
-    };
-    const target = `${addPool(route, each.backends)}:${each.allowsHttp ? 'http' : 'https'}`;
-    // The host of a request has no colon, so it cannot pose as a host with a path.
-    targets.set(`${each.host}:${each.path}/`, target);
-    if (!hasPreview(each)) continue;
-    const backends = each.backends.filter(({ isPreview }) => isPreview);
-    previews.set(
-      sha256Hex(each.previewToken).toUpperCase() + target,
-      addPool(
-        `${route} preview`,
-        backends.map((backend) => ({ ...backend, weight: 1 })),
-      ),
-    );
-  }
-  const maps = {
-    'routes.map': targets,
-    'previews.map': previews,
-    'challenges.map': challenges,
-    'node.map': new Map<string, string>(isLeaving ? [['leaving', 'true']] : []),
+  const empty = mapFiles.map((file) => [file, new Map()]);
+  const maps: Record<MapFile, Map<string, string>> = Object.fromEntries(empty);
+  const addPool = (route: EdgeRoute, link: Link, name = ''): string => {
+    const kind = link === 'proxy-tcp' ? 'tcp' : route.options?.compress ? 'gzip' : 'plain';
+    // Another service takes another slot, so that its tasks never meet the options of this one.
+    const key = [route.host + route.path, route.owner, kind, name].join(' ');
+    const slot = slotFor(key, kind);
+    const servers = new Map(route.backends.map((one) => [serverName(one, link), one.weight]));
+    pools.set(key, { slot, kind, route: route.host + route.path, servers });
+    for (const [lot, backend] of route.lots.entries()) {
+      maps['options.map'].set(`${lot}:${slotName(slot)}`, serverName(backend, link));
+    }
+    return slotName(slot);
   };
-  return { pools, maps, certificates };
+  const guardedPaths = guardedPathsIn(routes);
+  const written = new Set<string>();
+  for (const route of routes) {
+    if (isFallback(route)) {
+      for (const link of fallbackLinks[route.host] ?? []) {
+        maps['node.map'].set(link, addPool({ ...route, lots: [] }, link));
+      }
+      continue;
+    }
+    const link = route.options?.isTls ? 'tls' : route.isH2c ? 'h2' : 'h1';
+    const { summary, exact, prefixes } = optionEntries(route, guardedPaths(route), usersKey);
+    if (!written.has(summary)) {
+      for (const entry of exact()) maps['options.map'].set(...entry);
+      for (const entry of prefixes()) maps['prefixes.map'].set(...entry);
+    }
+    written.add(summary);
+    const target = `${addPool(route, link)}:${route.allowsHttp ? 'http' : 'https'}:${summary}`;
+    maps['routes.map'].set(routeEntry(route), target);
+    maps['node.map'].set(`${route.host}:`, 'routed');
+    const preview = previewOf(route);
+    if (preview === undefined) continue;
+    const token = sha256Hex(route.previewToken).toUpperCase();
+    maps['previews.map'].set(token + target, addPool(preview, link, 'preview'));
+  }
+  if (isLeaving) maps['node.map'].set('leaving', 'true');
+  return { pools, maps: { ...maps, 'challenges.map': challenges }, certificates };
 }
 
-function hasPreview({ previewToken, backends }: EdgeRoute): boolean {
-  return previewToken !== '' && backends.some(({ isPreview }) => isPreview);
+/** The key in `routes.map`. The host of a request has no colon, so it cannot pose as a path. */
+export function routeEntry({ host, path }: EdgeRoute): string {
+  return `${host}:${path}/`;
 }
 
-export function slotName(slot: number): string {
-  return `r${slot}`;
+/**
+ * Returns a function that lists the paths of other services' protected routes below a route. A
+ * request such as `/Admin` matches the outer route, whose tasks may run the same application.
+ */
+function guardedPathsIn(routes: readonly EdgeRoute[]): (outer: EdgeRoute) => string[] {
+  const guarded = routes.filter(({ path, options }) => path !== '' && isProtected(options));
+  const byHost = groupBy(guarded, ({ host }) => host);
+  return (outer) =>
+    (byHost.get(outer.host) ?? [])
+      .filter(({ owner, path }) => owner !== outer.owner && path.startsWith(`${outer.path}/`))
+      .map(({ path }) => path);
 }
 
-/** Undefined for the other sections of the configuration. Also accepts `SLOT/SERVER`. */
-export function slotOf(name: string): number | undefined {
-  const digits = /^r(\d+)(\/|$)/.exec(name)?.[1];
-  return digits === undefined ? undefined : Number(digits);
+function previewOf(route: EdgeRoute): EdgeRoute | undefined {
+  const backends = route.backends.filter(({ isPreview }) => isPreview);
+  if (route.previewToken === '' || backends.length === 0) return undefined;
+  const weighted = backends.map((backend) => ({ ...backend, weight: 1 }));
+  return { ...route, backends: weighted, lots: route.previewLots };
 }
 
 /** The name has all that cannot change while a server exists: another address is another server. */
-function serverName({ taskId, address, port, source }: EdgeBackend, isH2c: boolean): string {
-  return [taskId, address, port, source, isH2c ? 'h2' : 'h1'].join(':');
+function serverName({ taskId, address, port, source }: EdgeBackend, link: Link): string {
+  return [taskId, address, port, source, link].join(':');
 }
 
 export interface ServerIdentity {
@@ -135,12 +188,12 @@ export interface ServerIdentity {
   /** With the port. */
   readonly address: string;
   readonly source: string;
-  readonly isH2c: boolean;
+  readonly link: Link;
 }
 
 export function parseServerName(name: string): ServerIdentity {
-  const [taskId = '', address, port, source = '', protocol] = name.split(':');
-  return { taskId, address: `${address}:${port}`, source, isH2c: protocol === 'h2' };
+  const [taskId = '', address, port, source = '', link] = name.split(':');
+  return { taskId, address: `${address}:${port}`, source, link: link as Link };
 }
 
 /** Weights by `SLOT/SERVER`, as commands name a server. */

@@ -7,4 +7,5 @@ export const nothingToServe: EdgeDesired = {
   challenges: new Map(),
   trustedProxies: [],
   isLeaving: false,
+  usersKey: '',
 };

@@ -16,7 +16,15 @@ async function targetOf(t: TestContext, server: Server): Promise<ProbeTarget> {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
   const { address, port } = server.address() as AddressInfo;
-  return { address, port, source: '', host: '*.a.test', isH2c: false, isPlain: false };
+  return {
+    address,
+    port,
+    source: '',
+    host: '*.a.test',
+    isH2c: false,
+    isTls: false,
+    isPlain: false,
+  };
 }
 
 test('probe: a server of HTTP, with any status, or of h2c → it answers', async (t) => {

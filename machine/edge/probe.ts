@@ -35,18 +35,21 @@ export async function probeTask(target: ProbeTarget, clock: Clock): Promise<Prob
   const { address: host, port, source } = target;
   const open = (): Socket =>
     connect({ host, port, ...(source !== '' && { localAddress: source }) });
+  // No secret is sent, so the certificate does not matter.
+  const servername = target.host.replace('*', 'www');
+  const secured = (socket: Socket): Socket =>
+    connectTls({ socket, servername, rejectUnauthorized: false });
   const plain = open();
   const connected = await awaitEvent(plain, 'connect', clock);
-  if (connected) plain.write(greeting(target));
-  const answer = connected && (await awaitEvent(plain, 'data', clock));
-  plain.destroy();
+  const socket = connected && target.isTls ? secured(plain) : plain;
+  if (connected) socket.write(greeting(target));
+  const answer = connected && (await awaitEvent(socket, 'data', clock));
+  socket.destroy();
   if (!connected) return 'unreachable';
   if (answer === undefined) return 'silent';
-  if (target.isPlain || (target.isH2c ? answer[0] === '\0' : plainAnswer.test(answer)))
-    return 'answers';
-  // Nothing is sent after the handshake, so the certificate does not matter.
-  const servername = target.host.replace('*', 'www');
-  const secure = connectTls({ socket: open(), servername, rejectUnauthorized: false });
+  if (target.isPlain || target.isTls) return 'answers';
+  if (target.isH2c ? answer[0] === '\0' : plainAnswer.test(answer)) return 'answers';
+  const secure = secured(open());
   const handshake = await awaitEvent(secure, 'secureConnect', clock);
   secure.destroy();
   return handshake ? 'tls' : 'answers';

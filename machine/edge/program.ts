@@ -95,7 +95,10 @@ export class Program {
   }
 }
 
-export type MachineSettings = Omit<Settings, keyof Features | 'hasFilters' | 'trustedProxies'>;
+export type MachineSettings = Omit<
+  Settings,
+  keyof Features | 'hasFilters' | 'hasFallback' | 'trustedProxies'
+>;
 
 export async function readMachineSettings(listen: Listen | undefined): Promise<MachineSettings> {
   const read = (path: string): Promise<string | undefined> => unlessMissing(readFile(path, 'utf8'));

@@ -11,7 +11,8 @@ import { backendOf, certificateFor, desiredOf, routeOf } from './testing/samples
 
 const features = { hasIdleClose: true, hasWebSocketOption: true };
 const certificates = new Map<string, string>();
-const empty = freshLayout({ routes: [], challenges: new Map(), certificates });
+const nothing = { ...desiredOf([]), certificates };
+const empty = freshLayout(nothing);
 const seeded = { seed: 1, numRuns: 50 };
 
 test('accept: syntax in any text → left out with a problem, the rest is served', () => {
@@ -29,7 +30,7 @@ test('accept: syntax in any text → left out with a problem, the rest is served
       desiredOf([], { trustedProxies: [text('10.0.0.0/8')] }),
     ];
     for (const desired of cases) {
-      const { problems, ...rest } = accept({ ...desired, routes: [...desired.routes, good] });
+      const { problems, ...rest } = accept({ ...desired, routes: [...desired.routes, good] }, true);
       assert.equal(problems.length, 1);
       assert.doesNotMatch(JSON.stringify([rest, [...rest.challenges]]), /evil/);
       assert.deepEqual(rest.routes.at(-1), good);
@@ -40,11 +41,17 @@ test('accept: syntax in any text → left out with a problem, the rest is served
 test('layout: any history → routes keep their slots and take no used or blocked one', () => {
   const history = fc.array(fc.subarray(['a', 'b', 'c', 'd', 'e', 'f']), { minLength: 5 });
   const check = (steps: string[][]): void => {
-    let served: Layout = { ...empty, slotCount: 6 };
+    let served: Layout = {
+      ...empty,
+      slots: { ...empty.slots, plain: { first: 0, count: 6, next: 0 } },
+    };
     for (const hosts of steps) {
       const routes = hosts.map((host) => routeOf(host));
-      const next = nextLayout({ routes, challenges: new Map(), certificates }, served, [2]);
-      assert.equal(next === undefined, new Set([...hosts, ...served.pools.keys()]).size > 5);
+      const next = nextLayout({ ...nothing, routes }, served, [2]);
+      assert.equal(
+        next === undefined,
+        new Set([...hosts, ...[...served.pools.values()].map(({ route }) => route)]).size > 5,
+      );
       if (next === undefined) continue;
       const used = new Set([2, ...[...served.pools.values()].map(({ slot }) => slot)]);
       for (const [key, { slot }] of next.pools) {
@@ -61,7 +68,7 @@ test('layout: any history → routes keep their slots and take no used or blocke
 test('commands: two tasks swap their weights → one rises before the other falls', () => {
   const [served, next] = [1, 0].map((weight) => {
     const backends = [backendOf('blue', { weight }), backendOf('green', { weight: 1 - weight })];
-    return freshLayout({ routes: [routeOf('a', backends)], challenges: new Map(), certificates });
+    return freshLayout({ ...nothing, routes: [routeOf('a', backends)] });
   }) as [Layout, Layout];
   const rest = { retired: new Set<string>(), pems: new Map<string, string>(), features };
   assert.deepEqual(

@@ -2,6 +2,9 @@
  * The rules that HAProxy runs for each request. Their number does not depend on the routes, which
  * are in maps. They end with an answer or with the slot in `txn.target`.
  */
+import { answer } from './answer.ts';
+import type { Link } from './layout.ts';
+import * as options from './option-rules.ts';
 
 export type Scheme = 'http' | 'https';
 
@@ -29,8 +32,8 @@ export const closeWhileLeaving = `http-response set-header connection close if $
 
 /** Applications behind CGI cannot tell an underscore from a hyphen. */
 const forwardedHeaders = '^(x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$';
-/** `.` and `..`, also in the spellings that Windows and Java accept. */
-const dotSegment = String.raw`[/\\][.][.]?([/\\;]|$)`;
+/** `..`, and `.` in the spellings that only Windows and Java accept. */
+const dotSegment = String.raw`[/\\][.]([.]([/\\;]|$)|[/\\;])`;
 /**
  * After an upgrade to h2c, later requests would pass no rule. An application behind a further proxy
  * would lose the headers that `Connection` names.
@@ -41,32 +44,127 @@ const dropConnectionOptions =
 /** The map has digests, so that a token may be any text. */
 const previewDigest = 'req.fhdr(shoal-preview),sha2(256),hex';
 
-export function requestRules(scheme: Scheme, hasTrustedProxies: boolean): string[] {
+export interface RuleSettings {
+  readonly trustedProxies: readonly string[];
+  readonly hasFallback: boolean;
+  readonly hasFilters: boolean;
+}
+
+export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {
+  const hasTrustedProxies = settings.trustedProxies.length > 0;
+  const toFallback = (condition: string): string[] =>
+    settings.hasFallback ? fallbackRules(`proxy-${scheme}`, condition) : [];
+  const asksForUser = options.has('users', 'login');
   return [
     ...(hasTrustedProxies ? ['acl trusted src -f trusted.list'] : []),
-    'acl routed var(txn.target) -m found',
+    routedAcl,
     ...[
       ...ownAnswers(),
+      readHost,
+      ...toFallback(`!${isRouted('var(txn.host)').join(' !')} || ${isChallengePath}`),
       ...routing(),
-      ...(scheme === 'http' ? [redirect(hasTrustedProxies)] : []),
+      ...toFallback('!routed'),
+      `${answer(404, 'No service has a route for this address.')} unless routed`,
+      // Applications build links from the whole header, and `a.test:@b.test` would lead to b.test.
+      `${answer(400, 'The host is invalid.')} if { req.fhdr(host) -m reg :.*[^0-9] }`,
+      dropConnectionOptions,
+      'set-var(txn.client) src',
+      ...(hasTrustedProxies ? headersBehindProxies(scheme) : headers(scheme)),
+      options.readOptions,
+      ...(scheme === 'http' ? [allowsHttp, `${redirect} !${options.hasAny}`] : []),
       // If the header is missing or wrong, the variable keeps its value.
       `set-var(txn.target) ${previewDigest},concat(,txn.target),map(previews.map)`,
-      dropConnectionOptions,
-      ...(hasTrustedProxies ? headersBehindProxies(scheme) : headers(scheme)),
       announceClose(),
+      ...options.beginOptions,
+      // Here it is logged, and gets the route's headers.
+      ...(scheme === 'http' ? [redirect] : []),
+      ...options.admissionRules(),
+      options.canonicalRule(scheme === 'https' ? 'https:' : ''),
+      ...options.limitRules(),
+      ...options.passwordRules(),
+      ...options.loginRules(settings.hasFilters),
+      // A further proxy in the task would drop the headers of the user that `Connection` names.
+      `del-header connection if ${asksForUser}`,
+      `add-header connection upgrade if ${asksForUser} { req.fhdr(upgrade) -m found }`,
+      announceClose(),
+      ...options.stripRules(),
+      ...options.affinityRules(),
     ].map((rule) => `http-request ${rule}`),
   ];
 }
 
+/**
+ * The rules for the questions of `login.ts`. They pass the protections of the login's route, because
+ * any service can name any route as its login.
+ */
+export function questionRules(): string[] {
+  return [
+    routedAcl,
+    ...[
+      readHost,
+      ...routing(),
+      'return status 503 unless routed',
+      'set-var(txn.client) req.hdr_ip(x-real-ip)',
+      options.readOptions,
+      announceClose(),
+      ...options.beginOptions,
+      `return status 503 if ${options.has('users', 'login')}`,
+      ...options.admissionRules(),
+      ...options.stripRules(),
+      ...options.affinityRules(),
+    ].map((rule) => `http-request ${rule}`),
+  ];
+}
+
+/** The rules that send a connection to `backend` if its TLS name has a route, else to the fallback. */
+export function passingRules(backend: string): string[] {
+  // The fallback may prove by TLS that it has a host, so that the host can move back to it.
+  const isOurs = isRouted('req.ssl_sni,lower,rtrim(.)').map(
+    (condition) => `${condition} !{ req.ssl_alpn acme-tls/1 }`,
+  );
+  return [
+    'tcp-request inspect-delay 15s',
+    'tcp-request content accept if { req.ssl_hello_type 1 }',
+    `use_backend ${backend} if ${isOurs.join(' || ')}`,
+    `use_backend %[${slotOf('proxy-tcp')}]`,
+  ];
+}
+
+const routedAcl = 'acl routed var(txn.target) -m found';
+const readHost = 'set-var(txn.host) req.fhdr(host),field(1,:),lower,rtrim(.)';
+const toWildcard = 'regsub("^[a-z0-9_-]+",*)';
+/** `ownAnswers` has answered the tokens of the swarm. */
+const isChallengePath = `{ path -m reg '^${challengePath.replace('.', '[.]')}[A-Za-z0-9_-]+$' }`;
+
+/** The conditions that the host has a route, and that its wildcard has one. */
+function isRouted(host: string): string[] {
+  return [host, `${host},${toWildcard}`].map(
+    (name) => `{ '${name},concat(:),map(node.map)' -m found }`,
+  );
+}
+
+function slotOf(link: Link): string {
+  return `str(${link}),map(node.map)`;
+}
+
+/** The fallback gets a request as the client has sent it. */
+function fallbackRules(link: Link, condition: string): string[] {
+  return [
+    `set-var(txn.passed) ${slotOf(link)} if ${condition}`,
+    'set-var(txn.target) var(txn.passed)',
+    'allow if { var(txn.passed) -m found }',
+  ];
+}
+
 function ownAnswers(): string[] {
-  const answer = `path,bytes(${challengePath.length}),map(challenges.map)`;
-  const isChallenge = `{ path_beg ${challengePath} } { ${answer} -m found }`;
-  const tooLarge = text(431, `The headers of the request exceed ${headersKiBMax} KiB.`);
+  const proof = `path,bytes(${challengePath.length}),map(challenges.map)`;
+  const isChallenge = `{ path_beg ${challengePath} } { ${proof} -m found }`;
+  const tooLarge = answer(431, `The headers of the request exceed ${headersKiBMax} KiB.`);
   return [
     `${tooLarge} if { req.hdrs,length gt ${headersKiBMax * 1024} }`,
-    `${text(503, 'This node is going out of service.')} if { path ${healthPath} } ${isLeaving}`,
-    `${text(200, 'ok')} if { path ${healthPath} }`,
-    `return status 200 content-type text/plain lf-string "%[${answer}]" if ${isChallenge}`,
+    `${answer(503, 'This node is going out of service.')} if { path ${healthPath} } ${isLeaving}`,
+    `${answer(200, 'ok')} if { path ${healthPath} }`,
+    `return status 200 content-type text/plain lf-string "%[${proof}]" if ${isChallenge}`,
   ];
 }
 
@@ -75,25 +173,21 @@ function routing(): string[] {
   const lookUp = 'concat(:,txn.path,/),map_beg(routes.map)';
   const isInvalid = `!{ var(txn.path) -m found } || { var(txn.path) -m reg '${dotSegment}' }`;
   return [
-    'set-var(txn.path) path,url_dec,regsub(//+,/,g)',
-    `${text(400, 'The path is invalid.')} if ${isInvalid}`,
-    'set-var(txn.host) req.fhdr(host),field(1,:),lower,rtrim(.)',
+    // HAProxy compares texts only up to a zero byte.
+    'set-var(txn.path) path,regsub(%00,%01,g),url_dec,regsub(//+,/,g)',
+    `set-var(txn.path) 'var(txn.path),regsub("/([.]/)+",/,g)' if { var(txn.path) -m sub /./ }`,
+    `${answer(400, 'The path is invalid.')} if ${isInvalid}`,
     `set-var(txn.target) var(txn.host),${lookUp}`,
-    `set-var(txn.target) 'var(txn.host),regsub("^[a-z0-9_-]+",*),${lookUp}' unless routed`,
-    `${text(404, 'No service has a route for this address.')} unless routed`,
-    // Applications build links from the whole header, and `a.test:@b.test` would lead to b.test.
-    `${text(400, 'The host is invalid.')} if { req.fhdr(host) -m reg :.*[^0-9] }`,
+    `set-var(txn.target) 'var(txn.host),${toWildcard},${lookUp}' unless routed`,
   ];
 }
 
-function redirect(hasTrustedProxies: boolean): string {
-  const exceptions = [
-    '{ var(txn.target) -m end :http }',
-    ...(hasTrustedProxies ? ['trusted { req.hdr(x-forwarded-proto,-1) -i https }'] : []),
-  ];
-  const location = 'https://%[var(txn.host)]%[pathq]';
-  return `redirect location ${location} code 308 unless ${exceptions.join(' || ')}`;
-}
+/** Only a trusted proxy can have sent this header. */
+const cameByHttps = '{ req.hdr(x-forwarded-proto,-1) -i https }';
+const allowsHttp = 'set-var(txn.lowest) var(txn.target),field(2,:)';
+const redirect =
+  'redirect location https://%[var(txn.host)]%[pathq] code 308 ' +
+  `if !{ var(txn.lowest) -m str http } !${cameByHttps}`;
 
 /**
  * Asks the task to close the connection after its answer. Otherwise HAProxy resets it, which some
@@ -106,10 +200,16 @@ function announceClose(): string {
   return `set-header connection close if ${isUsual} ${hasNoBody} || ${isUsual} ${isSmall}`;
 }
 
+/** The port that the client has named, or else the usual one. */
+function portOf(scheme: Scheme): string {
+  return `%[req.fhdr(host),concat(:${scheme === 'https' ? 443 : 80}),word(2,:)]`;
+}
+
 function describingHeaders(scheme: Scheme): [string, string][] {
   return [
     ['x-forwarded-proto', scheme],
     ['x-forwarded-host', '%[req.fhdr(host)]'],
+    ['x-forwarded-port', portOf(scheme)],
   ];
 }
 
@@ -122,25 +222,30 @@ function headers(scheme: Scheme): string[] {
   ];
 }
 
-/** The client is the last address in X-Forwarded-For that is not a trusted proxy. */
+/**
+ * The client is the last address in X-Forwarded-For that is not a trusted proxy. The search ends at
+ * an entry that is no address, because the client may have written those before it.
+ */
 function headersBehindProxies(scheme: Scheme): string[] {
-  const isProxy = '{ var(txn.client) -m ip -f trusted.list }';
+  const hops = Array.from(
+    { length: trustedHopsMax },
+    (_, hop) => `req.hdr_ip(x-forwarded-for,-${hop + 1})`,
+  );
+  const areProxies = (count: number): string =>
+    hops
+      .slice(0, count)
+      .map((hop) => `{ ${hop} -m ip -f trusted.list }`)
+      .join(' ');
+  const lacks = (name: string): string => `!{ req.fhdr(${name}) -m found }`;
   return [
     `del-header '${forwardedHeaders}' -m reg unless trusted`,
-    'set-var(txn.client) src',
-    'set-var(txn.client) req.hdr_ip(x-real-ip,-1) unless { req.fhdr(x-forwarded-for) -m found }',
-    ...Array.from(
-      { length: trustedHopsMax },
-      (_, hop) => `set-var(txn.client) req.hdr_ip(x-forwarded-for,-${hop + 1}) if ${isProxy}`,
-    ),
+    `set-var(txn.client) req.hdr_ip(x-real-ip,-1) if ${lacks('x-forwarded-for')}`,
+    ...hops.map((hop, at) => `set-var(txn.client) ${hop} if trusted ${areProxies(at)}`),
     'add-header x-forwarded-for %[src]',
     'set-header x-real-ip %[var(txn.client)]',
+    `add-header x-forwarded-port ${portOf('https')} if ${cameByHttps} ${lacks('x-forwarded-port')}`,
     ...describingHeaders(scheme).map(
-      ([name, value]) => `add-header ${name} ${value} unless { req.fhdr(${name}) -m found }`,
+      ([name, value]) => `add-header ${name} ${value} if ${lacks(name)}`,
     ),
   ];
-}
-
-function text(status: number, body: string): string {
-  return `return status ${status} content-type text/plain string "${body}\\n"`;
 }

@@ -3,7 +3,8 @@
 import { ShoalError } from '#lib/errors';
 import { noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
 import { streamsTable } from './config.ts';
-import { type Layout, parseServerName, slotOf } from './layout.ts';
+import { type Layout, parseServerName } from './layout.ts';
+import { slotOf } from './slots.ts';
 import type { BackendTraffic } from './types.ts';
 
 /** The arguments select the kinds of rows: 1 for frontends, 2 for backends, 4 for servers. */
@@ -119,7 +120,10 @@ export class Meter {
 
   /** A slot keeps its route until another takes it, because its last requests end later. */
   learn({ pools }: Layout): void {
-    for (const { slot, route } of pools.values()) this.#routes.set(slot, route);
+    for (const { slot, route, kind } of pools.values()) {
+      // The proxy sees no requests in the connections that it passes on.
+      if (kind !== 'tcp') this.#routes.set(slot, route);
+    }
   }
 
   /** A new server of the same name starts at zero again. */

@@ -1,4 +1,5 @@
 /** What the edge of a node should serve, and the proxy that serves it. */
+import type { RouteOptions } from '#proto/gen/shoal';
 import type { TrafficCounts } from '#proto/model/edge/traffic-counts';
 
 export interface EdgeBackend {
@@ -15,9 +16,13 @@ export interface EdgeBackend {
 }
 
 export const backendWeightMax = 256;
+/** With session affinity, clients are divided into this many groups. */
+export const lotCount = 400;
 
 export interface EdgeRoute {
-  /** In lower case. It may begin with `*.`, which stands for one label. */
+  /** The id of the service. */
+  readonly owner: string;
+  /** In lower case. It may begin with `*.`, which stands for one label, or be of `fallbackHosts`. */
   readonly host: string;
   /** Empty for the whole host. The longest path of a host that matches whole segments wins. */
   readonly path: string;
@@ -26,6 +31,11 @@ export interface EdgeRoute {
   /** Empty unless a release is under way. */
   readonly previewToken: string;
   readonly backends: readonly EdgeBackend[];
+  readonly options: RouteOptions | undefined;
+  /** With session affinity, the backend for each group of clients; otherwise empty. */
+  readonly lots: readonly EdgeBackend[];
+  /** The same for requests with the preview token. */
+  readonly previewLots: readonly EdgeBackend[];
 }
 
 export interface EdgeDesired {
@@ -38,6 +48,8 @@ export interface EdgeDesired {
   readonly trustedProxies: readonly string[];
   /** Whether balancers should take the node out: its health check fails, and its routes serve. */
   readonly isLeaving: boolean;
+  /** See `usersKeyOf`. Routes with passwords are closed while it is empty. */
+  readonly usersKey: string;
 }
 
 /** The requests of one backend of a route. */
@@ -51,6 +63,8 @@ export interface BackendTraffic extends TrafficCounts {
 export interface ProbeTarget
   extends Pick<EdgeBackend, 'address' | 'port' | 'source'>,
     Pick<EdgeRoute, 'host' | 'isH2c'> {
+  /** Whether the route reaches the task by HTTPS. */
+  readonly isTls: boolean;
   /** Whether the task is known to speak plain HTTP. It then gets no TLS handshake. */
   readonly isPlain: boolean;
 }
@@ -66,7 +80,8 @@ export interface EdgeProxy {
    * Makes the proxy serve `desired`, and starts it if necessary; without routes and challenges, ends
    * it. Once this resolves, no new request goes to a backend that is absent or has no weight.
    * Idempotent, and cheap if little has changed. Rejects with a message that names the cause, such
-   * as a taken port. Resolves to the problems of single routes or certificates, which it left out.
+   * as a taken port. Protected routes that it could not change are closed then. Resolves to the
+   * problems of single routes or certificates, which it left out or closed.
    */
   apply(desired: EdgeDesired): Promise<readonly string[]>;
   /** Whether a process of the proxy may accept requests. */

@@ -1,7 +1,8 @@
 /** Reads the counters of the current worker and of the old ones that still have connections. */
 import { identify } from '#lib/process-identity';
-import { type Layout, parseServerName, slotName } from './layout.ts';
+import { type Layout, parseServerName } from './layout.ts';
 import type { Master } from './master.ts';
+import { slotName } from './slots.ts';
 import {
   Meter,
   parseRequestCount,

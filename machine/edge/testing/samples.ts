@@ -22,7 +22,8 @@ export function routeOf(
 ): EdgeRoute {
   const [host = ''] = key.split('/');
   const usual = { isH2c: false, allowsHttp: false, previewToken: '' };
-  return { host, path: key.slice(host.length), backends, ...usual, ...rest };
+  const plain = { owner: 'service', options: undefined, lots: [], previewLots: [] };
+  return { host, path: key.slice(host.length), backends, ...usual, ...plain, ...rest };
 }
 
 export function desiredOf(

@@ -12,9 +12,9 @@ import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { systemClock } from '#lib/clock';
 import { retiredKeepMs } from '#machine/edge/haproxy';
-import { slotsMin } from '#machine/edge/layout';
 import { Master } from '#machine/edge/master';
 import { programPaths } from '#machine/edge/program';
+import { slotsMin } from '#machine/edge/slots';
 import { certificateFor, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeDesired } from '#machine/edge/types';
 import { type App, Edge, listen, startApp } from './edge-fixture.ts';
@@ -160,8 +160,8 @@ test('edge: more routes than slots → one reload, and all are served', options,
   const { backend } = await startApp(t, 'app');
   for (const [count, reloads] of [
     [1, 0],
-    [slotsMin / 2, 0],
-    [slotsMin + 1, 1],
+    [slotsMin.plain / 2, 0],
+    [slotsMin.plain + 1, 1],
   ] as const) {
     const routes = Array.from({ length: count }, (_, n) => routeOf(`h${n}.test`, [backend]));
     await edge.proxy.apply(desiredOf(routes));

@@ -46,6 +46,8 @@ export interface Call {
   readonly headers?: http.OutgoingHttpHeaders;
   readonly body?: string;
   readonly localAddress?: string;
+  /** The name in the TLS handshake. */
+  readonly servername?: string;
   /** Only for plain requests. */
   readonly agent?: http.Agent;
   readonly signal?: AbortSignal;
@@ -64,7 +66,7 @@ export class Edge {
   private constructor(options: HaproxyOptions, ports: Edge['ports']) {
     this.directory = options.directory;
     this.ports = ports;
-    this.#options = { ...options, listen: { addresses: [host], ports } };
+    this.#options = { ...options, listen: { addresses: [host, '::1'], ports } };
     this.proxy = this.#open();
   }
 
@@ -89,8 +91,10 @@ export class Edge {
   }
 
   /** `target` is `HOST/PATH`; the path is sent as it is. */
-  async call(target: string, { isPlain = false, agent, ...rest }: Call = {}): Promise<Answer> {
+  async call(target: string, call: Call = {}): Promise<Answer> {
+    const { isPlain = false, agent, servername = 'any.test', ...rest } = call;
     const slash = target.indexOf('/');
+    const secure = (): tls.TLSSocket => this.#tls(servername, 'http/1.1', rest.localAddress);
     const request = http.request({
       ...rest,
       maxHeaderSize,
@@ -98,12 +102,27 @@ export class Edge {
       port: this.ports.http,
       path: target.slice(slash),
       headers: { host: target.slice(0, slash), ...rest.headers },
-      ...(isPlain ? { agent: agent ?? false } : { createConnection: () => this.#tls('any.test') }),
+      ...(isPlain ? { agent: agent ?? false } : { createConnection: secure }),
     });
     request.end(rest.body ?? (rest.method === 'POST' ? 'data' : undefined));
     const [response] = (await once(request, 'response')) as [http.IncomingMessage];
     const body = Buffer.concat(await response.toArray()).toString();
     return { status: response.statusCode ?? 0, headers: response.headers, body };
+  }
+
+  /** Like `call`, by HTTP/2. */
+  async call2(target: string, call: Call = {}): Promise<Answer> {
+    const slash = target.indexOf('/');
+    const session = this.http2(call.servername ?? 'any.test', call.localAddress);
+    const head = { ':authority': target.slice(0, slash), ':path': target.slice(slash) };
+    const stream = session.request({ ...head, ':method': call.method ?? 'GET', ...call.headers });
+    try {
+      const [headers] = await once(stream.end(call.body), 'response');
+      const body = Buffer.concat(await stream.toArray()).toString();
+      return { status: headers[':status'], headers, body };
+    } finally {
+      session.close();
+    }
   }
 
   /** The task that answers, or else the status. */
@@ -127,13 +146,17 @@ export class Edge {
     return String(subject.CN);
   }
 
-  http2(name: string): http2.ClientHttp2Session {
-    const createConnection = (): tls.TLSSocket => this.#tls(name, 'h2');
+  http2(name: string, from?: string): http2.ClientHttp2Session {
+    const createConnection = (): tls.TLSSocket => this.#tls(name, 'h2', from);
     return http2.connect(`https://${name}`, { ...http2Limits, createConnection });
   }
 
   /** Opens a WebSocket. The function sends text through it and resolves to the echo or `closed`. */
-  async webSocket(t: TestContext, name: string): Promise<(text: string) => Promise<string>> {
+  async webSocket(
+    t: TestContext,
+    name: string,
+    headers = '',
+  ): Promise<(text: string) => Promise<string>> {
     const socket = this.#tls(name).on('error', () => undefined);
     t.after(() => socket.destroy());
     const closed = new Promise((resolve) => socket.once('close', () => resolve('closed')));
@@ -143,14 +166,17 @@ export class Edge {
     };
     const key = 'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13';
     const upgrade = `Connection: Upgrade\r\nUpgrade: websocket\r\n${key}`;
-    const answer = await exchange(`GET / HTTP/1.1\r\nHost: ${name}\r\n${upgrade}\r\n\r\n`);
+    const answer = await exchange(
+      `GET / HTTP/1.1\r\nHost: ${name}\r\n${headers}${upgrade}\r\n\r\n`,
+    );
     if (!answer.startsWith('HTTP/1.1 101')) throw new Error(answer);
     return exchange;
   }
 
-  #tls(servername: string, protocol = 'http/1.1'): tls.TLSSocket {
+  #tls(servername: string, protocol = 'http/1.1', localAddress = host): tls.TLSSocket {
     const options = { servername, ALPNProtocols: [protocol], rejectUnauthorized: false };
-    return tls.connect({ host, port: this.ports.https, ...options });
+    const ends = { host: net.isIPv6(localAddress) ? localAddress : host, localAddress };
+    return tls.connect({ ...ends, port: this.ports.https, ...options });
   }
 
   #open(): Haproxy {

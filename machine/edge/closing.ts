@@ -1,0 +1,23 @@
+/** Closes the protected routes in a worker that could not be brought up to date. */
+import { isProtected } from '#proto/model/edge/options';
+import type { Command } from './commands.ts';
+import { freshLayout, routeEntry, type Wanted } from './layout.ts';
+import { letters } from './option-entries.ts';
+
+export const showRoutes = 'show map routes.map';
+
+/** No slot has this name, so a worker with the rules of Shoal 0.3 answers 503, too. */
+const closed = `closed:http:${letters.closed}::`;
+
+/** `shown` is the worker's answer to `showRoutes`. A route that has its options stays as it is. */
+export function closingCommands(wanted: Wanted, shown: string): Command[] {
+  const lines = shown.split('\n').map((line) => line.split(' '));
+  const served = new Map(lines.map(([, key, value]) => [key, value]));
+  const targets = freshLayout(wanted).maps['routes.map'];
+  const optionsIn = (target = ''): string => target.split(':').slice(2).join(':');
+  return wanted.routes
+    .filter(({ options }) => isProtected(options))
+    .map(routeEntry)
+    .filter((key) => optionsIn(served.get(key)) !== optionsIn(targets.get(key)))
+    .map((key) => ({ line: `${served.has(key) ? 'set' : 'add'} map routes.map ${key} ${closed}` }));
+}

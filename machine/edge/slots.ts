@@ -1,0 +1,53 @@
+/**
+ * HAProxy cannot add a backend while it runs, so its configuration has a number of spare ones, the
+ * slots. Those of one kind are equal.
+ */
+
+/** `gzip` compresses answers, and `tcp` passes connections to the fallback. */
+export const slotKinds = ['plain', 'gzip', 'tcp'] as const;
+export type SlotKind = (typeof slotKinds)[number];
+
+/** An empty slot costs about 8 KiB. */
+export const slotsMin: Readonly<Record<SlotKind, number>> = { plain: 256, gzip: 32, tcp: 2 };
+
+export interface SlotRange {
+  readonly first: number;
+  readonly count: number;
+  /** Slots are taken in turn, so that a retried request does not meet the slot's next route. */
+  readonly next: number;
+}
+
+export type SlotRanges = Readonly<Record<SlotKind, SlotRange>>;
+
+/** The slots of a new worker, of which at least half stay free. `needed` has one entry for each. */
+export function freshRanges(needed: readonly SlotKind[]): SlotRanges {
+  let end = 0;
+  const ranges = slotKinds.map((kind) => {
+    const first = end;
+    end += Math.max(slotsMin[kind], 2 * needed.filter((one) => one === kind).length);
+    return [kind, { first, count: end - first, next: first }];
+  });
+  return Object.fromEntries(ranges);
+}
+
+/** The next slot of the range that is not `taken`. Undefined if there is none. */
+export function freeSlot(
+  { first, count, next }: SlotRange,
+  taken: ReadonlySet<number>,
+): number | undefined {
+  for (let step = 0; step < count; step += 1) {
+    const slot = first + ((next - first + step) % count);
+    if (!taken.has(slot)) return slot;
+  }
+  return undefined;
+}
+
+export function slotName(slot: number): string {
+  return `r${slot}`;
+}
+
+/** Undefined for the other sections of the configuration. Also accepts `SLOT/SERVER`. */
+export function slotOf(name: string): number | undefined {
+  const digits = /^r(\d+)(\/|$)/.exec(name)?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}
