@@ -14,6 +14,7 @@ export function lotsOf(
   canary: readonly EdgeBackend[] = [],
   canaryPercent = 0,
 ): EdgeBackend[] {
+  if (stable.length + canary.length === 0) return [];
   const [ofStable, ofCanary] = [drawn(stable), drawn(canary)];
   return Array.from({ length: lotCount }, (_, lot) => {
     const isCanary = lot * 100 < canaryPercent * lotCount;

@@ -5,11 +5,12 @@ import {
   BackendFault,
   EndpointState,
   NetworkTable,
+  RouteOptions,
   TableEndpoint,
   TableRoute,
   TableService,
 } from '#proto/gen/shoal';
-import { type EdgePlan, planEdge } from './plan.ts';
+import { type EdgePlan, planEdge, withoutUncertified } from './plan.ts';
 
 const { ENDPOINT_READY, ENDPOINT_STANDBY, ENDPOINT_DRAINING } = EndpointState;
 const host = 'shop.test';
@@ -110,4 +111,85 @@ test('edge plan: any tasks fail probes → they get requests only if their whole
     );
   });
   fc.assert(property, { seed: 1, numRuns: 50 });
+});
+
+const reachable = { silentNodes: new Set<string>(), pathTo: () => ({ address: '::', source: '' }) };
+
+function planWith(
+  service: Partial<TableService>,
+  tasks: readonly Partial<TableEndpoint>[],
+): EdgePlan {
+  const common = { serviceId: 'web', routePorts: { [host]: 80 }, state: ENDPOINT_READY };
+  const routes = [TableRoute.create({ host })];
+  const table = NetworkTable.create({
+    services: [TableService.create({ serviceId: 'web', routes, ...service })],
+    endpoints: tasks.map((task) => TableEndpoint.create({ ...common, ...task })),
+  });
+  return planEdge(table, reachable);
+}
+
+/** The task of each lot. The id of a canary begins with `new`. */
+function lotsWith(ids: readonly string[], service: Partial<TableService> = {}): string[] {
+  const tasks = ids.map((taskId) => ({ taskId, isCanary: taskId.startsWith('new') }));
+  const [route] = planWith({ affinity: true, ...service }, tasks).routes;
+  return route?.lots.map(({ taskId }) => taskId) ?? [];
+}
+
+const taskIds = fc.uniqueArray(fc.stringMatching(/^[a-m\d]{25}$/), { minLength: 2, maxLength: 8 });
+
+test('affinity: any tasks → fair shares in any order, and only the clients of a lost task move', () => {
+  const check = (ids: string[]): void => {
+    const lots = lotsWith(ids);
+    assert.deepEqual(lotsWith(ids.toReversed()), lots);
+    for (const id of ids) {
+      const share = (lots.filter((one) => one === id).length * ids.length) / lots.length;
+      assert.ok(share > 0.5 && share < 1.5, `${share}`);
+    }
+    const fewer = lotsWith(ids.slice(1));
+    assert.ok(lots.every((id, lot) => id === ids[0] || id === fewer[lot]));
+  };
+  fc.assert(fc.property(taskIds, check), { seed: 1, numRuns: 50 });
+});
+
+test('affinity: any release up to its end → its share, and no client returns to an old task', () => {
+  const steps = fc.uniqueArray(fc.integer({ min: 1, max: 99 }), { minLength: 1, maxLength: 3 });
+  const check = (old: string[], percents: number[]): void => {
+    const fresh = (count: number): string[] => old.slice(0, count).map((id) => `new${id}`);
+    let [count, promotedPercent] = [0, 0];
+    const states: string[][] = [];
+    for (const canaryPercent of percents.toSorted((a, b) => a - b)) {
+      [count, promotedPercent] = [Math.ceil((old.length * canaryPercent) / 100), canaryPercent];
+      const release = { canaryPercent, previewToken: '' };
+      const lots = lotsWith([...old, ...fresh(count)], { release });
+      assert.equal(lots.filter((id) => id.startsWith('new')).length, canaryPercent * 4);
+      states.push(lots);
+    }
+    for (let gone = 0; gone <= old.length; gone += 1) {
+      states.push(
+        lotsWith([...old.slice(gone), ...fresh(Math.max(count, gone))], { promotedPercent }),
+      );
+    }
+    for (const [at, lots] of states.slice(1).entries()) {
+      assert.ok(
+        lots.every((id, lot) => id.startsWith('new') || !states[at]?.[lot]?.startsWith('new')),
+      );
+    }
+  };
+  fc.assert(fc.property(taskIds, steps, check), { seed: 1, numRuns: 30 });
+});
+
+test('edge plan: a guarded task without the options of its route → no backend', () => {
+  const tasks = [{ taskId: 'a', routePorts: { [`!${host}`]: 80 } }];
+  const routeOptions = RouteOptions.create({ limit: 1 });
+  assert.equal(planWith({ routeOptions }, tasks).routes[0]?.backends.length, 1);
+  assert.deepEqual(planWith({}, tasks).routes[0]?.backends, []);
+});
+
+test('edge plan: a host without a certificate → stays with the fallback, if there is one', () => {
+  const hostsOf = (...hosts: string[]): string[] => {
+    const plan = planWith({ routes: hosts.map((one) => TableRoute.create({ host: one })) }, []);
+    return withoutUncertified(plan, new Map([['a', {}]])).routes.map((route) => route.host);
+  };
+  assert.deepEqual(hostsOf('a', 'b'), ['a', 'b']);
+  assert.deepEqual(hostsOf('a', 'b', '*:443'), ['a', '*:443']);
 });

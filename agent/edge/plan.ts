@@ -127,20 +127,23 @@ function backendsOf(
   }));
 }
 
-/** `backends` are those of `targets`, in their order. */
+/**
+ * `backends` are those of `targets`, in their order. While a promoted release replaces the stable
+ * tasks, the share of the new ones only grows, so that no client returns to the old version.
+ */
 function affinityOf(
-  { affinity, release }: TableService,
+  { affinity, release, promotedPercent }: TableService,
   targets: readonly Target[],
   backends: readonly EdgeBackend[],
 ): Pick<EdgeRoute, 'lots' | 'previewLots'> {
   if (!affinity) return { lots: [], previewLots: [] };
   const side = (isCanary: boolean): EdgeBackend[] =>
-    backends.filter(({ weight }, at) => {
-      const isOfCanary = release !== undefined && targets[at]?.endpoint.isCanary === true;
-      return weight > 0 && isOfCanary === isCanary;
-    });
+    backends.filter(({ weight }, at) => weight > 0 && targets[at]?.endpoint.isCanary === isCanary);
+  const ready = targets.filter(({ endpoint }) => endpoint.state === ENDPOINT_READY);
+  const replaced = ready.filter(({ endpoint }) => endpoint.isCanary).length / ready.length;
+  const percent = release?.canaryPercent ?? Math.max(promotedPercent, 100 * replaced);
   return {
-    lots: lotsOf(side(false), side(true), release?.canaryPercent),
+    lots: lotsOf(side(false), side(true), percent),
     previewLots: lotsOf(backends.filter(({ isPreview }) => isPreview)),
   };
 }

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { bitsOf, ipBlockHas } from '#lib/ip/ip-block';
+import { RouteOptions } from '#proto/gen/shoal';
 import { accept } from './accept.ts';
 import { bundleOf } from './certificates.ts';
 import { commandsFor } from './commands.ts';
 import { freshLayout, type Layout, nextLayout } from './layout.ts';
 import { parseProcesses } from './master.ts';
+import { hexPrefixes } from './option-entries.ts';
 import { Program } from './program.ts';
 import { backendOf, certificateFor, desiredOf, routeOf } from './testing/samples.ts';
 
@@ -36,6 +39,56 @@ test('accept: syntax in any text → left out with a problem, the rest is served
       assert.deepEqual(rest.routes.at(-1), good);
     }
   }
+});
+
+test('accept: syntax in an option, or a login without Lua → the route is closed', () => {
+  const digest = 'A'.repeat(64);
+  const cases = [';', '\n', ' ', '\\', '"', '#', '\0'].flatMap((mark): Partial<RouteOptions>[] => [
+    { allow: [`10.0.0.0/8${mark}evil`] },
+    { denyPaths: [`/a${mark}evil`] },
+    { users: [{ name: 'a', digest: `${digest}${mark}evil` }] },
+    { users: [{ name: `a\r${mark}evil`, digest }] },
+    { authHost: `a${mark}evil`, authPath: '/' },
+    { authHost: 'a', authPath: `/${mark}evil` },
+    { authHeaders: [`a${mark}evil`] },
+    { headers: { Server: `a\r${mark}evil` } },
+    { canonical: `a${mark}evil` },
+  ]);
+  const closedBy = (given: Partial<RouteOptions>, hasLua: boolean): string => {
+    const route = routeOf('a', [backendOf('t')], { options: RouteOptions.create(given) });
+    const { problems, routes } = accept(desiredOf([route], { usersKey: 'key' }), hasLua);
+    assert.deepEqual(routes, [
+      routeOf('a', [], { options: RouteOptions.create({ isClosed: true }) }),
+    ]);
+    return problems.join();
+  };
+  for (const given of cases)
+    assert.match(closedBy(given, true), /"a" is closed: its option \S+ is/);
+  assert.match(closedBy({ authHost: 'a', authPath: '/' }, false), /needs HAProxy 2.6/);
+});
+
+test('allow list: any block → its prefixes match its addresses, and no others', () => {
+  const bits = fc.bigInt({ min: 0n, max: 2n ** 128n - 1n });
+  const check = (family: 4 | 6, length: number, base: bigint, flipped: number): void => {
+    const [width, prefix] = [bitsOf(family), length % (bitsOf(family) + 1)];
+    const address = BigInt.asUintN(width, base);
+    const block = {
+      family,
+      prefix,
+      first: (address >> BigInt(width - prefix)) << BigInt(width - prefix),
+    };
+    const near = Math.min(width - 1, Math.max(0, width - prefix + flipped));
+    for (const value of [address, address ^ (1n << BigInt(near))]) {
+      const key = `${width / 4}:${value
+        .toString(16)
+        .toUpperCase()
+        .padStart(width / 4, '0')}`;
+      const isMatch = hexPrefixes(block).some((one) => key.startsWith(one));
+      assert.equal(isMatch, ipBlockHas(block, { family, value }));
+    }
+  };
+  const family = fc.constantFrom<4 | 6>(4, 6);
+  fc.assert(fc.property(family, fc.nat(128), bits, fc.integer({ min: -2, max: 1 }), check), seeded);
 });
 
 test('layout: any history → routes keep their slots and take no used or blocked one', () => {

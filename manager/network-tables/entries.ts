@@ -44,7 +44,7 @@ import {
   taskAliases,
   vniOf,
 } from '#proto/model/network';
-import { isCanary, isStandby, tableReleaseOf } from '#proto/model/release/release';
+import { isCanary, isStandby, openRelease, tableReleaseOf } from '#proto/model/release/release';
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
@@ -260,7 +260,9 @@ export function serviceOf(
     if (ports.length + routes.length === 0) return undefined;
     const release = tableReleaseOf(service);
     const routeOptions = tableOptionsOf(view, service);
-    return TableService.create({ ...commonPart(service), ports, routes, release, routeOptions });
+    const promotedPercent = release === undefined ? (openRelease(service)?.percent ?? 0) : 0;
+    const routed = { routes, release, routeOptions, promotedPercent };
+    return TableService.create({ ...commonPart(service), ports, ...routed });
   }
   const virtualIps = (endpoint?.virtualIps ?? [])
     .filter(({ networkId }) => networkId === network.id)

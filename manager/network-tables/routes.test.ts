@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { seededRandom } from '#lib/random';
 import { servingStateOf } from '#manager/edge/updates';
 import { recordChange } from '#manager/history/revisions';
 import { EndpointState, type TableEndpoint, TableRoute, type TableService } from '#proto/gen/shoal';
@@ -12,6 +13,8 @@ import {
   HostCertificate,
   ReleaseStatus,
   ReleaseStatusState,
+  Secret,
+  SecretSpec,
   Service,
   ServiceRevisionCause,
   ServiceSpec,
@@ -19,6 +22,7 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { hostCertificates } from '#proto/model/edge/certificates';
+import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
 import type { Labels } from '#proto/model/settings/table';
 import { messagePace } from './limits.ts';
 import { openAgent, withCluster } from './testing/small-cluster.ts';
@@ -217,5 +221,36 @@ test('tables: a route waits behind a fallback → no row and no key until it mov
     await bench.store.update((tx) => tx.remove('service', 'proxy'));
     await deliver(bench);
     assert.deepEqual(sent(), [['/a', '/b'], 1]);
+  });
+});
+
+test('tables: a route with users → closed until it has digests, and hidden from older nodes', async () => {
+  await withCluster(async (bench) => {
+    const agent = await openAgent(bench, 'n3');
+    const labels = { 'shoal.route': 'a.test' };
+    await change(bench, 'web', labels);
+    await patchTask(bench, 't1', { routePorts: { 'a.test': 80 } });
+    await change(bench, 'web', { ...labels, 'shoal.route.users': 'staff' });
+    assert.deepEqual(endpoint(agent, 'gw', 't1')?.routePorts, { '!a.test': 80 });
+    const usersAfter = async (
+      write: Parameters<typeof bench.store.update>[0],
+    ): Promise<unknown> => {
+      await bench.store.update(write);
+      await deliver(bench);
+      const { isClosed, users = [] } = row(agent, 'gw', 'web')?.routeOptions ?? {};
+      return isClosed ? 'closed' : users.map(({ name }) => name);
+    };
+    const annotations = Annotations.create({ name: 'staff' });
+    const spec = SecretSpec.create({ annotations, data: Buffer.from('ann:hidden') });
+    assert.equal(
+      await usersAfter((tx) => tx.create('secret', Secret.create({ id: 's', spec }))),
+      'closed',
+    );
+    assert.deepEqual(await usersAfter((tx) => ensureRouteAuthority(tx, 1e12, seededRandom(1))), [
+      'ann',
+    ]);
+    const { usersKey } = servingStateOf(bench.store.view).settings;
+    assert.doesNotMatch(JSON.stringify(agent.tables.get('gw')), new RegExp(`hidden|${usersKey}`));
+    assert.equal(await usersAfter((tx) => tx.remove('secret', 's')), 'closed');
   });
 });

@@ -1229,6 +1229,8 @@ export interface TableService {
   readonly drainMs: number;
   /** For all routes of the service but those of a fallback. Absent if it has no options. */
   readonly routeOptions: RouteOptions | undefined;
+  /** On the gateway network, while a promoted release replaces the stable tasks: the share that the canary had in its last step. */
+  readonly promotedPercent: number;
 }
 export declare const TableService: MessageType<TableService>;
 export declare function createTableService(init?: Partial<TableService>): TableService;

@@ -3644,7 +3644,7 @@ export function readTableEndpoint(r, end) {
 export const TableEndpoint = messageType('shoal.v1.TableEndpoint', createTableEndpoint, writeTableEndpoint, readTableEndpoint);
 
 export function createTableService(init) {
-  return { serviceId: '', name: '', virtualIps: emptyList, aliases: emptyList, affinity: false, ports: emptyList, routes: emptyList, release: undefined, drainMs: 0, routeOptions: undefined, ...init };
+  return { serviceId: '', name: '', virtualIps: emptyList, aliases: emptyList, affinity: false, ports: emptyList, routes: emptyList, release: undefined, drainMs: 0, routeOptions: undefined, promotedPercent: 0, ...init };
 }
 export function writeTableService(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -3657,6 +3657,7 @@ export function writeTableService(m, w) {
   if (m.release !== undefined) writeTableRelease(m.release, w.uint32(66).fork()).ldelim();
   if (m.drainMs !== 0) w.uint32(72).uint32(m.drainMs);
   if (m.routeOptions !== undefined) writeRouteOptions(m.routeOptions, w.uint32(82).fork()).ldelim();
+  if (m.promotedPercent !== 0) w.uint32(88).uint32(m.promotedPercent);
   return w;
 }
 export function readTableService(r, end) {
@@ -3702,6 +3703,10 @@ export function readTableService(r, end) {
       }
       case 10: {
         m.routeOptions = readRouteOptions(r, readEnd(r));
+        break;
+      }
+      case 11: {
+        m.promotedPercent = r.uint32();
         break;
       }
       default:

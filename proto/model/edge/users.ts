@@ -35,7 +35,8 @@ function lineProblem({ name, password }: RouteUser, earlier: readonly RouteUser[
   if (/[\p{Cc}\p{Cf}]/u.test(name + password)) return 'it has an invisible character';
   if (name.length > nameLengthMax) return `a name has at most ${nameLengthMax} characters`;
   const user = `user ${JSON.stringify(name)}`;
-  const [, hash] = hashes.find(([form]) => form.test(password)) ?? [];
+  const [, hash] =
+    hashes.find(([form]) => form.test(password.replaceAll(/^['"]|['"]$/g, ''))) ?? [];
   if (hash !== undefined) {
     return `${user} has what looks like ${hash}, and routes need the password itself`;
   }
@@ -68,6 +69,9 @@ export function usersIn(view: SecretsView, name: string): readonly RouteUser[] |
   const secret = secretNamed(view, name);
   if (secret === undefined) {
     return `secret ${printable(name, 100)} does not exist: create it with lines NAME:PASSWORD`;
+  }
+  if (secret.spec?.templating !== undefined) {
+    return `secret ${name} is a template, which routes do not fill in: write the passwords into it`;
   }
   try {
     return parseUsers(secret.spec?.data ?? new Uint8Array(0), `secret ${name}`);

@@ -38,10 +38,14 @@ export function flaggedLabels(
 /** Applies the changes. An empty value removes a label, with the settings that need it. */
 export function changedLabels(before: Labels | undefined, changes: Labels): Record<string, string> {
   const labels = { ...before };
+  const ended = new Set<string>();
+  // A setting comes after the one that it needs.
   for (const { name, needs = '' } of allSettings) {
     const [other = '', wanted] = needs.split('=');
-    const value = changes[other];
-    if (value === '' || (value && wanted && value !== wanted)) delete labels[name];
+    const value = ended.has(other) ? '' : changes[other];
+    if (value !== '' && !(value && wanted && value !== wanted)) continue;
+    delete labels[name];
+    ended.add(name);
   }
   for (const [name, value] of Object.entries(changes)) {
     if (value === '') delete labels[name];

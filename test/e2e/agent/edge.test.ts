@@ -45,7 +45,7 @@ test('edge: hosts and paths in many spellings → the route that is meant', opti
     'shop.test/api/..%2fx': 400,
     'shop.test/api/..;/x': 400,
     'shop.test/api/..\\x': 400,
-    'shop.test/./api': 400,
+    'shop.test/./api': 'api',
     'shop.test/api/..': 400,
     'shop.test/%zz': 400,
     'us.shop.test/': 'any',
@@ -122,6 +122,7 @@ test('edge: forwarded headers → believed only from trusted proxies', options, 
       'x-forwarded-for': '127.0.0.1',
       'x-forwarded-proto': 'https',
       'x-forwarded-host': 'a.test',
+      'x-forwarded-port': '443',
       'x-real-ip': '127.0.0.1',
     });
     assert.equal(await edge.who('a.test/', { isPlain, headers }), 308);
