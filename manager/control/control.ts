@@ -21,6 +21,7 @@ import { routeListHandlers } from './route-list.ts';
 import { historyHandlers } from './service/history.ts';
 import { loginHandlers } from './service/login.ts';
 import { rebalanceHandlers } from './service/rebalance.ts';
+import { moveRoutes } from './service/route-move.ts';
 import { serviceHandlers } from './service/services.ts';
 import { updateService } from './service/update.ts';
 import { statusHandlers } from './swarm-status.ts';
@@ -48,6 +49,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(serviceHandlers),
     ...group(historyHandlers),
     ...group((own) => ({ updateService: (request) => updateService(own, request) })),
+    ...group((own) => ({ moveRoutes: (request) => moveRoutes(own, request) })),
     ...group(loginHandlers),
     ...group(rebalanceHandlers),
     ...group(routeListHandlers),

@@ -2730,6 +2730,25 @@ export declare function createUpdateServiceResponse(init?: Partial<UpdateService
 export declare function readUpdateServiceResponse(reader: Reader, end: number): UpdateServiceResponse;
 export declare function writeUpdateServiceResponse(message: UpdateServiceResponse, writer: Writer): Writer;
 
+export interface MoveRoutesRequest {
+  /** The updates of the services that lose routes, and of the one that gets them. None is a rollback. */
+  readonly givers: readonly UpdateServiceRequest[];
+  readonly taker: UpdateServiceRequest | undefined;
+  /** For all updates. Absent for an admin. */
+  readonly volumeRights: VolumeRights | undefined;
+}
+export declare const MoveRoutesRequest: MessageType<MoveRoutesRequest>;
+export declare function createMoveRoutesRequest(init?: Partial<MoveRoutesRequest>): MoveRoutesRequest;
+export declare function readMoveRoutesRequest(reader: Reader, end: number): MoveRoutesRequest;
+export declare function writeMoveRoutesRequest(message: MoveRoutesRequest, writer: Writer): Writer;
+
+export interface MoveRoutesResponse {
+}
+export declare const MoveRoutesResponse: MessageType<MoveRoutesResponse>;
+export declare function createMoveRoutesResponse(init?: Partial<MoveRoutesResponse>): MoveRoutesResponse;
+export declare function readMoveRoutesResponse(reader: Reader, end: number): MoveRoutesResponse;
+export declare function writeMoveRoutesResponse(message: MoveRoutesResponse, writer: Writer): Writer;
+
 export interface RenewServiceLoginRequest {
   readonly serviceId: string;
   /** What the login is for. The call fails with `aborted` if the service has another repository. */
@@ -5700,6 +5719,7 @@ export declare const ControlService: {
     readonly testAlerts: Method<TestAlertsRequest, TestAlertsResponse, false, false>;
     readonly muteAlerts: Method<MuteAlertsRequest, MuteAlertsResponse, false, false>;
     readonly listRoutes: Method<ListRoutesRequest, ListRoutesResponse, false, false>;
+    readonly moveRoutes: Method<MoveRoutesRequest, MoveRoutesResponse, false, false>;
     readonly getRouteAuthority: Method<GetRouteAuthorityRequest, GetRouteAuthorityResponse, false, false>;
     readonly removeService: Method<RemoveServiceRequest, RemoveServiceResponse, false, false>;
     readonly listServiceStatuses: Method<ListServiceStatusesRequest, ListServiceStatusesResponse, false, false>;

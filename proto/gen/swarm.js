@@ -7302,6 +7302,59 @@ export function readUpdateServiceResponse(r, end) {
 }
 export const UpdateServiceResponse = messageType('docker.swarmkit.v1.UpdateServiceResponse', createUpdateServiceResponse, writeUpdateServiceResponse, readUpdateServiceResponse);
 
+export function createMoveRoutesRequest(init) {
+  return { givers: emptyList, taker: undefined, volumeRights: undefined, ...init };
+}
+export function writeMoveRoutesRequest(m, w) {
+  if (m.givers !== emptyList) for (const v of m.givers) writeUpdateServiceRequest(v, w.uint32(10).fork()).ldelim();
+  if (m.taker !== undefined) writeUpdateServiceRequest(m.taker, w.uint32(18).fork()).ldelim();
+  if (m.volumeRights !== undefined) writeVolumeRights(m.volumeRights, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readMoveRoutesRequest(r, end) {
+  const m = createMoveRoutesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.givers = withElement(m.givers, readUpdateServiceRequest(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.taker = readUpdateServiceRequest(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.volumeRights = readVolumeRights(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const MoveRoutesRequest = messageType('docker.swarmkit.v1.MoveRoutesRequest', createMoveRoutesRequest, writeMoveRoutesRequest, readMoveRoutesRequest);
+
+export function createMoveRoutesResponse(init) {
+  return { ...init };
+}
+export function writeMoveRoutesResponse(m, w) {
+  return w;
+}
+export function readMoveRoutesResponse(r, end) {
+  const m = createMoveRoutesResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const MoveRoutesResponse = messageType('docker.swarmkit.v1.MoveRoutesResponse', createMoveRoutesResponse, writeMoveRoutesResponse, readMoveRoutesResponse);
+
 export function createRenewServiceLoginRequest(init) {
   return { serviceId: '', image: '', registryAuth: '', ...init };
 }
@@ -16311,6 +16364,14 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
       isReadOnly: true,
+    },
+    moveRoutes: {
+      path: '/docker.swarmkit.v1.Control/MoveRoutes',
+      request: MoveRoutesRequest,
+      response: MoveRoutesResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
     },
     getRouteAuthority: {
       path: '/docker.swarmkit.v1.Control/GetRouteAuthority',

@@ -15,6 +15,16 @@ export interface RouteAuthorityJson {
   readonly Certificate: string;
 }
 
+/** The answer to `POST /shoal/v1/routes/move`. */
+export interface RouteMoveJson {
+  readonly ServiceName: string;
+  readonly Port: number;
+  /** `From` is the name of the service that had the route. */
+  readonly Moved: readonly { readonly Route: string; readonly From: string }[];
+  /** The names of the labels that the service has got with its first route. */
+  readonly CopiedLabels: readonly string[];
+}
+
 /** A service's `ReleaseStatus`, and the answer to `promote` and `abort`. */
 export type ReleaseJson = NonNullable<ReturnType<typeof releaseWithTokenJson>>;
 export type ReleaseStepJson = Item<ReleaseJson['Steps']>;

@@ -1,4 +1,5 @@
 /** Refuses routes that another service has, and routes that the swarm cannot serve. */
+
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import {
@@ -13,6 +14,7 @@ import { stackOf } from '#proto/model/access/roles';
 import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
 import { HostClaims, type Rival } from '#proto/model/edge/host-claims';
 import { rivalKeysOf } from '#proto/model/edge/host-index';
+import { routeKey } from '#proto/model/edge/route';
 import {
   certificateSecretOf,
   hasRoutes,
@@ -103,14 +105,20 @@ function* hostRefusals(
     const rival = claims.rivalOf(stack, route);
     if (rival === undefined) continue;
     const what = `service ${nameOf(spec)} cannot have route ${route.key}`;
-    yield new ShoalError('failed_precondition', `${what}: ${rivalReason(rival, namesOthers)}`);
+    yield new ShoalError(
+      'failed_precondition',
+      `${what}: ${rivalReason(spec, rival, namesOthers)}`,
+    );
   }
 }
 
-function rivalReason({ service, route, kind }: Rival, namesOthers: boolean): string {
+function rivalReason(spec: ServiceSpec, rival: Rival, namesOthers: boolean): string {
+  const { service, route, kind } = rival;
   const name = nameOf(service.spec);
+  const orMove = (what: string): string =>
+    `, or start the service without it and run "shoal route move ${what} ${nameOf(spec)}"`;
   if (kind === 'same-route') {
-    return `service ${name} has it; remove it there first, or choose another host or path`;
+    return `service ${name} has it; choose another host or path${orMove(routeKey(route))}`;
   }
   if (!namesOthers)
     return 'its host belongs to another stack; choose another host, or ask an admin';
@@ -120,7 +128,7 @@ function rivalReason({ service, route, kind }: Rival, namesOthers: boolean): str
   const until = isCurrent ? '' : ', until its update can no longer be rolled back';
   return (
     `${route.host} belongs to ${owner} (service ${name}${until}), and only the services of one ` +
-    'stack can share a host; choose another host'
+    `stack can share a host; choose another host${isCurrent ? orMove(route.host) : ''}`
   );
 }
 

@@ -9,6 +9,7 @@
 import { ShoalError } from '#lib/errors';
 import { listRevisions, recordChange } from '#manager/history/revisions';
 import { isSameSpec } from '#manager/history/specs';
+import type { WriteTx } from '#manager/store/types';
 import {
   ContainerSpecPullOptions,
   type Meta,
@@ -48,20 +49,19 @@ export async function updateService(
   deps: ControlDeps,
   request: UpdateServiceRequest,
 ): Promise<UpdateServiceResponse> {
-  const id = requireId('service', request.serviceId);
-  const meta = requireVersion('service', request.serviceVersion);
   const service = await (request.rollback === UpdateServiceRequestRollback.PREVIOUS
-    ? rollBack(deps, id, meta, request)
-    : replaceSpec(deps, id, meta, request));
+    ? rollBack(deps, request)
+    : deps.store.update(await prepareUpdate(deps, request)));
   return { service: redactService(service) };
 }
 
-async function replaceSpec(
+/** Makes the checks that ask nodes, and returns the function that replaces the spec. */
+export async function prepareUpdate(
   deps: ControlDeps,
-  id: string,
-  meta: Meta,
   request: UpdateServiceRequest,
-): Promise<Service> {
+): Promise<(tx: WriteTx) => Service> {
+  const id = requireId('service', request.serviceId);
+  const meta = requireVersion('service', request.serviceVersion);
   const { spec: sent, restoredRevision: restored, volumeRights: rights } = request;
   const { view } = deps.store;
   const stored = view.service.get(id);
@@ -75,7 +75,7 @@ async function replaceSpec(
     return isSameSpec(service?.previousSpec, spec) ? 'rollback' : 'restore';
   };
   if (!isAbort(causeFor(stored), stored)) await refuseClosedPorts(deps, stored, spec);
-  return deps.store.update((tx) => {
+  return (tx) => {
     const service = requireStored(tx, 'service', id);
     refuseHeld(service, 'change');
     refuseIdentityChange(service, spec);
@@ -104,15 +104,15 @@ async function replaceSpec(
     const cause = restored === 0 ? ServiceRevisionCause.UPDATE : ServiceRevisionCause.ROLLBACK;
     recordChange(tx, { before: service, after, cause, restored, mark: request.mark });
     return after;
-  });
+  };
 }
 
 async function rollBack(
   deps: ControlDeps,
-  id: string,
-  meta: Meta,
-  { volumeRights: rights }: UpdateServiceRequest,
+  { serviceId, serviceVersion, volumeRights: rights }: UpdateServiceRequest,
 ): Promise<Service> {
+  const id = requireId('service', serviceId);
+  const meta = requireVersion('service', serviceVersion);
   const stored = deps.store.view.service.get(id);
   if (!isAbort('rollback', stored)) await refuseClosedPorts(deps, stored, stored?.previousSpec);
   return deps.store.update((tx) => {

@@ -104,6 +104,30 @@ export function routeTests(): void {
     assert.match((await lab.docker('m1', ...deploy)).stderr, /shop\.internal.*belongs to/);
   });
 
+  test('a host moves to another stack and back, under load → no POST fails', async (t) => {
+    const stack = '--label com.docker.stack.namespace=next';
+    await lab.createApp('next_shop', `${stack} -e VERSION=next --constraint node.hostname==m3`);
+    t.after(() => lab.docker('m1', 'service', 'rm', 'next_shop'));
+    const load = new Load(await postingClients(shop));
+    t.after(() => load.stop());
+    const closed = await lab.shoal('m1', 'route', 'move', shop, 'next_shop');
+    assert.match(closed.stderr, /does not listen on port 80: it listens on 8080/);
+    for (const [service, version] of [
+      ['next_shop', 'next'],
+      ['shop', '1'],
+    ]) {
+      await lab.mustShoal('m2', `route move ${shop} ${service}:8080`);
+      for (const node of lab.hosts) {
+        await waitFor(
+          `${service} on ${node}`,
+          deadlineMs,
+          async () => (await served(node, shop)).version === version,
+        );
+      }
+    }
+    assert.deepEqual((await load.stop()).failures, []);
+  });
+
   test('updates, drains, 20 new routes and killed daemons → no POST fails, a WebSocket stays', async (t) => {
     await lab.createApp('chat', `--route ${chat}:8080 --constraint node.hostname==m2`);
     await lab.mustShoal('m1', 'service update --constraint-add node.hostname!=m2 shop');

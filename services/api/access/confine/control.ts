@@ -110,7 +110,7 @@ export function confinedControl(scope: Scope): Control {
       ? { ...(given as object), spec: scope.withStackLabel(given as Labelled) }
       : given;
     const checked = await check?.(request, ...others);
-    const setsSpec = name === 'createService' || name === 'updateService';
+    const setsSpec = ['createService', 'updateService', 'moveRoutes'].includes(name);
     const sent = setsSpec
       ? { ...(request as object), volumeRights: checked ?? VolumeRights.create() }
       : request;

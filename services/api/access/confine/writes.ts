@@ -10,7 +10,7 @@ import {
   type NetworkSpec,
   type Service,
   ServiceSpec,
-  type UpdateServiceRequest,
+  UpdateServiceRequest,
   UpdateServiceRequestRegistryAuthFrom,
   UpdateServiceRequestRollback,
   type Version,
@@ -146,13 +146,17 @@ function dataChecks(scope: Scope): WriteChecks {
   };
 }
 
-/** The checks of `createService` and `updateService` return the `volumeRights` of the request. */
+/** The checks of the methods that set specs return the `volumeRights` of the request. */
 export function writeChecks(scope: Scope): WriteChecks {
   return {
     ...dataChecks(scope),
     createService: ({ spec = ServiceSpec.create() }, options) =>
       scope.requireSpec(spec, undefined, options),
     updateService: (request, options) => checkUpdate(scope, request, options),
+    moveRoutes: async ({ givers, taker = UpdateServiceRequest.create() }, options) => {
+      for (const giver of givers) await checkUpdate(scope, giver, options);
+      return checkUpdate(scope, taker, options);
+    },
     removeService: ({ serviceId }, options) => scope.service(serviceId, options),
     renewServiceLogin: ({ serviceId }, options) => scope.service(serviceId, options),
     rebalanceService: ({ serviceId }, options) => scope.service(serviceId, options),

@@ -1,13 +1,18 @@
 /** `/shoal/v1/routes`: the routes of all services, and the swarm's authority for them. */
+
 import { ShoalError } from '#lib/errors';
-import type { RouteStatus } from '#proto/gen/swarm';
+import { ListServicesRequest, type RouteStatus } from '#proto/gen/swarm';
+import { invalid } from '#proto/model/validate/common';
 import type { RouteAuthorityJson } from '#services/api-types/edge';
 import { issuerTexts, routesJson } from '../../convert/routes.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
+import { readBody } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { callOptions, olderLeader } from './control.ts';
+import { resolveService } from './resolve.ts';
+import { planMove } from './route-move.ts';
 
 const filterKeys = ['error', 'host', 'issuer', 'service', 'stack'] as const;
 const issuers: readonly string[] = Object.values(issuerTexts);
@@ -46,10 +51,30 @@ async function authority({ backend }: RouteDeps, request: ApiRequest): Promise<A
   return json({ Certificate: certificate } satisfies RouteAuthorityJson);
 }
 
+async function move({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const body = await readBody(request);
+  const name = body.text('Service');
+  if (name === '') throw invalid('Service', 'name the service that gets the route');
+  const taker = await resolveService(control, request, name);
+  const all = ListServicesRequest.create();
+  const { services } = await control.listServices(all, callOptions(request));
+  const wish = { route: body.text('Route'), port: body.number('Port'), force: body.flag('Force') };
+  const { updates, result } = planMove(services, taker, wish);
+  await control
+    .moveRoutes(updates, callOptions(request))
+    .catch(olderLeader('that cannot move routes'));
+  return json(result);
+}
+
 export const edgeRoutes: Routes = [
   route('GET', '/shoal/v1/routes', list, {
     role: 'viewer',
     description: 'Lists the routes with their backends, certificates, traffic and errors.',
+  }),
+  route('POST', '/shoal/v1/routes/move', move, {
+    role: 'operator',
+    description: 'Gives `Route` to `Service`, optionally with `Port` and `Force`.',
   }),
   route('GET', '/shoal/v1/routes/ca', authority, {
     role: 'viewer',

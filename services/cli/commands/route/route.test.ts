@@ -45,6 +45,16 @@ function run(line: string, answers: Answers = listing): Promise<Outcome> {
   return shoal(line.split(' '), { answers });
 }
 
+test('route move: SERVICE:PORT → sent apart; each moved route is printed', async () => {
+  const Moved = ['a.test', 'a.test/api'].map((Route) => ({ Route, From: 'old' }));
+  const body = { ServiceName: 'web', Port: 81, Moved, CopiedLabels: [] };
+  const answers = { 'POST /shoal/v1/routes/move': { body } };
+  const { out, seen } = await run('route move a.test web:81', answers);
+  assert.deepEqual(seen[0]?.body, { Route: 'a.test', Service: 'web', Port: 81, Force: false });
+  assert.equal(out, 'a.test moved from old to web:81\na.test/api moved from old to web:81\n');
+  assert.match((await run('route move a.test web:http', answers)).err, /write SERVICE\[:PORT\]/);
+});
+
 describe('route ls', () => {
   test('a table → expiry in words; whole errors and problems of nodes below it', async () => {
     const { out, err } = await run('route ls');

@@ -17,6 +17,7 @@ import type { Context } from '../../context.ts';
 import { ellipsis } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { addRouteLogsCommand } from './logs.ts';
+import { addMoveCommand } from './move.ts';
 
 interface ListFlags extends ListOptions {
   readonly filter: readonly string[];
@@ -140,5 +141,6 @@ export function routeCommand(context: Context): Command {
     .examples('shoal route ca > routes-ca.pem')
     .action(() => printAuthority(context));
   addRouteLogsCommand(route, context);
+  addMoveCommand(route, context);
   return route;
 }

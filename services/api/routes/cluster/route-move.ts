@@ -1,0 +1,174 @@
+/** Plans `route move`: new specs for the services that lose or get routes. Pure. */
+import { explain, ShoalError } from '#lib/errors';
+import {
+  Annotations,
+  type MoveRoutesRequest,
+  type Service,
+  ServiceSpec,
+  UpdateServiceRequest,
+} from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
+import {
+  parseRoute,
+  type Route,
+  routeKey,
+  sharedPort,
+  wildcardOver,
+} from '#proto/model/edge/route';
+import { defaultPortOf } from '#proto/model/edge/routes';
+import { deepEqual } from '#proto/model/equal';
+import { portMax } from '#proto/model/limits';
+import { readStored } from '#proto/model/settings/read';
+import { allSettings, type Labels, type Setting, settings } from '#proto/model/settings/table';
+import { entriesOf } from '#proto/model/settings/values';
+import type { RouteMoveJson } from '#services/api-types/edge';
+
+export interface MoveWish {
+  /** `HOST` or `HOST/PATH`. */
+  readonly route: string;
+  /** Where the tasks of the new service listen; 0 for the default. */
+  readonly port: number;
+  /** Accepts the loss of protections and of a certificate. */
+  readonly force: boolean;
+}
+
+export interface MovePlan {
+  readonly updates: MoveRoutesRequest;
+  readonly result: RouteMoveJson;
+}
+
+interface Giver {
+  readonly service: Service;
+  readonly keys: readonly string[];
+}
+
+/** The settings that a route does not lose silently. */
+const guarded: readonly Setting[] = [settings.routeCertificate];
+
+function labelsOf({ spec }: Service): Labels {
+  return spec?.annotations?.labels ?? {};
+}
+
+function nameOf({ spec }: Service): string {
+  return spec?.annotations?.name ?? '';
+}
+
+function routesIn(labels: Labels): readonly Route[] {
+  return readStored(labels, settings.route);
+}
+
+function parseWish({ route: text, port }: MoveWish): Route {
+  let route: Route;
+  try {
+    route = parseRoute(text);
+  } catch (error) {
+    throw new ShoalError('invalid_argument', explain(error));
+  }
+  if (route.port !== undefined) {
+    const message = `the port belongs to the new service: write ${routeKey(route)} SERVICE:${route.port}`;
+    throw new ShoalError('invalid_argument', message);
+  }
+  if (Number.isInteger(port) && port >= 0 && port <= portMax) return route;
+  throw new ShoalError('invalid_argument', `port ${port} is not a number from 1 to ${portMax}`);
+}
+
+/** A host belongs to one stack, so it takes its paths along, and a wildcard the names below it. */
+function giversOf(services: readonly Service[], taker: Service, wanted: Route): Giver[] {
+  const givers = services.flatMap((service) => {
+    const isForeign = stackOf(service.spec?.annotations) !== stackOf(taker.spec?.annotations);
+    const isBelow = ({ host }: Route): boolean => [host, wildcardOver(host)].includes(wanted.host);
+    const keys = routesIn(labelsOf(service))
+      .filter((one) =>
+        isForeign && wanted.path === '' ? isBelow(one) : routeKey(one) === routeKey(wanted),
+      )
+      .map(routeKey);
+    return service.id === taker.id || keys.length === 0 ? [] : { service, keys };
+  });
+  if (givers.length > 0) return givers;
+  const key = routeKey(wanted);
+  if (routesIn(labelsOf(taker)).map(routeKey).includes(key)) {
+    throw new ShoalError('already_exists', `service ${nameOf(taker)} has route ${key} already`);
+  }
+  const advice = `add it with "shoal service update --route-add ${key} ${nameOf(taker)}"`;
+  throw new ShoalError('not_found', `no service has route ${key}: ${advice}`);
+}
+
+/** The entries that stay keep their notation. */
+function entriesWithout(labels: Labels, keys: readonly string[]): string[] {
+  const { name } = settings.route;
+  return entriesOf(labels[name]).filter(
+    (entry) => !routesIn({ [name]: entry }).some((route) => keys.includes(routeKey(route))),
+  );
+}
+
+/** The options go with the last route, as they do with `--route-rm`. */
+function labelsAfter({ service, keys }: Giver): Labels {
+  const { name } = settings.route;
+  const labels = labelsOf(service);
+  const rest = entriesWithout(labels, keys);
+  if (rest.length > 0) return { ...labels, [name]: rest.join(',') };
+  const gone = [name, ...allSettings.flatMap((one) => (one.needs === name ? one.name : []))];
+  return Object.fromEntries(Object.entries(labels).filter(([label]) => !gone.includes(label)));
+}
+
+/** A service without routes cannot be given options beforehand, so it takes those of the route. */
+function inheritedLabels(givers: readonly Giver[], taker: Service): Labels {
+  const [giver] = givers;
+  if (giver === undefined || givers.length > 1 || routesIn(labelsOf(taker)).length > 0) return {};
+  const isInherited = (label: string): boolean =>
+    guarded.some(({ name }) => name === label) && labelsOf(taker)[label] === undefined;
+  const labels = Object.entries(labelsOf(giver.service));
+  return Object.fromEntries(labels.filter(([label]) => isInherited(label)));
+}
+
+function refuseLosses({ service, keys }: Giver, taker: Service, next: Labels): void {
+  const before = labelsOf(service);
+  const lost = guarded
+    .filter((one) => before[one.name] && !deepEqual(readStored(before, one), readStored(next, one)))
+    .map(({ name }) => `${name}=${before[name]}`);
+  if (lost.length === 0) return;
+  throw new ShoalError(
+    'failed_precondition',
+    `route ${keys[0]} would lose ${lost.join(' and ')} of service ${nameOf(service)}: give ` +
+      `service ${nameOf(taker)} the same first, or add --force to move the route all the same`,
+  );
+}
+
+function updateOf(service: Service, labels: Labels): UpdateServiceRequest {
+  const { id: serviceId, meta, spec } = service;
+  const annotations = Annotations.create({ ...spec?.annotations, labels });
+  return UpdateServiceRequest.create({
+    serviceId,
+    serviceVersion: meta?.version,
+    spec: ServiceSpec.create({ ...spec, annotations }),
+  });
+}
+
+/** `services` are those that the user sees. */
+export function planMove(services: readonly Service[], taker: Service, wish: MoveWish): MovePlan {
+  const givers = giversOf(services, taker, parseWish(wish));
+  const own = labelsOf(taker);
+  const byDefault = defaultPortOf(taker.spec ?? ServiceSpec.create());
+  const ports = routesIn(own).map((route) => route.port ?? byDefault);
+  const port = wish.port || (sharedPort(ports) ?? byDefault);
+  const keys = [...new Set(givers.flatMap((giver) => giver.keys))];
+  const entries = [...entriesWithout(own, keys), ...keys.map((key) => `${key}:${port}`)];
+  const inherited = inheritedLabels(givers, taker);
+  const labels = { ...own, ...inherited, [settings.route.name]: entries.join(',') };
+  if (!wish.force) for (const giver of givers) refuseLosses(giver, taker, labels);
+  return {
+    updates: {
+      givers: givers.map((giver) => updateOf(giver.service, labelsAfter(giver))),
+      taker: updateOf(taker, labels),
+      volumeRights: undefined,
+    },
+    result: {
+      ServiceName: nameOf(taker),
+      Port: port,
+      Moved: givers.flatMap((giver) =>
+        giver.keys.map((Route) => ({ Route, From: nameOf(giver.service) })),
+      ),
+      CopiedLabels: Object.keys(inherited),
+    },
+  };
+}

@@ -1,0 +1,50 @@
+/** `shoal route move`: gives a route to another service without a failed request. */
+import type { RouteMoveJson } from '#services/api-types/edge';
+import { hasStatus } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+
+interface MoveFlags {
+  readonly force?: boolean;
+}
+
+function explainUnknownPath(error: unknown): never {
+  if (!hasStatus(error, 404) || !error.message.includes('page not found')) throw error;
+  throw new Error('this daemon cannot move routes: it needs Shoal 0.4.0 or newer', {
+    cause: error,
+  });
+}
+
+async function move(context: Context, route: string, to: string, flags: MoveFlags): Promise<void> {
+  const [, service, port = '0'] = /^([^:]+)(?::([1-9]\d{0,4}))?$/.exec(to) ?? [];
+  if (service === undefined) {
+    throw new Error(`${JSON.stringify(to)} is not a target: write SERVICE[:PORT], as in web:8080`);
+  }
+  const body = { Route: route, Service: service, Port: Number(port), Force: flags.force === true };
+  const { ServiceName, Port, Moved, CopiedLabels } = await context
+    .client()
+    .post<RouteMoveJson>('/shoal/v1/routes/move', { body })
+    .catch(explainUnknownPath);
+  for (const { Route, From } of Moved) {
+    context.print(`${Route} moved from ${From} to ${ServiceName}:${Port}\n`);
+  }
+  if (CopiedLabels.length > 0) {
+    context.note(`${ServiceName} also got the labels ${CopiedLabels.join(', ')}\n`);
+  }
+  context.note('If stack files define these services, change their labels before you deploy.\n');
+}
+
+export function addMoveCommand(route: ShoalCommand, context: Context): void {
+  route
+    .command('move')
+    .summary('Give a route to another service, without a failed request')
+    .description(
+      'Give a route to another service, without a failed request. A host that moves to ' +
+        'another stack takes all its paths along.',
+    )
+    .argument('<route>', 'HOST or HOST/PATH')
+    .argument('<service>', 'The running service that gets it, as SERVICE[:PORT]')
+    .option('--force', 'Move it even if it loses a protection or its certificate')
+    .examples('shoal route move wiki.example.com wiki_web:8000')
+    .action((from: string, to: string, flags: MoveFlags) => move(context, from, to, flags));
+}
