@@ -19,7 +19,8 @@ import { isTerminal, observedState } from '#proto/model/task-state';
 import { idlePeriodMs, publishDeadlineMs, recentMs, reconnectMs, retryMs } from './limits.ts';
 import { type EdgeAgent, type NodeEdgeStatus, NodeLink } from './node-link.ts';
 import { type Answer, type Publication, publicationOf } from './publication.ts';
-import { type EdgeObservations, hostnameOf } from './route-status.ts';
+import { hostnameOf } from './readiness.ts';
+import type { EdgeObservations } from './route-status.ts';
 import { type RouteHistory, TrafficTotals } from './traffic.ts';
 import { type EdgeState, servingStateOf, stateFor, updatesBetween } from './updates.ts';
 

@@ -1,4 +1,5 @@
 /** Lists the routes with their backends, certificates and traffic, and names their problems. Pure. */
+
 import { groupBy } from '#lib/collections';
 import type { ReadTx } from '#manager/store/types';
 import type { BackendFault } from '#proto/gen/shoal';
@@ -6,7 +7,6 @@ import {
   EdgeNodeStatus,
   type ListRoutesResponse,
   type Node,
-  NodeStatusState,
   RouteStatus,
   type RouteTraffic,
   type Service,
@@ -16,14 +16,18 @@ import {
 import { stackOf } from '#proto/model/access/roles';
 import { certificateProblemOf, certificateStatusOf } from '#proto/model/edge/certificates';
 import { servesRoutes } from '#proto/model/edge/edge-settings';
+import { isFallback } from '#proto/model/edge/fallback';
+import { optionNamesIn } from '#proto/model/edge/option-labels';
 import { portFor, routesOf, routingOf, type ServiceRoute } from '#proto/model/edge/routes';
 import type { TrafficSource } from '#proto/model/edge/traffic';
 import { problemRecords } from '#proto/model/problems';
 import { canaryCount, isSideBySide, isStandby } from '#proto/model/release/release';
 import { settings } from '#proto/model/settings/table';
 import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
+import { closureOf } from './closed-routes.ts';
 import type { NodeEdgeStatus } from './node-link.ts';
 import { listed } from './publication.ts';
+import { hostnameOf, isDown, isReady } from './readiness.ts';
 import type { RouteHistory } from './traffic.ts';
 
 /** What only the leader knows. */
@@ -41,12 +45,11 @@ export interface RouteListInput {
   desiredTasks(service: Service): number;
 }
 
-export function hostnameOf({ id, description }: Node): string {
-  return description?.hostname || id;
-}
-
-export const rivalError = 'not served: an older service has this host';
 export const unservedText = `no node serves routes: none with shoald 0.3.0 or newer meets ${settings.edgeConstraint.name}`;
+
+export function rivalErrorOf(route: ServiceRoute): string {
+  return `not served: an older service ${isFallback(route) ? 'is the fallback' : 'has this host'}`;
+}
 
 export function routeProblemId(serviceId: string, key: string): string {
   return `route/${serviceId}/${key}`;
@@ -133,8 +136,10 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
   const faults = ofNodes.faults.get(service.id) ?? [];
   const causeOf = (id: string): string => {
     const problem = problemRecords.get(view, id);
-    // It outlasts its cause by some seconds, and would contradict the number of backends.
-    return problem?.kind === 'route-down' ? '' : (problem?.cause ?? '');
+    // These outlast their causes by some seconds, and the list has its own words for them.
+    return ['route-down', 'route-closed'].includes(problem?.kind ?? '')
+      ? ''
+      : (problem?.cause ?? '');
   };
   const rivals = routingOf(view).rivals.get(service.id);
   return routesOf(service.spec).map((route) => {
@@ -144,14 +149,16 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
       serviceId: service.id,
       serviceName: service.spec?.annotations?.name ?? '',
       stack: stackOf(service.spec?.annotations),
+      options: isFallback(route) ? [] : optionNamesIn(service.spec?.annotations?.labels),
     });
     if (service.isHeld) return { ...common, error: 'not served: the service still runs in Docker' };
     // The other service may be of a stack that the user must not see.
-    if (rivals?.has(key)) return { ...common, error: rivalError };
+    if (rivals?.has(key)) return { ...common, error: rivalErrorOf(route) };
     const backends = ready.filter((task) => portFor(task, key) !== undefined);
     const isFaulty = (task: Task): boolean =>
       faults.some((fault) => fault.task === task && fault.port === portFor(task, key));
     const problems = [
+      closureOf(view, service, route)?.cause ?? '',
       ofNodes.shared,
       certificateProblemOf(view, host, nowMs) || causeOf(certificateProblemId(common.stack, host)),
       backends.length > 0
@@ -169,20 +176,11 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
   });
 }
 
-function isDown(node: Node | undefined): boolean {
-  return node?.status?.state === NodeStatusState.DOWN;
-}
-
 /** While both sides of a release get traffic, its canaries serve beside the replicas. */
 function withCanaries(service: Service, replicas: number): number {
   const percent = service.release?.percent ?? 0;
   if (!isSideBySide(service) || percent === 0 || percent === 100) return replicas;
   return replicas + canaryCount({ percent, holdMs: undefined }, replicas);
-}
-
-export function isReady(view: ReadTx, task: Task): boolean {
-  const runs = observedState(task) === TaskState.RUNNING && task.desiredState === TaskState.RUNNING;
-  return runs && !isDown(view.node.get(task.nodeId));
 }
 
 function whyNotReady(

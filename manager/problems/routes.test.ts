@@ -17,9 +17,11 @@ import {
 } from '#proto/gen/swarm';
 import { hostCertificates } from '#proto/model/edge/certificates';
 import { openProblems, severityText } from '#proto/model/problems';
+import type { Labels } from '#proto/model/settings/table';
 import { timestampOfMs } from '#proto/model/time';
 import { ProblemKeeper } from './keeper.ts';
 import { judgeRoutes } from './routes.ts';
+import { changeNode } from './testing/watch.ts';
 
 const host = 'shop.test';
 const dayMs = 86_400_000;
@@ -62,6 +64,19 @@ class Site extends TestCluster {
     return this.createService(name, { replicas, spec: { annotations } });
   }
 
+  /** Gives `web` these labels beside its route. */
+  label(more: Labels): Promise<void> {
+    const labels = { 'com.docker.stack.namespace': 'shop', 'shoal.route': host, ...more };
+    const annotations = Annotations.create({ name: 'web', labels });
+    return this.updateService('web', { spec: { annotations } });
+  }
+
+  describeNode(init: Partial<NodeDescription>): Promise<void> {
+    const edge = { haproxyVersion: '2.6' };
+    const description = NodeDescription.create({ hostname: 'n1', edge, ...init });
+    return changeNode(this.store, 'n1', { description });
+  }
+
   /** The node reports every 2 s. */
   async serve(seconds: number, report?: Report | ((second: number) => Report)): Promise<void> {
     for (let second = 0; second < seconds; second += 2) {
@@ -87,10 +102,7 @@ async function started(t: TestContext): Promise<Site> {
   const keeper = new ProblemKeeper({ store, clock, edge, log: nullLogger, voters: () => [] });
   t.after(() => Promise.all([site.stop(), keeper.stop()]));
   await site.addNodes('n1');
-  const description = NodeDescription.create({ hostname: 'n1', edge: { haproxyVersion: '2.6' } });
-  await store.update((tx) => {
-    tx.update('node', { ...must(tx.node.get('n1'), 'just added'), description });
-  });
+  await site.describeNode({ secretEnv: true });
   keeper.start();
   await site.deploy('web', 2, host);
   await site.serve(30);
@@ -230,4 +242,68 @@ test('route problems: sound routes with traffic → no task is read', async (t) 
   const reads = t.mock.method(view.task, 'where');
   assert.deepEqual(judgeRoutes({ view, nowMs: site.clock.now(), edge: site.edge }, new Set()), []);
   assert.equal(reads.mock.callCount(), 0);
+});
+
+const closures: readonly (readonly [string, Labels, RegExp])[] = [
+  ['an invalid label', { 'shoal.route.allow': 'office' }, /^closed: "office" is not .*route\.allow/],
+  ['a misspelt label', { 'shoal.route.user': 'staff' }, /did you mean shoal\.route\.users/],
+  [
+    'no secret with users',
+    { 'shoal.route.users': 'staff' },
+    /^closed: secret staff does not exist/,
+  ],
+  [
+    'a login without a route',
+    { 'shoal.route.auth': 'id.test/ask?a' },
+    /id\.test\/ask has no route$/,
+  ],
+];
+for (const [situation, labels, cause] of closures) {
+  test(`route problems: ${situation} → closed, with the cause in both lists`, async (t) => {
+    const site = await started(t);
+    await site.label(labels);
+    await site.serve(20);
+    assert.deepEqual(site.list, ['critical route-closed']);
+    assert.match(site.route.error, cause);
+    assert.equal(site.problems[0]?.cause, site.route.error);
+    await site.label({ 'shoal.route.limit': '9/s', 'shoal.route.log': 'false' });
+    await site.serve(20);
+    assert.deepEqual([site.list, site.route.error, site.route.options], [[], '', ['limit']]);
+  });
+}
+
+test('route problems: the login service has no task → closed; a route for another path is none', async (t) => {
+  const site = await started(t);
+  await site.deploy('other', 1, 'z.id.test/ask-me');
+  await site.deploy('login', 0, 'z.id.test/ask');
+  await site.label({ 'shoal.route.auth': 'z.id.test/ask/now' });
+  await site.serve(20);
+  assert.deepEqual(site.list, ['critical route-closed']);
+  assert.match(site.route.error, /login service z\.id\.test\/ask\/now has no ready task$/);
+  await site.updateService('login', { replicas: 1 });
+  await site.serve(30);
+  assert.deepEqual([site.list, site.route.error], [[], '']);
+});
+
+test('route problems: a node of 0.3.0 → named, if it would ignore an option that matters', async (t) => {
+  const site = await started(t);
+  await site.describeNode({});
+  await site.label({ 'shoal.route.compress': 'true' });
+  await site.serve(20);
+  assert.deepEqual(site.list, []);
+  await site.label({ 'shoal.route.limit': '9/s' });
+  await site.serve(20);
+  assert.deepEqual(site.list, ['critical route-closed']);
+  assert.equal(site.route.error, 'closed on n1: it needs shoald 0.4.0 or newer');
+});
+
+test('route problems: only a fallback → none for its certificate; others name it in words', async (t) => {
+  const site = await started(t);
+  await site.label({ 'shoal.route': '', 'shoal.route.fallback': 'true' });
+  await site.serve(30);
+  assert.deepEqual([site.list, site.route.error, site.route.readyBackends], [[], '', 2]);
+  await site.describeNode({});
+  await site.serve(20);
+  const names = site.problems.map(({ objectName }) => objectName).sort();
+  assert.deepEqual(names, ['fallback (HTTP)', 'fallback (HTTPS)']);
 });

@@ -2,14 +2,16 @@
  * Judges routes by what their clients get, and by their certificates and proxies. Pure. It reads the
  * tasks of a service only if something speaks against one of its routes.
  */
+
 import { groupBy } from '#lib/collections';
+import { closureOf } from '#manager/edge/closed-routes';
+import { isReady } from '#manager/edge/readiness';
 import {
   certificateProblemId,
   type EdgeObservations,
   edgeNodesOf,
   faultsOf,
-  isReady,
-  rivalError,
+  rivalErrorOf,
   routeProblemId,
   type TaskFault,
   unservedText,
@@ -28,6 +30,7 @@ import {
   type Task,
 } from '#proto/gen/swarm';
 import { certificateOf, certificateProblemOf } from '#proto/model/edge/certificates';
+import { routeTitle } from '#proto/model/edge/route-titles';
 import {
   isRoutedService,
   portFor,
@@ -134,7 +137,9 @@ function faultVerdict(name: string, faults: readonly TaskFault[], ready: number)
   const common = { severity: isPartial ? WARNING : CRITICAL, patienceMs: faultPatienceMs };
   if (kind === BackendFaultKind.TLS) {
     const cause = `${which}: port ${port} expects HTTPS, but routes send plain HTTP${others}`;
-    const hints = [hint('Let the program serve plain HTTP, and name that port in the route')];
+    const hints = [
+      hint('Send HTTPS to the tasks', 'service', 'update', '--route-protocol', 'https', name),
+    ];
     return { ...common, kind: 'route-errors', cause, hints };
   }
   const cause = `${which}: port ${port} accepts connections, but answers nothing${others}`;
@@ -143,15 +148,44 @@ function faultVerdict(name: string, faults: readonly TaskFault[], ready: number)
   return { ...common, kind: 'route-hangs', cause, hints, rootId: ids.node(task.nodeId) };
 }
 
+function isScaledToZero(service: Service): boolean {
+  return service.spec?.replicated !== undefined && desiredReplicas(service) === 0;
+}
+
+/** The routes of a service share their options. Those of the fallback come last. */
+function hasClosedRoute(view: ReadTx, service: Service): boolean {
+  const routes = routesOf(service.spec);
+  const samples = new Set([routes[0], routes.at(-1)]);
+  return [...samples].some((route) => route && closureOf(view, service, route) !== undefined);
+}
+
+function closedVerdict(
+  { view, failing }: Round,
+  service: Service,
+  route: ServiceRoute,
+): Verdict | 'undecided' | undefined {
+  const closure = closureOf(view, service, route);
+  if (closure === undefined) return undefined;
+  const { cause, help, login } = closure;
+  const verdict = { kind: 'route-closed', severity: CRITICAL, cause, hints: [hint(...help)] };
+  if (login === undefined || isScaledToZero(login)) return verdict;
+  const rootId = ids.tasks(login.id);
+  // A planned start or restart of the login service does not count.
+  return failing.has(rootId) ? { ...verdict, rootId } : 'undecided';
+}
+
 function verdictOn(
   round: Round,
   service: Service,
-  { key }: ServiceRoute,
+  route: ServiceRoute,
 ): Verdict | 'undecided' | undefined {
   const { view, failing } = round;
+  const { key } = route;
   const { objectName: name, stack = '' } = ofService(service);
   const down = { kind: 'route-down', severity: CRITICAL, hints: [seeRoutes] };
-  if (round.rivals.get(service.id)?.has(key)) return { ...down, cause: rivalError };
+  if (round.rivals.get(service.id)?.has(key)) return { ...down, cause: rivalErrorOf(route) };
+  const closed = closedVerdict(round, service, route);
+  if (closed !== undefined) return closed;
   const rootId = ids.tasks(service.id);
   const ready = view.task
     .where('service', service.id)
@@ -180,12 +214,14 @@ function verdictOn(
 }
 
 function judgeService(round: Round, service: Service): Symptom[] {
-  if (service.spec?.replicated !== undefined && desiredReplicas(service) === 0) return [];
+  if (isScaledToZero(service)) return [];
   return routesOf(service.spec).flatMap((route) => {
     const id = routeProblemId(service.id, route.key);
     const verdict = verdictOn(round, service, route);
     if (verdict === 'undecided') return undecided(id);
-    return verdict === undefined ? [] : symptom(id, ofRoute(service, route.key), verdict);
+    return verdict === undefined
+      ? []
+      : symptom(id, ofRoute(service, routeTitle(route.key)), verdict);
   });
 }
 
@@ -241,8 +277,8 @@ function judgeProxies(facts: RouteFacts): Symptom[] {
 /** `failing` has the ids of the symptoms of services. */
 export function judgeRoutes(facts: RouteFacts, failing: ReadonlySet<string>): Symptom[] {
   const { view, edge } = facts;
-  const { hosts, rivals } = routingOf(view);
-  if (hosts.size === 0) return [];
+  const { hosts, fallback, rivals } = routingOf(view);
+  if (hosts.size === 0 && fallback === undefined) return [];
   const histories = groupBy(edge.troubledRoutes(), ({ serviceId }) => serviceId);
   const faults = faultsOf(view, edge);
   const stateOf = stackStates(facts, failing);
@@ -254,7 +290,9 @@ export function judgeRoutes(facts: RouteFacts, failing: ReadonlySet<string>): Sy
   ]);
   const isSuspect = ({ id }: Service): boolean =>
     suspects.has(id) || (failing.size > 0 && failing.has(ids.tasks(id)));
-  const services = view.service.all().filter((one) => isSuspect(one) && isRoutedService(one));
+  const services = view.service
+    .all()
+    .filter((one) => isRoutedService(one) && (isSuspect(one) || hasClosedRoute(view, one)));
   return [
     ...services.flatMap((service) => judgeService(round, service)),
     ...[...hosts].flatMap(([host, [owner]]) => (owner ? judgeCertificate(facts, host, owner) : [])),

@@ -3595,6 +3595,8 @@ export interface RouteStatus {
   readonly error: string;
   /** The requests of the last minute, by revision. */
   readonly traffic: readonly RouteTraffic[];
+  /** The names of the route's options, such as `allow` for the label `shoal.route.allow`. */
+  readonly options: readonly string[];
 }
 export declare const RouteStatus: MessageType<RouteStatus>;
 export declare function createRouteStatus(init?: Partial<RouteStatus>): RouteStatus;

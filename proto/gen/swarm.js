@@ -9824,7 +9824,7 @@ export function readListRoutesResponse(r, end) {
 export const ListRoutesResponse = messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
 
 export function createRouteStatus(init) {
-  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, ...init };
+  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, options: emptyList, ...init };
 }
 export function writeRouteStatus(m, w) {
   if (m.host !== '') w.uint32(10).string(m.host);
@@ -9838,6 +9838,7 @@ export function writeRouteStatus(m, w) {
   if (m.certificate !== undefined) writeCertificateStatus(m.certificate, w.uint32(74).fork()).ldelim();
   if (m.error !== '') w.uint32(82).string(m.error);
   if (m.traffic !== emptyList) for (const v of m.traffic) writeRouteTraffic(v, w.uint32(90).fork()).ldelim();
+  if (m.options !== emptyList) for (const v of m.options) w.uint32(98).string(v);
   return w;
 }
 export function readRouteStatus(r, end) {
@@ -9887,6 +9888,10 @@ export function readRouteStatus(r, end) {
       }
       case 11: {
         m.traffic = withElement(m.traffic, readRouteTraffic(r, readEnd(r)));
+        break;
+      }
+      case 12: {
+        m.options = withElement(m.options, r.string());
         break;
       }
       default:

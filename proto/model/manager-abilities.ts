@@ -10,6 +10,7 @@ import { type ClusterView, hasAlerts, swarmLabels } from './alerts/records.ts';
 import { mountsWithBackups } from './backups/labels.ts';
 import { backupTargets } from './backups/targets.ts';
 import { usesCloudflare } from './edge/acme-settings.ts';
+import { hasFallback, optionName, optionNamesIn, optionSettings } from './edge/option-labels.ts';
 import { hasRoutes } from './edge/routes.ts';
 import { allowedIn, needsHostAccess, type PolicyView } from './host-access/policy.ts';
 import { httpCheckOf } from './http-check.ts';
@@ -43,6 +44,18 @@ interface Row<Name extends Ability> {
 function ignored(what: string): string {
   return `: ${what}, which its version would ignore`;
 }
+
+/** Nodes that serve routes must know these, too. */
+const routeFeatures: Row<Ability>['features'] = {
+  'the fallback for unknown hosts': hasFallback,
+  ...Object.fromEntries(
+    [...optionSettings.map(optionName), 'https'].map((name) => [
+      `the route option ${name}`,
+      (spec: ServiceSpec) =>
+        hasRoutes(spec) && optionNamesIn(spec.annotations?.labels).includes(name),
+    ]),
+  ),
+};
 
 const abilities: { readonly [Name in Ability]: Row<Name> } = {
   // Such a leader would assign tasks to nodes that run them without their settings.
@@ -89,13 +102,14 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
     },
   },
   // Such a leader would assign tasks to nodes that start them without their passwords or checks,
-  // and send no alerts.
+  // serve routes without their protections, and send no alerts.
   knowsSecretEnv: {
     olderVersion: 'a version before 0.4.0',
     isLackedBy: ({ description }) => description !== undefined && !description.secretEnv,
     features: {
       'secrets as variables': ({ task }) => hasSecretEnv(task),
       'an HTTP health check': ({ task }) => httpCheckOf(task?.container) !== undefined,
+      ...routeFeatures,
     },
     obstacles: {
       alerts: (view) => hasAlerts(swarmLabels(view)) && ignored('the swarm has alerts'),
@@ -126,6 +140,13 @@ export function addedNeeds(spec: ServiceSpec | undefined, before?: ServiceSpec):
       .filter(([, isIn]) => spec !== undefined && isIn(spec) && !(before && isIn(before)))
       .map(([feature]) => ({ feature, ability, olderVersion }));
   });
+}
+
+/** Those of `addedNeeds` that concern the proxies of the nodes. */
+export function addedRouteFeatures(spec: ServiceSpec, before?: ServiceSpec): string[] {
+  return addedNeeds(spec, before).flatMap(({ feature }) =>
+    feature in routeFeatures ? feature : [],
+  );
 }
 
 /** Throws while a manager, or a node that is becoming one, lacks it. `what` begins the message. */

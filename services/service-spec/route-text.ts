@@ -1,17 +1,27 @@
 /** Describes routes in words, for the command line and the dashboard. */
+import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
+import { routeTitle } from '#proto/model/edge/route-titles';
 import type { EdgeNodeJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
 
 /** The nodes that are named for one problem. */
 const nodesMax = 4;
 
-/** `HOST` or `HOST/PATH`. */
+/** `HOST`, `HOST/PATH`, or words for the fallback. */
 export function routeName({ Host, Path }: Pick<RouteJson, 'Host' | 'Path'>): string {
-  return Host + Path;
+  return routeTitle(Host + Path);
 }
 
-/** `swarm`, `acme (HOST)`, `secret (NAME)` or `none`. */
-export function issuerText({ Certificate }: RouteJson): string {
-  if (Certificate === undefined) return 'none';
+export function isFallbackRoute({ Host }: RouteJson): boolean {
+  return isFallback({ host: Host });
+}
+
+export function optionsText(route: RouteJson): string {
+  return isFallbackRoute(route) ? 'gets all other hosts' : (route.Options ?? []).join(', ');
+}
+
+/** `swarm`, `acme (HOST)`, `secret (NAME)` or `none`. The fallback has `its own`. */
+export function issuerText({ Host, Certificate }: RouteJson): string {
+  if (Certificate === undefined) return Host === fallbackHosts.https ? 'its own' : 'none';
   const { Issuer, Source } = Certificate;
   return Source === undefined ? Issuer : `${Issuer} (${Source})`;
 }

@@ -1,4 +1,5 @@
 /** Checks the secrets and settings that the certificates of routes come from. */
+
 import { explain, ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { type Bundle, readCertificates } from '#lib/tls/bundle';
@@ -6,6 +7,7 @@ import type { ReadTx } from '#manager/store/types';
 import type { ClusterSpec, Secret, Service, ServiceSpec } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { readAcmeSettings } from '#proto/model/edge/acme-settings';
+import { namedRoutesOf } from '#proto/model/edge/option-labels';
 import { certificateSecretOf, routedHosts, routesOf } from '#proto/model/edge/routes';
 import { bundleIn, secretCertificate, secretNamed } from '#proto/model/edge/secret-certificate';
 import { invalidLabel } from '#proto/model/settings/read';
@@ -27,16 +29,25 @@ function validityProblem(name: string, bundle: Bundle, nowMs: number): string | 
   return `${subject} is not valid before ${time(bundle.notBeforeMs)}`;
 }
 
+/** A stack file names its secrets without the stack, but a label cannot. */
+export function shortNameProblem(
+  view: ReadTx,
+  spec: ServiceSpec,
+  name: string,
+): string | undefined {
+  const full = `${stackOf(spec.annotations)}_${name}`;
+  if (secretNamed(view, name) !== undefined || secretNamed(view, full) === undefined)
+    return undefined;
+  return `secret ${name} does not exist: write its full name, ${full}`;
+}
+
 function hostProblem(
   view: ReadTx,
   spec: ServiceSpec,
   { name, host, nowMs }: { name: string; host: string; nowMs: number },
 ): string | undefined {
   const stack = stackOf(spec.annotations);
-  if (secretNamed(view, name) === undefined && secretNamed(view, `${stack}_${name}`)) {
-    return `secret ${name} does not exist: write its full name, ${stack}_${name}`;
-  }
-  const content = secretCertificate(view, name, host);
+  const content = shortNameProblem(view, spec, name) ?? secretCertificate(view, name, host);
   if (typeof content === 'string') return content;
   for (const { spec: other } of routedHosts(view).get(host) ?? []) {
     const theirs = certificateSecretOf(other) ?? name;
@@ -59,7 +70,7 @@ export function refuseBadRouteCertificate(
   const name = certificateSecretOf(spec);
   if (name === undefined) return;
   const checked = certificateSecretOf(before) === name ? routesOf(before) : [];
-  for (const host of new Set(routesOf(spec).map((route) => route.host))) {
+  for (const host of new Set(namedRoutesOf(spec).map((route) => route.host))) {
     if (checked.some((route) => route.host === host)) continue;
     const problem = hostProblem(view, spec, { name, host, nowMs });
     if (problem !== undefined) throw invalidLabel(settings.routeCertificate.name, problem);

@@ -13,6 +13,7 @@ import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { refuseBadReplacement, refuseUsedForCertificates } from './certificate-checks.ts';
 import { refuseBadDnsSecret } from './dns-secret-checks.ts';
 import { DataObjects } from './objects.ts';
+import { refuseBadUsersReplacement, refuseUsedForUsers } from './users-checks.ts';
 
 type Verb = 'get' | 'create' | 'update' | 'remove';
 type DataMethods = `${Verb}${'Secret' | 'Config'}` | 'listSecrets' | 'listConfigs';
@@ -24,10 +25,12 @@ export function dataHandlers(deps: ControlDeps): Pick<ControlHandlers, DataMetho
     beforeReplace: (view, next) => {
       refuseBadReplacement(view, next, clock.now());
       refuseBadDnsSecret(view, next);
+      refuseBadUsersReplacement(view, next);
       refuseBadAlertSecret(view, next);
     },
     beforeRemove: (view, secret) => {
       refuseUsedForCertificates(view, secret);
+      refuseUsedForUsers(view, secret);
       refuseUsedByTargets(view, secret);
       refuseUsedForAlerts(view, secret);
     },

@@ -2,6 +2,7 @@
  * The rules that a valid spec (`validateServiceSpec`) must meet before a service gets it. Each rule
  * says for each cause of a change whether it applies, or else why not.
  */
+
 import { must } from '#lib/assert';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
@@ -9,6 +10,7 @@ import type { Service, ServiceSpec } from '#proto/gen/swarm';
 import { addedNeeds, requireOfManagers } from '#proto/model/manager-abilities';
 import { openRelease } from '#proto/model/release/release';
 import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
+import { refuseBadUsers } from '../data/users-checks.ts';
 import { refuseAgainstPolicy } from '../policy.ts';
 import type { ControlDeps } from '../types.ts';
 import { refuseMissingTarget } from './backup-target.ts';
@@ -17,6 +19,7 @@ import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
 import { refuseMissingData } from './references.ts';
+import { refuseForeignLogins, refuseOlderEdges } from './route-options.ts';
 import { type RouteChange, refuseBadRoutes, refuseWithoutProxy } from './routes.ts';
 import { refuseUnsupported } from './supported.ts';
 import { refuseChangedVolumeOptions } from './volume-options.ts';
@@ -56,6 +59,7 @@ const imported = 'the import has checked it';
 const alone = 'the import sees no other service';
 const held = 'a held service does not use it, and it can be set up before the move';
 const unreported = 'the nodes that still run Docker have not reported this to Shoal';
+const byAdmin = 'only admins take a swarm over';
 const noneOlder = 'a takeover admits no such manager';
 
 /** In the order in which they run. The rules after `networks` get a spec with the ids of networks. */
@@ -121,6 +125,18 @@ const rules = {
   },
   proxy: {
     check: ({ view, spec, stored }) => refuseWithoutProxy(view, spec, stored?.spec),
+    on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
+  },
+  olderEdges: {
+    check: ({ view, spec, stored }) => refuseOlderEdges(view, spec, stored?.spec),
+    on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
+  },
+  logins: {
+    check: (change) => refuseForeignLogins(change.view, change),
+    on: { create, update, restore, rollback: unlessAbort, importing: byAdmin, sync: byAdmin },
+  },
+  routeUsers: {
+    check: ({ view, spec, stored }) => refuseBadUsers(view, spec, stored?.spec),
     on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
   },
   routeCertificate: {

@@ -1,4 +1,5 @@
 /** Routes need the TCP ports 80 and 443 of the nodes that serve them, so no service may publish these. */
+
 import { ShoalError, unlessInvalid } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import {
@@ -12,6 +13,7 @@ import {
 import { stackOf } from '#proto/model/access/roles';
 import { nodeMatches, parseConstraints } from '#proto/model/constraint';
 import { servesRoutes } from '#proto/model/edge/edge-settings';
+import { hasFallback } from '#proto/model/edge/option-labels';
 import { hasRoutes, httpPort, httpsPort, isRoutedService } from '#proto/model/edge/routes';
 import { isMesh } from '#proto/model/network';
 import { refuseNew } from '#proto/model/validate/common';
@@ -40,17 +42,31 @@ function takenPorts(view: ReadTx, cluster: WithSpec, spec: ServiceSpec | undefin
   );
 }
 
-function remedyFor(port: PortConfig): string {
-  return isMesh(port)
-    ? 'give it a route instead, or publish another port'
-    : 'give it a route instead, or keep it away from the nodes that serve routes with ' +
-        '--constraint and "shoal swarm update --edge-constraint"';
+function remedyFor(port: PortConfig, name: string | undefined): string {
+  const other = isMesh(port)
+    ? 'publish another port'
+    : 'keep it away from the nodes that serve routes with --constraint and ' +
+      '"shoal swarm update --edge-constraint"';
+  const behind = `If it is a proxy, "shoal route fallback ${name}" puts it behind the routes`;
+  return `give it a route instead, or ${other}. ${behind}`;
+}
+
+function ownRemedy(port: PortConfig, spec: ServiceSpec, stored: ServiceSpec | undefined): string {
+  const name = spec.annotations?.name;
+  const command = `"shoal route fallback ${name}"`;
+  if (hasFallback(stored)) {
+    return `it is behind the edge as the fallback; ${command} prints what its stack file needs`;
+  }
+  if (hasFallback(spec))
+    return `the fallback needs no published port; ${command} makes all changes`;
+  return hasRoutes(spec) ? 'its routes need no published port' : remedyFor(port, name);
 }
 
 /** Only admins are told about services of other stacks. */
 export function* edgePortRefusals(
   view: ReadTx,
   spec: ServiceSpec,
+  stored: ServiceSpec | undefined,
   isOther: (service: Service) => boolean,
   namesOthers: boolean,
 ): Generator<ShoalError> {
@@ -58,11 +74,10 @@ export function* edgePortRefusals(
   const name = spec.annotations?.name;
   for (const port of takenPorts(view, cluster, spec)) {
     if (!hasRoutes(spec) && !view.service.all().filter(isOther).some(isRoutedService)) break;
-    const remedy = hasRoutes(spec) ? 'its routes need no published port' : remedyFor(port);
     yield new ShoalError(
       'failed_precondition',
       `service ${name} cannot publish port ${port.publishedPort}: routes need ${edgePorts} of ` +
-        `the nodes; ${remedy}`,
+        `the nodes; ${ownRemedy(port, spec, stored)}`,
     );
   }
   if (!hasRoutes(spec)) return;
@@ -71,11 +86,12 @@ export function* edgePortRefusals(
     const [port] = takenPorts(view, cluster, other);
     if (port === undefined) continue;
     const isKnown = namesOthers || stackOf(other?.annotations) === stackOf(spec.annotations);
+    const remedy = isKnown ? remedyFor(port, other?.annotations?.name) : 'ask an admin';
     const who = isKnown ? `service ${other?.annotations?.name}` : 'a service of another stack';
     yield new ShoalError(
       'failed_precondition',
       `service ${name} cannot have routes: they need ${edgePorts} of the nodes, and ${who} ` +
-        `publishes port ${port.publishedPort}; ${isKnown ? remedyFor(port) : 'ask an admin'}`,
+        `publishes port ${port.publishedPort}; ${remedy}`,
     );
   }
 }

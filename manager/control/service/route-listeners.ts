@@ -2,8 +2,10 @@
  * Refuses an update that would route requests to a port on which the running tasks do not listen. A
  * new task waits for its ports before it gets requests, but one that continues gets them at once.
  */
+
 import { ShoalError } from '#lib/errors';
 import { NodeStatusState, type Service, type ServiceSpec, type Task } from '#proto/gen/swarm';
+import { routeTitle } from '#proto/model/edge/route-titles';
 import { routesOf } from '#proto/model/edge/routes';
 import { isServing } from '#proto/model/release/transitions';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
@@ -48,7 +50,7 @@ export async function refuseClosedPorts(
     if (route === undefined) return;
     throw new ShoalError(
       'failed_precondition',
-      `service ${spec?.annotations?.name} cannot have route ${route.key}: task ${taskName(task)} ` +
+      `service ${spec?.annotations?.name} cannot have route ${routeTitle(route.key)}: task ${taskName(task)} ` +
         `does not listen on port ${route.port}: ` +
         (answer?.advice || 'try again when it does, or add --force to replace the tasks'),
     );

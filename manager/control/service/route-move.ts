@@ -3,6 +3,7 @@
  * change in one transaction, so no version of the gateway table has the routes without backends.
  */
 import { ShoalError } from '#lib/errors';
+import { isReady } from '#manager/edge/readiness';
 import { changesPerTransactionMax } from '#manager/loop/leader-loop';
 import type { WriteTx } from '#manager/store/types';
 import {
@@ -14,7 +15,6 @@ import {
 } from '#proto/gen/swarm';
 import { routePortsOf } from '#proto/model/edge/routes';
 import { isStandby, openRelease } from '#proto/model/release/release';
-import { isReady } from '../../edge/route-status.ts';
 import { requireStored } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
 import { hasSameContainer } from './release.ts';

@@ -12,8 +12,10 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
+import { isFallback } from '#proto/model/edge/fallback';
 import { HostClaims, type Rival } from '#proto/model/edge/host-claims';
 import { rivalKeysOf } from '#proto/model/edge/host-index';
+import { hasFallback } from '#proto/model/edge/option-labels';
 import { routeKey } from '#proto/model/edge/route';
 import {
   certificateSecretOf,
@@ -23,6 +25,7 @@ import {
 } from '#proto/model/edge/routes';
 import { attachmentsOf, driverOf, networkName } from '#proto/model/network';
 import { stableSpecOf } from '#proto/model/release/release';
+import { settings } from '#proto/model/settings/table';
 import { updateConfigOf } from '#proto/model/spec-defaults';
 import { refuseNew } from '#proto/model/validate/common';
 import { edgePortRefusals } from './edge-ports.ts';
@@ -51,7 +54,7 @@ function* refusalsOf(
   { stored, rights, ignores }: RouteChange,
 ): Generator<ShoalError> {
   const isOther = (one: Service): boolean => one.id !== stored?.id && !ignores?.(one);
-  yield* edgePortRefusals(view, spec, isOther, rights === undefined);
+  yield* edgePortRefusals(view, spec, stored?.spec, isOther, rights === undefined);
   if (!hasRoutes(spec)) return;
   yield* networkRefusals(view, spec);
   const related = mayShareHostWith(view, spec).filter(isOther);
@@ -76,7 +79,7 @@ function* networkRefusals(view: ReadTx, spec: ServiceSpec): Generator<ShoalError
 }
 
 /** The spec that the leader may restore without asking anyone. */
-function fallbackOf(service: Service): ServiceSpec | undefined {
+export function restorableSpecOf(service: Service): ServiceSpec | undefined {
   const mayRollBack =
     service.updateStatus?.state === UpdateStatusUpdateState.UPDATING &&
     updateConfigOf(service.spec).failureAction === UpdateConfigFailureAction.ROLLBACK;
@@ -98,18 +101,25 @@ function* hostRefusals(
   const claims = new HostClaims();
   for (const other of others) {
     // Within a stack, a route may pass to another service while its former one is still updated.
-    const kept = stackOf(other.spec?.annotations) === stack ? [] : routesOf(fallbackOf(other));
+    const kept =
+      stackOf(other.spec?.annotations) === stack ? [] : routesOf(restorableSpecOf(other));
     for (const route of [...kept, ...routesOf(other.spec)]) claims.add(other, route);
   }
   for (const route of routesOf(spec)) {
     const rival = claims.rivalOf(stack, route);
     if (rival === undefined) continue;
-    const what = `service ${nameOf(spec)} cannot have route ${route.key}`;
-    yield new ShoalError(
-      'failed_precondition',
-      `${what}: ${rivalReason(spec, rival, namesOthers)}`,
-    );
+    const why = isFallback(route)
+      ? `be the fallback: ${secondFallbackReason(rival)}`
+      : `have route ${route.key}: ${rivalReason(spec, rival, namesOthers)}`;
+    yield new ShoalError('failed_precondition', `service ${nameOf(spec)} cannot ${why}`);
   }
+}
+
+function secondFallbackReason({ service: { spec } }: Rival): string {
+  const start = `a swarm has only one, and that is service ${nameOf(spec)}`;
+  return hasFallback(spec)
+    ? `${start}; remove its label ${settings.routeFallback.name} first`
+    : `${start}, until its update can no longer be rolled back`;
 }
 
 function rivalReason(spec: ServiceSpec, rival: Rival, namesOthers: boolean): string {

@@ -1,7 +1,10 @@
 /** Validates the routes of a service together, and warns about those that may not work. */
+
 import { PortConfigProtocol, type ServiceSpec, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
+import { namedRoutesOf } from '../edge/option-labels.ts';
+import { isProtected, optionsOf, readOptions } from '../edge/options.ts';
 import { routeKey } from '../edge/route.ts';
-import { defaultPortOf, hasRoutes, httpsPort, routesOf } from '../edge/routes.ts';
+import { defaultPortOf, hasRoutes, httpsPort } from '../edge/routes.ts';
 import { isOrderOpen, whyNoOverlap } from '../edge/update-order.ts';
 import { releasePolicyOf } from '../release/release.ts';
 import { isJob } from '../revision/iteration.ts';
@@ -12,18 +15,62 @@ import { replicasOf, serviceModeOf, updateConfigOf } from '../spec-defaults.ts';
 /** Throws `invalid_argument` with the label. */
 export function validateRoutes(spec: ServiceSpec): void {
   const { name } = settings.route;
-  const keys = read(spec.annotations?.labels, settings.route).map(routeKey);
+  const labels = spec.annotations?.labels;
+  const keys = read(labels, settings.route).map(routeKey);
   if (keys.length > 0 && isJob(spec)) {
     throw invalidLabel(name, 'a job cannot have routes, because its tasks end');
   }
+  if (isJob(spec) && read(labels, settings.routeFallback) !== undefined) {
+    const reason = 'a job cannot be the fallback, because its tasks end';
+    throw invalidLabel(settings.routeFallback.name, reason);
+  }
   const twice = keys.find((key, at) => keys.indexOf(key) < at);
-  if (twice === undefined) return;
-  throw invalidLabel(name, `route ${twice} is given twice: a route leads to one port`);
+  if (twice !== undefined) {
+    throw invalidLabel(name, `route ${twice} is given twice: a route leads to one port`);
+  }
+  const { canonical } = readOptions(labels).options;
+  if (canonical === '' || namedRoutesOf(spec).some(({ host }) => host === canonical)) return;
+  throw invalidLabel(
+    settings.routeCanonical.name,
+    `service ${spec.annotations?.name} would have no route for ${canonical}: name one of its hosts`,
+  );
 }
 
 export function routeWarnings(spec: ServiceSpec): string[] {
   if (!hasRoutes(spec)) return [];
-  return [...guessedPortWarnings(spec), ...tlsPortWarnings(spec), ...orderWarnings(spec)];
+  return [
+    ...guessedPortWarnings(spec),
+    ...tlsPortWarnings(spec),
+    ...optionWarnings(spec),
+    ...orderWarnings(spec),
+  ];
+}
+
+function optionWarnings(spec: ServiceSpec): string[] {
+  const { options, usersSecret } = optionsOf(spec) ?? {};
+  const routes = namedRoutesOf(spec);
+  if (options === undefined || routes.length === 0) return [];
+  const warnings: string[] = [];
+  const bypass = spec.endpoint?.ports.find(
+    ({ protocol, targetPort }) =>
+      protocol === PortConfigProtocol.TCP && routes.some(({ port }) => port === targetPort),
+  );
+  if (bypass !== undefined && (usersSecret !== undefined || isProtected(options))) {
+    warnings.push(
+      `port ${bypass.targetPort} is published, and its clients pass none of the protections of ` +
+        `the routes: remove it with --publish-rm ${bypass.targetPort}`,
+    );
+  }
+  if ((usersSecret ?? options.authHost) !== '' && routes[0]?.allowsHttp) {
+    warnings.push(
+      `with ${settings.routeHttp.name}=serve, passwords and sessions can travel without TLS: ` +
+        'use --route-http redirect',
+    );
+  }
+  if (options.strip && routes.every(({ path }) => path === '')) {
+    warnings.push(`${settings.routeStrip.name} does nothing, because no route has a path`);
+  }
+  return warnings;
 }
 
 function guessedPortWarnings(spec: ServiceSpec): string[] {
@@ -42,11 +89,11 @@ function guessedPortWarnings(spec: ServiceSpec): string[] {
 }
 
 function tlsPortWarnings(spec: ServiceSpec): string[] {
-  const route = routesOf(spec).find(({ port }) => port === httpsPort);
-  if (route === undefined) return [];
+  const route = namedRoutesOf(spec).find(({ port }) => port === httpsPort);
+  if (route === undefined || optionsOf(spec)?.options.isTls) return [];
   return [
     `route ${route.key} sends requests without TLS to port ${httpsPort} of the tasks: ` +
-      'name the port on which they speak plain HTTP',
+      'add --route-protocol https, or name the port on which they speak plain HTTP',
   ];
 }
 

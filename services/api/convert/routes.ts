@@ -37,6 +37,7 @@ function trafficJson(traffic: RouteTraffic) {
 
 function routeJson(route: RouteStatus) {
   return {
+    /** `*:80` and `*:443` stand for the fallback, which gets all hosts without a route. */
     Host: route.host,
     /** Empty for the whole host. */
     Path: route.path,
@@ -46,6 +47,7 @@ function routeJson(route: RouteStatus) {
     Stack: route.stack,
     ReadyBackends: route.readyBackends,
     DesiredBackends: route.desiredBackends,
+    ...(route.options.length > 0 && { Options: route.options }),
     // Absent until the host has a certificate.
     ...ifSet('Certificate', route.certificate && certificateJson(route.certificate)),
     // What keeps the route from working as asked.

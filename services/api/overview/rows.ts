@@ -1,4 +1,5 @@
 /** Converts the objects of the store to the rows of the overview. */
+
 import type { Objects, ReadTx } from '#manager/store/types';
 import {
   type Config,
@@ -13,6 +14,7 @@ import {
   type TaskSpec,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { routeTitle } from '#proto/model/edge/route-titles';
 import { routesOf } from '#proto/model/edge/routes';
 import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
 import { followStatusOf } from '#proto/model/images/follow';
@@ -97,7 +99,7 @@ function serviceRow(service: Service): ServiceRow {
   const { spec, updateStatus, endpoint } = service;
   const container = spec?.task?.container;
   const mode = serviceModeOf(spec);
-  const routes = routesOf(spec).map(({ key }) => key);
+  const routes = routesOf(spec).map(({ key }) => routeTitle(key));
   const volumes = volumeSources(spec?.task).filter((source) => !isTemplate(source));
   const uses = new Set([
     ...attachmentsOf(spec?.task, spec).map(({ target }) => target),

@@ -1,14 +1,24 @@
 /** The routes, the release and the followed image of a service in `service inspect --pretty`. */
-import { settings } from '#proto/model/settings/table';
+import { optionName, optionSettings } from '#proto/model/edge/option-labels';
+import { readStored } from '#proto/model/settings/read';
+import { type Setting, settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { figuresText, stepText } from '#services/service-spec/release-text';
 import { ago } from './human.ts';
-import { block, lines, section } from './pretty.ts';
+import { block, type Line, lines, section } from './pretty.ts';
 
 export function prettyRoutes({ Spec: { Labels = {} } }: ServiceJson): string {
   const routes = entriesOf(Labels[settings.route.name]);
-  if (routes.length === 0) return '';
+  const ports = readStored(Labels, settings.routeFallback);
+  const fallback = lines([
+    [
+      'Fallback',
+      ports &&
+        `gets all hosts without a route: HTTP on port ${ports.http}, HTTPS on ${ports.https}`,
+    ],
+  ]);
+  if (routes.length === 0) return fallback;
   const { routeProtocol, routeHttp, routeCertificate, routeDrain } = settings;
   const details = lines(
     [
@@ -16,10 +26,19 @@ export function prettyRoutes({ Spec: { Labels = {} } }: ServiceJson): string {
       ['Without TLS', Labels[routeHttp.name] ?? routeHttp.initial],
       ['Certificate', Labels[routeCertificate.name] && `secret ${Labels[routeCertificate.name]}`],
       ['Drain', Labels[routeDrain.name] ?? routeDrain.initial],
+      ...optionSettings.map((setting) => optionLine(setting, Labels[setting.name])),
     ],
     ' ',
   );
-  return section('Routes', routes.map((route) => ` ${route}\n`).join('') + details);
+  return section('Routes', routes.map((route) => ` ${route}\n`).join('') + details) + fallback;
+}
+
+function optionLine(setting: Setting, value: string | undefined): Line {
+  const title = optionName(setting)
+    .replace(/^./, (first) => first.toUpperCase())
+    .replace('-', ' ');
+  const text = value?.trim().replace(/\s*[\r\n]\s*/g, ' | ');
+  return [title, text && setting === settings.routeUsers ? `secret ${text}` : text];
 }
 
 export function prettyRelease({ ReleaseStatus: release }: ServiceJson, nowMs: number): string {

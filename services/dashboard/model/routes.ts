@@ -1,13 +1,15 @@
 /** Sums up routes and the steps of a release. */
+
 import type { ReleaseJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
 import { holdText, isBlueGreen } from '#services/service-spec/release-text';
+import { isFallbackRoute } from '#services/service-spec/route-text';
 import { type ProblemList, worstHealth } from './problems.ts';
 import { ageText, dueText } from './text.ts';
 import type { Health, Tone } from './tone.ts';
 
-/** Undefined for a wildcard, which is not an address. */
+/** Undefined for a wildcard and for the fallback, which are not addresses. */
 export function routeUrl(route: string): string | undefined {
-  return route.startsWith('*') ? undefined : `https://${route}`;
+  return /^\*| /.test(route) ? undefined : `https://${route}`;
 }
 
 /** Its worst listed problem, or else its state. */
@@ -15,7 +17,8 @@ export function routeHealth(problems: ProblemList, route: RouteJson): Health {
   const listed = worstHealth(problems.ofRoute(route));
   if (listed !== undefined) return listed;
   if (route.ReadyBackends === 0) return { label: 'No backend', tone: 'idle' };
-  if (route.Certificate === undefined) return { label: 'Starting', tone: 'busy' };
+  if (route.Certificate === undefined && !isFallbackRoute(route))
+    return { label: 'Starting', tone: 'busy' };
   return route.Error === undefined ? problems.sound('Serving') : { label: 'Serving', tone: 'idle' };
 }
 

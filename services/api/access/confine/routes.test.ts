@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { createTestStore } from '#manager/store/testing/test-store';
 import {
   Annotations,
   EdgeNodeStatus,
@@ -13,7 +15,7 @@ import {
   UserSpec,
 } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
-import { certificateObjections, ownRoutes } from './routes.ts';
+import { ownRoutes, routeSecretObjections } from './routes.ts';
 
 const olga = UserSpec.create({ role: 'operator', stacks: ['shop'], shared: ['secret:edge_tls'] });
 
@@ -54,8 +56,11 @@ test("routes: an operator names a certificate → own, shared, or an admin's for
     const labels = { 'shoal.route': routes, 'shoal.route.certificate': secret };
     return ServiceSpec.create({ annotations: Annotations.create({ labels }) });
   };
+  const { view } = createTestStore(new FakeClock());
   const objection = async (spec: ServiceSpec, before?: ServiceSpec): Promise<string> =>
-    (await certificateObjections({ user: olga, spec, before, control: { listSecrets } })).join();
+    (
+      await routeSecretObjections({ user: olga, spec, before, control: { listSecrets }, view })
+    ).join();
   assert.equal(await objection(specOf('a.test', 'shop_tls')), '');
   assert.equal(await objection(specOf('a.test', 'edge_tls')), '');
   const foreign = specOf('a.test', 'bank_tls');

@@ -1,4 +1,5 @@
-/** What a viewer or operator sees of routes, and which certificates their routes may use. */
+/** What a viewer or operator sees of routes, and which secrets their routes may use. */
+
 import type { CallOptions } from '#lib/rpc/types';
 import {
   type ListRoutesResponse,
@@ -7,9 +8,15 @@ import {
   type UserSpec,
 } from '#proto/gen/swarm';
 import { coversStack } from '#proto/model/access/roles';
+import type { ClusterView } from '#proto/model/alerts/records';
+import { hasFallback } from '#proto/model/edge/option-labels';
+import { optionsOf } from '#proto/model/edge/options';
 import { certificateSecretOf, routesOf } from '#proto/model/edge/routes';
+import { settings } from '#proto/model/settings/table';
+import type { ResourceView } from '#proto/model/stored/stored-kind';
 import type { Control } from '../../routes/cluster/control.ts';
 import { mayUse } from './service-spec.ts';
+import { swarmUseOf } from './swarm-secrets.ts';
 
 /** The problem of a node may name the routes of any stack. */
 export function ownRoutes(user: UserSpec, response: ListRoutesResponse): ListRoutesResponse {
@@ -22,30 +29,47 @@ export function ownRoutes(user: UserSpec, response: ListRoutesResponse): ListRou
   };
 }
 
-interface CertificateFacts {
+interface SecretFacts {
   readonly user: UserSpec;
   readonly spec: ServiceSpec;
   readonly before: ServiceSpec | undefined;
   /** Without any limits. */
   readonly control: Pick<Control, 'listSecrets'>;
+  readonly view: ResourceView & ClusterView;
 }
 
+const secretUses: Readonly<Record<string, (spec: ServiceSpec | undefined) => string | undefined>> =
+  {
+    'the certificate': certificateSecretOf,
+    'the users of': (spec) => optionsOf(spec)?.usersSecret,
+  };
+
 /**
- * An operator can keep the secret that an admin has named, but cannot use it for further hosts. A
+ * An operator can keep a secret that an admin has named, but cannot use it for further hosts. A
  * missing secret gets the same answer as one of another stack.
  */
-export async function certificateObjections(
-  { user, spec, before, control }: CertificateFacts,
+export async function routeSecretObjections(
+  { user, spec, before, control, view }: SecretFacts,
   options?: CallOptions,
 ): Promise<readonly string[]> {
-  const name = certificateSecretOf(spec);
-  if (name === undefined || user.stacks.length === 0) return [];
   const hosts = new Set(routesOf(before).map(({ host }) => host));
-  const isKept =
-    name === certificateSecretOf(before) && routesOf(spec).every(({ host }) => hosts.has(host));
-  if (isKept) return [];
-  const filters = ListSecretsRequestFilters.create({ names: [name] });
-  const { secrets } = await control.listSecrets({ filters }, options);
-  if (secrets.some((secret) => mayUse(user, 'secret', secret.spec?.annotations))) return [];
-  return [`the certificate ${name}, which is not a secret of the user's stacks`];
+  const keepsHosts = routesOf(spec).every(({ host }) => hosts.has(host));
+  const objections: string[] = [];
+  for (const [use, secretOf] of Object.entries(secretUses)) {
+    const name = secretOf(spec);
+    if (name === undefined || (keepsHosts && name === secretOf(before))) continue;
+    const filters = ListSecretsRequestFilters.create({ names: [name] });
+    const { secrets } = await control.listSecrets({ filters }, options);
+    const secret = secrets[0]?.spec?.annotations;
+    const ofSwarm = secret && swarmUseOf(view, secret);
+    if (user.stacks.length > 0 && !(secret && mayUse(user, 'secret', secret))) {
+      objections.push(`${use} ${name}, which is not a secret of the user's stacks`);
+    } else if (ofSwarm) objections.push(`the secret ${name} of ${ofSwarm.user}`);
+  }
+  return objections;
+}
+
+/** The tasks of the fallback get the requests for hosts of all stacks. */
+export function fallbackObjections(spec: ServiceSpec | undefined): readonly string[] {
+  return hasFallback(spec) ? [`the label ${settings.routeFallback.name}`] : [];
 }

@@ -22,7 +22,7 @@ import { isOneOff, sourceServiceId } from '#proto/model/one-off';
 import type { Swarm } from '../../backend.ts';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
-import { certificateObjections } from './routes.ts';
+import { fallbackObjections, routeSecretObjections } from './routes.ts';
 import { labelObjections } from './service-labels.ts';
 import { mayUse, nodeObjections, onlyScalesOrRestarts, taskObjections } from './service-spec.ts';
 import { taskCountObjections } from './task-count.ts';
@@ -181,8 +181,8 @@ export class Scope {
       ...(await this.objections(spec, options)),
       ...nodeObjections(spec, before, this.#nodePorts),
       ...labelObjections({ user: this.user, spec, before, view: this.view }),
-      ...(await certificateObjections(
-        { user: this.user, spec, before, control: this.control },
+      ...(await routeSecretObjections(
+        { user: this.user, spec, before, control: this.control, view: this.view },
         options,
       )),
     ]);
@@ -192,7 +192,10 @@ export class Scope {
   /** A command in a task has all that the task has. */
   async requireEntry(task: Task, options?: CallOptions): Promise<void> {
     const service = { task: task.spec, annotations: task.serviceAnnotations, networks: [] };
-    this.refuseUse(entryAction(task), await this.objections(service, options));
+    this.refuseUse(entryAction(task), [
+      ...(await this.objections(service, options)),
+      ...fallbackObjections(this.view.service.get(task.serviceId)?.spec),
+    ]);
     this.requireVerifiedVolumes(task);
   }
 

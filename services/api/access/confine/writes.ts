@@ -21,6 +21,7 @@ import { driverOf, overlayDriver, vniOption } from '#proto/model/network';
 import { provenSpecOf } from '#proto/model/one-off';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
+import { fallbackObjections } from './routes.ts';
 import type { Labelled, Scope } from './scope.ts';
 import { checkRunBackup } from './storage.ts';
 import { swarmUseOf } from './swarm-secrets.ts';
@@ -97,7 +98,10 @@ async function checkData(
     for (const each of [spec?.annotations, annotations]) scope.requireOwn(`replace ${kind}`, each);
     for (const service of scope.view.service.where(kind, id).filter(scope.owns)) {
       const action = `replace a ${kind} of service ${service.spec?.annotations?.name}`;
-      scope.refuseUse(action, await scope.objections(service.spec ?? ServiceSpec.create()));
+      scope.refuseUse(action, [
+        ...(await scope.objections(service.spec ?? ServiceSpec.create())),
+        ...fallbackObjections(service.spec),
+      ]);
     }
   }
 }

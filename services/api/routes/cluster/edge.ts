@@ -1,16 +1,23 @@
 /** `/shoal/v1/routes`: the routes of all services, and the swarm's authority for them. */
 
 import { ShoalError } from '#lib/errors';
-import { ListServicesRequest, type RouteStatus } from '#proto/gen/swarm';
+import {
+  ListServicesRequest,
+  type RouteStatus,
+  type Service,
+  type ServiceSpec,
+} from '#proto/gen/swarm';
+import { loginRouteOf } from '#proto/model/edge/login-route';
 import { invalid } from '#proto/model/validate/common';
 import type { RouteAuthorityJson } from '#services/api-types/edge';
+import type { Backend } from '../../backend.ts';
 import { issuerTexts, routesJson } from '../../convert/routes.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { readBody } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
-import { callOptions, olderLeader } from './control.ts';
+import { callOptions, localView, olderLeader } from './control.ts';
 import { resolveService } from './resolve.ts';
 import { planMove } from './route-move.ts';
 
@@ -65,6 +72,23 @@ async function move({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
     .moveRoutes(updates, callOptions(request))
     .catch(olderLeader('that cannot move routes'));
   return json(result);
+}
+
+/** `saved` may be its own login service, and this node's copy of the cluster may lack it still. */
+export function loginWarnings(
+  spec: ServiceSpec,
+  saved: Service | undefined,
+  swarm: Backend['swarm'],
+): string[] {
+  const all = (): Service[] => [
+    ...(localView(swarm)?.service.all() ?? []).filter(({ id }) => id !== saved?.id),
+    ...(saved === undefined ? [] : [saved]),
+  ];
+  const login = loginRouteOf({ service: { all } }, spec);
+  if (login === undefined || login.target !== undefined) return [];
+  return [
+    `the login service ${login.address} has no route yet: until then, requests get status 503`,
+  ];
 }
 
 export const edgeRoutes: Routes = [

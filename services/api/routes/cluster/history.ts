@@ -3,6 +3,7 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { type Service, UpdateServiceRequest } from '#proto/gen/swarm';
+import { lostProtectionWarnings } from '#proto/model/edge/option-labels';
 import { requireRevision } from '#proto/model/revision/history';
 import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
 import { changesJson, problemJson, revisionJson, specJson } from '../../convert/history.ts';
@@ -65,9 +66,11 @@ export async function rollback({ deps, control, request, service }: Call) {
   });
   const copy = request.flag('dryRun') ? await dryRunBackend(deps, request) : undefined;
   await (copy?.swarm.control() ?? control).updateService(update, callOptions(request));
+  const warnings = lostProtectionWarnings(spec, service.spec);
   return {
     /** From the spec that the service had to the restored one. */
     Changes: changesJson(must(service.spec, 'a service has a spec'), spec, plan.networkNames),
+    Warnings: warnings.length > 0 ? warnings : undefined,
   };
 }
 

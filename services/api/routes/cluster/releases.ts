@@ -3,6 +3,7 @@
  * of Docker's clients are, so the same rights apply. The parameters `revision` and `step` name what
  * the caller has seen, so that a repeated or late request does not act on something else.
  */
+
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import {
@@ -12,6 +13,7 @@ import {
   ReleaseStatusState as State,
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
+import { lostProtectionWarnings } from '#proto/model/edge/option-labels';
 import { openRelease } from '#proto/model/release/release';
 import { settings } from '#proto/model/settings/table';
 import { releaseWithTokenJson } from '../../convert/release.ts';
@@ -91,7 +93,11 @@ function onRelease(verb: string, change: Change): Handler<RouteDeps> {
       ...change(before, expectedRelease(before, request, verb)),
     });
     const { service } = await control.updateService(update, callOptions(request));
-    return json(releaseWithTokenJson(must(service, 'control returns the service')) ?? {});
+    const warnings = lostProtectionWarnings(service?.spec, before.spec);
+    return json({
+      ...releaseWithTokenJson(must(service, 'control returns the service')),
+      ...(warnings.length > 0 && { Warnings: warnings }),
+    });
   };
 }
 

@@ -133,3 +133,35 @@ describe('route move, refused', () => {
     assert.deepEqual(routeLabels('new_web'), { 'shoal.route': 'a.test:80' });
   });
 });
+
+describe('route move, with protections', () => {
+  beforeEach(setUp);
+  afterEach(() => site.stop());
+  const guards = {
+    'shoal.route.allow': '192.0.2.0/24',
+    'shoal.route.auth': 'id.test/ask',
+    'shoal.route.auth-headers': 'Remote-User',
+  };
+  const body = { Route: 'a.test', Service: 'new_web' };
+
+  test('the new service has no routes → it gets them, but no other options', async () => {
+    await run('old_web', 'a.test', { ...guards, 'shoal.route.compress': 'true' });
+    await run('new_web');
+    assert.deepEqual((await admin.ok(line, body)).CopiedLabels, Object.keys(guards));
+    assert.deepEqual(routeLabels('new_web'), { 'shoal.route': 'a.test:80', ...guards });
+    assert.deepEqual(routeLabels('old_web'), {});
+  });
+
+  test('the new service has other ones → refused, unless forced', async () => {
+    await run('old_web', 'a.test', guards);
+    await run('new_web', 'b.test', { ...guards, 'shoal.route.allow': '0.0.0.0/0' });
+    await admin.refused(
+      400,
+      /lose shoal\.route\.allow=192\.0\.2\.0\/24 of service old_web/,
+      line,
+      body,
+    );
+    await admin.ok(line, { ...body, Force: true });
+    assert.equal(routeLabels('new_web')['shoal.route.allow'], '0.0.0.0/0');
+  });
+});

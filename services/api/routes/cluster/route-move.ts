@@ -8,6 +8,7 @@ import {
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { protectionSettings } from '#proto/model/edge/options';
 import {
   parseRoute,
   type Route,
@@ -16,7 +17,6 @@ import {
   wildcardOver,
 } from '#proto/model/edge/route';
 import { defaultPortOf } from '#proto/model/edge/routes';
-import { deepEqual } from '#proto/model/equal';
 import { portMax } from '#proto/model/limits';
 import { readStored } from '#proto/model/settings/read';
 import { allSettings, type Labels, type Setting, settings } from '#proto/model/settings/table';
@@ -43,7 +43,11 @@ interface Giver {
 }
 
 /** The settings that a route does not lose silently. */
-const guarded: readonly Setting[] = [settings.routeCertificate];
+const guarded: readonly Setting[] = [
+  ...protectionSettings,
+  settings.routeAuthHeaders,
+  settings.routeCertificate,
+];
 
 function labelsOf({ spec }: Service): Labels {
   return spec?.annotations?.labels ?? {};
@@ -107,7 +111,10 @@ function labelsAfter({ service, keys }: Giver): Labels {
   const labels = labelsOf(service);
   const rest = entriesWithout(labels, keys);
   if (rest.length > 0) return { ...labels, [name]: rest.join(',') };
-  const gone = [name, ...allSettings.flatMap((one) => (one.needs === name ? one.name : []))];
+  const gone = [
+    name,
+    ...allSettings.flatMap((one) => (one.needs?.startsWith(name) ? one.name : [])),
+  ];
   return Object.fromEntries(Object.entries(labels).filter(([label]) => !gone.includes(label)));
 }
 
@@ -124,7 +131,7 @@ function inheritedLabels(givers: readonly Giver[], taker: Service): Labels {
 function refuseLosses({ service, keys }: Giver, taker: Service, next: Labels): void {
   const before = labelsOf(service);
   const lost = guarded
-    .filter((one) => before[one.name] && !deepEqual(readStored(before, one), readStored(next, one)))
+    .filter(({ name }) => before[name] !== undefined && before[name] !== next[name])
     .map(({ name }) => `${name}=${before[name]}`);
   if (lost.length === 0) return;
   throw new ShoalError(

@@ -16,6 +16,7 @@ import {
   Version,
 } from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
+import { lostProtectionWarnings } from '#proto/model/edge/option-labels';
 import { openProblems } from '#proto/model/problems';
 import { withPlainSettings } from '#proto/model/settings/spelling';
 import { serviceModeOf } from '#proto/model/spec-defaults';
@@ -32,6 +33,7 @@ import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions, listNodes, localView } from './control.ts';
+import { loginWarnings } from './edge.ts';
 import { historyRoutes } from './history.ts';
 import { ingressOf } from './ingress.ts';
 import { loginRoutes } from './login.ts';
@@ -136,6 +138,8 @@ async function warningsOf(
 ): Promise<readonly string[]> {
   return [
     ...serviceWarnings(spec),
+    ...lostProtectionWarnings(spec, before?.spec),
+    ...loginWarnings(spec, stored, backend.swarm),
     ...droppedKeptWarnings(spec, before?.spec),
     ...(await pluginWarnings(spec, () => listNodes(backend.swarm.control(), request))),
     ...swapWarnings(spec, backend),
@@ -176,7 +180,9 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     mark: parseMark(request.header(markHeader)),
   });
   const { service } = await control.updateService(query, callOptions(request));
-  if (routed === undefined) return json({ Warnings: null });
+  if (routed === undefined) {
+    return json({ Warnings: warningsJson(lostProtectionWarnings(next, current.spec)) });
+  }
   const warnings = await warningsOf(deps, request, sent, service, current);
   return json({ Warnings: warningsJson([...routed.warnings, ...warnings]) });
 }

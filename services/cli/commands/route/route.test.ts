@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { rootCertificates } from 'node:tls';
 import { derOf, dersOf } from '#lib/tls/pem';
+import type { ServiceJson } from '#services/api-types/cluster';
 import type { RouteJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { prettyRoutes } from '../../output/pretty-release.ts';
 import { type Answers, type Outcome, shoal } from '../../testing/shoal.ts';
 
 const shop: RouteJson = {
@@ -69,6 +71,21 @@ describe('route ls', () => {
     assert.equal(err, `shop.example.com/api: ${longError}\nnodes w1, w2: no HAProxy\n`);
   });
 
+  test('options and a fallback → a further column, and words for its hosts', async () => {
+    const { Certificate: _, ...bare } = shop;
+    const Routes = [
+      { ...bare, Host: '*:443' },
+      { ...shop, Options: ['allow', 'users'] },
+    ];
+    const answers = { 'GET /shoal/v1/routes': { body: { Routes, Nodes: [] } } };
+    const { out } = await run('route ls', answers);
+    assert.match(
+      out,
+      /OPTIONS.*\nfallback \(HTTPS\) .* its own +gets all other hosts.*\n.* allow, users/,
+    );
+    assert.doesNotMatch((await run('route ls')).out, /OPTIONS/);
+  });
+
   test('-q, a template and a filter → as in other lists', async () => {
     const quiet = await run('route ls -q -f error=true');
     assert.deepEqual([quiet.out, quiet.err], ['shop.example.com\nshop.example.com/api\n', '']);
@@ -103,6 +120,22 @@ describe('flags of routes and releases', () => {
     });
     assert.equal(out, 'id1\n');
     assert.match(err, /^web is at https:\/\/shop\.example\.com\n.*"shoal route ca".*\n$/);
+  });
+
+  test('inspect --pretty → each option on one line, and the fallback', () => {
+    const Labels = {
+      'shoal.route': 'a.test',
+      'shoal.route.users': 'staff',
+      'shoal.route.deny-paths': '/admin',
+      'shoal.route.headers': 'Server:\nX-Frame-Options: DENY\n',
+      'shoal.route.fallback': '8080,8443',
+    };
+    const text = prettyRoutes({ Spec: { Labels } } as unknown as ServiceJson);
+    assert.match(
+      text,
+      /Deny paths: +\/admin\n Users: +secret staff\n Headers: +Server: \| X-Frame-Options: DENY\n/,
+    );
+    assert.match(text, /\nFallback: .*HTTP on port 8080, HTTPS on 8443\n$/);
   });
 
   test('--route-add and --route-rm → by host and path, in any spelling', async () => {

@@ -7,6 +7,7 @@ import type { RouteAuthorityJson, RouteJson, RoutesJson } from '#services/api-ty
 import {
   issuerText,
   nodeProblems,
+  optionsText,
   rateText,
   routeName,
   totalTraffic,
@@ -34,7 +35,11 @@ function expiryText({ Certificate }: RouteJson, nowMs: number): string {
   return leftMs > 0 ? `in ${time}` : `${time} ago`;
 }
 
-function columnsAt(nowMs: number, trunc: boolean): readonly Column<RouteJson>[] {
+function columnsAt(
+  nowMs: number,
+  trunc: boolean,
+  hasOptions: boolean,
+): readonly Column<RouteJson>[] {
   const hidden = true;
   return [
     { head: 'ROUTE', name: 'Route', cell: routeName },
@@ -52,6 +57,7 @@ function columnsAt(nowMs: number, trunc: boolean): readonly Column<RouteJson>[] 
       cell: ({ Certificate }) => Certificate?.NotAfter ?? '',
       shown: (route) => (trunc ? expiryText(route, nowMs) : (route.Certificate?.NotAfter ?? '')),
     },
+    { head: 'OPTIONS', name: 'Options', cell: optionsText, hidden: !hasOptions },
     {
       head: 'ERROR',
       name: 'Error',
@@ -103,7 +109,9 @@ async function list(context: Context, flags: ListFlags): Promise<void> {
     .client()
     .get<RoutesJson>('/shoal/v1/routes', { filters: filtersParameter(flags.filter) })
     .catch(explainUnknownPath);
-  printList(context, Routes, columnsAt(context.nowMs(), flags.trunc), routeName, flags);
+  const hasOptions = Routes.some((route) => optionsText(route) !== '');
+  const columns = columnsAt(context.nowMs(), flags.trunc, hasOptions);
+  printList(context, Routes, columns, ({ Host, Path }) => Host + Path, flags);
   if (flags.quiet === true) return;
   const isCut = flags.trunc && (flags.format ?? 'table') === 'table';
   const errors = isCut ? cutErrors(Routes) : [];

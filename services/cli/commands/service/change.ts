@@ -31,7 +31,7 @@ import { refuseIgnoredReplicas } from './replicas.ts';
 import { applyServiceFlags, emptyServiceSpec } from './spec.ts';
 
 interface Warnings {
-  readonly Warnings?: readonly string[] | null;
+  readonly Warnings?: readonly string[] | null | undefined;
 }
 
 /** Whether sending `body` leaves a service with the spec that its last rollback restores. */

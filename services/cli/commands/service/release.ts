@@ -1,9 +1,11 @@
 /** `service promote` and `service abort`: end a step of a release, or the release. */
+
 import type { ServiceJson } from '#services/api-types/cluster';
 import { path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
+import { showWarnings } from './change.ts';
 
 interface ReleaseFlags extends WaitFlags {
   readonly revision?: string;
@@ -21,7 +23,11 @@ async function change(
   const revision = flags.revision ?? seen?.Revision.toString();
   // If the step's time ends at this moment, the next step must not be promoted instead.
   const step = verb === 'promote' && seen?.State === 'holding' ? String(seen.Step) : undefined;
-  await client.post(path`/shoal/v1/services/${id}/${verb}`, { query: { revision, step } });
+  const query = { revision, step };
+  showWarnings(
+    context,
+    await client.post<object>(path`/shoal/v1/services/${id}/${verb}`, { query }),
+  );
   context.print(`${name}\n`);
   const goal = verb === 'abort' ? { isRollback: true } : { promoted: seen };
   await waitFor(context, [{ id, name, ...goal }], flags);

@@ -10,7 +10,7 @@ import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
 import { warnOfNewerData } from '../secret/newer-data.ts';
-import { rollback } from './change.ts';
+import { rollback, showWarnings } from './change.ts';
 
 interface RollbackFlags extends WaitFlags {
   readonly to?: string;
@@ -43,6 +43,7 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
   } else {
     context.print(`${name}\n`);
   }
+  showWarnings(context, answer);
   if (answer.Changes.some(({ Field }) => /^(Secrets|Configs)\./.test(Field))) {
     const revision = path`/shoal/v1/services/${ID}/history/${to}`;
     await warnOfNewerData(context, [(await client.get<{ Spec: ServiceSpecJson }>(revision)).Spec]);

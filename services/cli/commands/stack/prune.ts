@@ -33,7 +33,15 @@ export function objectsUsedBy(spec: ServiceSpecJson): string[] {
   return [
     ...(spec.TaskTemplate.Networks ?? []).map(({ Target }) => `network ${Target}`),
     ...dataReferences(spec).map(({ kind, name }) => `${kind} ${name}`),
+    ...secretsOfRoutes(spec),
   ];
+}
+
+/** Labels refer to secrets by name. Each as `secret NAME`. */
+function secretsOfRoutes({ Labels }: ServiceSpecJson): string[] {
+  return [settings.routeUsers, settings.routeCertificate].flatMap(({ name }) =>
+    Labels?.[name] ? `secret ${Labels[name].trim()}` : [],
+  );
 }
 
 export async function pruneServices(context: Context, all: readonly StackObject[]): Promise<void> {
@@ -43,11 +51,12 @@ export async function pruneServices(context: Context, all: readonly StackObject[
   }
 }
 
-/** Returns the ids of the networks, secrets and configs that services use. */
+/** Returns the ids of the networks, secrets and configs that services use, and `secretsOfRoutes`. */
 export function idsUsedBy(services: readonly ServiceJson[]): ReadonlySet<string> {
   return new Set(
     services.flatMap(({ Spec }) => [
       ...dataReferences(Spec).map(({ id }) => id),
+      ...secretsOfRoutes(Spec),
       ...(Spec.TaskTemplate.Networks ?? []).map(({ Target }) => Target),
     ]),
   );
@@ -63,7 +72,7 @@ export async function pruneOthers(
   kept: ReadonlySet<string>,
 ): Promise<void> {
   for (const { kind, id, name } of all.filter((item) => item.kind !== 'service')) {
-    if (kept.has(id)) {
+    if (kept.has(id) || kept.has(`${kind} ${name}`)) {
       context.note(`${kind} ${name} stays until the next deployment, for a rollback\n`);
       continue;
     }

@@ -55,6 +55,7 @@ async function returnService(
   for (const each of flags.dryRun === true ? answer.Changes : []) {
     context.print(`  ${changeText(each)}\n`);
   }
+  for (const warning of answer.Warnings ?? []) context.print(`  warning: ${warning}\n`);
   return { id, spec, isRollback: true };
 }
 

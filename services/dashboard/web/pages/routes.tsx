@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import { errorRateText, latencyText } from '#services/service-spec/release-text';
-import { issuerText, rateText, routeName } from '#services/service-spec/route-text';
+import { issuerText, optionsText, rateText, routeName } from '#services/service-spec/route-text';
 import { expiryOf, revisionText, routeHealth, routeUrl } from '../../model/routes.ts';
 import { counted, matches } from '../../model/text.ts';
 import { get } from '../data/api.ts';
@@ -83,6 +83,7 @@ function RouteTable({
               to <a href={href('services', route.ServiceName)}>{route.ServiceName}</a>, port{' '}
               {route.Port}
             </p>
+            <p class="detail">{optionsText(route)}</p>
           </div>
         ),
         State: (route) => (

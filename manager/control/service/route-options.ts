@@ -1,0 +1,55 @@
+/** Refuses options of routes that some nodes cannot apply, and claims to the hosts of logins. */
+import { ShoalError } from '#lib/errors';
+import { olderEdgeNodes } from '#manager/edge/closed-routes';
+import { listed } from '#manager/edge/publication';
+import type { ReadTx } from '#manager/store/types';
+import type { Service, ServiceSpec } from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
+import { optionsOf } from '#proto/model/edge/options';
+import { wildcardOver } from '#proto/model/edge/route';
+import { routesOf } from '#proto/model/edge/routes';
+import { addedRouteFeatures } from '#proto/model/manager-abilities';
+import { type RouteChange, restorableSpecOf } from './routes.ts';
+
+export function refuseOlderEdges(view: ReadTx, spec: ServiceSpec, before?: ServiceSpec): void {
+  const [feature] = addedRouteFeatures(spec, before);
+  const older = feature === undefined ? [] : olderEdgeNodes(view);
+  if (older.length === 0) return;
+  throw new ShoalError(
+    'failed_precondition',
+    `service ${spec.annotations?.name} cannot have ${feature} while nodes that serve routes run a ` +
+      `version before 0.4.0: upgrade ${listed(older)}, or leave them out with ` +
+      '"shoal swarm update --edge-constraint"',
+  );
+}
+
+/**
+ * Whoever has the host of a login sees the cookies of its users, and decides who gets in. So only an
+ * admin gives a stack a host that another stack relies on.
+ */
+export function refuseForeignLogins(view: ReadTx, { spec, stored, rights }: RouteChange): void {
+  if (rights === undefined) return;
+  const known = new Set(routesOf(stored?.spec).map(({ host }) => host));
+  const added = routesOf(spec).filter(({ host }) => !known.has(host));
+  if (added.length === 0) return;
+  const isOwn = (one: Service): boolean =>
+    stackOf(one.spec?.annotations) === stackOf(spec.annotations);
+  const services = view.service.all();
+  const owned = new Set(
+    services.filter(isOwn).flatMap((one) => routesOf(one.spec).map(({ host }) => host)),
+  );
+  const claimable = services
+    .filter((one) => !isOwn(one))
+    .flatMap((one) => [one.spec, restorableSpecOf(one)])
+    .flatMap((one) => optionsOf(one)?.options.authHost || [])
+    .map((host) => [host, wildcardOver(host) ?? host])
+    .filter((hosts) => !hosts.some((host) => owned.has(host)))
+    .flat();
+  const route = added.find(({ host }) => claimable.includes(host));
+  if (route === undefined) return;
+  throw new ShoalError(
+    'permission_denied',
+    `service ${spec.annotations?.name} cannot have route ${route.key}: a service of another ` +
+      'stack has its login at this host; choose another host, or ask an admin',
+  );
+}

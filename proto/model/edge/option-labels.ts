@@ -1,0 +1,57 @@
+/** Tells from its labels which options a service's routes have, also if their values are invalid. */
+import type { ServiceSpec } from '#proto/gen/swarm';
+import { readStored } from '../settings/read.ts';
+import { type Labels, type Setting, settings, topicOf } from '../settings/table.ts';
+import { isFallback } from './fallback.ts';
+import { protectionSettings } from './options.ts';
+import { routesOf, type ServiceRoute } from './routes.ts';
+
+/** Shoal 0.3 has these, except for the protocol `https`. */
+const basics: readonly Setting[] = [
+  settings.route,
+  settings.routeProtocol,
+  settings.routeHttp,
+  settings.routeCertificate,
+  settings.routeDrain,
+];
+
+/** In the order of the manual. */
+export const optionSettings: readonly Setting[] = topicOf(settings.route).filter(
+  (setting) => !basics.includes(setting) && setting !== settings.routeFallback,
+);
+
+/** The name of the label without `shoal.route.`. */
+export function optionName({ name }: Setting): string {
+  return name.slice(settings.route.name.length + 1);
+}
+
+/** Such as `allow` and `compress`; `https` stands for that protocol. */
+export function optionNamesIn(labels: Labels | undefined): string[] {
+  const used = optionSettings.filter(
+    (one) => labels?.[one.name] !== undefined && readStored(labels, one) !== 'false',
+  );
+  const isTls = readStored(labels, settings.routeProtocol) === 'https';
+  return [...used.map(optionName), ...(isTls ? ['https'] : [])];
+}
+
+/** The routes without those of the fallback. */
+export function namedRoutesOf(spec: ServiceSpec | undefined): readonly ServiceRoute[] {
+  return routesOf(spec).filter((route) => !isFallback(route));
+}
+
+export function hasFallback(spec: ServiceSpec | undefined): boolean {
+  return routesOf(spec).some(isFallback);
+}
+
+/** Says which protections the routes lose with the new spec. Empty if they lose none. */
+export function lostProtectionWarnings(
+  spec: ServiceSpec | undefined,
+  before: ServiceSpec | undefined,
+): string[] {
+  if (namedRoutesOf(spec).length === 0) return [];
+  const lost = protectionSettings
+    .map(({ name }) => name)
+    .filter((name) => before?.annotations?.labels[name] !== undefined)
+    .filter((name) => spec?.annotations?.labels[name] === undefined);
+  return lost.length === 0 ? [] : [`the routes are no longer protected by ${lost.join(' and ')}`];
+}
