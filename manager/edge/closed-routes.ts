@@ -40,18 +40,18 @@ function ofUsers(view: ReadTx, name: string): Closure | undefined {
 
 /** The login service may be of a stack that the user must not see, so it stays unnamed. */
 function ofLogin(view: ReadTx, { spec }: Service): Closure | undefined {
-  const { address, target } = loginRouteOf(view, spec) ?? {};
+  const { address, route, obstacle } = loginRouteOf(view, spec) ?? {};
   if (address === undefined) return undefined;
-  const start = `closed: its login service ${address} has no`;
-  if (target === undefined) {
-    return { cause: `${start} route`, help: ['Give the login service a route for this host'] };
+  const start = `closed: its login service ${address}`;
+  if (route === undefined || obstacle !== '') {
+    const help = ['Give the login service a route of its own, without users or auth'] as const;
+    return { cause: `${start} ${obstacle}`, help };
   }
-  const { service, route } = target;
   const isUp = view.task
-    .where('service', service.id)
+    .where('service', route.service.id)
     .some((task) => isReady(view, task) && portFor(task, route.key) !== undefined);
   const help = ['See all routes', 'route', 'ls'] as const;
-  return isUp ? undefined : { cause: `${start} ready task`, help, login: service };
+  return isUp ? undefined : { cause: `${start} has no ready task`, help, login: route.service };
 }
 
 function ofOlderNodes(view: ReadTx, effect: string): Closure | undefined {

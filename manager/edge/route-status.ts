@@ -20,6 +20,7 @@ import { isFallback } from '#proto/model/edge/fallback';
 import { optionNamesIn } from '#proto/model/edge/option-labels';
 import { portFor, routesOf, routingOf, type ServiceRoute } from '#proto/model/edge/routes';
 import type { TrafficSource } from '#proto/model/edge/traffic';
+import { whyRouteWaits } from '#proto/model/edge/wait-reasons';
 import { problemRecords } from '#proto/model/problems';
 import { canaryCount, isSideBySide, isStandby } from '#proto/model/release/release';
 import { settings } from '#proto/model/settings/table';
@@ -137,7 +138,7 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
   const causeOf = (id: string): string => {
     const problem = problemRecords.get(view, id);
     // These outlast their causes by some seconds, and the list has its own words for them.
-    return ['route-down', 'route-closed'].includes(problem?.kind ?? '')
+    return ['route-down', 'route-closed', 'route-waits'].includes(problem?.kind ?? '')
       ? ''
       : (problem?.cause ?? '');
   };
@@ -157,15 +158,21 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
     const backends = ready.filter((task) => portFor(task, key) !== undefined);
     const isFaulty = (task: Task): boolean =>
       faults.some((fault) => fault.task === task && fault.port === portFor(task, key));
-    const problems = [
-      closureOf(view, service, route)?.cause ?? '',
-      ofNodes.shared,
-      certificateProblemOf(view, host, nowMs) || causeOf(certificateProblemId(common.stack, host)),
-      backends.length > 0
-        ? causeOf(routeProblemId(service.id, key))
-        : `no task is ready: ${whyNotReady(view, tasks, route, desiredBackends)}`,
-      ofNodes.byRoute.get(key) ?? '',
-    ];
+    const ofCertificate =
+      certificateProblemOf(view, host, nowMs) || causeOf(certificateProblemId(common.stack, host));
+    // The fallback serves a route that waits, so nothing else affects its clients.
+    const waiting = whyRouteWaits(view, route, nowMs);
+    const problems = waiting
+      ? [waiting, ofCertificate]
+      : [
+          closureOf(view, service, route)?.cause ?? '',
+          ofNodes.shared,
+          ofCertificate,
+          backends.length > 0
+            ? causeOf(routeProblemId(service.id, key))
+            : `no task is ready: ${whyNotReady(view, tasks, route, desiredBackends)}`,
+          ofNodes.byRoute.get(key) ?? '',
+        ];
     return {
       ...common,
       readyBackends: backends.filter((task) => !isFaulty(task)).length,

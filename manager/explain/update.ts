@@ -3,7 +3,7 @@
 import { listRevisions } from '#manager/history/revisions';
 import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
 import { type ServiceRevision, UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { lostProtectionWarnings } from '#proto/model/edge/option-labels';
+import { lostProtectionWarnings } from '#proto/model/edge/named-routes';
 import { deepEqual } from '#proto/model/equal';
 import { isSideBySide } from '#proto/model/release/release';
 import { type Finding, type Hint, hint, type Scope, serviceName } from './finding.ts';

@@ -54,8 +54,12 @@ class Site extends TestCluster {
   }
 
   get route(): RouteStatus {
+    return must(this.routes[0], 'web has a route');
+  }
+
+  get routes(): readonly RouteStatus[] {
     const input = { view: this.store.view, nowMs: this.clock.now(), observed: this.edge };
-    return must(listRoutes({ ...input, desiredTasks: () => 2 }).routes[0], 'web has a route');
+    return listRoutes({ ...input, desiredTasks: () => 2 }).routes;
   }
 
   deploy(name: string, replicas: number, route?: string): Promise<void> {
@@ -245,7 +249,11 @@ test('route problems: sound routes with traffic → no task is read', async (t) 
 });
 
 const closures: readonly (readonly [string, Labels, RegExp])[] = [
-  ['an invalid label', { 'shoal.route.allow': 'office' }, /^closed: "office" is not .*route\.allow/],
+  [
+    'an invalid label',
+    { 'shoal.route.allow': 'office' },
+    /^closed: "office" is not .*route\.allow/,
+  ],
   ['a misspelt label', { 'shoal.route.user': 'staff' }, /did you mean shoal\.route\.users/],
   [
     'no secret with users',
@@ -306,4 +314,20 @@ test('route problems: only a fallback → none for its certificate; others name 
   await site.serve(20);
   const names = site.problems.map(({ objectName }) => objectName).sort();
   assert.deepEqual(names, ['fallback (HTTP)', 'fallback (HTTPS)']);
+});
+
+test('route problems: a host waits behind the fallback → shown at once, and a warning if it lasts', async (t) => {
+  const site = await started(t);
+  const annotations = Annotations.create({
+    name: 'proxy',
+    labels: { 'shoal.route.fallback': 'true' },
+  });
+  await site.createService('proxy', { replicas: 1, spec: { annotations } });
+  await site.certify(80, { move: { paths: [] }, acme: AcmeProgress.create() });
+  await site.run(600_000, 30_000);
+  const route = site.routes.find((one) => one.host === host);
+  assert.equal(route?.error, 'waits behind the fallback: its certificate has not been issued yet');
+  assert.deepEqual(site.list, []);
+  await site.run(600_000, 30_000);
+  assert.deepEqual(site.list, ['warning route-waits']);
 });

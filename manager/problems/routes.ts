@@ -38,6 +38,8 @@ import {
   routingOf,
   type ServiceRoute,
 } from '#proto/model/edge/routes';
+import { whyRouteWaits } from '#proto/model/edge/wait-reasons';
+import { servicesThatWait } from '#proto/model/edge/waits';
 import { problemRecords } from '#proto/model/problems';
 import { isStandby } from '#proto/model/release/release';
 import { isJob } from '#proto/model/revision/iteration';
@@ -213,11 +215,28 @@ function verdictOn(
   return { ...traffic, severity: CRITICAL, hints, rootId: failed };
 }
 
+/**
+ * The fallback serves a route that waits, so no client is affected. Without a known fault, the wait
+ * gets the time that a certificate may take.
+ */
+function unlessWaiting(
+  { view, nowMs }: Round,
+  service: Service,
+  route: ServiceRoute,
+  verdict: Verdict | 'undecided' | undefined,
+): Verdict | 'undecided' | undefined {
+  const cause = whyRouteWaits(view, route, nowMs);
+  if (cause === undefined || verdict === 'undecided') return verdict;
+  const rootId = certificateProblemId(ofService(service).stack ?? '', route.host);
+  const usual = { hints: [seeRoutes], rootId, patienceMs: unreachablePatienceMs };
+  return { ...(verdict ?? usual), kind: 'route-waits', severity: WARNING, cause };
+}
+
 function judgeService(round: Round, service: Service): Symptom[] {
   if (isScaledToZero(service)) return [];
   return routesOf(service.spec).flatMap((route) => {
     const id = routeProblemId(service.id, route.key);
-    const verdict = verdictOn(round, service, route);
+    const verdict = unlessWaiting(round, service, route, verdictOn(round, service, route));
     if (verdict === 'undecided') return undecided(id);
     return verdict === undefined
       ? []
@@ -287,6 +306,7 @@ export function judgeRoutes(facts: RouteFacts, failing: ReadonlySet<string>): Sy
   const suspects = new Set([
     ...[...histories.keys(), ...faults.keys(), ...rivals.keys()],
     ...listed.map(({ serviceId }) => serviceId),
+    ...servicesThatWait(view).map(({ id }) => id),
   ]);
   const isSuspect = ({ id }: Service): boolean =>
     suspects.has(id) || (failing.size > 0 && failing.has(ids.tasks(id)));

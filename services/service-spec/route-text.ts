@@ -1,5 +1,5 @@
 /** Describes routes in words, for the command line and the dashboard. */
-import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
+import { fallbackHosts, isFallback, waitingPrefix } from '#proto/model/edge/fallback';
 import { routeTitle } from '#proto/model/edge/route-titles';
 import type { EdgeNodeJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
 
@@ -13,6 +13,11 @@ export function routeName({ Host, Path }: Pick<RouteJson, 'Host' | 'Path'>): str
 
 export function isFallbackRoute({ Host }: RouteJson): boolean {
   return isFallback({ host: Host });
+}
+
+/** Whether the fallback still serves it. */
+export function isWaiting({ Error: error = '' }: RouteJson): boolean {
+  return error.startsWith(waitingPrefix);
 }
 
 export function optionsText(route: RouteJson): string {

@@ -7,7 +7,7 @@ import type { ReadTx } from '#manager/store/types';
 import type { ClusterSpec, Secret, Service, ServiceSpec } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { readAcmeSettings } from '#proto/model/edge/acme-settings';
-import { namedRoutesOf } from '#proto/model/edge/option-labels';
+import { namedRoutesOf } from '#proto/model/edge/named-routes';
 import { certificateSecretOf, routedHosts, routesOf } from '#proto/model/edge/routes';
 import { bundleIn, secretCertificate, secretNamed } from '#proto/model/edge/secret-certificate';
 import { invalidLabel } from '#proto/model/settings/read';

@@ -13,7 +13,7 @@ import {
 import { stackOf } from '#proto/model/access/roles';
 import { nodeMatches, parseConstraints } from '#proto/model/constraint';
 import { servesRoutes } from '#proto/model/edge/edge-settings';
-import { hasFallback } from '#proto/model/edge/option-labels';
+import { hasFallback } from '#proto/model/edge/named-routes';
 import { hasRoutes, httpPort, httpsPort, isRoutedService } from '#proto/model/edge/routes';
 import { isMesh } from '#proto/model/network';
 import { refuseNew } from '#proto/model/validate/common';

@@ -15,7 +15,7 @@ import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
 import { isFallback } from '#proto/model/edge/fallback';
 import { HostClaims, type Rival } from '#proto/model/edge/host-claims';
 import { rivalKeysOf } from '#proto/model/edge/host-index';
-import { hasFallback } from '#proto/model/edge/option-labels';
+import { hasFallback } from '#proto/model/edge/named-routes';
 import { routeKey } from '#proto/model/edge/route';
 import {
   certificateSecretOf,

@@ -1,29 +1,38 @@
 /** Finds the route that gets the questions of `shoal.route.auth`, as the proxy does. */
-import type { Service, ServiceSpec } from '#proto/gen/swarm';
+import type { ServiceSpec } from '#proto/gen/swarm';
 import { optionsOf } from './options.ts';
 import { wildcardOver } from './route.ts';
-import { routedHosts, type ServiceRoute, type ServicesView, servedRoutesOf } from './routes.ts';
+import { type HostRoute, routesOfHost } from './wait-reasons.ts';
+import { isCovered, isRouteWaiting, type WaitView } from './waits.ts';
 
 export interface LoginRoute {
   /** `HOST/PATH`, without the query. */
   readonly address: string;
-  /** Undefined if no route covers the address. */
-  readonly target: { readonly service: Service; readonly route: ServiceRoute } | undefined;
+  readonly route: HostRoute | undefined;
+  /** Why the proxy cannot ask it, whatever its tasks do; empty if it can. Follows the address. */
+  readonly obstacle: string;
+}
+
+function obstacleOf(view: WaitView, route: HostRoute | undefined): string {
+  if (route === undefined) return 'has no route';
+  const { options, usersSecret, problem } = optionsOf(route.service.spec) ?? {};
+  if (problem !== undefined) return 'has a closed route';
+  if (usersSecret ?? options?.authHost) return 'has a route that needs a login itself';
+  return isRouteWaiting(view, route) ? 'waits behind the fallback' : '';
 }
 
 /** Undefined if the spec names no login service. */
 export function loginRouteOf(
-  view: ServicesView,
+  view: WaitView,
   spec: ServiceSpec | undefined,
 ): LoginRoute | undefined {
   const { authHost = '', authPath = '' } = optionsOf(spec)?.options ?? {};
   if (authHost === '') return undefined;
   const [path = ''] = authPath.split('?');
-  const [target] = [authHost, wildcardOver(authHost) ?? authHost].flatMap((host) =>
-    (routedHosts(view).get(host) ?? [])
-      .flatMap((service) => servedRoutesOf(view, service).map((route) => ({ service, route })))
-      .filter(({ route }) => route.host === host && `${path}/`.startsWith(`${route.path}/`))
-      .sort((a, b) => b.route.path.length - a.route.path.length),
+  const [route] = [authHost, wildcardOver(authHost) ?? authHost].flatMap((host) =>
+    routesOfHost(view, host)
+      .filter((one) => isCovered(path, [one.path]))
+      .sort((a, b) => b.path.length - a.path.length),
   );
-  return { address: authHost + path, target };
+  return { address: authHost + path, route, obstacle: obstacleOf(view, route) };
 }

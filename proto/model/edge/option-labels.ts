@@ -1,10 +1,6 @@
 /** Tells from its labels which options a service's routes have, also if their values are invalid. */
-import type { ServiceSpec } from '#proto/gen/swarm';
 import { readStored } from '../settings/read.ts';
 import { type Labels, type Setting, settings, topicOf } from '../settings/table.ts';
-import { isFallback } from './fallback.ts';
-import { protectionSettings } from './options.ts';
-import { routesOf, type ServiceRoute } from './routes.ts';
 
 /** Shoal 0.3 has these, except for the protocol `https`. */
 const basics: readonly Setting[] = [
@@ -32,26 +28,4 @@ export function optionNamesIn(labels: Labels | undefined): string[] {
   );
   const isTls = readStored(labels, settings.routeProtocol) === 'https';
   return [...used.map(optionName), ...(isTls ? ['https'] : [])];
-}
-
-/** The routes without those of the fallback. */
-export function namedRoutesOf(spec: ServiceSpec | undefined): readonly ServiceRoute[] {
-  return routesOf(spec).filter((route) => !isFallback(route));
-}
-
-export function hasFallback(spec: ServiceSpec | undefined): boolean {
-  return routesOf(spec).some(isFallback);
-}
-
-/** Says which protections the routes lose with the new spec. Empty if they lose none. */
-export function lostProtectionWarnings(
-  spec: ServiceSpec | undefined,
-  before: ServiceSpec | undefined,
-): string[] {
-  if (namedRoutesOf(spec).length === 0) return [];
-  const lost = protectionSettings
-    .map(({ name }) => name)
-    .filter((name) => before?.annotations?.labels[name] !== undefined)
-    .filter((name) => spec?.annotations?.labels[name] === undefined);
-  return lost.length === 0 ? [] : [`the routes are no longer protected by ${lost.join(' and ')}`];
 }

@@ -1,7 +1,7 @@
 /** Validates the routes of a service together, and warns about those that may not work. */
 
 import { PortConfigProtocol, type ServiceSpec, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
-import { namedRoutesOf } from '../edge/option-labels.ts';
+import { namedRoutesOf } from '../edge/named-routes.ts';
 import { isProtected, optionsOf, readOptions } from '../edge/options.ts';
 import { routeKey } from '../edge/route.ts';
 import { defaultPortOf, hasRoutes, httpsPort } from '../edge/routes.ts';

@@ -2,7 +2,7 @@
 
 import type { ReleaseJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
 import { holdText, isBlueGreen } from '#services/service-spec/release-text';
-import { isFallbackRoute } from '#services/service-spec/route-text';
+import { isFallbackRoute, isWaiting } from '#services/service-spec/route-text';
 import { type ProblemList, worstHealth } from './problems.ts';
 import { ageText, dueText } from './text.ts';
 import type { Health, Tone } from './tone.ts';
@@ -16,6 +16,7 @@ export function routeUrl(route: string): string | undefined {
 export function routeHealth(problems: ProblemList, route: RouteJson): Health {
   const listed = worstHealth(problems.ofRoute(route));
   if (listed !== undefined) return listed;
+  if (isWaiting(route)) return { label: 'Waiting', tone: 'busy' };
   if (route.ReadyBackends === 0) return { label: 'No backend', tone: 'idle' };
   if (route.Certificate === undefined && !isFallbackRoute(route))
     return { label: 'Starting', tone: 'busy' };

@@ -9,7 +9,7 @@ import {
 } from '#proto/gen/swarm';
 import { coversStack } from '#proto/model/access/roles';
 import type { ClusterView } from '#proto/model/alerts/records';
-import { hasFallback } from '#proto/model/edge/option-labels';
+import { hasFallback } from '#proto/model/edge/named-routes';
 import { optionsOf } from '#proto/model/edge/options';
 import { certificateSecretOf, routesOf } from '#proto/model/edge/routes';
 import { settings } from '#proto/model/settings/table';

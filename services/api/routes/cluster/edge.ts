@@ -1,13 +1,9 @@
 /** `/shoal/v1/routes`: the routes of all services, and the swarm's authority for them. */
 
 import { ShoalError } from '#lib/errors';
-import {
-  ListServicesRequest,
-  type RouteStatus,
-  type Service,
-  type ServiceSpec,
-} from '#proto/gen/swarm';
+import { ListServicesRequest, type RouteStatus, type ServiceSpec } from '#proto/gen/swarm';
 import { loginRouteOf } from '#proto/model/edge/login-route';
+import { optionsOf } from '#proto/model/edge/options';
 import { invalid } from '#proto/model/validate/common';
 import type { RouteAuthorityJson } from '#services/api-types/edge';
 import type { Backend } from '../../backend.ts';
@@ -74,21 +70,11 @@ async function move({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   return json(result);
 }
 
-/** `saved` may be its own login service, and this node's copy of the cluster may lack it still. */
-export function loginWarnings(
-  spec: ServiceSpec,
-  saved: Service | undefined,
-  swarm: Backend['swarm'],
-): string[] {
-  const all = (): Service[] => [
-    ...(localView(swarm)?.service.all() ?? []).filter(({ id }) => id !== saved?.id),
-    ...(saved === undefined ? [] : [saved]),
-  ];
-  const login = loginRouteOf({ service: { all } }, spec);
-  if (login === undefined || login.target !== undefined) return [];
-  return [
-    `the login service ${login.address} has no route yet: until then, requests get status 503`,
-  ];
+export function loginWarnings(spec: ServiceSpec, { swarm }: Pick<Backend, 'swarm'>): string[] {
+  const view = optionsOf(spec)?.options.authHost ? localView(swarm) : undefined;
+  const login = view && loginRouteOf(view, spec);
+  if (!login?.obstacle) return [];
+  return [`requests get status 503 while the login service ${login.address} ${login.obstacle}`];
 }
 
 export const edgeRoutes: Routes = [

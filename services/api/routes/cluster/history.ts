@@ -3,7 +3,7 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { type Service, UpdateServiceRequest } from '#proto/gen/swarm';
-import { lostProtectionWarnings } from '#proto/model/edge/option-labels';
+import { lostProtectionWarnings } from '#proto/model/edge/named-routes';
 import { requireRevision } from '#proto/model/revision/history';
 import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
 import { changesJson, problemJson, revisionJson, specJson } from '../../convert/history.ts';

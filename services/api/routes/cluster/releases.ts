@@ -13,7 +13,7 @@ import {
   ReleaseStatusState as State,
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
-import { lostProtectionWarnings } from '#proto/model/edge/option-labels';
+import { lostProtectionWarnings } from '#proto/model/edge/named-routes';
 import { openRelease } from '#proto/model/release/release';
 import { settings } from '#proto/model/settings/table';
 import { releaseWithTokenJson } from '../../convert/release.ts';

@@ -16,7 +16,7 @@ import {
   Version,
 } from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
-import { lostProtectionWarnings } from '#proto/model/edge/option-labels';
+import { lostProtectionWarnings } from '#proto/model/edge/named-routes';
 import { openProblems } from '#proto/model/problems';
 import { withPlainSettings } from '#proto/model/settings/spelling';
 import { serviceModeOf } from '#proto/model/spec-defaults';
@@ -139,7 +139,7 @@ async function warningsOf(
   return [
     ...serviceWarnings(spec),
     ...lostProtectionWarnings(spec, before?.spec),
-    ...loginWarnings(spec, stored, backend.swarm),
+    ...loginWarnings(spec, backend),
     ...droppedKeptWarnings(spec, before?.spec),
     ...(await pluginWarnings(spec, () => listNodes(backend.swarm.control(), request))),
     ...swapWarnings(spec, backend),
