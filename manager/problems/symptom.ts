@@ -1,5 +1,5 @@
 /** What the judges of this folder find at one moment. `track.ts` makes problems of what lasts. */
-import { printable } from '#lib/text/printable';
+import { printable, shortened } from '#lib/text/printable';
 import type { Hint } from '#manager/explain/finding';
 import { type Node, Problem, type Service } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
@@ -39,13 +39,16 @@ export interface Verdict extends Pick<Problem, 'kind' | 'severity' | 'cause'> {
   readonly patienceMs?: number | undefined;
 }
 
+const causeLengthMax = 1_000;
+
 export function problemOf(id: string, object: ProblemObject, verdict: Verdict): Problem {
   const { kind, severity, cause, hints = [], rootId = '' } = verdict;
   const { text = '', command = '' } = hints.find((hint) => hint.command !== '') ?? hints[0] ?? {};
   // A command that is cut or escaped would do something else.
   const isWhole = printable(command) === command;
   const texts = {
-    cause: printable(cause),
+    // The refusal of an authority may end with a link.
+    cause: printable(shortened(cause, causeLengthMax - 2), causeLengthMax),
     remedy: printable(text),
     command: isWhole ? command : '',
   };
