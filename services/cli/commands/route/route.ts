@@ -15,10 +15,12 @@ import {
 import { filtersParameter, hasStatus } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { formatOption } from '../../output/format-option.ts';
 import { ellipsis } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { addRouteLogsCommand } from './logs.ts';
 import { addMoveCommand } from './move.ts';
+import type { SuggestFlags } from './suggest/command.ts';
 
 interface ListFlags extends ListOptions {
   readonly filter: readonly string[];
@@ -150,5 +152,23 @@ export function routeCommand(context: Context): Command {
     .action(() => printAuthority(context));
   addRouteLogsCommand(route, context);
   addMoveCommand(route, context);
+  route
+    .command('suggest')
+    .summary("Print the labels that replace Traefik's")
+    .description(
+      "Print the labels that replace Traefik's on the services of a stack, or on all, and name " +
+        'what has no equivalent. It changes nothing. A service gets no route if that could lose ' +
+        'a protection.',
+    )
+    .argument('[stack]', 'Name of a stack')
+    .listOption(
+      '--traefik-config <file>',
+      'A static or dynamic configuration file of Traefik, in YAML',
+    )
+    .addOption(formatOption('Print as text, or as one line of JSON for each service'))
+    .examples('shoal route suggest shop', 'shoal route suggest --traefik-config traefik.yml')
+    .action(async (stack: string | undefined, flags: SuggestFlags) =>
+      (await import('./suggest/command.ts')).suggest(context, stack, flags),
+    );
   return route;
 }
