@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Runs a command with current Docker clients first on the PATH: docker, its Compose and buildx
-# plugins, and Traefik. Distributions have older ones, so they come from conda-forge, once.
+# plugins, Traefik and oauth2-proxy. Distributions have older ones or none, so they come from
+# conda-forge, once.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 # shellcheck source=conda.sh
 source "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/conda.sh"
 
 BUILDX_RELEASE=0.34
-PACKAGES=(docker-cli=29 docker-compose=5 "docker-buildx=$BUILDX_RELEASE" traefik=3)
+PACKAGES=(docker-cli=29 docker-compose=5 "docker-buildx=$BUILDX_RELEASE" traefik=3 oauth2-proxy=7)
 DIRECTORY=${XDG_CACHE_HOME:-$HOME/.cache}/shoal/clients
 
 # The buildx of conda-forge reports no version, and Compose refuses such a plugin.

@@ -10,7 +10,7 @@ export const skipWithoutClients: string | false =
   !existsSync(join(directory, 'complete')) &&
   'the current Docker clients are missing: run "infra/clients.sh true", which needs micromamba';
 
-export function clientPath(name: 'docker' | 'docker-compose' | 'traefik'): string {
+export function clientPath(name: 'docker' | 'docker-compose' | 'traefik' | 'oauth2-proxy'): string {
   return join(directory, 'bin', name);
 }
 

@@ -25,6 +25,7 @@ const traefikLabels = [
   'traefik.swarm.network=ingress',
   `traefik.http.routers.shop.rule=Host(\`${host}\`)`,
   'traefik.http.routers.shop.tls=true',
+  'traefik.http.routers.shop.observability.accessLogs=false',
   'traefik.http.services.shop.loadbalancer.server.port=8080',
 ];
 
@@ -61,6 +62,7 @@ export async function startTraefik(lab: EdgeLab): Promise<Frontend> {
     `--providers.file.filename=${settings}`,
     `--providers.swarm.endpoint=unix://${lab.socket('m1')}`,
     '--providers.swarm.exposedByDefault=false',
+    `--accessLog.filePath=${join(lab.directory, 'peer-access.log')}`,
   ];
   await lab.spawn('m1', 'traefik', clientPath('traefik'), ...flags);
   const ask = { gate: lab.gate('m1', peerPort), host, ca: readFileSync(certFile, 'utf8') };

@@ -1,6 +1,8 @@
 /** What a proxy costs for each request, and which requests it loses in updates. */
+
 import { Load, type Tally } from '../../e2e/edge/client.ts';
 import type { EdgeLab } from '../../e2e/edge/edge-lab.ts';
+import { recordedPid } from '../../e2e/support/lab-folder.ts';
 import { cpuMs } from '../processes/process-usage.ts';
 import { type Frontend, host, pidsOf } from './proxies.ts';
 
@@ -12,16 +14,21 @@ export const protocols = {
 
 const clientsPerProxy = 4;
 
-/** The processor time of the proxy on m1 for one HTTPS request with an answer of 1 KiB, in µs. */
+/**
+ * The processor time of the proxy on m1 for one HTTPS request with an answer of 1 KiB, in µs. That
+ * of the edge includes the daemon, which stores the access log.
+ */
 export async function cpuPerRequest(
   lab: EdgeLab,
   { program, port }: Frontend,
   flags: readonly string[],
   requests: number,
+  site: string = host,
 ): Promise<number> {
-  const pids = pidsOf(lab, 'm1', program);
+  const daemon = program === 'haproxy' ? recordedPid(lab.path('m1', 'shoald.proc')) : undefined;
+  const pids = [...pidsOf(lab, 'm1', program), ...(daemon === undefined ? [] : [daemon])];
   const beforeMs = cpuMs(pids);
-  const target = [`--connect-to=${lab.address('m1')}:${port}`, `https://${host}:${port}/1k`];
+  const target = [`--connect-to=${lab.address('m1')}:${port}`, `https://${site}:${port}/1k`];
   const output = await lab.mustExec('switch', 'h2load', `-n${requests}`, ...flags, ...target);
   if (!output.includes(`status codes: ${requests} 2xx`)) throw new Error(`${program}:\n${output}`);
   return ((cpuMs(pids) - beforeMs) * 1000) / requests;

@@ -1,4 +1,5 @@
 /** `npm run bench -- edge`: the edge beside Traefik, in front of the same tasks. */
+
 import { spawnSync } from 'node:child_process';
 import { EdgeLab } from '../../e2e/edge/edge-lab.ts';
 import { labScript } from '../../e2e/support/lab-folder.ts';
@@ -9,6 +10,7 @@ import { SampleCollector } from '../../measure/sample-collector.ts';
 import { skipWithoutClients } from '../../support/current-clients.ts';
 import { downAtExit } from '../shutdown.ts';
 import { pause } from '../until.ts';
+import { guardedSites, passwordFlag, startGuardedSites } from './options.ts';
 import { type Frontend, startEdge, startTraefik } from './proxies.ts';
 import { cpuPerRequest, protocols, updateUnderLoad } from './requests.ts';
 import { addRoutes, memoryOf, timeNewRoute } from './routes.ts';
@@ -26,8 +28,15 @@ function metricsOf({ updates, routes }: Sizes): Metric[] {
     unit: 'µs',
     goal: ratioAtMost(0.5),
   }));
+  const guarded = guardedSites.map(({ id }) => ({
+    id,
+    what: `  HTTP/2 with ${id}, headers and the log`,
+    unit: 'µs',
+    goal: ratioAtMost(0.5),
+  }));
   return [
     ...cpu,
+    ...guarded,
     { id: 'failed', what: `failed requests in ${updates} updates`, unit: '', goal: valueAtMost(0) },
     { id: 'sent', what: '  of', unit: '' },
     { id: 'new', what: 'a new route answers on all nodes', unit: 's', goal: valueAtMost(1) },
@@ -50,6 +59,18 @@ async function measureRequests(lab: EdgeLab, sides: readonly Side[], sizes: Size
     for (const [id, flags] of Object.entries(protocols)) {
       for (const { proxy, results } of sides) {
         const micros = await cpuPerRequest(lab, proxy, flags, sizes.requests);
+        if (round > 0) results.add({ [id]: micros });
+      }
+    }
+  }
+}
+
+async function measureOptions(lab: EdgeLab, sides: readonly Side[], sizes: Sizes): Promise<void> {
+  const flags = [...protocols['HTTP/2'], passwordFlag];
+  for (let round = 0; round <= sizes.rounds; round++) {
+    for (const { id, host } of guardedSites) {
+      for (const { proxy, results } of sides) {
+        const micros = await cpuPerRequest(lab, proxy, flags, sizes.requests / 3, host);
         if (round > 0) results.add({ [id]: micros });
       }
     }
@@ -106,9 +127,11 @@ export async function runEdge({ quick, rounds, chosen, alone }: BenchOptions): P
     const { daemonMB } = memoryOf(lab, 'w1');
     const edge = { proxy: await startEdge(lab), results: own };
     const sides = [edge];
+    if (isChosen(chosen, 'options')) await startGuardedSites(lab);
     if (skipWithoutClients) process.stdout.write(`no Traefik: ${skipWithoutClients}\n`);
     else if (!alone) sides.push({ proxy: await startTraefik(lab), results: peer });
     if (isChosen(chosen, 'requests')) await measureRequests(lab, sides, sizes);
+    if (isChosen(chosen, 'options')) await measureOptions(lab, sides, sizes);
     if (isChosen(chosen, 'updates')) await measureUpdates(lab, sides, sizes);
     if (isChosen(chosen, 'routes')) await measureRoutes(lab, edge, sizes, daemonMB);
     report();

@@ -34,6 +34,8 @@ export interface Answer {
 /** What the application answers. */
 export interface Echo {
   readonly version: string;
+  /** The hostname of the container. */
+  readonly task: string;
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
 }

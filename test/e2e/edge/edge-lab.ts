@@ -14,7 +14,7 @@ const testdata = join(import.meta.dirname, 'testdata');
 const deadlineMs = 60_000;
 
 /** The application runs with this machine's Node.js, which saves an image of 100 MB. */
-const mounts = [process.execPath, testdata, '/lib', '/lib64', '/usr/lib']
+export const mounts = [process.execPath, testdata, '/lib', '/lib64', '/usr/lib']
   .filter((path) => existsSync(path))
   .flatMap((path) => ['--mount', `type=bind,src=${path},dst=${path},readonly`]);
 

@@ -1,7 +1,9 @@
 /** Routes, certificates and releases with real HAProxy and pebble, in one lab. */
+
 import { after, before, describe } from 'node:test';
 import { certificateTests } from './certificates.ts';
 import { lab } from './lab.ts';
+import { optionTests } from './options.ts';
 import { problemTests } from './problems.ts';
 import { releaseTests } from './releases.ts';
 import { routeTests } from './routes.ts';
@@ -13,6 +15,7 @@ describe('three managers and a worker', () => {
   describe('routes', routeTests);
   describe('problems', problemTests);
   describe('releases', releaseTests);
+  describe('options', optionTests);
   // Last, because it kills the managers.
   describe('certificates', certificateTests);
 });

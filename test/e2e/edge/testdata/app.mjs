@@ -5,18 +5,21 @@ import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
+import { hostname } from 'node:os';
 
 const { VERSION = '1', LISTEN_AFTER_MS = '0', FAIL_EVERY = '0', HANG_EVERY = '0' } = process.env;
 const kibibyte = 'x'.repeat(1024);
+const task = hostname();
 let count = 0;
 
 const server = createServer((request, response) => {
   const { url, headers } = request;
   if (url === '/1k') return response.end(kibibyte);
+  if (url === '/verify') return response.setHeader('remote-user', 'ann').end();
   const waitMs = Number(/[?&]ms=(\d+)/.exec(url)?.[1] ?? 0);
   response.statusCode = ++count % Number(FAIL_EVERY) === 0 ? 500 : 200;
   if (count % Number(HANG_EVERY) === 0) return;
-  const answer = () => response.end(JSON.stringify({ version: VERSION, url, headers }));
+  const answer = () => response.end(JSON.stringify({ version: VERSION, task, url, headers }));
   request.resume().on('end', () => (waitMs > 0 ? setTimeout(answer, waitMs) : answer()));
 });
 server.keepAliveTimeout = 600_000;
