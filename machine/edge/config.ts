@@ -295,6 +295,8 @@ const compressedTypes = [
 const slotLines: Readonly<Record<SlotKind, readonly string[]>> = {
   plain: [useServer],
   gzip: [useServer, 'compression algo gzip', `compression type ${compressedTypes.join(' ')}`],
+  // A question has no effect, so it may be repeated if the task has just closed the connection.
+  login: [useServer, 'http-reuse always', 'retry-on conn-failure empty-response'],
   tcp: [],
 };
 

@@ -1,8 +1,10 @@
 /** Places routes in HAProxy. A route takes a free slot, and maps lead requests to it. */
+
 import { groupBy } from '#lib/collections';
 import { sha256Hex } from '#lib/sha256';
 import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
 import { isProtected } from '#proto/model/edge/options';
+import { wildcardOver } from '#proto/model/edge/route';
 import type { Accepted } from './accept.ts';
 import { optionEntries } from './option-entries.ts';
 import {
@@ -106,6 +108,15 @@ const fallbackLinks: Readonly<Record<string, readonly Link[]>> = {
   [fallbackHosts.https]: ['proxy-https', 'proxy-tcp'],
 };
 
+/** A route has one pool for each. */
+type Use = 'requests' | 'preview' | 'questions';
+
+function kindOf({ options }: EdgeRoute, link: Link, use: Use): SlotKind {
+  if (use === 'questions') return 'login';
+  if (link === 'proxy-tcp') return 'tcp';
+  return options?.compress ? 'gzip' : 'plain';
+}
+
 function place(
   { routes, challenges, certificates, isLeaving, usersKey }: Wanted,
   slotFor: (key: string, kind: SlotKind) => number,
@@ -113,10 +124,10 @@ function place(
   const pools = new Map<string, Pool>();
   const empty = mapFiles.map((file) => [file, new Map()]);
   const maps: Record<MapFile, Map<string, string>> = Object.fromEntries(empty);
-  const addPool = (route: EdgeRoute, link: Link, name = ''): string => {
-    const kind = link === 'proxy-tcp' ? 'tcp' : route.options?.compress ? 'gzip' : 'plain';
+  const addPool = (route: EdgeRoute, link: Link, use: Use = 'requests'): string => {
+    const kind = kindOf(route, link, use);
     // Another service takes another slot, so that its tasks never meet the options of this one.
-    const key = [route.host + route.path, route.owner, kind, name].join(' ');
+    const key = [route.host + route.path, route.owner, kind, use].join(' ');
     const slot = slotFor(key, kind);
     const servers = new Map(route.backends.map((one) => [serverName(one, link), one.weight]));
     pools.set(key, { slot, kind, route: route.host + route.path, servers });
@@ -126,6 +137,8 @@ function place(
     return slotName(slot);
   };
   const guardedPaths = guardedPathsIn(routes);
+  const logins = routes.flatMap(({ options }) => options?.authHost || []);
+  const loginHosts = new Set(logins.flatMap((host) => [host, wildcardOver(host)]));
   const written = new Set<string>();
   for (const route of routes) {
     if (isFallback(route)) {
@@ -144,6 +157,9 @@ function place(
     const target = `${addPool(route, link)}:${route.allowsHttp ? 'http' : 'https'}:${summary}`;
     maps['routes.map'].set(routeEntry(route), target);
     maps['node.map'].set(`${route.host}:`, 'routed');
+    if (loginHosts.has(route.host)) {
+      maps['options.map'].set(`${target}:login`, addPool(route, link, 'questions'));
+    }
     const preview = previewOf(route);
     if (preview === undefined) continue;
     const token = sha256Hex(route.previewToken).toUpperCase();

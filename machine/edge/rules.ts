@@ -106,7 +106,7 @@ export function questionRules(): string[] {
       'return status 503 unless routed',
       'set-var(txn.client) req.hdr_ip(x-real-ip)',
       options.readOptions,
-      announceClose(),
+      'set-var(txn.target) var(txn.target),concat(:login),map(options.map)',
       ...options.beginOptions,
       `return status 503 if ${options.has('users', 'login')}`,
       ...options.admissionRules(),

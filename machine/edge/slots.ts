@@ -3,12 +3,17 @@
  * slots. Those of one kind are equal.
  */
 
-/** `gzip` compresses answers, and `tcp` passes connections to the fallback. */
-export const slotKinds = ['plain', 'gzip', 'tcp'] as const;
+/** `gzip` compresses, `login` takes the questions of `login.ts`, `tcp` leads to the fallback. */
+export const slotKinds = ['plain', 'gzip', 'login', 'tcp'] as const;
 export type SlotKind = (typeof slotKinds)[number];
 
 /** An empty slot costs about 8 KiB. */
-export const slotsMin: Readonly<Record<SlotKind, number>> = { plain: 256, gzip: 32, tcp: 2 };
+export const slotsMin: Readonly<Record<SlotKind, number>> = {
+  plain: 256,
+  gzip: 32,
+  login: 8,
+  tcp: 2,
+};
 
 export interface SlotRange {
   readonly first: number;
