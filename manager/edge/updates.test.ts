@@ -16,12 +16,14 @@ import { type EdgeState, notServing, stateFor, updatesBetween } from './updates.
 const names = fc.constantFrom('a', 'b', 'c', 'd', 'constructor');
 const chains = fc.constantFrom('one', 'two', 'x'.repeat(updateBytesMax / 3));
 const serving: fc.Arbitrary<EdgeState> = fc.record({
-  settings: fc.record({
-    isServing: fc.constant(true),
-    trustedProxies: fc.subarray(['10.0.0.0/8']),
-    isLeaving: fc.boolean(),
-    usersKey: names,
-  }),
+  settings: fc
+    .record({
+      isServing: fc.constant(true),
+      trustedProxies: fc.subarray(['10.0.0.0/8']),
+      isLeaving: fc.boolean(),
+      usersKey: names,
+    })
+    .map((settings) => ({ ...settings })),
   certificates: fc
     .array(fc.record({ host: names, chain: chains, key: names }))
     .map((all) => new Map(all.map((each) => [each.host, { ...each }]))),
