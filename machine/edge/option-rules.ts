@@ -19,8 +19,10 @@ const identityHeaders =
 /** With these, some applications serve another path than that of the request. */
 const overridingHeaders =
   '^x.(original.(url|uri|method)|rewrite.url|forwarded.(uri|method|prefix))$';
+/** In hexadecimal. A trusted proxy may write an IPv4 address as ::ffff:192.0.2.1. */
+const address = `var(txn.client),hex,regsub(^${'0'.repeat(20)}FFFF,)`;
 /** One client, which has a whole /64 in IPv6. */
-const client = 'var(txn.client),ipmask(32,64)';
+const client = `${address},bytes(0,16)`;
 
 /** The condition that the route has one of the options. */
 export function has(...options: readonly Option[]): string {
@@ -54,8 +56,6 @@ export const beginOptions: readonly string[] = [
 /** Refuses what the route serves to nobody, or not to this client. */
 export function admissionRules(): string[] {
   const closed = 'The route is closed, because one of its options cannot be applied.';
-  // `ipmask` also turns an IPv4 address that is written as IPv6 into IPv4.
-  const address = 'var(txn.client),ipmask(32,128),hex';
   return [
     `${answer(503, closed)} if ${has('closed')}`,
     `set-var(txn.address) ${address} if ${has('allow')}`,

@@ -19,6 +19,8 @@ import type { EdgeBackend } from '#machine/edge/types';
 const host = '127.0.0.1';
 /** Clients and applications accept more than the proxy does. */
 const maxHeaderSize = 200_000;
+/** Creating one takes longer than a request. */
+const secureContext = tls.createSecureContext();
 const http2Limits = { maxHeaderListPairs: 2_000, maxSendHeaderBlockLength: maxHeaderSize };
 
 export async function listen(server: net.Server, port = 0): Promise<number> {
@@ -176,7 +178,7 @@ export class Edge {
   #tls(servername: string, protocol = 'http/1.1', localAddress = host): tls.TLSSocket {
     const options = { servername, ALPNProtocols: [protocol], rejectUnauthorized: false };
     const ends = { host: net.isIPv6(localAddress) ? localAddress : host, localAddress };
-    return tls.connect({ ...ends, port: this.ports.https, ...options });
+    return tls.connect({ ...ends, port: this.ports.https, secureContext, ...options });
   }
 
   #open(): Haproxy {

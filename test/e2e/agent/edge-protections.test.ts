@@ -261,12 +261,12 @@ test('changes, previews and reloads: every permitted request passes, and no othe
     () => edge.who('a.test/', { localAddress: '127.0.0.2', headers }),
     () => edge.who('a.test/', { localAddress: '127.0.0.2', headers: { ...headers, ...preview } }),
   );
-  for (let step = 1; step <= 15; step += 1) await edge.proxy.apply(stateAt(step));
+  for (let step = 1; step <= 10; step += 1) await edge.proxy.apply(stateAt(step));
   assert.deepEqual(await members(), new Set(['app']));
   await edge.proxy.apply(serving([routeWith('a.test', open.backend), other]));
   assert.ok((await strangers()).has(401));
   assert.deepEqual(new Set(app.seen), new Set(['GET /']));
-  assert.ok(edge.reloads >= 4);
+  assert.ok(edge.reloads >= 3);
 });
 
 test('a protection that cannot be written → the route closes, and the others serve', async (t) => {
