@@ -48,12 +48,13 @@ async function findTail(
   tail: number,
 ): Promise<{ readonly segment: number; readonly count: number }> {
   const segments = await listSegments(folder);
-  let count = 0;
+  let found = { segment: segments.at(-1) ?? 0, count: 0 };
   for (const segment of segments.toReversed()) {
-    count += await countMatches(folder, segment, query);
-    if (count > tail) return { segment, count };
+    const count = await countMatches(folder, segment, query);
+    if (count > 0) found = { segment, count: found.count + count };
+    if (found.count > tail) break;
   }
-  return { segment: 0, count };
+  return found;
 }
 
 /** Selected lines that lie next to each other in a block. */
