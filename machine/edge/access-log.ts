@@ -1,16 +1,13 @@
 /**
- * Makes HAProxy log the requests that have a service's id in `txn.log`. HAProxy puts each line into a
- * ring in its memory and sends it from there to a socket of the daemon, so no request waits for the
- * daemon. A full ring drops new lines.
+ * Makes HAProxy log the requests that have a service's id in `txn.log`. It puts each line into a ring
+ * in its memory, so no request waits for the daemon. A full ring overwrites its oldest lines, or
+ * drops new ones if a reader has not taken those yet.
  */
-
-/** In the jail. */
-export const accessLogSocket = 'log.sock';
 
 /** Holds about 20,000 lines while the daemon restarts or is busy. */
 const ringBytes = 4 * 1024 * 1024;
 /** Enough for the longest fields, even if each of their bytes becomes an escape of six. */
-export const accessLineBytesMax = 10_000;
+const accessLineBytesMax = 10_000;
 
 /** Cuts a client's text and escapes everything but visible ASCII. */
 function text(variable: string, bytesMax: number): string {
@@ -31,14 +28,29 @@ const fields = [
   '%B',
   '%Ta',
   '"%s"',
+  '%rt',
 ];
+
+/** Identifies a line among those of a worker. */
+export interface LinePlace {
+  readonly timeMs: number;
+  /** The number of the request. */
+  readonly request: number;
+}
+
+export function placeOf(line: string): LinePlace | undefined {
+  const [, time, request] = / \[(\d+),.*,(\d+)\]$/.exec(line) ?? [];
+  return time === undefined ? undefined : { timeMs: Number(time), request: Number(request) };
+}
+
+/** The command that prints the ring, and then each new line. It ends after a day without one. */
+export const followAccessLog = 'set timeout cli 86400; show events access -w';
 
 export const accessLogSection: readonly string[] = [
   'ring access',
   '  format raw',
   `  maxlen ${accessLineBytesMax}`,
   `  size ${ringBytes}`,
-  `  server shoald unix@/${accessLogSocket}`,
 ];
 
 /**
@@ -55,6 +67,7 @@ export const accessLogDefaults: readonly string[] = [
 export const accessLogRules: readonly string[] = [
   'set-log-level notice',
   // The request is gone when HAProxy builds the line.
-  'set-var(txn.method) method',
+  // Stored without a conversion to text, a method that HAProxy does not know reads as OPTIONS.
+  'set-var(txn.method) method,concat()',
   'set-var(txn.version) req.ver',
 ].map((rule) => `${rule} if { var(txn.log) -m found }`);

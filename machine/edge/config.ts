@@ -1,5 +1,7 @@
 /** Writes HAProxy's configuration. All paths in it are relative to the proxy's directory. */
+
 import { sha256Hex } from '#lib/sha256';
+import { accessLogDefaults, accessLogSection } from './access-log.ts';
 import { filterFile, filterSource, useFilter } from './answer-filter.ts';
 import { type Layout, type Link, mapFiles, parseServerName } from './layout.ts';
 import { loginFile, loginSocket, loginSource, passedBytesMax } from './login.ts';
@@ -129,6 +131,7 @@ function fixedSections(settings: Settings): string[] {
       'stick-table type string len 128 size 100k expire 10s store conn_cur',
     ]),
     ...section(`backend ${limitsTable}`, [limitsStore]),
+    ...accessLogSection,
     ...schemes.flatMap((scheme) => schemeSections(scheme, settings)),
     ...section('frontend login', [
       `bind ${jailSocket(loginSocket, settings)}`,
@@ -257,6 +260,7 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
       ...bindLines(scheme, settings),
       `bind ${jailSocket(`${scheme}.sock`, settings)} accept-proxy`,
       ...(settings.hasFilters ? useFilter : []),
+      ...accessLogDefaults,
       awaitSmallBody,
       'http-request allow if { stopping }',
       ...requestRules(scheme, settings),

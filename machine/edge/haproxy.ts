@@ -3,6 +3,7 @@
  * the socket, so that a reload gives the same state. Whenever the worker's state is in doubt, a
  * reload restores it.
  */
+
 import { rm } from 'node:fs/promises';
 import { type Clock, sleep, type Timer } from '#lib/clock';
 import { explain, messageOf, ShoalError } from '#lib/errors';
@@ -13,6 +14,7 @@ import { runCommand } from '#lib/process/command';
 import type { Random } from '#lib/random';
 import { isFallback } from '#proto/model/edge/fallback';
 import { type Accepted, accept } from './accept.ts';
+import { AccessReader, type AccessReaderDeps } from './access-reader.ts';
 import { noFilterWarning } from './answer-filter.ts';
 import { throwAwayBundle } from './certificates.ts';
 import { closingCommands, showRoutes } from './closing.ts';
@@ -57,7 +59,7 @@ export interface HaproxyOptions {
   readonly programPaths?: readonly string[];
 }
 
-export interface HaproxyDeps {
+export interface HaproxyDeps extends AccessReaderDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -69,6 +71,7 @@ export class Haproxy implements EdgeProxy {
   readonly #program: Program;
   readonly #master: Master;
   readonly #workers: Workers;
+  readonly #accessLog: AccessReader;
   readonly #turns = new Limiter(1);
   readonly #exitListeners = new Set<() => void>();
   #files: ProxyFiles;
@@ -87,6 +90,7 @@ export class Haproxy implements EdgeProxy {
     this.#program = new Program(options.programPaths ?? programPaths(), runCommand);
     this.#master = new Master(options.directory, deps.clock);
     this.#workers = new Workers(this.#master);
+    this.#accessLog = new AccessReader(options.directory, this.#master, deps);
     this.#files = new ProxyFiles(options.directory);
   }
 
@@ -161,7 +165,10 @@ export class Haproxy implements EdgeProxy {
 
   close(): Promise<void> {
     this.#exitListeners.clear();
-    return this.#turns.run(async () => this.#stopWatching());
+    return this.#turns.run(() => {
+      this.#stopWatching();
+      return this.#accessLog.close();
+    });
   }
 
   /** Runs `work` alone. The first call takes over the proxy of an earlier daemon. */
@@ -304,6 +311,7 @@ export class Haproxy implements EdgeProxy {
     this.#served = undefined;
     this.#retired.clear();
     if (isRunning) await this.#countBeforeEnd();
+    await this.#accessLog.close();
     await this.#master.stop();
     this.#files = new ProxyFiles(this.#options.directory);
     await rm(this.#options.directory, { recursive: true, force: true });
@@ -343,6 +351,7 @@ export class Haproxy implements EdgeProxy {
 
   async #setServed(served: Omit<Served, 'retired'> | undefined): Promise<void> {
     this.#served = served;
+    if (served !== undefined) await this.#accessLog.follow(served.worker);
     await this.#files.saveServed(served && { ...served, retired: [...this.#retired.keys()] });
   }
 
@@ -365,7 +374,7 @@ export class Haproxy implements EdgeProxy {
 
   async #checkAlive(): Promise<void> {
     this.#startWatching();
-    if (await this.#master.isRunning()) return;
+    if (await this.#master.isRunning()) return this.#accessLog.tend(this.#served?.worker);
     this.#stopWatching();
     this.#served = undefined;
     this.#deps.log.warn('HAProxy has ended', { alerts: await this.#master.alerts() });

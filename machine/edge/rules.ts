@@ -2,6 +2,7 @@
  * The rules that HAProxy runs for each request. Their number does not depend on the routes, which
  * are in maps. They end with an answer or with the slot in `txn.target`.
  */
+import { accessLogRules } from './access-log.ts';
 import { answer } from './answer.ts';
 import type { Link } from './layout.ts';
 import * as options from './option-rules.ts';
@@ -76,6 +77,7 @@ export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {
       `set-var(txn.target) ${previewDigest},concat(,txn.target),map(previews.map)`,
       announceClose(),
       ...options.beginOptions,
+      ...accessLogRules,
       // Here it is logged, and gets the route's headers.
       ...(scheme === 'http' ? [redirect] : []),
       ...options.admissionRules(),

@@ -115,7 +115,7 @@ export class Daemon {
         { directory: `${flags.dataRoot}/restic`, memoryDirectories: [flags.execRoot, '/dev/shm'] },
         deps,
       ),
-      edgeProxy: new Haproxy({ directory: `${flags.execRoot}/edge` }, deps),
+      edgeProxy: new Haproxy({ directory: `${flags.execRoot}/edge` }, { ...deps, accessLogs }),
       dockerFirewall: new DockerFirewall({ ...deps, kernel, runCommand, readProcNet, hasChain }),
       ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,

@@ -10,8 +10,8 @@ export const clusterLogLimits: MergeLimits = {
   batchBytesMax: 256 * 1024,
 };
 
-/** A node gathers the lines of its proxy for up to 100 ms before it stores them. */
-export const routeLogLimits: MergeLimits = { ...clusterLogLimits, liveMs: 200 };
+/** A node gathers the lines of its proxy for up to 250 ms before it stores them. */
+export const routeLogLimits: MergeLimits = { ...clusterLogLimits, liveMs: 350 };
 
 /** The manager holds the tail of an access log in memory. A usual line has 200 bytes. */
 export const routeLogTailMax = 10_000;

@@ -61,6 +61,8 @@ export class Edge {
   skippedMs = 0;
   /** The messages of the proxy's log. */
   readonly logged: string[] = [];
+  /** The lines of the access log, each after the id of its service. */
+  readonly accessLines: string[] = [];
   readonly directory: string;
   readonly ports: { readonly http: number; readonly https: number };
   readonly #options: HaproxyOptions;
@@ -188,7 +190,9 @@ export class Edge {
     };
     const record = (message: string): void => void this.logged.push(message);
     const log: Logger = { ...nullLogger, info: record, warn: record };
-    return new Haproxy(this.#options, { clock, random: systemRandom, log });
+    const add = (lines: readonly string[]): void => void this.accessLines.push(...lines);
+    const accessLogs = { add, rest: async () => undefined };
+    return new Haproxy(this.#options, { clock, random: systemRandom, log, accessLogs });
   }
 }
 

@@ -1,6 +1,7 @@
 /** Routes, certificates and releases with real HAProxy and pebble, in one lab. */
 
 import { after, before, describe } from 'node:test';
+import { accessLogTests } from './access-logs.ts';
 import { certificateTests } from './certificates.ts';
 import { lab } from './lab.ts';
 import { optionTests } from './options.ts';
@@ -13,6 +14,7 @@ describe('three managers and a worker', () => {
   after(() => lab.down());
 
   describe('routes', routeTests);
+  describe('access logs', accessLogTests);
   describe('problems', problemTests);
   describe('releases', releaseTests);
   describe('options', optionTests);
