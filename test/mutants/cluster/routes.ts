@@ -27,6 +27,13 @@ const bugs: readonly Omit<Mutant, 'by' | 'needs'>[] = [
     replace: '',
   },
   {
+    name: 'routes: a route has no options while one of its tasks starts or drains',
+    path: 'agent/edge/plan.ts',
+    search: 'previewToken, options, backends };',
+    replace:
+      'previewToken, backends, options: backends.some(({ weight }) => weight === 0) ? undefined : options };',
+  },
+  {
     name: 'routes: the requests of a lost task stay open',
     path: 'agent/edge/proxy-loop.ts',
     search: 'if (table !== undefined) await this.#endRequestsOfGoneTasks(table);',

@@ -1,4 +1,5 @@
 /** What features can observe in a simulated cluster. */
+import type { EdgeDesired } from '#machine/edge/types';
 import type { ContainerRequest, RuntimeEvent } from '#machine/runtime/types';
 import type { Commit, ReadTx } from '#manager/store/types';
 import type { SimHost } from './host.ts';
@@ -13,6 +14,8 @@ export interface ClusterEvents {
    * `images.pull` or `kernel.apply`. An error that a listener throws fails the call.
    */
   effect(host: SimHost, what: string, args: readonly unknown[]): void;
+  /** A daemon is about to make its proxy serve this. */
+  proxy(host: SimHost, desired: EdgeDesired): void;
   /** A daemon has written these bytes to a file. */
   write(host: SimHost, path: string, bytes: Uint8Array): void;
   /** A daemon has logged a line above the level `debug`. */
@@ -24,6 +27,7 @@ export class Events {
     commit: new Set(),
     container: new Set(),
     effect: new Set(),
+    proxy: new Set(),
     write: new Set(),
     log: new Set(),
   };

@@ -2,7 +2,7 @@
 import type { NetworkInterfaceInfo } from 'node:os';
 import type { Disk } from '#lib/disk/disk';
 import type { Repositories } from '#lib/restic/types';
-import type { EdgeProxy } from '#machine/edge/types';
+import type { EdgeDesired, EdgeProxy } from '#machine/edge/types';
 import type { Kernel } from '#machine/network/kernel/kernel';
 import type { Watch } from '#machine/network/kernel/watch';
 import type { OpenProbe } from '#machine/network/mesh/prober';
@@ -54,12 +54,15 @@ function kernelOf(host: SimHost, { process, before }: Omit<Boundary, 'latencyMs'
 }
 
 /** A proxy without routes answers at once, as the real one does: it has no process to ask. */
-function proxyOf({ edgeProxy, random }: SimHost, process: SimProcess): EdgeProxy {
+function proxyOf(host: SimHost, process: SimProcess): EdgeProxy {
+  const { edgeProxy, random, deps } = host;
   const isSlow = (method: string): boolean =>
     edgeProxy.served !== undefined && ['apply', 'busyTasks', 'takeTraffic'].includes(method);
   return inProcess<EdgeProxy>(edgeProxy, {
     process,
-    before: () => undefined,
+    before: (method, [desired]) => {
+      if (method === 'apply') deps.events.emit('proxy', host, desired as EdgeDesired);
+    },
     latencyMs: (method) => (isSlow(method) ? random.fraction() * proxyLatencyMs : undefined),
   });
 }

@@ -1,8 +1,10 @@
 /**
  * Routes: users create, update and remove routed services, while proxies crash and requests are in
- * flight. A task stops only after the proxies have dropped it and its requests have ended. In the
- * end each proxy has exactly the running tasks and the stored certificates.
+ * flight. A task stops only after the proxies have dropped it and its requests have ended. No
+ * route is served without its protections. In the end each proxy has exactly the running tasks, the
+ * current protections and the stored certificates.
  */
+
 import type { Random } from '#lib/random';
 import type { EdgeDesired } from '#machine/edge/types';
 import { type Node, NodeStatusState, TaskState } from '#proto/gen/swarm';
@@ -15,6 +17,14 @@ import type { SimHost } from '../host.ts';
 import { isSick } from '../support/containers.ts';
 import { nodeChangesSince } from '../support/members.ts';
 import { guestsOf, isServing, memberHosts } from '../support/networks.ts';
+import {
+  drawProtections,
+  hasUsers,
+  removeUsers,
+  staleProtections,
+  storeUsers,
+  watchProtections,
+} from '../support/route-protections.ts';
 import { deploy, remove, removeAll, servicesNamed, specOf, taskIdOf } from '../support/services.ts';
 import { taskLog } from '../support/task-log.ts';
 
@@ -29,15 +39,17 @@ const requestMsMax = 3_000;
 const losingTables = new Set(['power cut', 'full disk', 'read-only disk', 'damaged file']);
 const keysPath = `${paths.dataRoot}/worker/edge`;
 
-function deploySite(cluster: SimCluster, random: Random): Promise<unknown> {
+async function deploySite(cluster: SimCluster, random: Random): Promise<unknown> {
+  if (!hasUsers(cluster)) await storeUsers(cluster, random);
+  const protections = drawProtections(random);
   const name = pick(random, names);
   const route = pick(random, [`${name}.test`, `${name}.test`, `${name}.test,www.${name}.test`]);
   const spec = specOf(name, {
     image: `${prefix}:${1 + random.integer(2)}`,
     replicas: 1 + random.integer(2),
-    labels: { [routeLabel]: route },
+    labels: { [routeLabel]: route, ...protections },
   });
-  return deploy(cluster, random, spec, `at ${route}`);
+  return deploy(cluster, random, spec, `at ${route} with [${Object.keys(protections)}]`);
 }
 
 function weightedTasks(served: EdgeDesired | undefined): string[] {
@@ -169,6 +181,9 @@ function unsettled(cluster: SimCluster): string | undefined {
     if (missing !== undefined) return `on ${host.name}, it is not true that ${missing}`;
     const surplus = served.find((line) => !wanted.includes(line));
     if (surplus !== undefined) return `on ${host.name}, ${surplus}`;
+    const { routes = [], usersKey = '' } = host.edgeProxy.served ?? {};
+    const [stale] = routes.flatMap((route) => staleProtections(cluster, route, usersKey) ?? []);
+    if (stale !== undefined) return `on ${host.name}, ${stale}`;
     // A container that has started again answers the proxy's keepalive with a reset.
     const busy = [...host.edgeProxy.busy].find((id) => hasRoute(cluster, id) && !running.has(id));
     if (busy !== undefined) return `on ${host.name}, a request to task ${busy} is open`;
@@ -178,6 +193,7 @@ function unsettled(cluster: SimCluster): string | undefined {
 
 function leftover(cluster: SimCluster): string | undefined {
   if (servicesNamed(cluster, prefix).length > 0) return 'a routed service exists';
+  if (hasUsers(cluster)) return 'the secret with the users exists';
   const host = memberHosts(cluster).find(
     ({ edgeProxy, disk }) => edgeProxy.served !== undefined || disk.memory.has(keysPath),
   );
@@ -187,9 +203,11 @@ function leftover(cluster: SimCluster): string | undefined {
 function start(cluster: SimCluster): Behaviour {
   cluster.publish(prefix);
   watchPlannedStops(cluster);
+  watchProtections(cluster);
   const update = async (random: Random): Promise<void> => {
     await deploySite(cluster, random);
     for (let count = 0; count < 3; count++) await sendRequests(cluster, random);
+    if (random.integer(2) === 0) await storeUsers(cluster, random);
   };
   return {
     setUp: async (random) => void (await deploySite(cluster, random)),
@@ -202,7 +220,10 @@ function start(cluster: SimCluster): Behaviour {
     },
     faults: { 'proxy crash': { everyMs: 15_000, run: (random) => crashProxy(cluster, random) } },
     unsettled: () => unsettled(cluster),
-    tearDown: () => removeAll(cluster, prefix),
+    tearDown: async () => {
+      await removeAll(cluster, prefix);
+      await removeUsers(cluster);
+    },
     leftover: () => leftover(cluster),
   };
 }
@@ -213,6 +234,7 @@ export const feature: Feature = {
     'planned stops of routed tasks',
     'drains with requests in flight',
     'proxies that crashed',
+    'protected routes with backends',
   ],
   start,
 };
