@@ -228,8 +228,14 @@ function unlessWaiting(
   const cause = whyRouteWaits(view, route, nowMs);
   if (cause === undefined || verdict === 'undecided') return verdict;
   const rootId = certificateProblemId(ofService(service).stack ?? '', route.host);
-  const usual = { hints: [seeRoutes], rootId, patienceMs: unreachablePatienceMs };
-  return { ...(verdict ?? usual), kind: 'route-waits', severity: WARNING, cause };
+  const usual = { rootId, patienceMs: unreachablePatienceMs };
+  return {
+    ...(verdict ?? usual),
+    kind: 'route-waits',
+    severity: WARNING,
+    cause,
+    hints: [seeRoutes],
+  };
 }
 
 function judgeService(round: Round, service: Service): Symptom[] {

@@ -23,6 +23,7 @@ export interface RouteMoveJson {
   readonly Moved: readonly { readonly Route: string; readonly From: string }[];
   /** The names of the labels that the service has got with its first route. */
   readonly CopiedLabels: readonly string[];
+  readonly Warnings: readonly string[];
 }
 
 /** A service's `ReleaseStatus`, and the answer to `promote` and `abort`. */

@@ -1,4 +1,5 @@
 /** Plans `route move`: new specs for the services that lose or get routes. Pure. */
+
 import { explain, ShoalError } from '#lib/errors';
 import {
   Annotations,
@@ -21,6 +22,7 @@ import { portMax } from '#proto/model/limits';
 import { readStored } from '#proto/model/settings/read';
 import { allSettings, type Labels, type Setting, settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
+import { routeWarnings } from '#proto/model/validate/routes';
 import type { RouteMoveJson } from '#services/api-types/edge';
 
 export interface MoveWish {
@@ -163,10 +165,11 @@ export function planMove(services: readonly Service[], taker: Service, wish: Mov
   const inherited = inheritedLabels(givers, taker);
   const labels = { ...own, ...inherited, [settings.route.name]: entries.join(',') };
   if (!wish.force) for (const giver of givers) refuseLosses(giver, taker, labels);
+  const update = updateOf(taker, labels);
   return {
     updates: {
       givers: givers.map((giver) => updateOf(giver.service, labelsAfter(giver))),
-      taker: updateOf(taker, labels),
+      taker: update,
       volumeRights: undefined,
     },
     result: {
@@ -176,6 +179,7 @@ export function planMove(services: readonly Service[], taker: Service, wish: Mov
         giver.keys.map((Route) => ({ Route, From: nameOf(giver.service) })),
       ),
       CopiedLabels: Object.keys(inherited),
+      Warnings: update.spec ? routeWarnings(update.spec) : [],
     },
   };
 }

@@ -21,7 +21,7 @@ async function move(context: Context, route: string, to: string, flags: MoveFlag
     throw new Error(`${JSON.stringify(to)} is not a target: write SERVICE[:PORT], as in web:8080`);
   }
   const body = { Route: route, Service: service, Port: Number(port), Force: flags.force === true };
-  const { ServiceName, Port, Moved, CopiedLabels } = await context
+  const { ServiceName, Port, Moved, CopiedLabels, Warnings } = await context
     .client()
     .post<RouteMoveJson>('/shoal/v1/routes/move', { body })
     .catch(explainUnknownPath);
@@ -31,6 +31,7 @@ async function move(context: Context, route: string, to: string, flags: MoveFlag
   if (CopiedLabels.length > 0) {
     context.note(`${ServiceName} also got the labels ${CopiedLabels.join(', ')}\n`);
   }
+  for (const warning of Warnings) context.note(`${ServiceName}: ${warning}\n`);
   context.note('If stack files define these services, change their labels before you deploy.\n');
 }
 

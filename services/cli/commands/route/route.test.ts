@@ -49,7 +49,7 @@ function run(line: string, answers: Answers = listing): Promise<Outcome> {
 
 test('route move: SERVICE:PORT → sent apart; each moved route is printed', async () => {
   const Moved = ['a.test', 'a.test/api'].map((Route) => ({ Route, From: 'old' }));
-  const body = { ServiceName: 'web', Port: 81, Moved, CopiedLabels: [] };
+  const body = { ServiceName: 'web', Port: 81, Moved, CopiedLabels: [], Warnings: [] };
   const answers = { 'POST /shoal/v1/routes/move': { body } };
   const { out, seen } = await run('route move a.test web:81', answers);
   assert.deepEqual(seen[0]?.body, { Route: 'a.test', Service: 'web', Port: 81, Force: false });
