@@ -110,7 +110,7 @@ test('moves: a login → its route moves first, or with it on the same host', as
   await world.put('web', { 'shoal.route': 'a.internal', 'shoal.route.auth': `${shop}/check?x=1` });
   assert.match(world.why('a.internal'), /login service shop.example.com\/check has no route/);
   await world.put('login', { 'shoal.route': shop });
-  assert.match(world.why('a.internal'), /has not moved yet/);
+  assert.match(world.why('a.internal'), /check waits behind the fallback/);
   await world.put('login', { 'shoal.route': 'a.internal/in' }, TaskState.STARTING);
   await world.put('web', {
     'shoal.route': 'a.internal',

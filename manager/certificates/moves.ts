@@ -3,8 +3,8 @@ import type { Change, ReadTx } from '#manager/store/types';
 import type { HostMove } from '#proto/gen/swarm';
 import { hostCertificates } from '#proto/model/edge/certificates';
 import { isRouted, routingOf } from '#proto/model/edge/routes';
-import { hostObstacle, routeObstacle, routesOfHost } from '#proto/model/edge/wait-reasons';
-import { isHostWaiting, isRouteWaiting } from '#proto/model/edge/waits';
+import { hostObstacle, routeObstacle } from '#proto/model/edge/wait-reasons';
+import { isHostWaiting, isRouteWaiting, routesOfHost } from '#proto/model/edge/waits';
 import type { HostPlan } from './plan.ts';
 
 /** `view` still has the host's former record. */

@@ -87,7 +87,7 @@ function withAcme(record: HostCertificate, demand: Demand, isKept: boolean): Hos
   if (!isWildcard(host) || acme.dns !== undefined) return withOrdering(record, demand);
   return withoutOrdering(
     record,
-    'a wildcard needs a DNS challenge: run "shoal swarm update --acme-dns URL", ' +
+    'a wildcard needs a DNS challenge: run "shoal swarm update --acme-dns" with cloudflare or a URL, ' +
       'or name a secret with --route-certificate',
   );
 }

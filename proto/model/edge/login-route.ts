@@ -2,8 +2,7 @@
 import type { ServiceSpec } from '#proto/gen/swarm';
 import { optionsOf } from './options.ts';
 import { wildcardOver } from './route.ts';
-import { type HostRoute, routesOfHost } from './wait-reasons.ts';
-import { isCovered, isRouteWaiting, type WaitView } from './waits.ts';
+import { type HostRoute, isCovered, isRouteWaiting, routesOfHost, type WaitView } from './waits.ts';
 
 export interface LoginRoute {
   /** `HOST/PATH`, without the query. */
@@ -13,12 +12,14 @@ export interface LoginRoute {
   readonly obstacle: string;
 }
 
+export const waitingLogin = 'waits behind the fallback';
+
 function obstacleOf(view: WaitView, route: HostRoute | undefined): string {
   if (route === undefined) return 'has no route';
   const { options, usersSecret, problem } = optionsOf(route.service.spec) ?? {};
   if (problem !== undefined) return 'has a closed route';
   if (usersSecret ?? options?.authHost) return 'has a route that needs a login itself';
-  return isRouteWaiting(view, route) ? 'waits behind the fallback' : '';
+  return isRouteWaiting(view, route) ? waitingLogin : '';
 }
 
 /** Undefined if the spec names no login service. */

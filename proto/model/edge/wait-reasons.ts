@@ -5,7 +5,6 @@ import {
   HostCertificateIssuer,
   type Node,
   NodeStatusState,
-  type Service,
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
@@ -14,13 +13,20 @@ import { msOfTimestamp } from '../time.ts';
 import { acmeSettingsOf, isPrivateName } from './acme-settings.ts';
 import { certificateOf } from './certificates.ts';
 import { waitingPrefix } from './fallback.ts';
+import { loginRouteOf, waitingLogin } from './login-route.ts';
 import { optionsOf } from './options.ts';
 import { isWildcard, type Route, wildcardOver } from './route.ts';
-import { portFor, routedHosts, type ServiceRoute, servedRoutesOf } from './routes.ts';
+import { portFor, routedHosts } from './routes.ts';
 import type { SecretsView } from './secret-certificate.ts';
 import { traefikHostsOf } from './traefik-hosts.ts';
 import { usersIn } from './users.ts';
-import { isCovered, isHostWaiting, isRouteWaiting, type WaitView } from './waits.ts';
+import {
+  type HostRoute,
+  isHostWaiting,
+  isRouteWaiting,
+  routesOfHost,
+  type WaitView,
+} from './waits.ts';
 
 const { ACME, SECRET } = HostCertificateIssuer;
 
@@ -28,18 +34,6 @@ export interface MoveView extends WaitView, SecretsView {
   readonly cluster: { all(): readonly Cluster[] };
   readonly task: { where(index: 'service', id: string): readonly Task[] };
   readonly node: { get(id: string): Node | undefined };
-}
-
-export interface HostRoute extends ServiceRoute {
-  readonly service: Service;
-}
-
-export function routesOfHost(view: WaitView, host: string): HostRoute[] {
-  return (routedHosts(view).get(host) ?? []).flatMap((service) =>
-    servedRoutesOf(view, service).flatMap((route) =>
-      route.host === host ? { ...route, service } : [],
-    ),
-  );
 }
 
 function certificateObstacle(view: MoveView, record: HostCertificate, nowMs: number): string {
@@ -71,21 +65,14 @@ function hasReadyTask(view: MoveView, { service, key }: HostRoute): boolean {
     );
 }
 
-function loginObstacle(view: MoveView, route: HostRoute): string {
-  const { authHost = '', authPath = '' } = optionsOf(route.service.spec)?.options ?? {};
-  if (authHost === '') return '';
-  const [path = ''] = authPath.split('?');
-  const [login] = [authHost, wildcardOver(authHost) ?? authHost].flatMap((host) =>
-    routesOfHost(view, host)
-      .filter((one) => isCovered(path, [one.path]))
-      .sort((a, b) => b.path.length - a.path.length),
-  );
-  const name = `its login service ${authHost}${path}`;
-  if (login === undefined) return `${name} has no route`;
-  if (!hasReadyTask(view, login)) return `${name} has no ready task`;
+function loginObstacle(view: MoveView, { service, host }: HostRoute): string {
+  const login = loginRouteOf(view, service.spec);
+  if (login === undefined) return '';
+  const { address, route, obstacle } = login;
   // The routes of one host move together.
-  const isBehind = login.host !== route.host && isRouteWaiting(view, login);
-  return isBehind ? `${name} has not moved yet` : '';
+  const isTogether = route?.host === host && obstacle === waitingLogin;
+  if (obstacle !== '' && !isTogether) return `its login service ${address} ${obstacle}`;
+  return route && hasReadyTask(view, route) ? '' : `its login service ${address} has no ready task`;
 }
 
 /** A route for the whole host would take the requests of services that have none for it yet. */

@@ -6,9 +6,27 @@ import type { Service } from '#proto/gen/swarm';
 import { type CertificateView, certificateOf } from './certificates.ts';
 import { isFallback } from './fallback.ts';
 import type { Route } from './route.ts';
-import { routingOf, type ServicesView, servedRoutesOf } from './routes.ts';
+import {
+  routedHosts,
+  routingOf,
+  type ServiceRoute,
+  type ServicesView,
+  servedRoutesOf,
+} from './routes.ts';
 
 export type WaitView = CertificateView & ServicesView;
+
+export interface HostRoute extends ServiceRoute {
+  readonly service: Service;
+}
+
+export function routesOfHost(view: WaitView, host: string): HostRoute[] {
+  return (routedHosts(view).get(host) ?? []).flatMap((service) =>
+    servedRoutesOf(view, service).flatMap((route) =>
+      route.host === host ? { ...route, service } : [],
+    ),
+  );
+}
 
 /** Undefined if all routes of the host are served. */
 function servedPathsOf(view: WaitView, host: string): readonly string[] | undefined {
