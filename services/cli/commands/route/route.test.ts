@@ -138,6 +138,15 @@ describe('flags of routes and releases', () => {
     assert.match(text, /\nFallback: .*HTTP on port 8080, HTTPS on 8443\n$/);
   });
 
+  test('--route behind a fallback → says that it waits, and names no address', async () => {
+    const Routes = [{ ...shop, Error: 'waits behind the fallback: it has no ready task' }];
+    const { err } = await run('service create -d --no-resolve-image --route a.test app', {
+      'GET /shoal/v1/routes': { body: { Routes, Nodes } },
+      'POST /services/create': { body: { ID: 'id1' } },
+    });
+    assert.match(err, /^shop\.example\.com waits behind the fallback: .*\n"shoal route ls".*\n$/);
+  });
+
   test('--route-add and --route-rm → by host and path, in any spelling', async () => {
     const before = { 'shoal.route': 'a.test:80, a.test/api:81,b.test,not_valid!' };
     const cases = [

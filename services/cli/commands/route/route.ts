@@ -18,6 +18,7 @@ import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
 import { ellipsis } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { addFallbackCommand } from './fallback/fallback.ts';
 import { addRouteLogsCommand } from './logs.ts';
 import { addMoveCommand } from './move.ts';
 import type { SuggestFlags } from './suggest/command.ts';
@@ -170,5 +171,6 @@ export function routeCommand(context: Context): Command {
     .action(async (stack: string | undefined, flags: SuggestFlags) =>
       (await import('./suggest/command.ts')).suggest(context, stack, flags),
     );
+  addFallbackCommand(route, context);
   return route;
 }

@@ -11,6 +11,7 @@ import { imageLabel } from '#services/service-spec/stack-labels';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import type { WaitFlags } from '../../wait/wait.ts';
+import { refuseFileWithoutFallback } from '../route/fallback/stack-file.ts';
 import { showWarnings, withAllAddresses } from '../service/change.ts';
 import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
@@ -103,6 +104,7 @@ export async function deployService(
     showWarnings(named, answer);
     return { id: answer.ID ?? spec.Name, spec };
   }
+  refuseFileWithoutFallback(before.Spec, body);
   const { ForceUpdate } = before.Spec.TaskTemplate;
   if (ForceUpdate) body.TaskTemplate.ForceUpdate = ForceUpdate;
   keepLiveReplicas(before, body);

@@ -1,0 +1,234 @@
+/** `shoal route fallback`: puts a running proxy behind the edge, or leaves it as it was. */
+import { messageOf } from '#lib/errors';
+import { visible } from '#lib/text/visible';
+import { fallbackPorts } from '#proto/model/edge/option-values';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { RevisionJson } from '#services/api-types/history';
+import type { ContainerSpecJson, ServiceSpecJson } from '#services/api-types/specs';
+import { path } from '../../../client.ts';
+import type { ShoalCommand } from '../../../command.ts';
+import type { Context } from '../../../context.ts';
+import { Exit, interruptedCode, withInterrupt } from '../../../exit.ts';
+import { waitFor } from '../../../wait/wait.ts';
+import { sendService, targetOf } from '../../service/change.ts';
+import { DryRunClient } from '../../stack/dry-run.ts';
+import * as checks from './checks.ts';
+import {
+  hasHostPorts,
+  type Ports,
+  portsBehind,
+  type Step,
+  stepsFor,
+  trustingEdge,
+  withShortStop,
+} from './plan.ts';
+import { fallbackLabel, isFallbackSpec, stackFileAdvice } from './stack-file.ts';
+
+const pollMs = 250;
+
+/** A check has to pass for `soundMs` on end, and may fail during the first `patienceMs`. */
+type Patience = Readonly<Record<'soundMs' | 'patienceMs', number>>;
+
+/** Traefik reads the services every 15 s. */
+const forProxy: Patience = { soundMs: 0, patienceMs: 20_000 };
+/** A node needs a moment to report that HAProxy has not started, and tries again after 3 s. */
+const forEdge: Patience = { soundMs: 2_000, patienceMs: 6_000 };
+
+interface Job {
+  readonly service: ServiceJson;
+  readonly ports: Ports;
+  readonly sites: readonly checks.Site[];
+  readonly steps: readonly Step[];
+}
+
+function ownWorkText({ http, https }: Ports, addresses: readonly string[], file?: string): string {
+  const again = 'Restart it, and run this command again';
+  if (file === undefined) {
+    return (
+      `Make the proxy accept version 2 of the PROXY protocol on ports ${http} and ${https}, only ` +
+      `from ${addresses.join(' and ')}, and keep serving clients without it. ${again}`
+    );
+  }
+  const list = JSON.stringify(addresses);
+  const lines = file.endsWith('.toml')
+    ? `    [entryPoints.NAME.proxyProtocol]\n      trustedIPs = ${list}`
+    : `    proxyProtocol:\n      trustedIPs: ${list}`;
+  return `In ${file}, add to the entry points of ports ${http} and ${https}:\n${lines}\n${again}`;
+}
+
+/** The container that accepts the edge. Throws if only the user can make it so, and has not. */
+async function acceptingContainer(
+  context: Context,
+  { service, ports, sites }: Omit<Job, 'steps'>,
+  task: TaskJson,
+): Promise<ContainerSpecJson> {
+  const client = context.client();
+  const container = service.Spec.TaskTemplate.ContainerSpec;
+  const addresses = await checks.edgeAddresses(client);
+  const file = await checks.settingsFileOf(client, task, container);
+  const next = file === undefined ? trustingEdge(container, ports, addresses) : undefined;
+  if (next !== undefined && next !== container) return next;
+  // Traefik also accepts the header from addresses that it does not trust, and then ignores it.
+  const lacking = file && addresses.find((address) => !file.archive.includes(address));
+  const problem =
+    (await checks.proxyProblem(client, service.ID, ports, sites)) ??
+    (lacking && `its settings do not name ${lacking}`);
+  if (problem === undefined) return container;
+  throw new Error(`${problem}. ${ownWorkText(ports, addresses, file?.name)}`);
+}
+
+/** The daemon's warnings would repeat with each update, and concern none of these. */
+async function send(context: Context, id: string, spec: ServiceSpecJson): Promise<ServiceJson> {
+  const service = await context.client().get<ServiceJson>(path`/services/${id}`);
+  await sendService({ ...context, note: () => {} }, service, spec, { registryAuthFrom: 'spec' });
+  return service;
+}
+
+/** Throws what the daemon would refuse. */
+async function rehearse(context: Context, id: string, steps: readonly Step[]): Promise<void> {
+  const client = await DryRunClient.start(context.client());
+  if (client === undefined) throw new Error('only admins can do that, with Shoal 0.4.0 or newer');
+  try {
+    for (const { spec } of steps) await send({ ...context, client: () => client }, id, spec);
+  } finally {
+    await client.end();
+  }
+}
+
+async function prepare(context: Context, service: ServiceJson): Promise<Job> {
+  const client = context.client();
+  const { ID, Spec, UpdateStatus } = service;
+  const ports = portsBehind(Spec);
+  if (['updating', 'rollback_started'].includes(UpdateStatus?.State ?? '')) {
+    throw new Error('it is being updated. Try again when that has ended');
+  }
+  const tasks = await checks.runningTasks(client, ID);
+  const edge = await checks.routesOf(client, ID);
+  const isOutside = ({ NodeID }: TaskJson): boolean => edge.Nodes.every((it) => it.ID !== NodeID);
+  if (hasHostPorts(Spec) && tasks.some(isOutside)) {
+    throw new Error(
+      'it has ports of a node that serves no routes, where nothing would answer any more. ' +
+        'Include that node with "shoal swarm update --edge-constraint"',
+    );
+  }
+  const problem = checks.edgeProblem(edge);
+  if (problem !== undefined) throw new Error(problem);
+  const found = { service, ports, sites: await checks.workingSites(client, tasks[0], ports) };
+  const steps = stepsFor(Spec, await acceptingContainer(context, found, tasks[0]));
+  await rehearse(context, ID, steps);
+  return { ...found, steps };
+}
+
+/** Throws the problem that `look` keeps finding. */
+function untilSound(
+  context: Context,
+  look: () => Promise<string | undefined>,
+  { soundMs, patienceMs }: Patience,
+): Promise<void> {
+  return withInterrupt(context, async (interrupted) => {
+    const startMs = context.nowMs();
+    for (let badAtMs = startMs; !interrupted.aborted; await context.sleep(pollMs, interrupted)) {
+      const problem = await look();
+      if (problem === undefined && context.nowMs() - badAtMs >= soundMs) return;
+      if (problem === undefined) continue;
+      badAtMs = context.nowMs();
+      if (badAtMs - startMs >= patienceMs) throw new Error(problem);
+    }
+    throw new Exit(interruptedCode);
+  });
+}
+
+async function update(
+  context: Context,
+  id: string,
+  { spec, replacesTasks }: Omit<Step, 'isSwitch'>,
+): Promise<void> {
+  const first = replacesTasks ? withShortStop(spec) : spec;
+  const before = await send(context, id, first);
+  if (!replacesTasks) return;
+  const note = (text: string): void => {
+    if (!text.includes('killed after its grace period')) context.note(text);
+  };
+  await waitFor({ ...context, note }, [targetOf(before, first)], { quiet: true });
+  await send(context, id, spec);
+}
+
+async function carryOut(context: Context, { service, ports, sites, steps }: Job): Promise<void> {
+  const client = context.client();
+  const { ID, Spec } = service;
+  for (const step of steps) {
+    if (step.replacesTasks) context.note(`Restarting ${Spec.Name} with the PROXY protocol\n`);
+    if (step.isSwitch) context.note('Giving ports 80 and 443 to the edge\n');
+    await update(context, ID, step);
+    await untilSound(context, () => checks.proxyProblem(client, ID, ports, sites), forProxy);
+  }
+  const look = async (): Promise<string | undefined> =>
+    checks.edgeProblem(await checks.routesOf(client, ID));
+  await untilSound(context, look, forEdge);
+}
+
+function reasonOf(error: unknown): string {
+  return error instanceof AggregateError
+    ? error.errors.map(messageOf).join('; ')
+    : messageOf(error);
+}
+
+async function putBehindEdge(context: Context, service: ServiceJson): Promise<void> {
+  const client = context.client();
+  const { ID, Spec } = service;
+  const refusal = `${Spec.Name} cannot become the fallback`;
+  const job = await prepare(context, service).catch((cause: unknown) => {
+    context.note('Nothing was changed.\n');
+    throw new Error(`${refusal}: ${messageOf(cause)}`, { cause });
+  });
+  const history = await client.get<RevisionJson[]>(path`/shoal/v1/services/${ID}/history`);
+  const undo = `"shoal service rollback --to ${history.find((it) => it.Current)?.Revision} ${Spec.Name}"`;
+  context.note(`To undo this while no service has a route, run ${undo}.\n`);
+  try {
+    await carryOut(context, job);
+  } catch (cause) {
+    const isInterrupt = cause instanceof Exit;
+    context.note(`Restoring ${Spec.Name}${isInterrupt ? '' : `: ${visible(reasonOf(cause))}`}\n`);
+    await update(context, ID, { spec: Spec, replacesTasks: true });
+    throw isInterrupt ? cause : new Error(`${refusal}, and runs as before: ${reasonOf(cause)}`);
+  }
+  if (Spec.EndpointSpec?.Ports?.some((it) => it.Protocol === 'udp' && it.PublishedPort === 443)) {
+    context.note(
+      `warning: clients with HTTP/3 reach ${Spec.Name} past the edge, also for hosts that have ` +
+        'moved: turn HTTP/3 off, and remove UDP port 443\n',
+    );
+  }
+}
+
+async function run(context: Context, name: string): Promise<void> {
+  const client = context.client();
+  const read = (): Promise<ServiceJson> => client.get<ServiceJson>(path`/services/${name}`);
+  const service = await read();
+  const ports = isFallbackSpec(service.Spec)
+    ? fallbackPorts.parse(service.Spec.Labels?.[fallbackLabel] ?? '')
+    : undefined;
+  if (ports === undefined) await putBehindEdge(context, service);
+  else {
+    const problem =
+      (await checks.proxyProblem(client, service.ID, ports, [])) ??
+      checks.edgeProblem(await checks.routesOf(client, service.ID));
+    if (problem !== undefined) throw new Error(`${name} is the fallback already, but ${problem}`);
+  }
+  const { Spec } = await read();
+  context.print(`${Spec.Name} is behind the edge, and gets all hosts that have no route.\n`);
+  context.print(`${stackFileAdvice(Spec).split('\n').map(visible).join('\n')}\n`);
+}
+
+export function addFallbackCommand(route: ShoalCommand, context: Context): void {
+  route
+    .command('fallback')
+    .summary('Put a running Traefik behind the edge')
+    .description(
+      'Put a running Traefik, or another proxy, behind the edge. Routes take its ports 80 and ' +
+        '443, and it gets all hosts that have no route, with the PROXY protocol. Its tasks restart ' +
+        'at most once. If its sites do not come back, the service is restored.',
+    )
+    .argument('<service>')
+    .examples('shoal route fallback proxy_traefik')
+    .action((name: string) => run(context, name));
+}
