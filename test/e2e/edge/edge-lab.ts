@@ -13,10 +13,14 @@ export const peerPort = 8443;
 const testdata = join(import.meta.dirname, 'testdata');
 const deadlineMs = 60_000;
 
+/** What a container needs to run a program of this machine. */
+export const libraries = ['/lib', '/lib64', '/usr/lib'].filter((path) => existsSync(path));
+
 /** The application runs with this machine's Node.js, which saves an image of 100 MB. */
-export const mounts = [process.execPath, testdata, '/lib', '/lib64', '/usr/lib']
-  .filter((path) => existsSync(path))
-  .flatMap((path) => ['--mount', `type=bind,src=${path},dst=${path},readonly`]);
+export const mounts = [process.execPath, testdata, ...libraries].flatMap((path) => [
+  '--mount',
+  `type=bind,src=${path},dst=${path},readonly`,
+]);
 
 /** The end of a `service create` that runs `testdata/app.mjs`. */
 export const app = [...mounts, 'busybox', process.execPath, join(testdata, 'app.mjs')];

@@ -8,6 +8,9 @@ import { type EdgeLab, switchAddress } from './edge-lab.ts';
 export interface Pebble {
   /** For `swarm update`. */
   readonly flags: string;
+  readonly directory: string;
+  /** The file with the certificate of its own address. */
+  readonly caFile: string;
   /** The root of the certificates that it issues. */
   readonly root: string;
   /** How often its log has the text. */
@@ -27,8 +30,18 @@ function startDns(lab: EdgeLab, target: string): Promise<string> {
 const holdRules =
   'table ip held { chain out { type filter hook output priority 0; tcp dport 80 drop; }; }';
 
-/** All names point to `host`. */
+const running = new WeakMap<EdgeLab, Omit<Pebble, 'count'>>();
+
+/** All names point to `host`. A lab has one authority: a further call only restarts `count`. */
 export async function startPebble(lab: EdgeLab, host: string): Promise<Pebble> {
+  const pebble = running.get(lab) ?? (await start(lab, host));
+  running.set(lab, pebble);
+  const log = (): string => readFileSync(lab.logOf('pebble'), 'utf8');
+  const { length } = log();
+  return { ...pebble, count: (text) => log().slice(length).split(text).length - 1 };
+}
+
+async function start(lab: EdgeLab, host: string): Promise<Omit<Pebble, 'count'>> {
   const [certificate, privateKey, file] = ['pebble.crt', 'pebble.key', 'pebble.json'].map((name) =>
     join(lab.directory, name),
   ) as [string, string, string];
@@ -55,8 +68,9 @@ export async function startPebble(lab: EdgeLab, host: string): Promise<Pebble> {
   const directory = `https://${listen.listenAddress}/dir`;
   return {
     flags: `--acme-email ops@example.com --acme-directory ${directory} --acme-ca ${certificate}`,
+    directory,
+    caFile: certificate,
     root: await waitFor('pebble', 60_000, () => curl(`https://${switchAddress}:15000/roots/0`)),
-    count: (text) => readFileSync(lab.logOf('pebble'), 'utf8').split(text).length - 1,
     point: async (name, address) => {
       await curl('-d', JSON.stringify({ host: name }), 'http://127.0.0.1:8053/clear-a');
       const record = JSON.stringify({ host: name, addresses: [address] });

@@ -1,6 +1,7 @@
 /** Routes, certificates and releases with real HAProxy and pebble, in one lab. */
 
 import { after, before, describe } from 'node:test';
+import { skipWithoutClients } from '../../support/current-clients.ts';
 import { accessLogTests } from './access-logs.ts';
 import { certificateTests } from './certificates.ts';
 import { lab } from './lab.ts';
@@ -8,6 +9,7 @@ import { optionTests } from './options.ts';
 import { problemTests } from './problems.ts';
 import { releaseTests } from './releases.ts';
 import { routeTests } from './routes.ts';
+import { traefikTests } from './traefik.ts';
 
 describe('three managers and a worker', () => {
   before(() => lab.start());
@@ -18,6 +20,7 @@ describe('three managers and a worker', () => {
   describe('problems', problemTests);
   describe('releases', releaseTests);
   describe('options', optionTests);
+  describe('from Traefik to routes', { skip: skipWithoutClients }, traefikTests);
   // Last, because it kills the managers.
   describe('certificates', certificateTests);
 });
