@@ -4,7 +4,6 @@ import { groupBy } from '#lib/collections';
 import { sha256Hex } from '#lib/sha256';
 import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
 import { isProtected } from '#proto/model/edge/options';
-import { wildcardOver } from '#proto/model/edge/route';
 import type { Accepted } from './accept.ts';
 import { optionEntries } from './option-entries.ts';
 import {
@@ -137,8 +136,7 @@ function place(
     return slotName(slot);
   };
   const guardedPaths = guardedPathsIn(routes);
-  const logins = routes.flatMap(({ options }) => options?.authHost || []);
-  const loginHosts = new Set(logins.flatMap((host) => [host, wildcardOver(host)]));
+  const logins = loginsAmong(routes);
   const written = new Set<string>();
   for (const route of routes) {
     if (isFallback(route)) {
@@ -157,7 +155,7 @@ function place(
     const target = `${addPool(route, link)}:${route.allowsHttp ? 'http' : 'https'}:${summary}`;
     maps['routes.map'].set(routeEntry(route), target);
     maps['node.map'].set(`${route.host}:`, 'routed');
-    if (loginHosts.has(route.host)) {
+    if (logins.has(route)) {
       maps['options.map'].set(`${target}:login`, addPool(route, link, 'questions'));
     }
     const preview = previewOf(route);
@@ -185,6 +183,17 @@ function guardedPathsIn(routes: readonly EdgeRoute[]): (outer: EdgeRoute) => str
     (byHost.get(outer.host) ?? [])
       .filter(({ owner, path }) => owner !== outer.owner && path.startsWith(`${outer.path}/`))
       .map(({ path }) => path);
+}
+
+/** The routes that may get the questions of `login.ts`. `loginRouteOf` has the same rules. */
+function loginsAmong(routes: readonly EdgeRoute[]): ReadonlySet<EdgeRoute> {
+  const hosts = new Set(routes.map(({ options }) => options?.authHost));
+  const open = routes.filter(
+    ({ host, options }) => hosts.has(host) && !options?.authHost && !options?.users.length,
+  );
+  const isBelow = ({ host, path, owner }: EdgeRoute, outer: EdgeRoute): boolean =>
+    outer.host === host && outer.owner !== owner && path.startsWith(`${outer.path}/`);
+  return new Set(open.filter((route) => !open.some((outer) => isBelow(route, outer))));
 }
 
 function previewOf(route: EdgeRoute): EdgeRoute | undefined {

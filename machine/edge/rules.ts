@@ -100,17 +100,17 @@ export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {
  * any service can name any route as its login.
  */
 export function questionRules(): string[] {
+  const loginSlot = 'var(txn.target),concat(:login),map(options.map)';
   return [
     routedAcl,
     ...[
       readHost,
       ...routing(),
-      'return status 503 unless routed',
+      `return status 503 unless { ${loginSlot} -m found }`,
       'set-var(txn.client) req.hdr_ip(x-real-ip)',
       options.readOptions,
-      'set-var(txn.target) var(txn.target),concat(:login),map(options.map)',
+      `set-var(txn.target) ${loginSlot}`,
       ...options.beginOptions,
-      `return status 503 if ${options.has('users', 'login')}`,
       ...options.admissionRules(),
       ...options.stripRules(),
       ...options.affinityRules(),

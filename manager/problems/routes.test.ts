@@ -263,7 +263,7 @@ const closures: readonly (readonly [string, Labels, RegExp])[] = [
   [
     'a login without a route',
     { 'shoal.route.auth': 'id.test/ask?a' },
-    /id\.test\/ask has no route$/,
+    /id\.test\/ask has no route /,
   ],
 ];
 for (const [situation, labels, cause] of closures) {

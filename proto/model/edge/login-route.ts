@@ -1,7 +1,6 @@
 /** Finds the route that gets the questions of `shoal.route.auth`, as the proxy does. */
 import type { ServiceSpec } from '#proto/gen/swarm';
 import { optionsOf } from './options.ts';
-import { wildcardOver } from './route.ts';
 import { type HostRoute, isCovered, isRouteWaiting, routesOfHost, type WaitView } from './waits.ts';
 
 export interface LoginRoute {
@@ -14,11 +13,21 @@ export interface LoginRoute {
 
 export const waitingLogin = 'waits behind the fallback';
 
-function obstacleOf(view: WaitView, route: HostRoute | undefined): string {
-  if (route === undefined) return 'has no route';
-  const { options, usersSecret, problem } = optionsOf(route.service.spec) ?? {};
-  if (problem !== undefined) return 'has a closed route';
-  if (usersSecret ?? options?.authHost) return 'has a route that needs a login itself';
+function needsLogin({ service }: HostRoute): boolean {
+  const { options, usersSecret } = optionsOf(service.spec) ?? {};
+  return Boolean(usersSecret ?? options?.authHost);
+}
+
+/**
+ * `matches` has the longest path first. A wildcard or an outer route would get the questions once the
+ * login service is removed, and many applications answer any path with status 200.
+ */
+function obstacleOf(view: WaitView, [route, ...outer]: readonly HostRoute[]): string {
+  if (route === undefined) return 'has no route for exactly this host';
+  if (optionsOf(route.service.spec)?.problem !== undefined) return 'has a closed route';
+  if (needsLogin(route)) return 'has a route that needs a login itself';
+  const hasStandIn = outer.some((one) => one.service !== route.service && !needsLogin(one));
+  if (hasStandIn) return 'lies below an open route, and needs a host of its own';
   return isRouteWaiting(view, route) ? waitingLogin : '';
 }
 
@@ -30,10 +39,8 @@ export function loginRouteOf(
   const { authHost = '', authPath = '' } = optionsOf(spec)?.options ?? {};
   if (authHost === '') return undefined;
   const [path = ''] = authPath.split('?');
-  const [route] = [authHost, wildcardOver(authHost) ?? authHost].flatMap((host) =>
-    routesOfHost(view, host)
-      .filter((one) => isCovered(path, [one.path]))
-      .sort((a, b) => b.path.length - a.path.length),
-  );
-  return { address: authHost + path, route, obstacle: obstacleOf(view, route) };
+  const matches = routesOfHost(view, authHost)
+    .filter((one) => isCovered(path, [one.path]))
+    .sort((a, b) => b.path.length - a.path.length);
+  return { address: authHost + path, route: matches[0], obstacle: obstacleOf(view, matches) };
 }

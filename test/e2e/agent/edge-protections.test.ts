@@ -189,8 +189,14 @@ test('auth: the login service decides, and only it names the user', async (t) =>
   assert.equal(await edge.who('a.test/', as('ann')), 'app');
   await edge.restartDaemon();
   const [port = 0] = await freePorts(1);
-  const logins: [EdgeRoute[], number][] = [
+  const logins: [EdgeRoute[], number | string][] = [
     [[], 503],
+    [[routeWith('*.test', login.backend)], 503],
+    [[routeWith('login.test/verify', login.backend), routeWith('login.test', app.backend)], 503],
+    [
+      [routeWith('login.test/verify', login.backend), routeWith('login.test', app.backend, asking)],
+      'app',
+    ],
     [[routeWith('login.test', { ...login.backend, port })], 503],
     [[routeWith('login.test', login.backend, asking)], 503],
     [[routeWith('login.test', login.backend, { allow: ['192.0.2.0/24'] })], 403],

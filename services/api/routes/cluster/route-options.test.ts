@@ -195,7 +195,7 @@ describe('route options: warnings', () => {
     const cases: readonly (readonly [string, Labels, RegExp, object?])[] = [
       ['a.test', { limit: '9/s' }, /^port 81 is published, .*--publish-rm 81$/, publishing(81, 81)],
       ['b.test:80', { limit: '9/s' }, /^$/, publishing(82, 82)],
-      ['c.test', { auth: 'id.test/ask' }, /503 while .* id\.test\/ask has no route$/],
+      ['c.test', { auth: 'id.test/ask' }, /503 while .* id\.test\/ask has no route /],
       ['d.test', { auth: 'd.test/ask' }, /needs a login itself$/],
       ['e.test', { auth: 'b.test/ask', http: 'serve' }, /^with .*=serve, passwords.*$/],
       ['f.test', { strip: 'true' }, /strip does nothing/],
