@@ -280,6 +280,15 @@ for (const [situation, labels, cause] of closures) {
   });
 }
 
+test('route problems: a login below an open route → closed, because that would stand in', async (t) => {
+  const site = await started(t);
+  await site.deploy('other', 1, 'z.id.test');
+  await site.deploy('login', 1, 'z.id.test/ask');
+  await site.label({ 'shoal.route.auth': 'z.id.test/ask' });
+  await site.serve(20);
+  assert.match(site.route.error, /lies below an open route, and needs a host of its own$/);
+});
+
 test('route problems: the login service has no task → closed; a route for another path is none', async (t) => {
   const site = await started(t);
   await site.deploy('other', 1, 'z.id.test/ask-me');
