@@ -56,8 +56,7 @@ export function proxyOf({ headers }: Echo): 'traefik' | 'edge' {
 
 export interface Visits {
   requests: number;
-  /** `isAlone`: the client's next request succeeded. */
-  readonly failures: { readonly client: string; readonly error: string; isAlone: boolean }[];
+  readonly failures: string[];
   /** The most time that one client has spent between successes that had failures between them. */
   interruptionMs: number;
 }
@@ -67,20 +66,17 @@ export async function underLoad(asks: readonly Ask[], work: () => Promise<void>)
   const visits: Visits = { requests: 0, failures: [], interruptionMs: 0 };
   let isOver = false;
   const visit = async ({ name, request, close }: Visitor): Promise<void> => {
-    let [servedMs, lostMs, inARow] = [performance.now(), 0, 0];
-    let last: Visits['failures'][number] | undefined;
+    let [servedMs, lostMs, hasFailed] = [performance.now(), 0, false];
     // A few more requests show what the last change has left behind.
     for (let more = 5; more > 0; more -= Number(isOver)) {
       visits.requests++;
       try {
         await request();
-        if (inARow > 0) lostMs += performance.now() - servedMs - requestMs;
-        if (inARow === 1 && last !== undefined) last.isAlone = true;
-        [servedMs, inARow] = [performance.now(), 0];
+        if (hasFailed) lostMs += performance.now() - servedMs - requestMs;
+        [servedMs, hasFailed] = [performance.now(), false];
       } catch (error) {
-        last = { client: name, error: String(error), isAlone: false };
-        visits.failures.push(last);
-        inARow++;
+        visits.failures.push(`${name}: ${error}`);
+        hasFailed = true;
         await sleep(requestMs);
       }
     }

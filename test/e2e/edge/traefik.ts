@@ -129,6 +129,11 @@ async function putBehindEdge(t: TestContext, mode: 'ingress' | 'host'): Promise<
   return output;
 }
 
+async function move(site: string): Promise<void> {
+  await follow('Move a site', site);
+  for (const node of lab.hosts) await servedBy('edge', site, node);
+}
+
 /** One of them is asked on a node without Traefik. */
 function everySite(): Ask[] {
   return sites.map((site, at) => askFor(site, at === 1 ? 'w1' : 'm1'));
@@ -159,18 +164,10 @@ export function traefikTests(): void {
     assert.deepEqual([code, /lacks the settings.*--entryPoints/s.test(stderr)], [1, true], stderr);
   });
 
-  test('Traefik behind the edge → obtains certificates by both kinds of challenge', async () => {
+  test('three sites move, and one returns → no request fails; Traefik obtains certificates meanwhile', async (t) => {
     const routers = ['http', 'tls'].map((kind) => routerFlags(`by${kind}`, kind, '--label-add'));
     await lab.mustShoal('m1', `service update -d ${routers.join(' ')} wiki_web`);
-    for (const name of ['byhttp', 'bytls']) await servedBy('traefik', name);
-  });
-
-  test('three sites move, and one returns → no request fails', async (t) => {
     const { requests, failures } = await underLoad(everySite(), async () => {
-      const move = async (site: string): Promise<void> => {
-        await follow('Move a site', site);
-        for (const node of lab.hosts) await servedBy('edge', site, node);
-      };
       for (const site of sites) await move(site);
     });
     // These clients begin with connections that the edge has decrypted.
@@ -180,22 +177,17 @@ export function traefikTests(): void {
     });
     t.diagnostic(`${requests + back.requests} requests`);
     assert.deepEqual([...failures, ...back.failures], []);
+    for (const name of ['byhttp', 'bytls']) await servedBy('traefik', name);
   });
 
-  test('the last site moves, and Traefik is removed → only its idle connections close', async (t) => {
+  test('the last site moves, and Traefik is removed → no request fails', async () => {
+    await move('shop');
     const { failures } = await underLoad(everySite(), async () => {
-      await follow('Move a site');
-      for (const node of lab.hosts) await servedBy('edge', 'shop', node);
       await follow('Remove Traefik');
       await waitFor('Traefik has ended', deadlineMs, async () =>
         (await lab.containers('m1')).every(({ Names }) => !String(Names).includes('traefik')),
       );
     });
-    // Any server may close a connection just as the client uses it again. Browsers then try again.
-    const others = failures.filter(
-      ({ client, isAlone }) => !(isAlone && /shop.*kept/.test(client)),
-    );
-    t.diagnostic(`${failures.length} requests met the close of their connection`);
-    assert.deepEqual(others, []);
+    assert.deepEqual(failures, []);
   });
 }
