@@ -91,7 +91,7 @@ export function stepsFor(spec: ServiceSpecJson, container: ContainerSpecJson): S
 }
 
 /** Traefik refuses new clients while it waits for its streams and WebSockets, for up to 10 s. */
-const graceNsMax = 500e6;
+const graceNsMax = 200e6;
 
 /** Shortens the stop grace period. That replaces no task, and applies to the old ones at once. */
 export function withShortStop(spec: ServiceSpecJson): ServiceSpecJson {
