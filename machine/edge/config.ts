@@ -159,6 +159,8 @@ function globalLines({ uid, gid, threads, connectionsMax, hasFilters }: Settings
     'ssl-default-bind-ciphers ECDHE+AESGCM:ECDHE+CHACHA20',
     'ssl-load-extra-files none',
     `tune.bufsize ${bufferBytes}`,
+    // The patterns are so short that a look into the cache takes longer than the match.
+    'tune.pattern.cache-size 0',
     `tune.maxrewrite ${rewriteBytes}`,
     `tune.http.maxhdr ${headerFieldsMax}`,
     // Each thread has its own interpreter, so that none waits for a lock.
@@ -300,7 +302,12 @@ const slotLines: Readonly<Record<SlotKind, readonly string[]>> = {
   plain: [useServer],
   gzip: [useServer, 'compression algo gzip', `compression type ${compressedTypes.join(' ')}`],
   // A question has no effect, so it may be repeated if the task has just closed the connection.
-  login: [useServer, 'http-reuse always', 'retry-on conn-failure empty-response'],
+  login: [
+    useServer,
+    'http-reuse always',
+    'retry-on conn-failure empty-response',
+    'timeout server 10s',
+  ],
   tcp: [],
 };
 

@@ -6,10 +6,10 @@
 export const loginFile = 'login.lua';
 export const loginSocket = 'login.sock';
 
-/** A login service that takes longer counts as down. */
-const waitSeconds = 10;
+/** Versions of HAProxy count a socket's timeout differently, so none is used when that is near. */
+const reuseSeconds = 30;
 /** The answer must fit into one buffer. A longer page is left out. */
-const answerBytesMax = 64 * 1024;
+const bodyBytesMax = 60 * 1024;
 /** The headers for the task must fit into the room that HAProxy keeps in a request. */
 export const passedBytesMax = 14 * 1024;
 
@@ -23,7 +23,7 @@ end
 local framing = set("connection,keep-alive,content-length,transfer-encoding,upgrade,te,expect")
 local private = set("host,forwarded,x-real-ip,accept-encoding,shoal-preview")
 local credentials = set("authorization,cookie")
-local users = set("remote-user,x-auth-request-user,x-authentik-username,x-forwarded-user")
+local users = { "x-forwarded-user", "x-authentik-username", "x-auth-request-user", "remote-user" }
 
 local function unescaped(hex)
   return string.char(tonumber(hex, 16)):match("[%w._~-]")
@@ -46,67 +46,87 @@ local function question(txn, host, path, passed)
   end)
   local client = txn:get_var("txn.client")
   return "GET " .. path .. " HTTP/1.1\r\nhost: " .. host
-    .. "\r\nconnection: close\r\nx-real-ip: " .. client .. "\r\nx-forwarded-for: " .. client
+    .. "\r\nx-real-ip: " .. client .. "\r\nx-forwarded-for: " .. client
     .. "\r\nx-forwarded-proto: " .. txn.f:req_hdr("x-forwarded-proto")
     .. "\r\nx-forwarded-method: " .. txn.f:method()
     .. "\r\nx-forwarded-host: " .. txn:get_var("txn.host")
     .. "\r\nx-forwarded-uri: " .. address(txn) .. "\r\n" .. headers
 end
 
-local function ask(text)
-  local socket = core.tcp()
-  socket:settimeout(${waitSeconds})
-  local answer = socket:connect("unix@/${loginSocket}") and socket:send(text)
-    and socket:receive(${answerBytesMax})
-  socket:close()
-  return answer or ""
-end
-
-local function unchunked(body)
-  local parts, at = {}, 1
-  for _ = 1, #body do
-    local size, start = body:match("^(%x+)\r\n()", at)
-    if not size then break end
-    at = start + tonumber(size, 16) + 2
-    parts[#parts + 1] = body:sub(start, at - 3)
+-- Returns nil if the body is too long or incomplete.
+local function readBody(socket, status, fields)
+  if not fields["transfer-encoding"] then
+    local length = tonumber((fields["content-length"] or {})[1])
+    if length == 0 or status == 204 or status == 304 then return "" end
+    local body = length and length <= ${bodyBytesMax} and socket:receive(length)
+    return body and #body == length and body or nil
   end
-  return table.concat(parts)
+  local body = ""
+  repeat
+    local size = tonumber(socket:receive("*l") or "", 16)
+    local chunk = size and #body + size <= ${bodyBytesMax} and socket:receive(size + 2)
+    if not chunk or chunk:sub(size + 1) ~= "\r\n" then return nil end
+    body = body .. chunk:sub(1, size)
+  until size == 0
+  return body
 end
 
-local function admit(txn, head, passed)
+-- A connection goes back here only after a whole answer, so no answer meets another question.
+local idle = {}
+
+local function connection()
+  local now = core.now().sec
+  while #idle > 0 do
+    local kept = table.remove(idle)
+    if now - kept.opened < ${reuseSeconds} then return kept end
+    kept.socket:close()
+  end
+  local socket = core.tcp()
+  socket:settimeout(${2 * reuseSeconds})
+  return socket:connect("unix@/${loginSocket}") and { socket = socket, opened = now }
+end
+
+local function ask(text)
+  local used = connection()
+  if not used then return end
+  local socket = used.socket
+  local line = socket:send(text) and socket:receive("*l") or ""
+  local status, fields = tonumber(line:match("^HTTP/1%.1 ([2-5]%d%d)")), {}
+  while status do
+    line = socket:receive("*l")
+    local name, value = (line or ""):match("^([^:]+): ?(.*)")
+    if not name then break end
+    fields[name] = fields[name] or {}
+    table.insert(fields[name], value)
+  end
+  local isWhole = status and line == ""
+  local body = isWhole and readBody(socket, status, fields)
+  if body and not fields.connection then idle[#idle + 1] = used else socket:close() end
+  if isWhole then return status, fields, body or "" end
+end
+
+local function admit(txn, fields, passed)
   local bytes = 0
-  for name, value in head:gmatch("\n([^:]+): ([^\r]*)") do
-    if users[name] then txn:set_var("txn.user", value) end
-    if passed[name:gsub("%W", "-")] == name then
+  for _, name in pairs(passed) do
+    for _, value in ipairs(fields[name] or {}) do
       bytes = bytes + #name + #value + 8
       if bytes > ${passedBytesMax} then return end
       txn.http:req_add_header(name, value)
     end
   end
-  txn:set_var("txn.admitted", true)
-end
-
-local function refuse(txn, status, head, body)
-  local headers = {}
-  for name, value in head:gmatch("\n([^:]+): ([^\r]*)") do
-    if name == "transfer-encoding" then body = unchunked(body) end
-    if not framing[name] then
-      headers[name] = headers[name] or {}
-      table.insert(headers[name], value)
-    end
+  for _, name in ipairs(users) do
+    if fields[name] then txn:set_var("txn.user", fields[name][1]) end
   end
-  txn:done({ status = status, headers = headers, body = body })
+  txn:set_var("txn.admitted", true)
 end
 
 core.register_action("login", { "http-req" }, function(txn)
   local host, path, names = txn:get_var("txn.login"):match("^(%S+) (%S+) (%S*)$")
   local passed = set(names)
-  local answer = ask(question(txn, host, path, passed))
-  local status = tonumber(answer:match("^HTTP/1%.%d ([234]%d%d)"))
-  local last = answer:find("\r\n\r\n", 1, true)
-  if not status or not last then return end
-  local head = answer:sub(1, last)
-  if status < 300 then return admit(txn, head, passed) end
-  refuse(txn, status, head, #answer < ${answerBytesMax} and answer:sub(last + 4) or "")
+  local status, fields, body = ask(question(txn, host, path, passed))
+  if not status or status >= 500 then return end
+  if status < 300 then return admit(txn, fields, passed) end
+  for name in pairs(framing) do fields[name] = nil end
+  txn:done({ status = status, headers = fields, body = body })
 end)
 `;

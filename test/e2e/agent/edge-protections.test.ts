@@ -181,6 +181,17 @@ test('auth: the login service decides, and only it names the user', async (t) =>
     assert.deepEqual(told, ['POST', 'https', 'a.test', '/a%2Fb?q=%61']);
     assert.doesNotMatch(JSON.stringify(headers), /forged|content-length/);
   }
+  // The questions share connections, and each must get its own answer.
+  const users = Array.from(
+    { length: 100 },
+    (_, at) => ['ann', 'nobody', 'long', 'dropped'][at % 4],
+  );
+  const answers = await Promise.all(users.map((user = '') => edge.who('a.test/', as(user))));
+  assert.deepEqual(
+    answers,
+    users.map((_, at) => ['app', 302, 401, 503][at % 4]),
+  );
+  app.seen.length = 0;
   const hopping = { headers: { cookie: 'as=ann', connection: 'remote-user' } };
   assert.doesNotMatch(JSON.parse((await edge.call('a.test/', hopping)).body).connection, /remote/);
   assert.equal(await (await edge.webSocket(t, 'a.test', 'Cookie: as=ann\r\n'))('echo'), 'echo');
