@@ -72,13 +72,15 @@ export function admissionRules(): string[] {
  */
 function deniedPathRules(): string[] {
   const segments = String.raw`lower,concat(/),regsub("[\\\\]",/,g),regsub("[;?#][^/]*",,g)`;
+  // Java and others take these letters for ASCII when they ignore case.
+  const folded = 'regsub(ı|İ,i,g),regsub(ſ,s,g),regsub(\u212A,k,g)';
   const trimmed = 'regsub("[.[:space:]]{1,16}/",/,g),regsub(//+,/,g)';
   const isOdd = '/[.][.][[:space:]]*/|[.[:space:]]{17}';
   const notFound = answer(404, 'No service has a route for this address.');
   return [
     'set-var(txn.plain) var(txn.path) if DENY',
     'set-var(txn.plain) var(txn.path),url_dec if DENY',
-    `set-var(txn.plain) 'var(txn.plain),${segments}' if DENY`,
+    `set-var(txn.plain) 'var(txn.plain),${folded},${segments}' if DENY`,
     `${notFound} if DENY { var(txn.plain) -m reg '${isOdd}' } || DENY { path -m sub %00 %2500 }`,
     `set-var(txn.plain) 'var(txn.plain),${trimmed}' if DENY`,
     `${notFound} if DENY ${isListed('txn.plain')}`,

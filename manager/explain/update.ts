@@ -3,7 +3,6 @@
 import { listRevisions } from '#manager/history/revisions';
 import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
 import { type ServiceRevision, UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { lostProtectionWarnings } from '#proto/model/edge/named-routes';
 import { deepEqual } from '#proto/model/equal';
 import { isSideBySide } from '#proto/model/release/release';
 import { type Finding, type Hint, hint, type Scope, serviceName } from './finding.ts';
@@ -27,8 +26,7 @@ export function explainUpdate(scope: Scope): Finding | undefined {
   const failed = listRevisions(view, service).at(-2);
   if (failed?.hasFailed !== true) return undefined;
   const message = `revision ${failed.number}: ${failed.rollout?.message}`;
-  const texts = [message, ...lostProtectionWarnings(service.spec, failed.spec)];
-  return { kind: 'update', needsAction: false, reason: texts.join('; '), hints: [history] };
+  return { kind: 'update', needsAction: false, reason: message, hints: [history] };
 }
 
 /** After several bad updates, the previous spec is a bad one, too. */

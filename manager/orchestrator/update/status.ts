@@ -5,6 +5,7 @@
 
 import type { Timestamp } from '#proto/gen/google';
 import { type Service, type Task, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
+import { withProtectionsOf } from '#proto/model/edge/named-routes';
 import { openRelease } from '#proto/model/release/release';
 import { abortedRelease, completedRelease } from '#proto/model/release/transitions';
 import { stoppedFirstNote } from '#proto/model/replacement';
@@ -85,7 +86,7 @@ export function rolledBack(service: Service, cause: string, nowMs: number): Serv
   const release = openRelease(service);
   return {
     ...(release && { release: abortedRelease(service, release, `aborted ${cause}`) }),
-    ...withAutoscaling(service.previousSpec, service),
+    ...withAutoscaling(withProtectionsOf(service.spec, service.previousSpec), service),
     specVersion: service.meta?.version,
     previousSpec: undefined,
     previousSpecVersion: undefined,

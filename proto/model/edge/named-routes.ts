@@ -1,5 +1,8 @@
 /** Tells the routes that a service names from its fallback. Only the former have options. */
+
 import type { ServiceSpec } from '#proto/gen/swarm';
+import { settings } from '../settings/table.ts';
+import { entriesOf } from '../settings/values.ts';
 import { isFallback } from './fallback.ts';
 import { protectionSettings } from './options.ts';
 import { routesOf, type ServiceRoute } from './routes.ts';
@@ -23,4 +26,25 @@ export function lostProtectionWarnings(
     .filter((name) => before?.annotations?.labels[name] !== undefined)
     .filter((name) => spec?.annotations?.labels[name] === undefined);
   return lost.length === 0 ? [] : [`the routes are no longer protected by ${lost.join(' and ')}`];
+}
+
+/**
+ * The spec that an automatic rollback restores. It keeps the protections of `current`, because no
+ * user has asked to open the routes. Denied paths and headers of a login are those of both specs.
+ */
+export function withProtectionsOf(
+  current: ServiceSpec | undefined,
+  restored: ServiceSpec | undefined,
+): ServiceSpec | undefined {
+  if (restored?.annotations === undefined || namedRoutesOf(restored).length === 0) return restored;
+  const labels = { ...restored.annotations.labels };
+  for (const setting of [...protectionSettings, settings.routeAuthHeaders]) {
+    const [now, before] = [current?.annotations?.labels[setting.name], labels[setting.name]];
+    if (now === undefined || now === before) continue;
+    const isJoined = setting === settings.routeDenyPaths || setting === settings.routeAuthHeaders;
+    labels[setting.name] = isJoined
+      ? [...new Set(entriesOf(`${before ?? ''},${now}`))].join(',')
+      : now;
+  }
+  return { ...restored, annotations: { ...restored.annotations, labels } };
 }

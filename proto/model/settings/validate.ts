@@ -6,7 +6,7 @@ import { nearestWord } from '#lib/text/nearest-word';
 import { invalid } from '../validate/common.ts';
 import { invalidLabel, labelsPath, read } from './read.ts';
 import type { Carrier, Labels, Setting } from './table.ts';
-import { allSettings, settingsOn, topicOf } from './table.ts';
+import { allSettings, settings, settingsOn, topicOf } from './table.ts';
 
 /** Whether the labels agree in all settings of the topic of `setting`. */
 export function hasSameTopic(setting: Setting, a: Labels = {}, b: Labels = {}): boolean {
@@ -44,6 +44,15 @@ export function hasSettings(labels: Labels = {}): boolean {
  */
 type Labelled = Carrier | 'network' | 'volume';
 
+/** On a service with routes, a mistake in the prefix would leave out a protection. */
+function isMeantAsSetting(name: string, labels: Labels): boolean {
+  if (name.startsWith('shoal.')) return true;
+  const [, prefix = ''] = /^(\w{4,6})[-_.]routes?[-_.]/i.exec(name) ?? [];
+  const lettersOf = (word: string): string => [...word.toLowerCase()].sort().join('');
+  const isNear = nearestWord(prefix, ['shoal']) || lettersOf(prefix) === lettersOf('shoal');
+  return Boolean(isNear) && labels[settings.route.name] !== undefined;
+}
+
 /** Checks only the names. `path` is that of the labels in the request. */
 export function refuseUnknownLabels(
   object: Labelled,
@@ -53,7 +62,7 @@ export function refuseUnknownLabels(
 ): void {
   const known = namesOn(object, allSettings);
   for (const name of Object.keys(labels)) {
-    if (!name.startsWith('shoal.') || known.includes(name)) continue;
+    if (known.includes(name) || !isMeantAsSetting(name, labels)) continue;
     if (earlier.some((before) => before?.[name] !== undefined)) continue;
     throw invalid(`${path}.${name}`, `unknown label: ${adviceFor(name, object)}`);
   }

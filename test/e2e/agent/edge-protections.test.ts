@@ -75,6 +75,7 @@ const spellings = [
   ...['/x/../admin', '/x/%2e%2e/admin', '/x/%252e%252e/admin', '/x/..;/admin', '/x/..%20/admin'],
   ...['/x/%00/../admin', `/admin${'.'.repeat(40)}`, `${'/'.repeat(30_000)}admin`],
   `${'/.'.repeat(20_000)}/admin`,
+  '/adm%C4%B1n',
 ];
 const hosts = ['a.test', 'A.Test', 'a.test.', 'a.test:443', 'a.test.:1'];
 

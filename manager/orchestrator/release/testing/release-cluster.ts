@@ -79,7 +79,7 @@ export class ReleaseCluster extends TestCluster {
     await cluster.store.update((tx) => {
       for (const node of tx.node.all()) {
         const edge = { haproxyVersion: '2.6.12' };
-        const description = NodeDescription.create({ ...node.description, edge });
+        const description = NodeDescription.create({ ...node.description, edge, secretEnv: true });
         tx.update('node', { ...node, description });
       }
     });

@@ -3,7 +3,10 @@
 import { ShoalError } from '#lib/errors';
 import { ListServicesRequest, type RouteStatus, type ServiceSpec } from '#proto/gen/swarm';
 import { loginRouteOf } from '#proto/model/edge/login-route';
-import { optionsOf } from '#proto/model/edge/options';
+import { optionsOf, protectionSettings } from '#proto/model/edge/options';
+import { routesOf } from '#proto/model/edge/routes';
+import { isCovered, routesOfHost, type WaitView } from '#proto/model/edge/waits';
+import { settings } from '#proto/model/settings/table';
 import { invalid } from '#proto/model/validate/common';
 import type { RouteAuthorityJson } from '#services/api-types/edge';
 import type { Backend } from '../../backend.ts';
@@ -70,11 +73,30 @@ async function move({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   return json(result);
 }
 
-export function loginWarnings(spec: ServiceSpec, { swarm }: Pick<Backend, 'swarm'>): string[] {
-  const view = optionsOf(spec)?.options.authHost ? localView(swarm) : undefined;
-  const login = view && loginRouteOf(view, spec);
-  if (!login?.obstacle) return [];
-  return [`requests get status 503 while the login service ${login.address} ${login.obstacle}`];
+/** Warns of protections that depend on other services. */
+export function protectionWarnings(spec: ServiceSpec, { swarm }: Pick<Backend, 'swarm'>): string[] {
+  const labels = spec.annotations?.labels ?? {};
+  const view = protectionSettings.some(({ name }) => labels[name]) ? localView(swarm) : undefined;
+  if (view === undefined) return [];
+  const login = loginRouteOf(view, spec);
+  const closed = `requests get status 503 while the login service ${login?.address} ${login?.obstacle}`;
+  return [...(login?.obstacle ? [closed] : []), ...outerRouteWarnings(view, spec)];
+}
+
+function outerRouteWarnings(view: WaitView, spec: ServiceSpec): string[] {
+  return routesOf(spec).flatMap(({ host, path, key }) => {
+    const [outer] = routesOfHost(view, host)
+      .filter((one) => path.startsWith(`${one.path}/`))
+      .sort((a, b) => b.path.length - a.path.length);
+    const { options, usersSecret } = optionsOf(outer?.service.spec) ?? {};
+    const isSafe = usersSecret || options?.authHost || isCovered(path, options?.denyPaths ?? []);
+    const name = outer?.service.spec?.annotations?.name;
+    if (outer === undefined || isSafe || name === spec.annotations?.name) return [];
+    return (
+      `without route ${key}, service ${name} would serve that path without its protections: ` +
+      `if it runs the same application, give it ${settings.routeDenyPaths.name}=${path}`
+    );
+  });
 }
 
 export const edgeRoutes: Routes = [

@@ -144,12 +144,22 @@ describe('route move, with protections', () => {
   };
   const body = { Route: 'a.test', Service: 'new_web' };
 
-  test('the new service has no routes → it gets them, but no other options', async () => {
-    await run('old_web', 'a.test', { ...guards, 'shoal.route.compress': 'true' });
+  test('the new service has no routes → it gets them, but not the protocol', async () => {
+    const kept = { ...guards, 'shoal.route.log': 'true' };
+    await run('old_web', 'a.test', { ...kept, 'shoal.route.protocol': 'h2c' });
     await run('new_web');
-    assert.deepEqual((await admin.ok(line, body)).CopiedLabels, Object.keys(guards));
-    assert.deepEqual(routeLabels('new_web'), { 'shoal.route': 'a.test:80', ...guards });
+    assert.deepEqual((await admin.ok(line, body)).CopiedLabels, Object.keys(kept));
+    assert.deepEqual(routeLabels('new_web'), { 'shoal.route': 'a.test:80', ...kept });
     assert.deepEqual(routeLabels('old_web'), {});
+  });
+
+  test("the route is another service's login → refused, unless forced", async () => {
+    await run('old_login', 'id.test');
+    await run('tool_web', 'a.test', guards);
+    await run('new_web');
+    const login = { ...body, Route: 'id.test' };
+    await admin.refused(400, /id\.test is the login of service tool_web/, line, login);
+    await admin.ok(line, { ...login, Force: true });
   });
 
   test('the new service has other ones → refused, unless forced', async () => {

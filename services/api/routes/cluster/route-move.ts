@@ -9,7 +9,7 @@ import {
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
-import { protectionSettings } from '#proto/model/edge/options';
+import { optionsOf, protectionSettings } from '#proto/model/edge/options';
 import {
   parseRoute,
   type Route,
@@ -30,7 +30,7 @@ export interface MoveWish {
   readonly route: string;
   /** Where the tasks of the new service listen; 0 for the default. */
   readonly port: number;
-  /** Accepts the loss of protections and of a certificate. */
+  /** Accepts the loss of protections and of a certificate, and another login service. */
   readonly force: boolean;
 }
 
@@ -50,6 +50,9 @@ const guarded: readonly Setting[] = [
   settings.routeAuthHeaders,
   settings.routeCertificate,
 ];
+
+/** These suit any application, unlike its protocol or `strip`. */
+const inheritable = [...guarded, settings.routeHeaders, settings.routeCompress, settings.routeLog];
 
 function labelsOf({ spec }: Service): Labels {
   return spec?.annotations?.labels ?? {};
@@ -125,7 +128,7 @@ function inheritedLabels(givers: readonly Giver[], taker: Service): Labels {
   const [giver] = givers;
   if (giver === undefined || givers.length > 1 || routesIn(labelsOf(taker)).length > 0) return {};
   const isInherited = (label: string): boolean =>
-    guarded.some(({ name }) => name === label) && labelsOf(taker)[label] === undefined;
+    inheritable.some(({ name }) => name === label) && labelsOf(taker)[label] === undefined;
   const labels = Object.entries(labelsOf(giver.service));
   return Object.fromEntries(labels.filter(([label]) => isInherited(label)));
 }
@@ -141,6 +144,21 @@ function refuseLosses({ service, keys }: Giver, taker: Service, next: Labels): v
     `route ${keys[0]} would lose ${lost.join(' and ')} of service ${nameOf(service)}: give ` +
       `service ${nameOf(taker)} the same first, or add --force to move the route all the same`,
   );
+}
+
+/** The new service would decide who gets in, and many applications answer any path with 200. */
+function refuseLogins({ keys }: Giver, services: readonly Service[], taker: Service): void {
+  for (const service of services) {
+    const { authHost = '', authPath = '' } = optionsOf(service.spec)?.options ?? {};
+    const address = `${authHost}${authPath.split('?')[0]}/`;
+    const key = keys.find((one) => address.startsWith(`${one}/`));
+    if (key === undefined) continue;
+    throw new ShoalError(
+      'failed_precondition',
+      `route ${key} is the login of service ${nameOf(service)}, so service ${nameOf(taker)} would ` +
+        'decide who gets in there: add --force if it is a login service',
+    );
+  }
 }
 
 function updateOf(service: Service, labels: Labels): UpdateServiceRequest {
@@ -164,7 +182,10 @@ export function planMove(services: readonly Service[], taker: Service, wish: Mov
   const entries = [...entriesWithout(own, keys), ...keys.map((key) => `${key}:${port}`)];
   const inherited = inheritedLabels(givers, taker);
   const labels = { ...own, ...inherited, [settings.route.name]: entries.join(',') };
-  if (!wish.force) for (const giver of givers) refuseLosses(giver, taker, labels);
+  for (const giver of wish.force ? [] : givers) {
+    refuseLosses(giver, taker, labels);
+    refuseLogins(giver, services, taker);
+  }
   const update = updateOf(taker, labels);
   return {
     updates: {

@@ -200,6 +200,11 @@ describe('route options: warnings', () => {
       ['e.test', { auth: 'b.test/ask', http: 'serve' }, /^with .*=serve, passwords.*$/],
       ['f.test', { strip: 'true' }, /strip does nothing/],
       ['g.test/api', { strip: 'true', http: 'serve' }, /^$/],
+      [
+        'j.test,f.test/admin',
+        { limit: '9/s' },
+        /^without route f.test.admin, service shop_f .*=.admin$/,
+      ],
       ['h.test:443', {}, /add --route-protocol https/],
       ['i.test:443', { protocol: 'https' }, /^$/],
     ];
@@ -209,6 +214,17 @@ describe('route options: warnings', () => {
         warning,
       );
     }
+  });
+
+  test('a mistake in the prefix of an option → refused; the label of another tool is not', async () => {
+    const named = (label: string): Loose => {
+      const spec = specOf('shop_web', 'a.test', {});
+      return { ...spec, Labels: { ...spec.Labels, [label]: '9/s' } };
+    };
+    for (const start of ['shaol.route', 'Shoal.route', 'shoal-route', 'shol.routes']) {
+      await admin.refused(400, /did you mean shoal\.route\.limit/, create, named(`${start}.limit`));
+    }
+    await admin.ok(create, named('caddy.route.limit'));
   });
 
   test('an update or a rollback removes a protection → it says so', async () => {

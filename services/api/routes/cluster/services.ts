@@ -33,7 +33,7 @@ import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions, listNodes, localView } from './control.ts';
-import { loginWarnings } from './edge.ts';
+import { protectionWarnings } from './edge.ts';
 import { historyRoutes } from './history.ts';
 import { ingressOf } from './ingress.ts';
 import { loginRoutes } from './login.ts';
@@ -139,7 +139,7 @@ async function warningsOf(
   return [
     ...serviceWarnings(spec),
     ...lostProtectionWarnings(spec, before?.spec),
-    ...loginWarnings(spec, backend),
+    ...protectionWarnings(spec, backend),
     ...droppedKeptWarnings(spec, before?.spec),
     ...(await pluginWarnings(spec, () => listNodes(backend.swarm.control(), request))),
     ...swapWarnings(spec, backend),
