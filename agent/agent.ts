@@ -107,6 +107,7 @@ export class Agent {
       volumeWork: deps.machine.volumeWork,
       pluginVolumes: deps.machine.pluginVolumes,
       prepare: () => this.edge.lookForProgram(),
+      runtimes: deps.runtime.ociRuntimes,
       describe: () => this.#describe(),
       onChange: (description) => this.#session.describe(description),
     });

@@ -52,7 +52,7 @@ export interface Machine extends MachineCore {
 export async function openMachine(options: MachineOptions, deps: MachineDeps): Promise<Machine> {
   const { dataRoot, execRoot } = options;
   const runtime = await ContainerdRuntime.open(
-    { ...options.containerd, dataRoot, execRoot },
+    { ...options.containerd, dataRoot, execRoot, runtimes: deps.defaults.runtimes },
     { ...deps, logger: deps.log },
   );
   const treeCopier = new RsyncCopier({ directory: `${dataRoot}/volume-copies` }, deps);

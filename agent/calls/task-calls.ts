@@ -24,6 +24,7 @@ import {
   type TaskCommand,
   type TaskUsage,
 } from '#proto/gen/shoal';
+import { lostExitCode } from '#proto/model/runtimes';
 import { findClosedPort } from '../task/executor/listening.ts';
 import type { OneOffUsers } from '../task/executor/one-off-users.ts';
 
@@ -60,14 +61,20 @@ export function requesterOf(sent: TaskCommand['requester'], managerId: string): 
   return { ...Object.fromEntries(known), managerId };
 }
 
+type TaskProcess = ContainerProcess & { readonly isWasm?: boolean };
+
+/** As for a container whose end was missed. */
+const unknownCode = 255;
+
 /** Starts the container of a one-off task, which ends when the call does. */
 async function startMainProcess(
   taskId: string,
   deps: TaskCallsDeps,
   call: AbortSignal,
-): Promise<ContainerProcess> {
+): Promise<TaskProcess> {
   const { containers } = deps.runtime;
   const id = deps.containerIdOf(taskId);
+  const isWasm = (await containers.inspect(id))?.isWasm === true;
   const streams = await containers.attach(id);
   try {
     call.throwIfAborted();
@@ -80,7 +87,7 @@ async function startMainProcess(
       () => killedCode,
     );
     const resize = (size: TerminalSize): Promise<void> => containers.resize(id, size);
-    return { ...streams, pid, exit, resize, hangUp: user.leave };
+    return { ...streams, pid, exit, resize, hangUp: user.leave, isWasm };
   } catch (error) {
     streams.output.close();
     throw error;
@@ -105,7 +112,7 @@ async function copyInput(
 
 /** Yields what the process writes and its exit code, unless its user leaves it or is lost. */
 async function* runProcess(
-  process: ContainerProcess,
+  process: TaskProcess,
   inputs: AsyncIterator<RunInTaskRequest>,
   signal: AbortSignal,
 ): AsyncGenerator<RunInTaskResponse> {
@@ -126,7 +133,14 @@ async function* runProcess(
   try {
     yield createRunInTaskResponse();
     for await (const { stream, data } of output) yield createRunInTaskResponse({ [stream]: data });
-    if (!hasLeft) yield createRunInTaskResponse({ exitCode: await exit });
+    if (hasLeft) return;
+    const exitCode = await exit;
+    const isUnknown = process.isWasm === true && exitCode === 0;
+    if (isUnknown) {
+      const stderr = Buffer.from(`the command may have failed: ${lostExitCode}\n`);
+      yield createRunInTaskResponse({ stderr });
+    }
+    yield createRunInTaskResponse({ exitCode: isUnknown ? unknownCode : exitCode });
   } finally {
     input?.close();
   }

@@ -2,9 +2,11 @@
  * Keeps the node's description current: reads the machine from time to time and the volumes when
  * they change, and passes on a description that differs from the last one.
  */
+
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
+import type { OciRuntimes } from '#machine/runtime/oci-runtimes';
 import type { VolumeWork } from '#machine/volumes/work/volume-work';
 import { createVolumeSupport, type NodeDescription } from '#proto/gen/swarm';
 import { isSameDescription, withVolumePlugins } from './node-description.ts';
@@ -16,6 +18,7 @@ const describePeriodMs = 20_000;
 export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
   readonly random: Random;
   readonly volumeWork: Pick<VolumeWork, 'operationIds' | 'watch' | 'versions' | 'lookForPrograms'>;
+  readonly runtimes?: OciRuntimes;
   readonly conditions?: Pick<NodeConditions, 'all' | 'watch'>;
   /** Reads what `describe` cannot read synchronously. Never rejects. */
   prepare?(): Promise<void>;
@@ -77,10 +80,29 @@ export class Describer {
     const lacks = [...conditions.map(({ message }) => message), ...description.lacks];
     const { operationIds } = this.#volumes;
     const volumeSupport = createVolumeSupport({ ...this.#deps.volumeWork.versions, operationIds });
-    return { ...description, conditions, lacks, volumeSupport, ...this.#volumes.reported };
+    const runtimes = (this.#deps.runtimes?.known ?? []).map(
+      ({ name, isDefault, problem, runsWasm }) => ({ name, isDefault, problem, runsWasm }),
+    );
+    return {
+      ...description,
+      conditions,
+      lacks,
+      volumeSupport,
+      runtimes,
+      ...this.#volumes.reported,
+    };
+  }
+
+  /** No round waits for this, because the trial of a runtime may hang. */
+  async #lookForRuntimes(): Promise<void> {
+    const { runtimes } = this.#deps;
+    const before = runtimes?.known;
+    await runtimes?.look();
+    if (runtimes?.known !== before) this.#loop.wake();
   }
 
   async #round(): Promise<number> {
+    void this.#lookForRuntimes();
     await Promise.all([this.#deps.prepare?.(), this.#deps.volumeWork.lookForPrograms()]);
     const volumesDueAtMs = await this.#volumes.refresh();
     const before = this.#current;

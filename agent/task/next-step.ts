@@ -24,6 +24,8 @@ export interface ExitedView {
   readonly oomKilled: boolean;
   /** The container was killed because its shim had died. */
   readonly isShimLost?: boolean;
+  /** The code is 0, and may stand for any other. */
+  readonly isCodeUnknown?: boolean;
   /** On the wall clock. */
   readonly exitedAtMs?: number;
 }
@@ -188,7 +190,10 @@ function runningStep(view: TaskView, nowMs: number): Step {
       return lostStep(view, nowMs);
     case 'exited':
       return container.code === 0
-        ? report(TaskState.COMPLETE, 'finished')
+        ? report(
+            TaskState.COMPLETE,
+            container.isCodeUnknown ? 'finished with an unknown exit code' : 'finished',
+          )
         : failed(view, exitText(container));
     case 'running':
       return view.observed < TaskState.RUNNING && view.health !== 'starting'

@@ -453,6 +453,7 @@ export class Runner {
             containerId: executor.containerId(this.#task),
             pid,
             exitCode: container.kind === 'exited' ? container.code : 0,
+            isExitCodeUnknown: container.kind === 'exited' && container.isCodeUnknown === true,
             anonymousPaths: executor.anonymousPaths?.(this.#task) ?? [],
             imageDigest: created?.imageDigest ?? this.#status.container?.imageDigest ?? '',
           })

@@ -48,6 +48,7 @@ daemon_choose_flags() {
     -H "unix://$(host_socket "$1")" --swarm-default-advertise-addr "$(host_address "$1")"
     --cgroup-parent "$LAB_CGROUP/$1" --log-level info)
   [[ ! -e $dir/etc/shoal.json ]] || DAEMON_FLAGS+=(--config-file "$dir/etc/shoal.json")
+  [[ -z ${SHOAL_LAB_RUNTIME:-} ]] || DAEMON_FLAGS+=(--default-runtime "$SHOAL_LAB_RUNTIME")
   local -a extra
   read -ra extra <<<"${SHOALD_ARGS:-}"
   DAEMON_FLAGS+=("${extra[@]}")

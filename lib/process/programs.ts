@@ -43,6 +43,8 @@ export const programs = {
   wg: recommended('wireguard-tools', 'encrypt networks'),
 
   apparmor_parser: optional('apparmor', 'confine containers with AppArmor'),
+  // Also stands for the other runtimes, which the node's settings name.
+  crun: optional('crun', 'run containers with crun, and WebAssembly'),
   bzip2: optional('bzip2', 'unpack archives'),
   xz: optional('xz-utils', 'unpack archives'),
   zstd: optional('zstd', 'unpack archives'),

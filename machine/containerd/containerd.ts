@@ -3,6 +3,7 @@
  * one. Containers do not depend on this process: they keep running when it exits or is killed, and
  * the next process finds them.
  */
+
 import { setMaxListeners } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { arch, hostname } from 'node:os';
@@ -11,7 +12,7 @@ import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { mustRun } from '#lib/process/run';
-import { smallJob } from '#lib/process/start';
+import { type Environment, smallJob } from '#lib/process/start';
 import type { Random } from '#lib/random';
 import { createNamespace } from '#proto/gen/containerd/namespaces';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
@@ -42,6 +43,7 @@ import { LogCollector, watchFolder } from '../logs/log-collector.ts';
 import { RemovedLogs } from '../logs/removed-logs.ts';
 import { readCdiCatalog } from '../oci/cdi.ts';
 import { cdiDirectories } from '../runtime/access.ts';
+import { plainRuntimeSettings, type RuntimeSettings } from '../runtime/oci-runtimes.ts';
 import type { Containers, Runtime, RuntimeEvent, RuntimeFeatures } from '../runtime/types.ts';
 import { loadWithParser } from './apparmor.ts';
 import { ContainerdContainers } from './containers/containers.ts';
@@ -50,6 +52,8 @@ import { findLogOrigin } from './containers/log-origin.ts';
 import { ImageUsers } from './containers/users.ts';
 import { PrivateContainerd } from './daemon/daemon.ts';
 import { type NodeProbe, probeNode } from './probe.ts';
+import type { NodeRuntimes } from './runtimes/node-runtimes.ts';
+import { openRuntimes } from './runtimes/open.ts';
 import { findShims, type Shim } from './shims/find-shims.ts';
 import { ShimExits } from './shims/shim-exits.ts';
 
@@ -76,6 +80,7 @@ export interface ContainerdRuntimeOptions {
   readonly cgroupParent?: string;
   readonly registries?: Partial<RegistrySettings>;
   readonly logLimits?: LogLimits;
+  readonly runtimes?: RuntimeSettings;
 }
 
 export interface ContainerdRuntimeDeps {
@@ -83,6 +88,8 @@ export interface ContainerdRuntimeDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly conditions?: Pick<NodeConditions, 'set'>;
+  /** The daemon's. Its PATH has the runtimes. */
+  readonly environment?: Environment;
 }
 
 /** What plugins use of the runtime. */
@@ -121,6 +128,7 @@ export class ContainerdRuntime implements Runtime {
   readonly containers: Containers;
   readonly registries: Registries & TagDigests;
   readonly features: RuntimeFeatures;
+  readonly ociRuntimes: NodeRuntimes;
   readonly pluginHost: PluginHost;
   /** The private containerd; undefined when a socket was given. */
   readonly daemon: PrivateContainerd | undefined;
@@ -136,12 +144,20 @@ export class ContainerdRuntime implements Runtime {
   #earlyEvents: RuntimeEvent[] | undefined = [];
 
   private constructor(options: ContainerdRuntimeOptions, deps: OpenedDeps) {
-    const { dataRoot, execRoot, cgroupParent = '/shoal' } = options;
+    const {
+      dataRoot,
+      execRoot,
+      cgroupParent = '/shoal',
+      runtimes = plainRuntimeSettings,
+    } = options;
     const { snapshotter, platform, info, warnings } = deps;
     const { signal } = deps.stopping;
     this.#deps = deps;
     this.daemon = deps.daemon;
     this.features = { ...info, hasAppArmor: info.appArmorProfile !== undefined, warnings };
+    const searchPath = deps.environment?.PATH ?? '/usr/local/bin:/usr/bin';
+    const trialPlace = { folder: join(dataRoot, 'runtimes'), cgroupParent, info };
+    this.ociRuntimes = openRuntimes(runtimes, trialPlace, { ...deps, searchPath });
 
     const registries = registrySettings(options.registries);
     this.#client = new RegistryClient(registries);
@@ -182,6 +198,7 @@ export class ContainerdRuntime implements Runtime {
     const containersDeps = {
       ...imageDeps,
       users,
+      runtimes: this.ociRuntimes,
       imageMounts: new ImageMounts({ snapshotter }, imageDeps),
       logs,
       removedLogs: new RemovedLogs({ ...deps, logs }, signal),
@@ -257,6 +274,7 @@ export class ContainerdRuntime implements Runtime {
         this.emit({ kind: 'oom', id });
       },
     });
+    void this.ociRuntimes.look();
     this.#loops = [copyingLogs, feed.run(signal), this.daemon?.supervise(signal)];
   }
 
@@ -293,7 +311,7 @@ export class ContainerdRuntime implements Runtime {
   /** Ends the work of this object. Containers and containerd keep running. */
   async close(): Promise<void> {
     this.#deps.stopping.abort(new ShoalError('cancelled', 'the container runtime was closed'));
-    await Promise.all([...this.#loops, this.#forwarders.close()]);
+    await Promise.all([...this.#loops, this.#forwarders.close(), this.ociRuntimes.settled()]);
     this.#deps.connection.close();
     this.#pluginConnection?.close();
     await this.#client.close();

@@ -2,12 +2,14 @@
  * The defaults that the operator of a node sets for its containers and networks, and how they
  * complete the settings of one container. Standalone containers and tasks follow the same rules. Pure.
  */
+
 import type { GenericResource } from '#proto/gen/swarm';
 import { fileLogDriver, isRemoteLogDriver } from '#proto/model/logging/log-driver';
 import type { LogOptions } from '#proto/model/logging/option-values';
 import { builtInNetworkDefaults, type NetworkDefaults } from '../network/defaults.ts';
 import type { ContainerDns } from '../network/resolver/resolv-conf.ts';
 import type { NodeAccess } from '../runtime/access.ts';
+import { plainRuntimeSettings, type RuntimeSettings } from '../runtime/oci-runtimes.ts';
 import type { Ulimit } from '../runtime/types.ts';
 
 /** A log driver and its options, as a user writes them. */
@@ -37,6 +39,7 @@ export interface NodeDefaults extends NetworkDefaults {
   readonly stopTimeoutSeconds: number | undefined;
   /** What tasks can reserve on this node besides processors and memory. */
   readonly genericResources: readonly GenericResource[];
+  readonly runtimes: RuntimeSettings;
 }
 
 /** The defaults of a node whose operator has set nothing. */
@@ -51,6 +54,7 @@ export const builtInDefaults: NodeDefaults = {
   seccomp: { name: 'builtin', profile: 'default' },
   stopTimeoutSeconds: undefined,
   genericResources: [],
+  runtimes: plainRuntimeSettings,
 };
 
 export interface DefaultsDeps {

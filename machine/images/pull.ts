@@ -9,6 +9,7 @@ import { sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { KeyedMutex } from '#lib/keyed-mutex';
 import { abortable, ignoreRejection } from '#lib/signal';
+import { isWasm } from '#proto/model/platform';
 import { ContentStore } from './content-store.ts';
 import type { ImageOrigin } from './image-store.ts';
 import { targetOf } from './image-store.ts';
@@ -22,7 +23,13 @@ import {
   type ManifestDocument,
   parseManifest,
 } from './registry-client/manifest.ts';
-import { choosePlatform, type Platform, platformText, runsOn } from './registry-client/platform.ts';
+import {
+  choosePlatform,
+  isImageFor,
+  type Platform,
+  platformText,
+  runsOn,
+} from './registry-client/platform.ts';
 import { familiarName, type ImageReference, referenceName } from './registry-client/reference.ts';
 import type { FetchedManifest, ImageSource } from './registry-client/registry.ts';
 import type { PullProgress } from './types.ts';
@@ -140,7 +147,8 @@ class Pull {
   /** Checks the platform in the configuration: an image without an index has it only there. */
   #checkPlatform(offered: Platform): void {
     const { platform, reference } = this.#input;
-    if (platform === undefined || runsOn(offered, platform)) return;
+    const fits = isWasm(offered) ? isImageFor : runsOn;
+    if (platform === undefined || fits(offered, platform)) return;
     const name = familiarName(referenceName(reference));
     const message = `${name} has no image for ${platformText(platform)}, only for ${platformText(offered)}`;
     throw new ShoalError('not_found', message);

@@ -5,6 +5,7 @@
 
 import { ShoalError } from '#lib/errors';
 import { clearsEntrypoint } from '#proto/model/entrypoint';
+import { isWasm } from '#proto/model/platform';
 import type { ImageDefaults } from '../images/registry-client/image-config.ts';
 import type { ContainerRequest } from '../runtime/types.ts';
 
@@ -58,5 +59,7 @@ export function mergeWorkingDirectory(request: ContainerRequest, image: ImageDef
 }
 
 export function mergeStopSignal(requested: string, image: ImageDefaults): string {
+  // WASI has no signals, and the kernel drops those that a container's first process does not handle.
+  if (image.platform && isWasm(image.platform)) return 'SIGKILL';
   return requested || image.stopSignal || stopSignalDefault;
 }

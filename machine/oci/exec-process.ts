@@ -1,10 +1,12 @@
 /** Renders the OCI process of a command that runs in an existing container. */
+
 import type { ProcessRequest } from '../runtime/process.ts';
 import { renderCapabilities } from './capabilities.ts';
 import { mergeEnv } from './command.ts';
 import type { OciSpec } from './oci.ts';
 import { processJson } from './spec.ts';
 import { emptyUserDatabase, resolveUser, type UserDatabase } from './user.ts';
+import { refuseExecInModule } from './wasm.ts';
 
 /** What the command does not inherit from the container. */
 export type ExecProcessRequest = Omit<ProcessRequest, 'streams'>;
@@ -35,13 +37,15 @@ export const plainExecContext: ExecProcessContext = {
 
 /**
  * Returns JSON. The command has the user, environment and capabilities of the container's own
- * process unless the request says otherwise. Errors: invalid_argument for an unknown user.
+ * process unless the request says otherwise. Errors: invalid_argument for an unknown user;
+ * failed_precondition for WebAssembly.
  */
 export function renderExecProcess(
   spec: OciSpec,
   request: ExecProcessRequest,
   { users, groups, capabilities }: ExecProcessContext,
 ): string {
+  refuseExecInModule(spec);
   const { apparmorProfile, ...inherited } = spec.process;
   const { hasTerminal, size, isPrivileged, workingDirectory } = request;
   const terminal = hasTerminal && !inherited.env.some((entry) => entry.startsWith('TERM='));

@@ -3,9 +3,11 @@
  * capabilities of the node. The same input always gives the same text. `run-spec/` adds devices and
  * the namespaces of other containers at each start.
  */
+
 import { posix } from 'node:path';
 import { assert } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { isWasm } from '#proto/model/platform';
 import type { ImageDefaults } from '../images/registry-client/image-config.ts';
 import type { ContainerRequest } from '../runtime/types.ts';
 import { allCapabilities, renderCapabilities, resolveCapabilities } from './capabilities.ts';
@@ -17,6 +19,7 @@ import { hasOwnNamespace, renderNamespaces } from './namespaces.ts';
 import type { OciLinux, OciProcess, OciRlimit, OciSpec } from './oci.ts';
 import { renderSeccomp } from './seccomp.ts';
 import { resolveUser, type UserDatabase } from './user.ts';
+import { asModule } from './wasm.ts';
 
 const ociVersion = '1.0.2';
 /** RLIM_INFINITY as text, because it is too large for a JavaScript number. */
@@ -130,8 +133,10 @@ function capabilitiesOf({ request, info }: SpecInput): readonly string[] {
 }
 
 /** Errors: invalid_argument (the request), failed_precondition (the node does not support it). */
-export function renderSpec(input: SpecInput): OciSpec {
-  const { request } = input;
+export function renderSpec(given: SpecInput): OciSpec {
+  const { platform } = given.image;
+  const request = platform && isWasm(platform) ? asModule(given.request) : given.request;
+  const input = { ...given, request };
   const capabilities = capabilitiesOf(input);
   const hasHostname = request.hostname !== '' && hasOwnNamespace(request, 'uts');
   return {

@@ -15,6 +15,8 @@ export type NamespaceKind = 'pid' | 'ipc' | 'uts' | 'cgroup' | 'network';
 export type NamespaceMode = 'private' | 'host' | 'shareable' | 'none' | `container:${string}`;
 
 export interface NodeAccess {
+  /** The name of one of the node's OCI runtimes; absent for its default. */
+  readonly runtime?: string;
   /** All capabilities and devices, a writable /sys, and no default seccomp or AppArmor profile. */
   readonly isPrivileged?: boolean;
   readonly devices?: readonly DeviceMapping[];

@@ -14,6 +14,7 @@ import type { CommitRequest, ImageInfo, Images } from '../images/types.ts';
 import type { NodeAccess } from './access.ts';
 import type { LogLine, LogQuery } from './log-query.ts';
 import type { MountRequest } from './mount-request.ts';
+import type { OciRuntimes } from './oci-runtimes.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from './process.ts';
 
 export interface Ulimit {
@@ -165,6 +166,10 @@ export interface ContainerInfo {
   readonly request: ContainerRequest;
   /** The command line, with the image's defaults merged in. */
   readonly commandLine: readonly string[];
+  /** The OCI runtime that it got at its creation; absent for runc. */
+  readonly runtime?: string;
+  /** Set if it runs a WebAssembly module. */
+  readonly isWasm?: true;
 }
 
 export interface ExecResult {
@@ -313,6 +318,7 @@ export interface RuntimeFeatures {
 
 export interface Runtime {
   readonly features: RuntimeFeatures;
+  readonly ociRuntimes: OciRuntimes;
   readonly images: Images;
   readonly content: ImageContent;
   readonly containers: Containers;

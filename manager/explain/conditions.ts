@@ -17,6 +17,7 @@ import {
 } from '#proto/model/constraint';
 import { refusalOf } from '#proto/model/node/conditions';
 import { normalizeArchitecture } from '#proto/model/platform';
+import { runtimeOf } from '#proto/model/runtimes';
 import { type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
 import type { Condition } from './refusals.ts';
 import { resourceConditions } from './resources.ts';
@@ -47,6 +48,7 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
   'secret-env': feature('has secrets as variables', 'Run a current shoald on'),
   'http-check': feature('has an HTTP health check', 'Run a current shoald on'),
   platform,
+  runtime,
   'host-port': hostPort,
   'max-replicas': maxReplicas,
 };
@@ -125,6 +127,14 @@ function platform(_scope: Scope, task: Task, filter: Filter): Words[] {
     hint(`Use an image that is built for ${filter.lacks(info)}`),
   ];
   return [{ reason: `needs the platform ${[...new Set(names)].join(' or ')}`, hints }];
+}
+
+function runtime(scope: Scope, task: Task, filter: Filter): Words[] {
+  const name = runtimeOf(task.spec);
+  const hints = (info: NodeInfo): Hint[] => [
+    hint(`On ${nodeName(scope, info.node)}: ${filter.lacks(info)}`),
+  ];
+  return [{ reason: name === '' ? 'needs WebAssembly' : `needs the runtime ${name}`, hints }];
 }
 
 function hostPort(scope: Scope, task: Task, filter: Filter): Words[] {

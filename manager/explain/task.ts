@@ -1,10 +1,12 @@
 /** Explains a task that does not wait for the scheduler. */
+
 import { shouldRestart } from '#manager/orchestrator/restart/policy';
 import type { Slot } from '#manager/orchestrator/slot';
 import { createdAtMs, hasEnded, isActive, isLost, reportedAtMs } from '#manager/orchestrator/task';
 import type { ReadTx } from '#manager/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
+import { lostExitCode } from '#proto/model/runtimes';
 import { observedState } from '#proto/model/task-state';
 import { explainEnd, explainFailure, failedAttempts } from './failures.ts';
 import { type Finding, hint, type Scope } from './finding.ts';
@@ -87,8 +89,9 @@ export function awaitedService(view: ReadTx, task: Task): Service | undefined {
 
 function dependency({ view }: Scope, task: Task): Finding {
   const [reason, name] = [task.status?.err ?? '', awaitedName(task)];
-  // Without a name it is a cycle, and the reason says what to do.
-  if (name === undefined) return { kind: 'dependency', needsAction: true, reason };
+  // Without a name it is a cycle. For that and for a lost exit code, the reason says what to do.
+  if (name === undefined || reason.includes(lostExitCode))
+    return { kind: 'dependency', needsAction: true, reason };
   const awaited = awaitedService(view, task);
   const advice = awaited
     ? hint(`See what ${name} is doing`, 'service', 'explain', name)

@@ -12,7 +12,7 @@ import {
 import { nodeMatches, parseConstraints } from '#proto/model/constraint';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { refusalOf } from '#proto/model/node/conditions';
-import { platformMatches } from '#proto/model/platform';
+import { isWasm, platformMatches } from '#proto/model/platform';
 import { stableSpecOf } from '#proto/model/release/release';
 
 export const copiesMin = 2;
@@ -84,7 +84,7 @@ export function chooseTarget(choice: Choice): Node | undefined {
   ];
   const ranked = choice.nodes
     .filter((node) => isSuitable(node, services) && refusalOf(node) === undefined)
-    .filter((node) => platformMatches(image, node.description?.platform))
+    .filter((node) => isWasm(image) || platformMatches(image, node.description?.platform))
     .map((node) => ({ node, rank: rankOf(node) }));
   const order = (a: readonly number[], b: readonly number[]): number =>
     a.map((value, at) => value - (b[at] ?? 0)).find((difference) => difference !== 0) ?? 0;

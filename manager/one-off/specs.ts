@@ -27,6 +27,12 @@ import { durationOfMs } from '#proto/model/time';
 /** A shell ignores the stop signal, and would otherwise outlast its user by the whole grace period. */
 const stopGraceMsMax = 3_000;
 
+const debugLabels: readonly string[] = [
+  stackLabel,
+  settings.privileged.name,
+  settings.runtime.name,
+];
+
 /** As for `exec`, the output goes only to the user, and the command runs once. */
 const likeExec = {
   logDriver: Driver.create({ name: noLogDriver }),
@@ -127,7 +133,7 @@ export function debugSpecOf({ spec }: Task, request: CreateOneOffTaskRequest): T
   const base = ContainerSpec.create({
     image: request.debugImage,
     pullOptions: debugLoginOf(target, request),
-    labels: pick(target.labels, (name) => [stackLabel, settings.privileged.name].includes(name)),
+    labels: pick(target.labels, (name) => debugLabels.includes(name)),
     capabilityAdd: [...new Set([...target.capabilityAdd, ...request.capabilityAdd])],
     capabilityDrop: target.capabilityDrop,
     privileges: target.privileges,

@@ -3,10 +3,13 @@
 import { groupBy } from '#lib/collections';
 import { configuredVolumes, placeKey } from '#manager/backups/configured';
 import { type Hint, hint } from '#manager/explain/finding';
+import { hasUnknownResult } from '#manager/orchestrator/depends-on/conditions';
 import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx } from '#manager/store/types';
 import { type Node, type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
+import { isJob } from '#proto/model/revision/iteration';
+import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
 import { isRetired, type Voter } from './nodes.ts';
 import { ofNode, ofService, type ProblemObject, problemOf, theSwarm } from './symptom.ts';
@@ -53,6 +56,21 @@ function aboutVolumes(view: ReadTx): Problem[] {
   });
 }
 
+function aboutResults(view: ReadTx): Problem[] {
+  return view.service.all().flatMap((service) => {
+    if (!isJob(service.spec)) return [];
+    if (!hasUnknownResult({ service, tasks: view.task.where('service', service.id) })) return [];
+    const object = ofService(service);
+    const help = hint('Read its output', 'service', 'logs', object.objectName);
+    return advice(
+      'result-unknown',
+      object,
+      `has ended, but may have failed: ${lostExitCode}`,
+      help,
+    );
+  });
+}
+
 function aboutAlerts(view: ReadTx): Problem[] {
   const [cluster] = view.cluster.all();
   if (!cluster || secretNameOf(swarmLabels(view), 'receiver') !== '') return [];
@@ -68,5 +86,6 @@ export function adviceOf(view: ReadTx, voters: readonly Voter[]): Problem[] {
     ...aboutAlerts(view),
     ...view.node.all().flatMap(aboutNode),
     ...aboutVolumes(view),
+    ...aboutResults(view),
   ];
 }

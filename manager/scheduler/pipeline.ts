@@ -27,6 +27,7 @@ import { platformFilter } from './filters/platform.ts';
 import { pluginFilter } from './filters/plugin.ts';
 import { aliveFilter, readyFilter } from './filters/ready.ts';
 import { resourceFilter } from './filters/resource.ts';
+import { runtimeFilter } from './filters/runtime.ts';
 import { volumeHoldFilter } from './filters/volume-hold.ts';
 import type { NodeInfo } from './node-info.ts';
 
@@ -48,6 +49,7 @@ export const filterMakers = {
   'secret-env': secretEnvFilter,
   'http-check': httpCheckFilter,
   platform: platformFilter,
+  runtime: runtimeFilter,
   'host-port': hostPortFilter,
   'max-replicas': maxReplicasFilter,
 } as const;

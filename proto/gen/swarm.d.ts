@@ -1934,11 +1934,28 @@ export interface NodeDescription {
   readonly httpChecks: boolean;
   /** Whether the node runs the tasks of `service run` and `service debug`. */
   readonly oneOffTasks: boolean;
+  /** Empty for Docker Engines and for nodes before version 0.4.0, which ignore `shoal.runtime`. */
+  readonly runtimes: readonly NodeRuntime[];
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
 export declare function readNodeDescription(reader: Reader, end: number): NodeDescription;
 export declare function writeNodeDescription(message: NodeDescription, writer: Writer): Writer;
+
+/** A program that runs containers on a node, such as runc. */
+export interface NodeRuntime {
+  readonly name: string;
+  /** Whether it runs the containers that name no runtime. */
+  readonly isDefault: boolean;
+  /** Why it runs no container on this node; empty if it works. */
+  readonly problem: string;
+  /** Whether it runs WebAssembly modules. */
+  readonly runsWasm: boolean;
+}
+export declare const NodeRuntime: MessageType<NodeRuntime>;
+export declare function createNodeRuntime(init?: Partial<NodeRuntime>): NodeRuntime;
+export declare function readNodeRuntime(reader: Reader, end: number): NodeRuntime;
+export declare function writeNodeRuntime(message: NodeRuntime, writer: Writer): Writer;
 
 /** Shoal only. What a node has to move and back up volumes. */
 export interface VolumeSupport {
@@ -2068,6 +2085,8 @@ export interface ContainerStatus {
   readonly imageDigest: string;
   /** Shoal only. Where the container has anonymous volumes, which are removed with its task. */
   readonly anonymousPaths: readonly string[];
+  /** Shoal only. The exit code 0 may stand for any other, as after a WebAssembly module. */
+  readonly isExitCodeUnknown: boolean;
 }
 export declare const ContainerStatus: MessageType<ContainerStatus>;
 export declare function createContainerStatus(init?: Partial<ContainerStatus>): ContainerStatus;
@@ -5561,7 +5580,7 @@ export interface JoinRequest {
   readonly hostAccess: boolean;
   /** Shoal only. Whether the caller leaves the held services of a takeover stopped when it leads. */
   readonly knowsHolds: boolean;
-  /** Shoal only. Whether the caller heeds `secret_env` and `http_checks` of nodes when it leads. */
+  /** Shoal only. Whether the caller heeds `secret_env`, `http_checks` and `runtimes` of nodes when it leads. */
   readonly knowsSecretEnv: boolean;
 }
 export declare const JoinRequest: MessageType<JoinRequest>;

@@ -4798,7 +4798,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, runtimes: emptyList, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -4826,6 +4826,7 @@ export function writeNodeDescription(m, w) {
   if (m.secretEnv !== false) w.uint32(9200).bool(m.secretEnv);
   if (m.httpChecks !== false) w.uint32(9208).bool(m.httpChecks);
   if (m.oneOffTasks !== false) w.uint32(9280).bool(m.oneOffTasks);
+  if (m.runtimes !== emptyList) for (const v of m.runtimes) writeNodeRuntime(v, w.uint32(12162).fork()).ldelim();
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -4933,6 +4934,10 @@ export function readNodeDescription(r, end) {
         m.oneOffTasks = r.bool();
         break;
       }
+      case 1520: {
+        m.runtimes = withElement(m.runtimes, readNodeRuntime(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -4940,6 +4945,45 @@ export function readNodeDescription(r, end) {
   return m;
 }
 export const NodeDescription = messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
+
+export function createNodeRuntime(init) {
+  return { name: '', isDefault: false, problem: '', runsWasm: false, ...init };
+}
+export function writeNodeRuntime(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.isDefault !== false) w.uint32(16).bool(m.isDefault);
+  if (m.problem !== '') w.uint32(26).string(m.problem);
+  if (m.runsWasm !== false) w.uint32(32).bool(m.runsWasm);
+  return w;
+}
+export function readNodeRuntime(r, end) {
+  const m = createNodeRuntime();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.isDefault = r.bool();
+        break;
+      }
+      case 3: {
+        m.problem = r.string();
+        break;
+      }
+      case 4: {
+        m.runsWasm = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeRuntime = messageType('docker.swarmkit.v1.NodeRuntime', createNodeRuntime, writeNodeRuntime, readNodeRuntime);
 
 export function createVolumeSupport(init) {
   return { rsyncVersion: '', resticVersion: '', operationIds: emptyList, rsyncError: '', resticError: '', ...init };
@@ -5254,7 +5298,7 @@ export function readImage(r, end) {
 export const Image = messageType('docker.swarmkit.v1.Image', createImage, writeImage, readImage);
 
 export function createContainerStatus(init) {
-  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, ...init };
+  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, isExitCodeUnknown: false, ...init };
 }
 export function writeContainerStatus(m, w) {
   if (m.containerId !== '') w.uint32(10).string(m.containerId);
@@ -5262,6 +5306,7 @@ export function writeContainerStatus(m, w) {
   if (m.exitCode !== 0) w.uint32(24).int32(m.exitCode);
   if (m.imageDigest !== '') w.uint32(9362).string(m.imageDigest);
   if (m.anonymousPaths !== emptyList) for (const v of m.anonymousPaths) w.uint32(9522).string(v);
+  if (m.isExitCodeUnknown !== false) w.uint32(12160).bool(m.isExitCodeUnknown);
   return w;
 }
 export function readContainerStatus(r, end) {
@@ -5287,6 +5332,10 @@ export function readContainerStatus(r, end) {
       }
       case 1190: {
         m.anonymousPaths = withElement(m.anonymousPaths, r.string());
+        break;
+      }
+      case 1520: {
+        m.isExitCodeUnknown = r.bool();
         break;
       }
       default:

@@ -16,6 +16,7 @@ import { hasRoutes } from './edge/routes.ts';
 import { allowedIn, needsHostAccess, type PolicyView } from './host-access/policy.ts';
 import { httpCheckOf } from './http-check.ts';
 import { releasePolicyOf } from './release/release.ts';
+import { needsWasm, runtimeOf } from './runtimes.ts';
 import { hasSecretEnv } from './secret-env.ts';
 import { readStored } from './settings/read.ts';
 import { settings } from './settings/table.ts';
@@ -102,14 +103,16 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
         ignored('the swarm has an outdated copy of a volume that is not set aside yet'),
     },
   },
-  // Such a leader would assign tasks to nodes that start them without their passwords or checks,
-  // serve routes without their protections, and send no alerts.
+  // Such a leader would assign tasks to nodes that start them without their passwords, checks or
+  // runtimes, serve routes without their protections, and send no alerts.
   knowsSecretEnv: {
     olderVersion: 'a version before 0.4.0',
     isLackedBy: ({ description }) => description !== undefined && !description.secretEnv,
     features: {
       'secrets as variables': ({ task }) => hasSecretEnv(task),
       'an HTTP health check': ({ task }) => httpCheckOf(task?.container) !== undefined,
+      'a runtime': ({ task }) => runtimeOf(task) !== '',
+      'a WebAssembly image': ({ task }) => needsWasm(task),
       ...routeFeatures,
     },
     obstacles: {

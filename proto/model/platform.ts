@@ -30,3 +30,8 @@ export function platformMatches(wanted: Platform, actual: Platform | undefined):
   const architecture = normalizeArchitecture(actual?.architecture ?? '');
   return normalizeArchitecture(wanted.architecture) === architecture;
 }
+
+/** Whether it is WebAssembly with WASI preview 1, which builders name in several ways. */
+export function isWasm({ os, architecture }: Platform): boolean {
+  return /^wasi(p1)?\/wasm(32)?$/i.test(`${os}/${architecture}`);
+}

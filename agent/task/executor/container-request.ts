@@ -2,6 +2,7 @@
  * Builds the request for a task's container. Pure: the input has everything that must be looked up
  * or created on the node.
  */
+
 import { posix } from 'node:path';
 import { must } from '#lib/assert';
 import { memoize } from '#lib/memoize';
@@ -29,6 +30,7 @@ import {
   fileLogDriver,
   type LogSettings,
 } from '#proto/model/logging/log-driver';
+import { runtimeOf } from '#proto/model/runtimes';
 import { secretVariablesOf } from '#proto/model/secret-env';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
@@ -83,6 +85,7 @@ export function containerRequest(
   const hostname = hostnameOf(task, spec, info.context);
   const { defaults = builtInDefaults } = info;
   const access = accessWithDefaults(nodeAccessOf(task, spec), defaults);
+  const runtime = runtimeOf(task.spec);
   const http = httpCheckOf(spec);
   const healthcheck = http ? withHttpCheck(info.healthcheck, http) : info.healthcheck;
   return {
@@ -122,6 +125,7 @@ export function containerRequest(
     netnsPath: info.netnsPath,
     ...logOf(task, defaults),
     ...access,
+    ...(runtime === '' ? {} : { runtime }),
   };
 }
 

@@ -441,10 +441,12 @@ function viewOf(info: ContainerInfo | undefined): ContainerView {
     case 'running':
     case 'paused':
       return { kind: 'running', pid: info.pid };
-    case 'exited':
-      return info.exit === undefined || info.exit.isUnknown === true
-        ? { kind: 'lost' }
-        : { ...info.exit, kind: 'exited', exitedAtMs: Date.parse(info.exit.exitedAt) };
+    case 'exited': {
+      const { exit, isWasm } = info;
+      if (exit === undefined || exit.isUnknown === true) return { kind: 'lost' };
+      const doubt = isWasm && exit.code === 0 && { isCodeUnknown: true };
+      return { ...exit, ...doubt, kind: 'exited', exitedAtMs: Date.parse(exit.exitedAt) };
+    }
     case 'created': {
       if (info.startedAt !== undefined) return { kind: 'lost' };
       const { imageDigest } = info.request;

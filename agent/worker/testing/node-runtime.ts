@@ -84,6 +84,7 @@ export class NodeRuntime {
     };
     const runtime = {
       features: this.fake.features,
+      ociRuntimes: this.fake.ociRuntimes,
       images: guard(this.fake.images, call),
       containers: { ...containers, start },
       watch: this.fake.watch.bind(this.fake),

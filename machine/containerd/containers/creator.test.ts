@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { createContainer } from '#proto/gen/containerd/containers';
+import { nodePlatform } from '../../images/registry-client/platform.ts';
 import { plainHost, plainImage } from '../../oci/testing/inputs.ts';
 import { emptyUserDatabase } from '../../oci/user.ts';
 import { requestOf, withCode } from '../../runtime/testing/runtime-suite.ts';
@@ -55,7 +56,11 @@ test('memory limit on a kernel without the controller → created, with a warnin
   };
   const deps = {
     connection,
-    store: { find: async () => ({}), details: async () => ({ config: plainImage }) },
+    store: {
+      find: async () => ({}),
+      details: async () => ({ config: { ...plainImage, platform: nodePlatform('x64') } }),
+    },
+    runtimes: { choose: async () => ({ name: 'runc', binary: '' }) },
     users: { read: async () => emptyUserDatabase },
     info: { ...plainHost, controllers: new Set() },
     logger: { ...nullLogger, warn: (message: string) => warnings.push(message) },

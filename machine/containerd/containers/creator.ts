@@ -2,6 +2,7 @@
  * Creates a container: its record and its snapshot. The record comes first, because it refers to
  * the snapshot, which protects the snapshot from the garbage collector without a lease.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { createContainer } from '#proto/gen/containerd/containers';
@@ -9,6 +10,8 @@ import { Options } from '#proto/gen/containerd/runc';
 import type { Mount } from '#proto/gen/containerd/types';
 import { createAny } from '#proto/gen/google';
 import { signalNumber } from '#proto/model/kernel/signals';
+import { isWasm } from '#proto/model/platform';
+import { plainRuntime } from '#proto/model/runtimes';
 import { callOptions } from '../../containerd-client/connection.ts';
 import { jsonAny, typeUrls } from '../../containerd-client/values.ts';
 import type { ImageDetails } from '../../images/image-store.ts';
@@ -50,6 +53,8 @@ export class Creator {
     // Refuse an unusable secret now, while the task that this one replaces still runs.
     await readSecretEnv(request);
     const image = await this.#image(request);
+    const isModule = isWasm(image.config.platform);
+    const runtime = await this.#deps.runtimes.choose(request.name, request.runtime ?? '', isModule);
     const users = await this.#deps.users.read(image.chainId);
     const hasImages = request.mounts.some(({ type }) => type === 'image');
     const { images, mounts } = hasImages
@@ -72,9 +77,11 @@ export class Creator {
       commandLine: spec.process.args,
       stopSignal,
       cgroupsPath: spec.linux.cgroupsPath,
+      ...(runtime.name === plainRuntime ? {} : { runtime: runtime.name }),
+      ...(isModule ? { isWasm: true } : {}),
       ...(hasImages ? { images } : {}),
     };
-    await this.#createRecord(record, specJson(spec), image);
+    await this.#createRecord(record, specJson(spec), image, runtime.binary);
     if (hasImages) await this.#deps.imageMounts.create(images);
     const root = await this.#prepareUnpacked(request.id, image);
     // The container of a task does not outlive a power cut, so it need not wait for the disk.
@@ -112,10 +119,15 @@ export class Creator {
     );
   }
 
-  async #createRecord(record: StoredRecord, spec: string, image: ImageDetails): Promise<void> {
+  async #createRecord(
+    record: StoredRecord,
+    spec: string,
+    image: ImageDetails,
+    binaryName: string,
+  ): Promise<void> {
     const { request, images } = record;
     const imageLabels = images === undefined ? {} : this.#deps.imageMounts.labels(images);
-    const options = Options.encode(Options.create());
+    const options = Options.encode(Options.create({ binaryName }));
     const container = createContainer({
       id: request.id,
       image: request.image,

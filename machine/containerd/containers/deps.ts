@@ -1,4 +1,5 @@
 /** Options and dependencies that the classes of this directory share. */
+
 import type { Logger } from '#lib/log';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
 import type { ImageStore } from '../../images/image-store.ts';
@@ -10,6 +11,7 @@ import type { LogCollector } from '../../logs/log-collector.ts';
 import type { RemovedLogs } from '../../logs/removed-logs.ts';
 import type { HostCapabilities } from '../../oci/host-capabilities.ts';
 import type { ContainerEvent } from '../../runtime/types.ts';
+import type { NodeRuntimes } from '../runtimes/node-runtimes.ts';
 import type { ShimExits } from '../shims/shim-exits.ts';
 import type { CgroupMounts } from './cgroup.ts';
 import type { ImageMounts } from './image-mounts.ts';
@@ -27,6 +29,7 @@ export interface ContainersDeps extends LeaseDeps {
   readonly logger: Logger;
   readonly store: ImageStore;
   readonly users: ImageUsers;
+  readonly runtimes: Pick<NodeRuntimes, 'choose'>;
   readonly imageMounts: ImageMounts;
   readonly views: ImageViews;
   readonly layerFiles: LayerFiles;

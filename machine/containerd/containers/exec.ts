@@ -11,6 +11,7 @@ import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { sigkill } from '#proto/model/kernel/signals';
 import { callOptions } from '../../containerd-client/connection.ts';
+import { runtimeReason } from '../../containerd-client/errors.ts';
 import { jsonAny, textOf, typeUrls } from '../../containerd-client/values.ts';
 import { plainExecContext, plainExecRequest, renderExecProcess } from '../../oci/exec-process.ts';
 import type { OciSpec } from '../../oci/oci.ts';
@@ -144,7 +145,7 @@ export class ExecRunner {
       // containerd has just answered other calls, so a start that times out is the container's
       // fault.
       if (error.code === 'deadline_exceeded' && !isStart) throw error;
-      const message = error.message.replace(/: unknown$/, '');
+      const message = runtimeReason(error);
       // Callers try again later, so that a paused container does not count as unhealthy.
       const isPaused = /\bpaused\b/.test(message);
       throw new ShoalError(

@@ -40,5 +40,7 @@ export function containerInfo(
     exit: record.exit,
     request,
     commandLine: record.commandLine,
+    ...(record.runtime ? { runtime: record.runtime } : {}),
+    ...(record.isWasm ? { isWasm: true } : {}),
   };
 }

@@ -34,6 +34,9 @@ export interface StoredRecord {
   /** From the request or else from the image. */
   readonly stopSignal: string;
   readonly cgroupsPath: string;
+  /** Absent for runc. containerd's own record has the program. */
+  readonly runtime?: string;
+  readonly isWasm?: true;
   /** Absent if the container mounts no images. */
   readonly images?: readonly ImageMount[];
 }

@@ -8,6 +8,7 @@ import { createFifos } from '#lib/linux/files';
 import { Status } from '#proto/gen/containerd/task-types';
 import type { Mount } from '#proto/gen/containerd/types';
 import { noLogDriver } from '#proto/model/logging/log-driver';
+import { runtimeReason } from '../../containerd-client/errors.ts';
 import { stdinPath } from '../../logs/container-log.ts';
 import { needsRunSpec } from '../../oci/run-spec.ts';
 import { isFifo } from '../../pipes/fifo.ts';
@@ -37,10 +38,9 @@ const cgroupAdvice: Readonly<Record<string, string>> = {
   'cpuset.mems': 'give --cpuset-mems NUMA nodes that this node has (see lscpu)',
 };
 
-/** containerd appends `: unknown` to errors from runc. */
 function explainFailure(record: ContainerRecord, error: unknown): unknown {
   if (!isShoalError(error) || isUncertain(error)) return error;
-  const message = error.message.replace(/: unknown$/, '');
+  const message = runtimeReason(error);
   const advice = cgroupAdvice[/\/(cpu(?:set)?\.\w+): /.exec(message)?.[1] ?? ''];
   return new ShoalError(
     'failed_precondition',

@@ -16,6 +16,8 @@ import type { Platform } from './platform.ts';
 
 /** The defaults for containers in an image's configuration. */
 export interface ImageDefaults {
+  /** Absent for Linux. */
+  readonly platform?: Platform;
   readonly entrypoint: readonly string[];
   readonly cmd: readonly string[];
   readonly env: readonly string[];

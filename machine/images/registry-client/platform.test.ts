@@ -21,6 +21,7 @@ const offer = (text: string): BlobDescriptor => ({
 describe('platform', () => {
   const cases: readonly [node: string, offered: string, order: string][] = [
     ['x64', 'linux/386 linux/amd64 unsaid windows/amd64', 'linux/amd64 linux/386 unsaid'],
+    ['x64', 'unsaid wasip2/wasm wasip1/wasm linux/amd64', 'linux/amd64 wasip1/wasm unsaid'],
     ['x64', 'linux/amd64/v1 linux/amd64/v2 linux/arm64', 'linux/amd64/v1'],
     [
       'arm64',

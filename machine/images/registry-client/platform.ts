@@ -2,7 +2,9 @@
  * Platforms of images and nodes: parses and normalizes their names and chooses the image for a
  * node. The order of preference is containerd's, so that a node gets the same image as with Docker.
  */
+
 import { ShoalError } from '#lib/errors';
+import { isWasm } from '#proto/model/platform';
 
 export interface Platform {
   readonly os: string;
@@ -75,8 +77,12 @@ function isSame(a: Platform, b: Platform): boolean {
   return a.os === b.os && a.architecture === b.architecture && a.variant === b.variant;
 }
 
-/** Returns the rank of an image: 0 is the best, -1 does not run on the platform. */
+/**
+ * Returns the rank of an image: 0 is the best, -1 does not run on the platform. WebAssembly runs on
+ * every platform, and comes last.
+ */
 function rankOf(offered: Platform, preferred: readonly Platform[]): number {
+  if (isWasm(offered)) return preferred.length;
   const normal = normalizePlatform(offered);
   return preferred.findIndex((entry) => isSame(entry, normal));
 }
@@ -91,6 +97,7 @@ export function runsOn(offered: Platform, wanted: Platform): boolean {
  * `amd64`.
  */
 export function isImageFor(offered: Platform, wanted: Platform): boolean {
+  if (isWasm(offered)) return isWasm(wanted);
   const architecture = (platform: Platform) => normalizePlatform(platform).architecture;
   return architecture(offered) === architecture(wanted) && runsOn(offered, wanted);
 }
@@ -107,7 +114,7 @@ export function choosePlatform<T extends { readonly platform?: Platform | undefi
   return manifests
     .map((manifest) => {
       const { platform } = manifest;
-      return { manifest, rank: platform ? rankOf(platform, preferred) : preferred.length };
+      return { manifest, rank: platform ? rankOf(platform, preferred) : preferred.length + 1 };
     })
     .filter(({ rank }) => rank >= 0)
     .sort((a, b) => a.rank - b.rank)

@@ -1,6 +1,8 @@
 /** A clock and an image configuration for tests. */
+
 import type { Clock } from '#lib/clock';
 import { type ImageConfig, parseImageConfig } from '../../images/registry-client/image-config.ts';
+import type { OciRuntimes } from '../oci-runtimes.ts';
 
 /** Like the configuration of busybox, which has only a command. */
 export const plainImageConfig: ImageConfig = {
@@ -16,4 +18,12 @@ export const instantClock: Clock = {
     const handle = setImmediate(callback);
     return { cancel: () => clearImmediate(handle) };
   },
+};
+
+export const plainOciRuntimes: OciRuntimes = {
+  defaultName: 'runc',
+  known: [
+    { name: 'runc', path: 'runc', binary: '', isDefault: true, problem: '', runsWasm: false },
+  ],
+  look: () => Promise.resolve(),
 };

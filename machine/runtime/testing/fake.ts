@@ -28,7 +28,7 @@ import type {
   RuntimeEvent,
   RuntimeFeatures,
 } from '../types.ts';
-import { plainImageConfig } from './defaults.ts';
+import { plainImageConfig, plainOciRuntimes } from './defaults.ts';
 import { FakeContainerState, type FakeProgram } from './fake-container.ts';
 import { FakeProcess } from './fake-process.ts';
 import { openFakeRoot } from './fake-root.ts';
@@ -71,6 +71,7 @@ export class FakeRuntime implements Runtime {
     hasAppArmor: false,
     warnings: [],
   };
+  ociRuntimes = plainOciRuntimes;
   readonly images: Images;
   readonly containers: Containers;
   /** The files of every container. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import {
+  ContainerStatus,
   GlobalJob,
   GlobalService,
   Node,
@@ -12,6 +13,7 @@ import {
   ServiceSpec,
   TaskReplacement,
   TaskState,
+  TaskStatus,
 } from '#proto/gen/swarm';
 import type { Condition } from '#proto/model/settings/dependencies';
 import { makeTask, type TaskFacts } from '../testing/tasks.ts';
@@ -138,4 +140,17 @@ describe('conditions of a dependency', () => {
       assert.equal(isMet(dependency, failed, nodeOf), isOptional);
     }
   });
+});
+
+test('conditions of a dependency: completed with an unknown exit code → met only if optional', () => {
+  const spec = ServiceSpec.create(replicated(1));
+  const service = Service.create({ id: 'web', spec, specVersion: { index: 1 } });
+  const container = ContainerStatus.create({ isExitCodeUnknown: true });
+  const tasks = [
+    { ...makeTask(completed), status: TaskStatus.create({ state: COMPLETE, container }) },
+  ];
+  for (const isOptional of [false, true]) {
+    const wanted = { service: 'web', condition: 'completed', isOptional, restarts: false } as const;
+    assert.equal(isMet(wanted, { service, tasks }, nodeOf), isOptional);
+  }
 });

@@ -37,7 +37,9 @@ export function isMet(
   if (isScaledToZero(service)) return true;
   const slots = currentSlots(target);
   if (isOptional && slots.some(({ tasks }) => tasks.some(hasFailed))) return true;
-  if (condition === 'completed') return hasCompleted(service, slots, nodeOf);
+  if (condition === 'completed') {
+    return hasCompleted(service, slots, nodeOf) && (isOptional || !hasUnknownResult(target));
+  }
   const { STARTING, RUNNING, COMPLETE } = TaskState;
   // An agent reports RUNNING once the health check, if there is one, has succeeded.
   const from = condition === 'started' ? STARTING : RUNNING;
@@ -47,6 +49,15 @@ export function isMet(
     const state = observedState(task);
     return state === COMPLETE || (isActive(task) && state >= from && state <= RUNNING);
   });
+}
+
+/** Whether a task that counts as completed may have failed. */
+export function hasUnknownResult(target: Target): boolean {
+  return currentSlots(target).some(({ tasks }) =>
+    tasks.some(
+      (task) => task.status?.container?.isExitCodeUnknown && isCompletion(target.service, task),
+    ),
+  );
 }
 
 /** Leaves out an old task that a stop-first update stops as soon as the new one is prepared. */

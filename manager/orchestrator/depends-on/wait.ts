@@ -3,15 +3,17 @@
  * its dependencies were met, its tasks are restarted and moved whatever state the others are in. A
  * job waits before each run, and an update until jobs have completed.
  */
+
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
 import { isOfIteration } from '#proto/model/revision/iteration';
+import { lostExitCode } from '#proto/model/runtimes';
 import { isScheduled } from '#proto/model/schedule/status';
 import type { Dependency } from '#proto/model/settings/dependencies';
 import { settings } from '#proto/model/settings/table';
 import { observedState } from '#proto/model/task-state';
 import { isActive, type NodeLookup } from '../task.ts';
-import { isMet, type Target } from './conditions.ts';
+import { hasUnknownResult, isMet, type Target } from './conditions.ts';
 
 export interface ServiceLookup {
   /** Names are compared without regard to case. */
@@ -97,7 +99,11 @@ function targetOf(dependency: Dependency, others: ServiceLookup): Target | undef
 
 function textOf(dependency: Dependency, others: ServiceLookup): string {
   const name = `service ${dependency.service}`;
-  if (targetOf(dependency, others) === undefined) return `${name}, which does not exist`;
+  const target = targetOf(dependency, others);
+  if (target === undefined) return `${name}, which does not exist`;
+  if (dependency.condition === 'completed' && hasUnknownResult(target)) {
+    return `${name}, whose success is unknown: ${lostExitCode}; remove the dependency`;
+  }
   const goals = { started: 'start', healthy: 'be healthy', completed: 'complete' };
   return `${name} to ${goals[dependency.condition]}`;
 }

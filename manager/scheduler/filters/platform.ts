@@ -1,11 +1,12 @@
 /** The image must support the node's platform, if the spec lists the image's platforms. */
 import type { Task } from '#proto/gen/swarm';
-import { normalizeArchitecture, platformMatches } from '#proto/model/platform';
+import { isWasm, normalizeArchitecture, platformMatches } from '#proto/model/platform';
 import { countNodes, type Filter } from './filter.ts';
 
 export function platformFilter(task: Task): Filter | undefined {
   const platforms = task.spec?.placement?.platforms ?? [];
-  if (platforms.length === 0) return undefined;
+  // WebAssembly runs on every platform, if the node has a runtime for it.
+  if (platforms.length === 0 || platforms.some(isWasm)) return undefined;
   return {
     lacks: ({ node }) => {
       const { os = '', architecture = '' } = node.description?.platform ?? {};

@@ -1,4 +1,4 @@
-/** The values of the labels `shoal.secret-env` and `shoal.health-http`. */
+/** The values of the labels `shoal.secret-env`, `shoal.health-http` and `shoal.runtime`. */
 import { pathBytesMax, portMax } from '../limits.ts';
 import type { ValueType } from './values.ts';
 
@@ -48,5 +48,21 @@ export const httpCheck: ValueType<HttpCheck> = {
     if (port < 1 || port > portMax) refuse(`the port is not between 1 and ${portMax}`);
     if (/[^!-~]|#/.test(path)) refuse('write spaces, # and what is not ASCII with %, such as %20');
     return { port, path };
+  },
+};
+
+/** Docker's users name these shims where a node of Shoal uses a runtime. */
+const shimRuntimes: ReadonlyMap<string, string> = new Map([
+  ['io.containerd.runc.v2', 'runc'],
+  ['io.containerd.wasmedge.v1', 'crun'],
+]);
+
+/** Empty for the node's default. */
+export const runtimeName: ValueType<string> = {
+  syntax: 'the name of a runtime',
+  parse: (text) => {
+    if (/^([a-z\d][\w.-]{0,63})?$/i.test(text)) return shimRuntimes.get(text) ?? text;
+    const rule = 'use up to 64 letters, digits and _.-, and give its path in daemon.json';
+    throw new Error(`${JSON.stringify(text.slice(0, 80))} is not the name of a runtime: ${rule}`);
   },
 };

@@ -11,7 +11,7 @@ import { parseGpus } from '../host-access/gpus.ts';
 import { deviceKey } from '../kernel/devices.ts';
 import { replicasMax } from '../limits.ts';
 import { parseSteps, plainSteps, stepsSyntax } from '../release/steps.ts';
-import { httpCheck, secretVariable } from './container-values.ts';
+import { httpCheck, runtimeName, secretVariable } from './container-values.ts';
 import { dependencies } from './dependencies.ts';
 import { routeSettings } from './route-rows.ts';
 import { type Carrier, permissions, rowsOf, type Setting } from './row.ts';
@@ -35,6 +35,8 @@ const drains = rowsOf('drains', 'operator', 'service', 'node');
 const backups = rowsOf('backups', 'operator', 'mount');
 const secrets = rowsOf('secrets', 'operator', 'container');
 const health = rowsOf('health', 'operator', 'container');
+// A runtime may hand out GPUs, and the node's default may be a sandbox.
+const runtimes = rowsOf('runtime', 'admin', 'container');
 const hostAccess = rowsOf('host access', 'admin', 'container');
 const policy = rowsOf('policy', 'admin', 'cluster');
 const prometheus = rowsOf('prometheus', 'admin', 'cluster');
@@ -230,6 +232,12 @@ export const settings = {
     flag: '--health-http <address>',
     compose: ['healthcheck.http'],
     help: 'Check the health by an HTTP request instead of a command (:8080/healthz)',
+  }),
+  runtime: runtimes('shoal.runtime', runtimeName, {
+    initial: '',
+    flag: '--runtime <string>',
+    compose: ['runtime'],
+    help: `Run the containers with this runtime of the node (crun; "" for the node's default)`,
   }),
   privileged: hostAccess('shoal.privileged', word('true', 'false'), {
     initial: 'false',

@@ -2,6 +2,7 @@
  * Warnings about valid specs that will not work as their author expects. Clients print them when a
  * service or network is created or changed.
  */
+
 import {
   type Mount,
   type NetworkSpec,
@@ -21,6 +22,8 @@ import {
   macvlanOptions,
   networkOptions,
 } from '../network.ts';
+import { isJob } from '../revision/iteration.ts';
+import { lostExitCode, needsWasm } from '../runtimes.ts';
 import { restartPolicyOf } from '../spec-defaults.ts';
 import { ignoredVolumeOption, localVolumeOptions } from './mount.ts';
 import { backupWarnings } from './mount-settings.ts';
@@ -36,6 +39,7 @@ export function serviceWarnings(spec: ServiceSpec): string[] {
       .map((option) => `driver option "${option}" of a service's network does nothing`),
     ...constraintWarnings(task.placement),
     ...restartWarnings(task),
+    ...wasmWarnings(spec, task),
     ...resourceWarnings(task.resources?.limits, task.resources?.reservations),
     ...ignoredLogOptions(task.logDriver).map(
       (option) => `log option "${option}" does nothing here`,
@@ -46,6 +50,13 @@ export function serviceWarnings(spec: ServiceSpec): string[] {
     ...routeWarnings(spec),
     ...backupWarnings(spec),
   ];
+}
+
+/** A service that restarts after every exit does not depend on the code. */
+function wasmWarnings(spec: ServiceSpec, task: TaskSpec): string[] {
+  const restartsAlways = restartPolicyOf(task).condition === RestartPolicyRestartCondition.ANY;
+  if (!needsWasm(task) || (restartsAlways && !isJob(spec))) return [];
+  return [`${lostExitCode}: only a trap fails a task, and nothing can wait for its success`];
 }
 
 function sizeWarning({ source }: Mount): string {

@@ -7,6 +7,7 @@ import { isRestarting } from '#machine/containers/standalone/next-step';
 import type { ImageInfo } from '#machine/images/types';
 import type { ContainerInfo, ContainerRequest, ContainerState } from '#machine/runtime/types';
 import type { ContainerSpec } from '#proto/gen/swarm';
+import { plainRuntime } from '#proto/model/runtimes';
 import { parseRfc3339, zeroTimeText } from '#proto/model/time';
 import type { AgentStatus } from '../backend.ts';
 import { bindsOf, mountsJson } from './container-mounts.ts';
@@ -262,6 +263,7 @@ export function containerJson(info: ContainerInfo, context: InspectContext) {
     HostConfig: {
       ...hostConfigJson(request, agentStatus, cgroupVersion),
       ...(spec && taskHostConfigJson(spec, request)),
+      ...({ Runtime: info.runtime ?? plainRuntime } as JsonObject),
     },
     GraphDriver: { Name: 'overlayfs', Data: null },
     Mounts: mountsJson(request, agentStatus.standalone),

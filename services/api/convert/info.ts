@@ -5,6 +5,7 @@ import type { RegistrySettings } from '#machine/images/registry-client/settings'
 import { maskPassword } from '#machine/images/registry-client/transport/proxy';
 import type { DamagedImage } from '#machine/images/types';
 import { cdiDirectories } from '#machine/runtime/access';
+import type { OciRuntimes } from '#machine/runtime/oci-runtimes';
 import type { RuntimeFeatures } from '#machine/runtime/types';
 import type { Cluster } from '#proto/gen/swarm';
 import { logDrivers } from '#proto/model/logging/log-driver';
@@ -23,6 +24,7 @@ export interface RuntimeVersions {
 /** Information from the container runtime. Parts that did not arrive in time are undefined. */
 export interface RuntimeInfo {
   readonly features: RuntimeFeatures;
+  readonly ociRuntimes: Pick<OciRuntimes, 'known' | 'defaultName'>;
   readonly versions: RuntimeVersions | undefined;
   readonly containers: { running: number; paused: number; stopped: number } | undefined;
   readonly images: number | undefined;
@@ -51,8 +53,31 @@ function warningsOf(machine: EngineInfo, runtime: RuntimeInfo): readonly string[
       ? ['WARNING: the container runtime does not answer: counts of containers are missing']
       : [];
   const damaged = runtime.damagedImages.map((image) => `WARNING: ${damageText(image)}`);
-  const warnings = [...machine.warnings, ...runtime.features.warnings, ...damaged, ...noAnswer];
+  // A default that does not work is a condition of the node, and a crun that was only found is unasked.
+  const { configured = [] } = machine.defaults?.runtimes ?? {};
+  const broken = runtime.ociRuntimes.known
+    .filter(
+      (one) => one.problem && !one.isDefault && configured.some(({ name }) => name === one.name),
+    )
+    .map(({ name, problem }) => `WARNING: the runtime ${name} does not work: ${problem}`);
+  const warnings = [
+    ...machine.warnings,
+    ...runtime.features.warnings,
+    ...broken,
+    ...damaged,
+    ...noAnswer,
+  ];
   return warnings.length === 0 ? null : warnings;
+}
+
+/** Only those that work. */
+function runtimesJson({ ociRuntimes: { known, defaultName } }: RuntimeInfo) {
+  const entries = known
+    .filter(({ problem }) => problem === '')
+    .map(({ name, path, runsWasm }) => {
+      return [name, { path, ...(runsWasm && { status: { wasm: 'wasmedge' } }) }] as const;
+    });
+  return { Runtimes: Object.fromEntries(entries), DefaultRuntime: defaultName };
 }
 
 /** Resources that the kernel can limit. Clients warn about the others. */
@@ -172,8 +197,7 @@ export function infoJson(
     Labels: machine.labels,
     ServerVersion: engineVersionOf(machine),
     ShoalVersion: machine.version,
-    Runtimes: { runc: { path: 'runc' } },
-    DefaultRuntime: 'runc',
+    ...runtimesJson(runtime),
     Swarm: swarm,
     Isolation: '',
     InitBinary: '',

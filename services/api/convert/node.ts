@@ -7,6 +7,7 @@ import {
   type NodeCondition,
   NodeDescription,
   NodeRole,
+  NodeRuntime,
   NodeSpec,
   NodeSpecMembership,
   NodeTLSInfo,
@@ -20,7 +21,7 @@ import { type Codec, type Creatable, encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
 import { fieldsOf, record } from './record.ts';
 import { annotationFields, platform, resources } from './spec/common.ts';
-import { bytes, list, optional, text, textBytes, textMap, word } from './values.ts';
+import { bytes, flag, list, optional, text, textBytes, textMap, word } from './values.ts';
 
 export const roleWords = { worker: NodeRole.WORKER, manager: NodeRole.MANAGER } as const;
 export const availabilityWords = {
@@ -70,6 +71,14 @@ export const tlsInfo = record(NodeTLSInfo, [
   ofTls.field('CertIssuerPublicKey', 'certIssuerPublicKey', bytes),
 ]);
 
+const ofRuntime = fieldsOf<NodeRuntime>();
+const runtime = record(NodeRuntime, [
+  ofRuntime.field('Name', 'name', text),
+  ofRuntime.field('Default', 'isDefault', flag),
+  ofRuntime.field('Wasm', 'runsWasm', flag),
+  ofRuntime.field('Problem', 'problem', text),
+]);
+
 const ofDescription = fieldsOf<NodeDescription>();
 const description = record(NodeDescription, [
   ofDescription.field('Hostname', 'hostname', text),
@@ -77,6 +86,7 @@ const description = record(NodeDescription, [
   ofDescription.field('Resources', 'resources', present(Resources, resources), 'always'),
   ofDescription.field('Engine', 'engine', present(EngineDescription, engine), 'always'),
   ofDescription.field('TLSInfo', 'tlsInfo', present(NodeTLSInfo, tlsInfo), 'always'),
+  ofDescription.field('Runtimes', 'runtimes', list(runtime)),
   ofDescription.field('Lacks', 'lacks', list(text)),
   ofDescription.field('DataPathAddr', 'dataPathAddress', text),
 ]);

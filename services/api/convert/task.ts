@@ -35,6 +35,7 @@ function statusJson(task: Task) {
             ContainerID: container.containerId,
             PID: container.pid,
             ExitCode: container.exitCode,
+            ...ifSet('ExitCodeUnknown', container.isExitCodeUnknown || undefined),
             ...listed('AnonymousVolumes', container.anonymousPaths),
           },
         }),

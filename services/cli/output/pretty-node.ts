@@ -52,7 +52,16 @@ function machine({ Description }: NodeJson): string {
     ['CPUs', (Resources?.NanoCPUs ?? 0) / nanosPerCpu],
     ['Memory', humanMemory(Resources?.MemoryBytes ?? 0)],
   ]);
-  return platform + resources;
+  const runtimes = (Description.Runtimes ?? []).map(({ Name, Default, Wasm, Problem }) => {
+    const notes = [
+      Default && 'default',
+      Wasm && 'WebAssembly',
+      Problem && `does not work: ${Problem}`,
+    ];
+    const text = notes.filter(Boolean).join(', ');
+    return ` - ${Name}${text && ` (${text})`}\n`;
+  });
+  return platform + resources + section('Runtimes', runtimes.join(''));
 }
 
 function trust({ Description }: NodeJson): string {

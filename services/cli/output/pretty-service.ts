@@ -140,6 +140,7 @@ function container(spec: ContainerSpecJson): string {
     ['Dir', spec.Dir],
     ['User', spec.User],
     ['Init', spec.Init],
+    ['Runtime', spec.Labels?.[settings.runtime.name]],
     ['Privileged', spec.Labels?.[settings.privileged.name]],
     ['Devices', words(entriesOf(spec.Labels?.[settings.devices.name]))],
     ['GPUs', spec.Labels?.[settings.gpus.name]],

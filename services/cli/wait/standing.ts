@@ -1,5 +1,6 @@
 /** Says how a service stands at one moment, by its tasks. Pure; `watch.ts` adds what takes time. */
 
+import { lostExitCode } from '#proto/model/runtimes';
 import { volumeNoteStart } from '#proto/model/volumes/away';
 import type { TaskJson } from '#services/api-types/cluster';
 import {
@@ -180,6 +181,18 @@ function serviceCounts(seen: Observation, reason: string): Counts {
     isComplete: converged,
     deadEnd: notRestarted(failed, desired, advice),
   };
+}
+
+/** Set if the last task of a slot has completed, but may have failed. */
+export function unknownResultOf({ service, tasks }: Observation): Problem | undefined {
+  const open = new Set(
+    tasks.filter((task) => !hasEnded(task)).map((task) => slotOf(service, task)),
+  );
+  const task = tasks.find(
+    (one) => one.Status.ContainerStatus?.ExitCodeUnknown && !open.has(slotOf(service, one)),
+  );
+  const advice = 'Its output may tell. With --detach, a command does not wait for the result';
+  return task && { what: 'it has ended, but may have failed', reason: lostExitCode, advice };
 }
 
 export function standingOf(seen: Observation): Standing {

@@ -8,7 +8,7 @@ import { nextRunText } from '../output/progress.ts';
 import { Failures, type News } from './failures.ts';
 import type { Observation } from './observe.ts';
 import { ReleaseWatch } from './release.ts';
-import { type Problem, problemIn, type Standing, standingOf } from './standing.ts';
+import { type Problem, problemIn, type Standing, standingOf, unknownResultOf } from './standing.ts';
 import type { Goal, Verdict } from './verdict.ts';
 
 const monitorDefaultMs = 5_000;
@@ -99,8 +99,15 @@ export class Watch {
     return { kind: 'failed', line, problem: { what: line, reason: '', advice } };
   }
 
-  #arrive({ service, tasks }: Observation, line: string): Verdict {
+  #arrive(seen: Observation, line: string): Verdict {
+    const { service, tasks } = seen;
     this.#failures.clear();
+    const problem = unknownResultOf(seen);
+    if (problem !== undefined) {
+      // A command that has not started the run does not answer for it.
+      if (this.#goal.isUnchanged !== true) return { kind: 'failed', line, problem };
+      return { kind: 'done', line, warnings: [`${problem.what}: ${problem.reason}`] };
+    }
     if (!this.#isPaused) {
       const end = isJob(service)
         ? `Job ${service.ID} completed`

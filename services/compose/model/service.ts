@@ -1,6 +1,6 @@
 /** Reads a service: long and short forms lead to the same value. */
 
-import { httpCheck } from '#proto/model/settings/container-values';
+import { httpCheck, runtimeName } from '#proto/model/settings/container-values';
 import { ignore } from '../document/findings.ts';
 import { errorAt, isList, isMap } from '../document/node.ts';
 import {
@@ -93,6 +93,7 @@ export const readService = shape(
     build,
     platform: text,
     pull_policy: text,
+    runtime: parsed(runtimeName.parse),
     command,
     entrypoint,
     environment,
@@ -174,7 +175,6 @@ export const readService = shape(
       pre_start: 'make it a job, and name that in depends_on',
       pre_stop: 'run it in the entrypoint',
       provider: 'only containers can be services',
-      runtime: 'remove it',
       storage_opt: 'remove it',
       use_api_socket: 'mount /var/run/docker.sock',
       volume_driver: 'name the driver under the top-level key volumes',

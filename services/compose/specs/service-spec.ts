@@ -40,8 +40,11 @@ function healthOf({ healthcheck }: ProjectService) {
   });
 }
 
-/** The labels for `healthcheck.http`, and for `env` of secrets beside the file's own entries. */
-function settingLabels({ labels, healthcheck, secrets = [] }: ProjectService, scope: Scope) {
+/** The labels for `runtime`, `healthcheck.http`, and `env` of secrets beside the file's own entries. */
+function settingLabels(
+  { labels, runtime, healthcheck, secrets = [] }: ProjectService,
+  scope: Scope,
+) {
   const { secretEnv, healthHttp } = settings;
   if (healthcheck?.http && healthcheck.test?.length && healthcheck.test[0] !== 'NONE') {
     const advice = 'remove one, in a later file with !reset';
@@ -53,6 +56,7 @@ function settingLabels({ labels, healthcheck, secrets = [] }: ProjectService, sc
   const entries = [...entriesOf(labels?.[secretEnv.name]), ...variables.sort()];
   return {
     ...(variables.length > 0 && { [secretEnv.name]: entries.join(',') }),
+    ...(runtime && { [settings.runtime.name]: runtime }),
     ...(healthcheck?.http && { [healthHttp.name]: healthcheck.http }),
   };
 }

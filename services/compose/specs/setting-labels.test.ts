@@ -59,3 +59,8 @@ test('compose: another setting twice → the last one in its plain spelling, wit
   assert.deepEqual(labelsOf(loaded), { 'shoal.volumes.away': 'move' });
   assert.match(loaded.warnings.join(), /labels\[0\] is ignored: a later entry sets the same label/);
 });
+
+test('compose: runtime → a label; a path → refused', () => {
+  assert.deepEqual(labelsOf(load('runtime: crun')), { 'shoal.runtime': 'crun' });
+  assert.throws(() => load('runtime: /bin/crun'), /not the name of a runtime/);
+});

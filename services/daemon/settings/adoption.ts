@@ -14,6 +14,8 @@ const singleOptions: readonly OptionName[] = [
   ...(['default-stop-timeout', 'init', 'no-new-privileges', 'seccomp-profile'] as const),
   ...(['host-gateway-ip', 'default-address-pool', 'default-network-opt'] as const),
   ...(['mtu', 'ip', 'icc', 'ip-forward-no-drop'] as const),
+  // The default is valid only once its runtime has been added.
+  ...(['add-runtime', 'default-runtime'] as const),
 ];
 
 /** The options that two daemons on one machine can have alike. */
@@ -25,6 +27,7 @@ const firstWord = (item: string): string => item.split('=', 1).join();
 const identities: Readonly<Partial<Record<OptionName, (item: string) => string>>> = {
   label: firstWord,
   'log-opt': firstWord,
+  'add-runtime': firstWord,
   'default-ulimit': firstWord,
   'default-network-opt': (item) => item.split('=', 2).join(),
   'insecure-registry': (item) => item,

@@ -106,7 +106,6 @@ test('daemon.json: values that cannot matter → ignored, each with a reason', (
     'storage-driver': 'overlay2',
     'exec-opts': ['native.cgroupdriver=systemd'],
     'fixed-cidr-v6': 'fd00::/80',
-    runtimes: { nvidia: { path: 'nvidia-container-runtime' } },
     'selinux-enabled': false,
   };
   const { ignored, problems, values } = parseConfigFile(JSON.stringify(json), 'f');
@@ -121,7 +120,7 @@ const refused: readonly [key: string, value: unknown, reason: RegExp][] = [
   ['iptables', 'true', /publish private ports/],
   ['ip-masq', false, /--internal/],
   ['bridge', 'none', /--network none/],
-  ['default-runtime', 'runsc', /run with runc/],
+  ['default-runtime', 'runsc', /add it to "runtimes"/],
   ['storage-opts', ['overlay2.size=1G'], /no disk quota/],
   ['features', { cdi: false }, /cannot be turned off/],
   ['builder', { entitlements: { 'network-host': false } }, /cannot forbid/],

@@ -1,4 +1,5 @@
 /** Converts the text of a daemon.json to the values of options, and judges its other keys. Pure. */
+
 import { isShoalError, type ShoalError } from '#lib/errors';
 import { type Fields, isObject } from '#lib/objects';
 import { jsonProblem } from '#lib/text/json-problem';
@@ -9,6 +10,7 @@ import { helperRuleTexts, parseHelperRule } from './credential-helpers.ts';
 import { type GivenOptions, unusable } from './option-reader.ts';
 import { isOptionName, type OptionName, options, type Values } from './options.ts';
 import { otherKeys } from './other-keys.ts';
+import { runtimeEntry, runtimeItems } from './runtimes.ts';
 
 export interface ConfigFile extends Required<GivenOptions> {
   /** Why each ignored key does not matter, by key. */
@@ -28,6 +30,7 @@ const plurals: ReadonlyMap<string, OptionName> = new Map([
   ['registry-mirrors', 'registry-mirror'],
   ['registry-credential-helpers', 'registry-credential-helper'],
   ['node-generic-resources', 'node-generic-resource'],
+  ['runtimes', 'add-runtime'],
   ['log-opts', 'log-opt'],
   ['default-ulimits', 'default-ulimit'],
   ['dns-opts', 'dns-opt'],
@@ -115,6 +118,7 @@ const converters: Readonly<Partial<Record<OptionName, Convert>>> = {
   'host-gateway-ip': (value) => (typeof value === 'string' ? [value] : texts(value)),
   'log-opt': (value) => pairs(value, '{"max-size": "10m", "max-file": "3"}'),
   'registry-credential-helper': helperRuleTexts,
+  'add-runtime': runtimeItems,
   'default-ulimit': ulimits,
   'default-address-pool': pools,
   'default-network-opt': networkOptions,
@@ -214,6 +218,7 @@ export function keyOf(name: OptionName): string {
 function fileValueOf(name: OptionName, value: Value): unknown {
   if (typeof value !== 'object') return converters[name] === number ? Number(value) : value;
   if (name === 'log-opt') return parsePairs(value);
+  if (name === 'add-runtime') return Object.fromEntries(value.map(runtimeEntry));
   if (name === 'registry-credential-helper') return value.map(parseHelperRule);
   if (name === 'default-ulimit') {
     return Object.fromEntries(value.map(parseUlimit).map((limit) => [limit.Name, limit]));

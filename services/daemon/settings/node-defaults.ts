@@ -1,4 +1,5 @@
 /** Reads the options that set the defaults of this node's containers. Pure. */
+
 import { isIP } from 'node:net';
 import { isSystemError } from '#lib/disk/problem';
 import { explain } from '#lib/errors';
@@ -17,6 +18,7 @@ import { logSettingsOf, requireLogDriver } from '#proto/model/logging/log-driver
 import { parseUlimit } from '#services/parse/ulimit';
 import { readNetworkDefaults } from './network-defaults.ts';
 import { type OptionReader, unusable, withCode } from './option-reader.ts';
+import { readRuntimes } from './runtimes.ts';
 
 /** Returns the text of a file that an option names. */
 export type ReadFile = (path: string) => string;
@@ -47,6 +49,7 @@ export function readNodeDefaults(read: OptionReader, readFile: ReadFile): NodeDe
       withCode(() => parseInteger(text, 'number of seconds')),
     ),
     genericResources: genericResourcesOf(read),
+    runtimes: readRuntimes(read),
     ...readNetworkDefaults(read),
   };
 }

@@ -33,6 +33,8 @@ export const options = {
   'https-proxy': { type: 'string' },
   'no-proxy': { type: 'string' },
   'node-generic-resource': { type: 'string', multiple: true },
+  'add-runtime': { type: 'string', multiple: true },
+  'default-runtime': { type: 'string' },
   'log-driver': { type: 'string' },
   'log-opt': { type: 'string', multiple: true },
   'default-ulimit': { type: 'string', multiple: true },

@@ -126,10 +126,6 @@ export const otherKeys: Readonly<Record<string, Rule>> = {
   'default-gateway': noRouter,
   'default-gateway-v6': noRouter,
   'default-init': ownInit,
-  'default-runtime': only(
-    is('runc', 'io.containerd.runc.v2'),
-    'all containers run with runc: remove the key. For GPUs, use --gpus or a CDI device',
-  ),
   'deprecated-key-path': removed,
   'disable-legacy-registry': removed,
   'exec-opts': only(
@@ -175,7 +171,6 @@ export const otherKeys: Readonly<Record<string, Rule>> = {
     'Shoal reads /etc/resolv.conf: set "dns", "dns-search" and "dns-opts" instead',
   ),
   rootless: only(is(false), 'shoald must run as root: remove the key'),
-  runtimes: ignored('all containers run with runc, and one that names another runtime is refused'),
   'selinux-enabled': only(
     is(false),
     'containers get no SELinux labels, so they would be less confined: remove the key to accept that',

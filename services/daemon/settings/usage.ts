@@ -62,6 +62,9 @@ Files and cgroups:
                                              (default "/shoal")
 
 Defaults of containers:
+      --default-runtime string               runc, crun or an added runtime
+                                             (default "runc")
+      --add-runtime list                     Another OCI runtime: name=path
       --log-driver string                    Log driver (default "json-file")
       --log-opt list                         Its options: key=value
       --default-ulimit list                  Limits: name=soft[:hard]

@@ -17,4 +17,6 @@ ensure_node_modules
 for recipe in test/e2e/apps/images/*/; do
   test/e2e/apps/images/build.sh "$(basename "$recipe")"
 done
-exec npm run --silent e2e -- --once --jobs 2 "apps/stories/${1:-}"
+run=(npm run --silent e2e -- --once --jobs 2 "apps/stories/${1:-}")
+[[ ${SHOAL_LAB_RUNTIME:-} != crun ]] || run=(test/e2e/support/with-crun.sh "${run[@]}")
+exec "${run[@]}"

@@ -153,7 +153,10 @@ export function dockerRun(): void {
       [run('--network', 'closed', 'busybox', 'true'), /^network closed not manually attachable/],
       [run('--network', 'nope', 'busybox', 'true'), /^network nope not found/],
       [run('--name', 'debug', 'busybox', 'true'), /^Conflict\. The container name "\/debug" is/],
-      [run('--runtime=nvidia', 'busybox', 'true'), /^HostConfig\.Runtime is not available.*--gpus/],
+      [
+        run('--runtime=nvidia', 'busybox', 'true'),
+        /needs the runtime nvidia.*"runtimes" in daemon/,
+      ],
       [run('--restart', 'always', 'busybox'), /conflict|AutoRemove|--restart/i],
       [run('busybox', 'nope'), /executable file not found/],
       [mustFail('w1', 'rm', 'debug'), /^cannot remove container "\/debug": container is running/],

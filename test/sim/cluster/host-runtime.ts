@@ -101,6 +101,7 @@ export function runtimeOf(
     });
   return {
     features: runtime.features,
+    ociRuntimes: runtime.ociRuntimes,
     content: runtime.content,
     images: part('images', troubledImages(runtime.images, trouble, process)),
     containers: part('containers', troubledContainers(runtime.containers, trouble, mayFail)),

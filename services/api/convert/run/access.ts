@@ -1,4 +1,5 @@
 /** Converts what a container may use of its node, in both directions. */
+import { explain } from '#lib/errors';
 import {
   cgroupPathOf,
   type NamespaceKind,
@@ -12,11 +13,12 @@ import {
   isDevicePermissions,
   parseDeviceRule,
 } from '#proto/model/kernel/devices';
+import { runtimeName } from '#proto/model/settings/container-values';
 import { invalidJson } from '../codec.ts';
 import type { Reader } from '../reader.ts';
 import { int32, list, text } from '../values.ts';
 import { joinedPeer, type Peers } from './peers.ts';
-import { withoutUnset } from './unsupported.ts';
+import { unsupportedError, withoutUnset } from './unsupported.ts';
 
 const texts = list(text);
 
@@ -113,9 +115,23 @@ function cgroupParentOf(host: Reader): string {
   return parent && cgroupPathOf(parent);
 }
 
+function runtimeOf(host: Reader): string {
+  const sent = host.text('Runtime');
+  let name: string;
+  try {
+    name = runtimeName.parse(sent);
+  } catch (error) {
+    throw invalidJson(host.path('Runtime'), explain(error));
+  }
+  if (!name.startsWith('io.containerd.')) return name;
+  const reason = `${name} is a shim of containerd: name a runtime that "docker info" lists`;
+  throw unsupportedError(host.path('Runtime'), reason);
+}
+
 export function accessOf(host: Reader, peers: Peers): NodeAccess {
   return {
     ...withoutUnset({
+      runtime: runtimeOf(host),
       isPrivileged: host.flag('Privileged'),
       ...devicesOf(host),
       namespaces: namespacesOf(host, peers),

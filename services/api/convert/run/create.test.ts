@@ -270,7 +270,7 @@ describe('container create', () => {
   test('unsupported options → refused, never ignored', () => {
     const cases: readonly [object, object, RegExp][] = [
       [{ Image: '' }, {}, /Image: name the image/],
-      [{}, { Runtime: 'nvidia' }, /HostConfig\.Runtime is not available.*--gpus/],
+      [{}, { Runtime: 'io.containerd.kata.v2' }, /HostConfig\.Runtime is not available.*shim/],
       [{}, { PidMode: 'node' }, /HostConfig\.PidMode: invalid mode "node"/],
       [{}, { IpcMode: 'container:x' }, /HostConfig\.IpcMode: No such container: x/],
       [{}, { Devices: [{ PathOnHost: 'null' }] }, /Devices\[0\]\.PathOnHost.*absolute path/],

@@ -17,7 +17,6 @@ const unsupportedFields: Readonly<Record<string, string>> = {
   iomaximumbandwidth: 'only for Windows',
   iomaximumiops: 'only for Windows',
   isolation: 'Linux has only one isolation mode: leave it out',
-  runtime: 'runc runs all containers; for GPUs use --gpus',
   shell: 'health checks use /bin/sh',
   storageopt: 'the disk space of a container cannot be limited',
   usernsmode: 'containers share the user namespace of the node',
@@ -26,7 +25,6 @@ const unsupportedFields: Readonly<Record<string, string>> = {
 /** Values that request what every container has anyway, and are therefore accepted. */
 const acceptedValues: Readonly<Record<string, (value: unknown) => boolean>> = {
   isolation: (value) => value === 'default',
-  runtime: (value) => value === 'runc' || value === 'io.containerd.runc.v2',
   shell: (value) => JSON.stringify(value) === '["/bin/sh","-c"]',
   usernsmode: (value) => value === 'host',
 };

@@ -9,6 +9,7 @@ import type { NetworkSettings } from '#machine/containers/standalone/types';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { credentialsOf } from '#machine/images/registry-client/credentials';
 import { type Platform, parsePlatform } from '#machine/images/registry-client/platform';
+import { isWasm } from '#proto/model/platform';
 import type { Codec } from '../../convert/codec.ts';
 import { fullImageName } from '../../convert/image.ts';
 import { Reader } from '../../convert/reader.ts';
@@ -85,8 +86,10 @@ export function platformOf(name: string): Platform | undefined {
   if (name === '' || name === 'linux') return undefined;
   const platform = parsePlatform(name);
   const isKnown = /^(386|amd64|arm|loong64|mips|ppc64|riscv64|s390x)/.test(platform.architecture);
-  if (platform.os === 'linux' && isKnown) return platform;
-  throw invalid(`invalid platform "${name}": want one of Linux, such as linux/arm64`);
+  if ((platform.os === 'linux' && isKnown) || isWasm(platform)) return platform;
+  throw invalid(
+    `invalid platform "${name}": want one of Linux, such as linux/arm64, or wasip1/wasm`,
+  );
 }
 
 /** `hosts` are `NAME:ADDRESS`. */

@@ -9,6 +9,8 @@ import type { StandaloneRequest } from '#machine/containers/standalone/types';
 import { ignoredLimits } from '#machine/oci/limits';
 import type { ContainerInfo } from '#machine/runtime/types';
 import { containerFilesAdvice, isContainerFilesPath } from '#machine/volumes/node-paths';
+import { isWasm } from '#proto/model/platform';
+import { lostExitCode } from '#proto/model/runtimes';
 import type { Backend } from '../../backend.ts';
 import { Reader } from '../../convert/reader.ts';
 import { createRequestOf, imageNameOf } from '../../convert/run/create.ts';
@@ -86,6 +88,7 @@ export async function createContainer(
   const Warnings = [
     ...ignoredLimits(wanted.resources, features),
     ...obsoleteLimits(host),
+    ...(image && isWasm(image) ? [`${lostExitCode}: the code is 0 unless the module traps`] : []),
     ...(request.asksFor('1.52') ? emptyBindings(host) : []),
     ...ignoredSecurityOptions(host, features.hasAppArmor),
     ...wanted.mounts

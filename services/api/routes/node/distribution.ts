@@ -14,6 +14,7 @@ import { coversStack, stackOf } from '#proto/model/access/roles';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { loginOf } from '#proto/model/images/login';
 import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
+import { isWasm } from '#proto/model/platform';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
@@ -40,11 +41,15 @@ export function descriptorJson(
 }
 
 /**
- * Lists no platforms: the others of the image are unknown here, and listing only one would exclude
- * nodes.
+ * Lists no platform for a pulled image: its others are unknown here, and listing only one would
+ * exclude nodes. WebAssembly is always listed, because only some nodes run it.
  */
-function localJson({ digest }: ImageInfo): Answer {
-  return json(descriptorJson(indexType, digest, 0, []));
+function platformsOf({ architecture, os }: Platform, isImported: boolean): Platform[] {
+  return isImported || isWasm({ architecture, os }) ? [{ architecture, os }] : [];
+}
+
+function localJson(image: ImageInfo): Answer {
+  return json(descriptorJson(indexType, image.digest, 0, platformsOf(image, false)));
 }
 
 /** The login of the query's `service`, if the user may change that and it is for this registry. */
@@ -152,13 +157,13 @@ async function inspectOnNodes(
     await checkDeployment(deps, request, name, { failure, standIn, isAbsent });
   }
   if (location === undefined || standIn === undefined) return undefined;
-  const { mediaType, digest, size, os, architecture, isImported } = standIn;
+  const { mediaType, digest, size, isImported } = standIn;
   const mayBeOld = isTag && !isImported;
   const doubts = mayBeOld ? [unconfirmed(name, location.hostname, digest, failure)] : [];
   // A service that keeps its digest may get no update, whose answer would have the warning.
   const Warning = digest === request.text('keeps') ? doubts.pop() : undefined;
   deps.pinWarnings.set(digest, [...location.warnings, ...doubts]);
-  const platforms = isImported ? [{ architecture, os }] : [];
+  const platforms = platformsOf(standIn, isImported);
   return json({ ...descriptorJson(mediaType, digest, size, platforms), Warning });
 }
 
@@ -179,9 +184,9 @@ async function inspectWithoutRegistry(deps: RouteDeps, request: ApiRequest): Pro
       isImported: local.digest === '',
     });
   if (image === undefined) throw new ShoalError('not_found', `no node has the image ${wanted}`);
-  const { mediaType, digest, size, os, architecture, isImported } = image;
+  const { mediaType, digest, size, isImported } = image;
   deps.pinWarnings.set(digest, location?.warnings ?? []);
-  return json(descriptorJson(mediaType, digest, size, isImported ? [{ architecture, os }] : []));
+  return json(descriptorJson(mediaType, digest, size, platformsOf(image, isImported)));
 }
 
 async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

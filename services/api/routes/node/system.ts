@@ -58,13 +58,15 @@ async function countImages({ backend }: RouteDeps): Promise<number> {
 
 async function runtimeInfo(deps: RouteDeps, request: ApiRequest): Promise<RuntimeInfo> {
   const { runtime } = deps.backend;
+  const { features, ociRuntimes } = runtime;
+  void ociRuntimes.look();
   const [versions, containers, images] = await Promise.all([
     askRuntime(deps, request, 'versions of the runtime', () => runtime.versions()),
     askRuntime(deps, request, 'list of containers', () => countContainers(deps)),
     askRuntime(deps, request, 'list of images', () => countImages(deps)),
   ]);
   const damagedImages = runtime.images.damaged();
-  return { features: runtime.features, versions, containers, images, damagedImages };
+  return { features, ociRuntimes, versions, containers, images, damagedImages };
 }
 
 async function info(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

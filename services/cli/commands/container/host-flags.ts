@@ -105,6 +105,7 @@ export const accessFlags: readonly HostFlag[] = [
   ['--device <list>', 'Devices', 'Add a device (PATH[:PATH][:rwm] or a CDI name)', device],
   ['--device-cgroup-rule <list>', 'DeviceCgroupRules', 'Allow devices by number (c 189:* rwm)'],
   ['--gpus <list>', 'DeviceRequests', 'Add GPUs (all, 2, device=0,1)', gpus],
+  ['--runtime <string>', 'Runtime', 'Run with this runtime of the node (crun)'],
   ['--pid <string>', 'PidMode', 'PID namespace: host, container:NAME'],
   ['--ipc <string>', 'IpcMode', 'IPC namespace: shareable, none, host, container:NAME'],
   ['--uts <string>', 'UTSMode', 'UTS namespace: host, container:NAME'],

@@ -197,6 +197,7 @@ const container: Group = {
       add: 'Set a ulimit (nofile=1024:2048)',
       remove: 'Stop setting the ulimit with this name',
     },
+    ...optionsOf(settings.runtime),
     {
       flags: '--log-driver <string>',
       text: 'Logging driver (json-file, local, none, syslog, gelf, fluentd, journald)',

@@ -2,9 +2,12 @@
  * Moves stand-alone containers between Docker and Shoal. Docker keeps each container stopped, and
  * Shoal gets one with the same id, name and volumes. No step removes a volume.
  */
+
 import { type Clock, systemClock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { settleAll } from '#lib/signal';
+import { plainRuntime } from '#proto/model/runtimes';
+import { runtimeName } from '#proto/model/settings/container-values';
 import { path } from '#services/cli/client';
 import type { Containers, NodeSteps, SavedContainer } from '../steps.ts';
 import {
@@ -81,10 +84,27 @@ async function refuseBlocked(source: Source): Promise<void> {
   refuse(problems);
 }
 
+async function refuseMissingRuntimes(shoal: Daemon, { containers }: Source): Promise<void> {
+  const runtimeOf = ({ HostConfig }: Container): string =>
+    runtimeName.parse(String(HostConfig.Runtime || plainRuntime));
+  const special = containers.filter((container) => runtimeOf(container) !== plainRuntime);
+  if (special.length === 0) return;
+  const { Runtimes } = await shoal.call('list the runtimes', (api) =>
+    api.get<{ Runtimes: object }>('/info'),
+  );
+  const advice = 'see "shoal node inspect --pretty", and "runtimes" in the config file of shoald';
+  refuse(
+    special
+      .filter((each) => !Object.hasOwn(Runtimes, runtimeOf(each)))
+      .map((each) => `container ${nameOf(each)} needs the runtime ${runtimeOf(each)}: ${advice}`),
+  );
+}
+
 /** Rejects for all that would be refused later, because nothing has stopped yet. */
 async function describe(both: Both, ids: readonly string[]): Promise<Containers> {
   const situation = await readSituation(both, ids);
   await refuseBlocked(situation.source);
+  await refuseMissingRuntimes(both.shoal, situation.source);
   refuse(entryConflicts(situation));
   await createNetworks(both.shoal, situation, true);
   const containers = situation.source.containers.map((container) => ({

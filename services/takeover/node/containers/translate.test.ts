@@ -100,7 +100,7 @@ test('findings: what Shoal cannot do, or could not give back → blocks, with th
   const Mounts = (app.Mounts ?? []).map((mount) => ({ ...mount, Driver: 'rexray' }));
   assert.equal(blockersOf({ ...app, Mounts }, sample), '');
   const cases: readonly [Container, Source, RegExp][] = [
-    [named('app', { Runtime: 'runsc' }), sample, /Runtime is not available/],
+    [named('app', { Runtime: 'io.containerd.runsc.v1' }), sample, /Runtime is not available/],
     [named('app', { LogConfig: { Type: 'awslogs' } }), sample, /awslogs/],
     [named('linked', { AutoRemove: true }), sample, /--rm/],
     [{ ...app, State: { Running: true, Paused: true } }, sample, /paused/],

@@ -16,7 +16,6 @@ const longNames: Readonly<Record<string, string>> = {
 
 /** Flags that shoald does not have and that can be repeated, with their keys. */
 const listKeys: Readonly<Record<string, string>> = {
-  'add-runtime': 'runtimes',
   'authorization-plugin': 'authorization-plugins',
   'cdi-spec-dir': 'cdi-spec-dirs',
   'exec-opt': 'exec-opts',

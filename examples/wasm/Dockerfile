@@ -1,0 +1,3 @@
+FROM scratch
+COPY greet.wasm /
+ENTRYPOINT ["/greet.wasm"]

@@ -1,0 +1,33 @@
+/** The programs that run containers, such as runc and crun. Only a node's settings name one. */
+import type { NodeRuntime } from '#proto/gen/swarm';
+import { plainRuntime } from '#proto/model/runtimes';
+
+export interface ConfiguredRuntime {
+  readonly name: string;
+  /** Absolute, or a name in the daemon's PATH. */
+  readonly path: string;
+  readonly args: readonly string[];
+  /** Docker's `runtimeType`. Such a runtime is listed as one that does not work. */
+  readonly shim?: string;
+}
+
+export interface RuntimeSettings {
+  readonly configured: readonly ConfiguredRuntime[];
+  readonly defaultName: string;
+}
+
+export const plainRuntimeSettings: RuntimeSettings = { configured: [], defaultName: plainRuntime };
+
+export interface OciRuntime extends NodeRuntime {
+  readonly path: string;
+  /** What containerd runs; empty for its own runc. */
+  readonly binary: string;
+}
+
+export interface OciRuntimes {
+  readonly defaultName: string;
+  /** The result of the last look. It stays the same object until something changes. */
+  readonly known: readonly OciRuntime[];
+  /** Looks for programs that have come, gone or changed, and tries them. Never rejects. */
+  look(): Promise<void>;
+}

@@ -1,0 +1,23 @@
+/**
+ * The node must have the runtime that the task names, and one for WebAssembly if the image has
+ * nothing else for it. Older nodes and Docker Engines report none: they would ignore the label.
+ */
+import type { Task } from '#proto/gen/swarm';
+import { isWasm } from '#proto/model/platform';
+import { chooseRuntime, needsWasm, runtimeOf } from '#proto/model/runtimes';
+import { countNodes, type Filter } from './filter.ts';
+
+export function runtimeFilter({ spec }: Task): Filter | undefined {
+  const name = runtimeOf(spec);
+  if (name === '' && !spec?.placement?.platforms.some(isWasm)) return undefined;
+  return {
+    lacks: ({ node: { description } }) => {
+      const isModule = needsWasm(spec, description?.platform);
+      if (name === '' && !isModule) return undefined;
+      const chosen = chooseRuntime(description?.runtimes ?? [], name, isModule);
+      return typeof chosen === 'string' ? chosen : undefined;
+    },
+    explain: (nodes) =>
+      `${name === '' ? 'WebAssembly' : `runtime ${name}`} not available on ${countNodes(nodes)}`,
+  };
+}

@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { adopt } from './adoption.ts';
+import { configOf, withOptions } from './daemon-json.ts';
+import { problemsOf } from './load.ts';
+import { flagsFrom } from './testing/flags.ts';
+
+const json = {
+  runtimes: {
+    nvidia: { path: 'nvidia-container-runtime', args: [] },
+    box: { Path: '/opt/box', runtimeArgs: ['--a=b c'] },
+    kata: { runtimeType: 'io.containerd.kata.v2' },
+  },
+  'default-runtime': 'nvidia',
+};
+
+test("runtimes: Docker's entries and the flag → read", () => {
+  assert.deepEqual(flagsFrom({ text: JSON.stringify(json) }).defaults.runtimes, {
+    configured: [
+      { name: 'nvidia', path: 'nvidia-container-runtime', args: [] },
+      { name: 'box', path: '/opt/box', args: ['--a=b c'] },
+      { name: 'kata', path: '', args: [], shim: 'io.containerd.kata.v2' },
+    ],
+    defaultName: 'nvidia',
+  });
+  const args = ['--add-runtime', 'a=/bin/a', '--default-runtime', 'io.containerd.runc.v2'];
+  assert.deepEqual(flagsFrom({ args }).defaults.runtimes, {
+    configured: [{ name: 'a', path: '/bin/a', args: [] }],
+    defaultName: 'runc',
+  });
+});
+
+test('runtimes: mistakes → refused, each with its cause', () => {
+  const cases: readonly [object, RegExp][] = [
+    [{ runtimes: ['a'] }, /must be like/],
+    [{ runtimes: { runc: { path: '/a' } } }, /reserved/],
+    [{ runtimes: { '../a': { path: '/a' } } }, /not the name of a runtime/],
+    [{ runtimes: { a: { path: 'bin/a' } } }, /a needs a path/],
+    [{ runtimes: { a: { path: 'a', runtimeArgs: '-x' } } }, /list of strings/],
+    [{ ...json, 'default-runtime': 'kata' }, /needs the shim/],
+  ];
+  for (const [file, reason] of cases) {
+    assert.throws(() => flagsFrom({ text: JSON.stringify(file) }), reason);
+  }
+});
+
+test('runtimes: a takeover → the same keys in the file of shoald', () => {
+  const { changes, left } = adopt(configOf(json, '').values, { file: {}, fixed: {}, problemsOf });
+  assert.deepEqual([withOptions({}, changes), left], [json, []]);
+});

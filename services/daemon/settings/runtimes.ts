@@ -1,0 +1,65 @@
+/**
+ * Reads the node's OCI runtimes. An item of `--add-runtime` is `NAME=PATH`, or `NAME=` and the
+ * JSON of an entry of `runtimes` in the file. Pure.
+ */
+import { isObject } from '#lib/objects';
+import type { ConfiguredRuntime, RuntimeSettings } from '#machine/runtime/oci-runtimes';
+import { plainRuntime } from '#proto/model/runtimes';
+import { runtimeName } from '#proto/model/settings/container-values';
+import { type OptionReader, unusable, withCode } from './option-reader.ts';
+
+/** The node's description lists them all. */
+const runtimesMax = 32;
+const example = '{"youki": {"path": "/usr/bin/youki", "runtimeArgs": ["--debug"]}}';
+
+/** Converts `runtimes` of the file to items. */
+export function runtimeItems(value: unknown): string[] {
+  if (!isObject(value) || !Object.values(value).every(isObject)) {
+    throw unusable(`must be like ${example}`);
+  }
+  return Object.entries(value).map(([name, entry]) => `${name}=${JSON.stringify(entry)}`);
+}
+
+/** The reverse of `runtimeItems`, for one item. */
+export function runtimeEntry(item: string): readonly [name: string, entry: object] {
+  const [, name = item, rest = ''] = /^([^=]*)=(.*)$/s.exec(item) ?? [];
+  return [name, rest.startsWith('{') ? withCode(() => JSON.parse(rest)) : { path: rest }];
+}
+
+const isText = (value: unknown): value is string =>
+  typeof value === 'string' && !value.includes('\0');
+
+function runtimeOf(item: string): ConfiguredRuntime {
+  const [name, entry] = runtimeEntry(item);
+  if ([plainRuntime, ''].includes(name) || withCode(() => runtimeName.parse(name)) !== name) {
+    throw unusable(`the name "${name}" is reserved: choose another one`);
+  }
+  // Go reads the names of fields in any case.
+  const fields = new Map(Object.entries(entry).map(([key, value]) => [key.toLowerCase(), value]));
+  const [path, args] = [fields.get('path'), fields.get('runtimeargs') ?? []];
+  const shim = fields.get('runtimetype');
+  if (shim && isText(shim)) return { name, path: '', args: [], shim };
+  if (!isText(path) || !/^(\/.+|[^/]+)$/.test(path)) {
+    throw unusable(`${name} needs a path: an absolute one, or the name of a program`);
+  }
+  if (Array.isArray(args) && args.every(isText)) return { name, path, args };
+  throw unusable(`the runtimeArgs of ${name} must be a list of strings`);
+}
+
+export function readRuntimes(read: OptionReader): RuntimeSettings {
+  const byName = new Map<string, ConfiguredRuntime>();
+  read.each('add-runtime', (item) => {
+    const runtime = runtimeOf(item);
+    if (byName.has(runtime.name)) throw unusable(`${runtime.name} is given twice`);
+    if (byName.size === runtimesMax) throw unusable(`at most ${runtimesMax} are allowed`);
+    byName.set(runtime.name, runtime);
+  });
+  const defaultName = read.parse('default-runtime', (text) => {
+    const name = withCode(() => runtimeName.parse(text));
+    const shim = byName.get(name)?.shim;
+    if (shim) throw unusable(`${name} needs the shim ${shim}, which is not supported`);
+    if ([plainRuntime, 'crun', ...byName.keys()].includes(name)) return name;
+    throw unusable(`${name} is neither runc nor crun: add it to "runtimes"`);
+  });
+  return { configured: [...byName.values()], defaultName: defaultName ?? plainRuntime };
+}

@@ -1,0 +1,160 @@
+/** Runtimes and WebAssembly in a swarm in which m1 lacks WasmEdge. */
+import assert from 'node:assert/strict';
+import { cpSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { Lab, registryFlags } from '../../support/lab.ts';
+import { waitFor } from '../../support/wait.ts';
+import { deadlineMs, exampleFile } from '../lab.ts';
+
+const skip = process.env.SHOAL_LAB_RUNTIME !== 'crun' && 'needs SHOAL_LAB_RUNTIME=crun';
+const lab = new Lab();
+const folder = join(lab.directory, 'example');
+const job = '--mode replicated-job --restart-condition none';
+
+const shoal = (line: string, ...args: string[]) => lab.shoal('m1', ...line.split(' '), ...args);
+
+function shown(line: string, pattern: RegExp): Promise<string> {
+  return waitFor(`${line} shows ${pattern}`, deadlineMs, async () => {
+    const { stdout, stderr } = await shoal(line);
+    return pattern.test(stdout + stderr) && stdout + stderr;
+  });
+}
+
+async function fails(line: string, pattern: RegExp): Promise<number> {
+  const { code, stdout, stderr } = await shoal(line);
+  assert.match(stdout + stderr, pattern);
+  assert.notEqual(code, 0);
+  return code;
+}
+
+/** Makes an image on m1 whose module runs these instructions. */
+async function importModule(name: string, body: string): Promise<void> {
+  const exit = '(import "wasi_snapshot_preview1" "proc_exit" (func $exit (param i32)))';
+  const rest = `(memory (export "memory") 1) (func (export "_start") ${body})`;
+  writeFileSync(join(folder, 'm.wat'), `(module ${exit} ${rest})`);
+  await lab.mustExec('m1', 'sh', '-c', 'cd "$0" && wat2wasm m.wat && tar cf m.tar m.wasm', folder);
+  const args = ['--change', 'ENTRYPOINT ["/m.wasm"]', join(folder, 'm.tar'), name];
+  await lab.mustShoal('m1', 'image import --platform wasi/wasm', ...args);
+}
+
+async function restart(host: string): Promise<void> {
+  await lab.lab('stop', host);
+  await lab.lab('start', host);
+  await waitFor(`${host} has found crun`, deadlineMs, async () =>
+    /Runtimes:.*crun/.test((await lab.docker(host, 'info')).stdout),
+  );
+}
+
+async function runtimeOf(host: string, name: string): Promise<string> {
+  const [id = ''] = (await lab.mustDocker(host, 'ps', '-aq', '--filter', `name=${name}`)).split(
+    '\n',
+  );
+  return (await lab.mustDocker(host, 'inspect', '-f', '{{.HostConfig.Runtime}}', id)).trim();
+}
+
+describe('runtimes', { skip }, () => {
+  before(async () => {
+    Object.assign(lab.environment, { SHOAL_LAB_RUNTIME: '', SHOALD_ARGS: registryFlags });
+    await lab.up('--managers', '1', '--workers', '1');
+    await lab.loadImages(['m1', 'w1']);
+    await lab.mustExec('m1', 'dpkg', '--remove', '--force-depends', 'libwasmedge0');
+    await restart('m1');
+    await shown('node inspect --pretty m1', /- crun\n/);
+    await shown('node inspect --pretty w1', /- crun \(WebAssembly\)/);
+    cpSync(dirname(exampleFile('wasm')), folder, { recursive: true });
+  });
+  after(() => lab.down());
+
+  test('the example → waits for the one able node, and gets variable, secret and volume', async () => {
+    await lab.mustExec(
+      'm1',
+      'sh',
+      '-c',
+      'cd "$0" && wat2wasm greet.wat && echo world >name',
+      folder,
+    );
+    await lab.mustShoal('m1', 'secret create wasm_name', join(folder, 'name'));
+    await lab.mustShoal('m1', 'node update --availability pause w1');
+    const { stderr } = await shoal(
+      'stack deploy --build --detach wasm -c',
+      `${folder}/compose.yml`,
+    );
+    assert.match(stderr, /does not report the exit code/);
+    await shown('service ps --no-trunc wasm_greet', /WebAssembly not available.*libwasmedge0/);
+    await lab.mustShoal('m1', 'node update --availability active w1');
+    await shown('service logs wasm_greet', /w1 .*GREETING=hello/);
+    await shown('service ps wasm_greet', /Complete/);
+    const read = ['run', '--rm', '-v', 'wasm_data:/data', 'busybox', 'cat', '/data/name'];
+    assert.equal(await lab.mustDocker('w1', ...read), 'world\n');
+  });
+
+  test('a module that exits with 7, from a registry → nothing takes it for a success', async () => {
+    const image = '10.77.0.254:5000/seven';
+    await lab.registry('up');
+    await importModule(image, '(call $exit (i32.const 7))');
+    await lab.mustDocker('m1', 'push', image);
+    await lab.mustDocker('m1', 'rmi', image);
+    await fails(`service create --name seven ${job} ${image}`, /may have failed/);
+    await shown('status', /seven.*may have failed/);
+    assert.equal(await fails('service run seven', /may have failed/), 255);
+    const after = '--label shoal.depends-on=seven:completed busybox sleep 1d';
+    await fails(`service create --name after ${after}`, /waits for service seven/);
+    await shown('service ps --no-trunc after', /whose success is unknown/);
+    const { stderr } = await lab.docker('w1', 'run', '--rm', '--platform', 'wasi/wasm', image);
+    assert.match(stderr, /WARNING: crun does not report/);
+  });
+
+  test('a module that traps → its task fails', async () => {
+    await importModule('trap', 'unreachable');
+    await fails(`service create --name trap ${job} trap`, /non-zero exit \(1\)/);
+    await fails('container run trap', /needs WebAssembly.*libwasmedge0/);
+  });
+
+  test('a module as a service → confined, counted, and debugged, but without exec', async () => {
+    await importModule('spin', '(loop (br 0))');
+    await lab.mustShoal('m1', 'service create --name spin --init --update-monitor 0s spin');
+    const status = await lab.mustShoal(
+      'm1',
+      'service debug --image busybox spin cat /proc/1/status',
+    );
+    assert.match(status, /^Seccomp:\s+2$/m);
+    assert.match(status, /^CapEff:\s+00000000a80425fb$/m);
+    await fails('service exec spin sh', /cannot run other commands/);
+    await shown('service stats --no-stream spin', /spin.*%/);
+    await lab.mustShoal('m1', 'service rm spin');
+  });
+
+  test('a service with --runtime → checks, exec and run use it', async () => {
+    const flags = '--runtime crun --health-cmd true --health-interval 1s --update-monitor 0s';
+    const place = '--constraint node.role==worker';
+    await lab.mustShoal('m1', `service create --name light ${flags} ${place} busybox sleep 1d`);
+    assert.equal(await runtimeOf('w1', 'light'), 'crun');
+    assert.equal(await lab.mustShoal('m1', 'service exec light echo a'), 'a\n');
+    assert.equal((await shoal('service run light sh -c', 'exit 7')).code, 7);
+  });
+
+  test('a configured default with arguments → new containers get it, and old ones keep theirs', async () => {
+    const w1 = (line: string): Promise<string> => lab.mustDocker('w1', ...line.split(' '));
+    await w1('run -d --name old --stop-timeout 0 busybox sleep 1d');
+    const runtimes = {
+      marked: { path: 'crun', runtimeArgs: ['--root', "/run/it's marked"] },
+      broken: { path: '/bin/false' },
+    };
+    const settings = JSON.stringify({ runtimes, 'default-runtime': 'marked' });
+    writeFileSync(lab.path('w1', 'etc', 'shoal.json'), settings);
+    await restart('w1');
+    const id = await w1('run -d --name new busybox sleep 1d');
+    await w1('restart old');
+    assert.deepEqual(
+      [await runtimeOf('w1', 'old'), await runtimeOf('w1', 'new')],
+      ['runc', 'marked'],
+    );
+    assert.equal(await lab.mustExec('w1', 'ls', "/run/it's marked"), id);
+    const info = await lab.docker('w1', 'info');
+    assert.match(info.stdout, /Default Runtime: marked/);
+    assert.match(info.stderr, /the runtime broken does not work/);
+    assert.equal((await lab.docker('w1', 'run', 'busybox', 'missing')).code, 127);
+    assert.equal((await lab.docker('w1', 'run', 'busybox', '/etc')).code, 126);
+  });
+});
