@@ -137,8 +137,9 @@ describe('runtimes', { skip }, () => {
   test('a configured default with arguments → new containers get it, and old ones keep theirs', async () => {
     const w1 = (line: string): Promise<string> => lab.mustDocker('w1', ...line.split(' '));
     await w1('run -d --name old --stop-timeout 0 busybox sleep 1d');
+    const calls = "/run/crun's calls";
     const runtimes = {
-      marked: { path: 'crun', runtimeArgs: ['--root', "/run/it's marked"] },
+      marked: { path: 'sh', runtimeArgs: ['-c', 'echo "$@" >>"$0"; exec crun "$@"', calls] },
       broken: { path: '/bin/false' },
     };
     const settings = JSON.stringify({ runtimes, 'default-runtime': 'marked' });
@@ -150,7 +151,7 @@ describe('runtimes', { skip }, () => {
       [await runtimeOf('w1', 'old'), await runtimeOf('w1', 'new')],
       ['runc', 'marked'],
     );
-    assert.equal(await lab.mustExec('w1', 'ls', "/run/it's marked"), id);
+    assert.match(await lab.mustExec('w1', 'cat', calls), new RegExp(`start ${id}`));
     const info = await lab.docker('w1', 'info');
     assert.match(info.stdout, /Default Runtime: marked/);
     assert.match(info.stderr, /the runtime broken does not work/);
