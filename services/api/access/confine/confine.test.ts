@@ -90,7 +90,6 @@ const forbidden = (): readonly (readonly [RegExp, container: object, task?: obje
   ],
   [/capability/, { CapabilityAdd: ['CAP_SYS_ADMIN'] }],
   [/capability/, { CapabilityAdd: ['ALL'] }],
-  [/shoal\.runtime/, { Labels: { 'shoal.runtime': 'runc' } }],
   [/privileged\)/, { Labels: { 'shoal.privileged': 'true' } }],
   [/privileged\)/, { Labels: { 'shoal.privileged': 'Yes\n' } }],
   [/devices\)/, { Labels: { 'shoal.gpus': 'all' } }],

@@ -4,7 +4,7 @@ import type { ReadTx } from '#manager/store/types';
 import type { ServiceSpec, UserSpec } from '#proto/gen/swarm';
 import { coversStack, stackOf } from '#proto/model/access/roles';
 import { dependenciesOf } from '#proto/model/depends-on';
-import { allSettings } from '#proto/model/settings/table';
+import { allSettings, settings } from '#proto/model/settings/table';
 import { sharedVolumeObjections } from './backup-settings.ts';
 
 interface LabelFacts {
@@ -31,8 +31,9 @@ function foreignDependencies({ user, spec, before, view }: LabelFacts): readonly
     .map(({ service }) => `a dependency on ${service}, which is outside the user's stacks`);
 }
 
-/** Settings with a permission count as host access, which `service-spec.ts` checks. */
+/** `service-spec.ts` checks the runtime, and settings with a permission as host access. */
 const adminLabels = allSettings
+  .filter((setting) => setting !== settings.runtime)
   .filter(({ setBy, permission }) => setBy === 'admin' && permission === undefined)
   .flatMap(({ name, on }) => (on.includes('service') || on.includes('container') ? [name] : []));
 

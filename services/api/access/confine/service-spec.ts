@@ -72,7 +72,10 @@ function mountObjections(mount: Mount, facts: Facts): readonly string[] {
 
 /** Has every field, so that a new one does not compile without a check. */
 const containerChecks: Readonly<Record<keyof ContainerSpec, Check>> = {
-  labels: ({ labels }) => neededBy(labels).map((permission) => `host access (${permission})`),
+  labels: ({ labels }) => [
+    ...neededBy(labels).map((permission) => `host access (${permission})`),
+    ...when(Boolean(labels[settings.runtime.name]), 'a runtime of its own'),
+  ],
   mounts: ({ mounts }, facts) => mounts.flatMap((mount) => mountObjections(mount, facts)),
   secrets: (_, { user, secrets, view }) => [
     ...foreign(user, 'secret', secrets),

@@ -1,0 +1,23 @@
+import { test } from 'node:test';
+import { NodeDescription } from '#proto/gen/swarm';
+import { Site, serviceOf } from '../testing/site.ts';
+
+test("operator: a runtime, or a change of a service with an admin's runtime → refused", async (t) => {
+  const site = await Site.start();
+  t.after(() => site.stop());
+  await site.api.backend.store.update((tx) => {
+    for (const node of tx.node.all()) {
+      const description = NodeDescription.create({ ...node.description, secretEnv: true });
+      tx.update('node', { ...node, description });
+    }
+  });
+  const olga = await site.user('olga', 'operator', ['shop']);
+  const Labels = { 'shoal.runtime': 'nvidia' };
+  const spec = serviceOf('shop', 'a', { Labels });
+  await olga.refused(403, /a runtime of its own/, 'POST /services/create', spec);
+  const { ID } = await site.post('/services/create', spec);
+  const index = site.api.backend.store.view.service.get(String(ID))?.meta?.version?.index;
+  const changed = serviceOf('shop', 'a', { Labels, Env: ['NVIDIA_VISIBLE_DEVICES=all'] });
+  const update = `POST /services/${ID}/update?version=${index}`;
+  await olga.refused(403, /a runtime of its own/, update, changed);
+});
