@@ -10,10 +10,7 @@ export function runtimeReason({ message }: Error): string {
     .replace(/: unknown$/, '')
     .replace(/executable file `(.*)` not found/, 'exec: "$1": executable file not found')
     .replace(/(?<=in \$PATH): No such file or directory/, '')
-    .replace(
-      /(open|is not) executable: Operation not permitted/,
-      '$1 executable: permission denied',
-    )
+    .replace(/(executable|regular file): Operation not permitted/, '$1: permission denied')
     .replace(/No such file or directory|Permission denied/, (words) => words.toLowerCase());
 }
 
