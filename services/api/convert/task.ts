@@ -36,6 +36,7 @@ function statusJson(task: Task) {
             PID: container.pid,
             ExitCode: container.exitCode,
             ...ifSet('ExitCodeUnknown', container.isExitCodeUnknown || undefined),
+            ...ifSet('ImageDigest', container.imageDigest),
             ...listed('AnonymousVolumes', container.anonymousPaths),
           },
         }),

@@ -23,6 +23,7 @@ export async function serviceCommand(context: Context, args: readonly string[]):
     adding(['rollback'], async () => (await import('./rollback.ts')).addRollbackCommand),
     adding(['promote', 'abort'], async () => (await import('./release.ts')).addReleaseCommands),
     adding(['history'], async () => (await import('./history.ts')).addHistoryCommand),
+    adding(['digests'], async () => (await import('./digests.ts')).addDigestsCommand),
     adding(['explain'], async () => (await import('./explain.ts')).addExplainCommand),
     adding(['rebalance'], async () => (await import('./rebalance.ts')).addRebalanceCommand),
     adding(['logs'], async () => (await import('./logs.ts')).addLogsCommand),

@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import { runningImages } from './digests.ts';
+
+test('digests: pinned, reported, unknown and ended → one row for each image that runs', () => {
+  const digest = `sha256:${'a'.repeat(64)}`;
+  const taskOf = (ServiceID: string, Image: string, State: string, ImageDigest = ''): TaskJson =>
+    ({
+      ServiceID,
+      Spec: { ContainerSpec: { Image } },
+      Status: { State, ContainerStatus: { ImageDigest } },
+    }) as unknown as TaskJson;
+  const tasks = [
+    taskOf('web', `nginx:1@${digest}`, 'running'),
+    taskOf('api', 'nginx', 'starting', digest),
+    taskOf('web', 'redis:7', 'running'),
+    taskOf('web', 'old', 'shutdown'),
+  ];
+  const services = ['web', 'api'].map((ID) => ({ ID, Spec: { Name: ID } }) as ServiceJson);
+  assert.deepEqual(runningImages(tasks, services), [
+    { image: `docker.io/library/nginx@${digest}`, services: ['api', 'web'], tasks: 2 },
+    { image: 'redis:7', services: ['web'], tasks: 1 },
+  ]);
+});
