@@ -327,6 +327,7 @@ export class Agent {
     const executorDeps = {
       ...deps,
       taskFiles: deps.machine.taskFiles,
+      imageGate: deps.machine.imageGate,
       network: networks,
       dependencies: this.#dependencies,
       describeNode: () => this.description,
@@ -378,6 +379,7 @@ export class Agent {
       },
       onNode: (node) => this.#applyNode(node),
       onRootCa: this.#deps.onRootCa,
+      onSignatureRules: (rules) => void this.#deps.machine.imageGate.setRules(rules),
       onManagers: (managers) => {
         this.#deps.saveManagers(managers).catch((error: unknown) => {
           this.#deps.log.error('the list of managers was not saved', { err: explain(error) });

@@ -45,6 +45,7 @@ export type AgentMachine = Pick<
   | 'volumeArchives'
   | 'volumeWork'
   | 'taskFiles'
+  | 'imageGate'
   | 'containers'
   | 'standalone'
 >;

@@ -119,6 +119,7 @@ main() {
   ensure_node_modules
   infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
   infra/storage-tools.sh true || step 'tests with rclone and SeaweedFS will be skipped'
+  infra/cosign.sh true || step 'tests with cosign will be skipped'
   trap stop_jobs EXIT
   start_job "$consensus" simulate --profile raft --profile store --profile consensus \
     --seeds "$CONSENSUS_SEEDS"

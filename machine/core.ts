@@ -13,6 +13,7 @@ import { Standalone } from './containers/standalone/standalone.ts';
 import type { StandaloneRecord } from './containers/standalone/types.ts';
 import { TaskFiles } from './containers/task-files.ts';
 import type { EdgeProxy } from './edge/types.ts';
+import { ImageGate, type ImageGateDeps } from './images/signatures/gate.ts';
 import type { ContainerStatus } from './network/attachment/container-status.ts';
 import type { NetworksDeps, NetworksOptions } from './network/attachment/networks-deps.ts';
 import { Networks } from './network/networks.ts';
@@ -33,6 +34,7 @@ export interface MachineCoreOptions extends NetworksOptions {
 export interface MachineCoreDeps
   extends Omit<NetworksDeps, 'presence' | 'defaults'>,
     DefaultsDeps,
+    Pick<ImageGateDeps, 'verifier'>,
     Pick<MountParts, 'refuseDockerUsers'>,
     Partial<Pick<PluginVolumesDeps, 'pluginHost' | 'pluginSource'>>,
     VolumeTools {
@@ -66,6 +68,8 @@ export interface MachineCore {
   /** The containers of `docker run`. */
   readonly standalone: Standalone;
   readonly taskFiles: TaskFiles;
+  /** Admits the image of each new container. */
+  readonly imageGate: ImageGate;
   /** The tasks that run their containers here. */
   tasks(): readonly Task[];
   containerStatus(id: string): MachineContainerStatus;
@@ -90,7 +94,8 @@ export async function openMachineCore(
     pluginHost && (await PluginVolumes.open(options, { ...deps, pluginHost, volumes }));
   let loaded: Standalone | undefined;
   const networks = await Networks.open(places, { ...deps, presence: () => loaded?.presence });
-  const all = { ...deps, volumes, pluginVolumes, networks, bridges: networks.bridges };
+  const imageGate = await ImageGate.open(dataRoot, { ...deps, images: deps.runtime.images });
+  const all = { ...deps, volumes, pluginVolumes, networks, imageGate, bridges: networks.bridges };
   const standalone = await Standalone.open({ ...places, nodeHostname: deps.hostname }, all);
   loaded = standalone;
   const unmounter = VolumeUnmounter.start(all);
@@ -100,6 +105,7 @@ export async function openMachineCore(
     ...{ runtime: deps.runtime, edgeProxy: deps.edgeProxy, networks, volumes, standalone, tasks },
     volumeWork,
     pluginVolumes,
+    imageGate,
     volumeArchives: new VolumeArchives({ ...all, tasks, sync: syncFileSystem }),
     containers: new NodeContainers({ ...all, holdVolumes, own: standalone }),
     taskFiles: new TaskFiles(options, all),

@@ -21,6 +21,8 @@ import {
 } from './core.ts';
 import { nodePlatform } from './images/registry-client/platform.ts';
 import { LocalRegistry } from './images/registry-server/local-registry.ts';
+import { systemCosign } from './images/signatures/cosign.ts';
+import { SignatureVerifier } from './images/signatures/verifier.ts';
 import { openPlugins } from './plugins/host/open.ts';
 import type { Plugins } from './plugins/plugins.ts';
 import { RsyncCopier } from './volumes/copy/rsync-copier.ts';
@@ -46,6 +48,7 @@ export interface Machine extends MachineCore {
   readonly localRegistry: LocalRegistry;
   readonly builds: Builds;
   readonly plugins: Plugins;
+  readonly verifier: SignatureVerifier;
 }
 
 /** Opens the machine's core on containerd, and adds its registry and its builder. */
@@ -64,10 +67,13 @@ export async function openMachine(options: MachineOptions, deps: MachineDeps): P
     host: runtime.pluginHost,
     usageOf: (driver) => core.pluginVolumes?.usageOf(driver) ?? { volumes: [], mounted: [] },
   });
+  const cosign = systemCosign(`${execRoot}/cosign`, deps);
+  const verifier = new SignatureVerifier({ ...deps, registries: runtime.registries, cosign });
   const core: MachineCore = await openMachineCore(options, {
     ...deps,
     runtime,
     treeCopier,
+    verifier,
     volumeHost,
     pluginHost,
     pluginSource: plugins,
@@ -84,5 +90,5 @@ export async function openMachine(options: MachineOptions, deps: MachineDeps): P
     await core.stop();
     await plugins.close();
   };
-  return { ...core, runtime, localRegistry, builds, plugins, stop };
+  return { ...core, runtime, localRegistry, builds, plugins, verifier, stop };
 }

@@ -48,7 +48,7 @@ export function managerCalls(
     ...workCalls(volumeWork, deps.clock),
     ...transferCalls(volumeWork, deps.clock),
     ...imageCalls(deps.runtime.content, deps.clock),
-    ...taskImageCalls({ ...deps, hasBindSource }),
+    ...taskImageCalls({ ...deps, imageGate: deps.machine.imageGate, hasBindSource }),
     ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
     ...taskCalls({ ...deps, containerIdOf, nodeId }),
     ...portCalls({ ...deps, containerIdOf, nodeId }),

@@ -4,6 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import type { CallContext } from '#lib/rpc/types';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { openGate } from '#machine/images/signatures/testing/open-gate';
 import type { ImageInfo, Images } from '#machine/images/types';
 import { taskImageCalls } from './task-images.ts';
 import { noCopies } from './testing/no-copies.ts';
@@ -30,6 +31,7 @@ function bench(): {
     clock: new FakeClock(),
     log: nullLogger,
     copier: noCopies,
+    imageGate: openGate,
     hasBindSource: async (path) => path === '/etc/hosts',
   });
   return {

@@ -2,9 +2,11 @@
  * Gets the images of a task before the node gets the task, which then starts without a pull, and
  * checks that the node has its bind-mounted files.
  */
+
 import { ShoalError } from '#lib/errors';
 import type { Handlers } from '#lib/rpc/types';
 import { printable } from '#lib/text/printable';
+import type { ImageGate } from '#machine/images/signatures/gate';
 import type { ImageInfo } from '#machine/images/types';
 import type { Runtime } from '#machine/runtime/types';
 import type { AgentService } from '#proto/gen/shoal';
@@ -13,6 +15,7 @@ import { isSameRegistry, parseRegistryAuth } from '../task/executor/registry-aut
 
 export interface TaskImagesDeps extends Pick<ImagePullerDeps, 'clock' | 'log' | 'copier'> {
   readonly runtime: Pick<Runtime, 'images' | 'emit'>;
+  readonly imageGate: Pick<ImageGate, 'admit'>;
   hasBindSource(path: string): Promise<boolean>;
 }
 
@@ -34,9 +37,10 @@ export function taskImageCalls(
       }
       const auth = parseRegistryAuth(registryAuth);
       const waiter = { taskId, stack: request.stack, signal, onStatus: (): void => {} };
-      await puller.ensure(image, auth, waiter);
-      for (const mounted of mountedImages) {
-        await puller.ensure(mounted, isSameRegistry(mounted, image) ? auth : undefined, waiter);
+      for (const name of [image, ...mountedImages]) {
+        const login = name === image || isSameRegistry(name, image) ? auth : undefined;
+        const found = await puller.ensure(name, login, waiter);
+        await deps.imageGate.admit(name, found, { ...waiter, login });
       }
       return {};
     },

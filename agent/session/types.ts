@@ -34,6 +34,8 @@ export interface SessionListener {
   /** This node as the cluster sees it. */
   onNode(node: Node): void;
   onRootCa(certificate: Uint8Array): void;
+  /** The cluster's label `shoal.require-signature`; it comes before any assignment. */
+  onSignatureRules?(rules: string): void;
   /** The cluster's managers changed; the list should be saved. */
   onManagers(managers: readonly ManagerAddress[]): void;
   /** Resolves once applied. Only the next message of the same stream waits for it. */

@@ -34,7 +34,7 @@ import { type Fetch, RegistryClient } from '../images/registry-client/transport/
 import { LookupLimiter } from '../images/registry-client/transport/lookup.ts';
 import { withRetries } from '../images/registry-client/transport/retry.ts';
 import { createImageTransfers, type ImageTransfers } from '../images/transfer/transfers.ts';
-import type { Images, Registries, TagDigests } from '../images/types.ts';
+import type { Images } from '../images/types.ts';
 import { ImageViews } from '../images/view.ts';
 import { type ForwardersDeps, LogForwarders } from '../logs/drivers/forwarders.ts';
 import { sharedLookup } from '../logs/drivers/links/shared-lookup.ts';
@@ -126,7 +126,7 @@ export class ContainerdRuntime implements Runtime {
   /** Loads an image of a Docker Engine in a takeover. */
   readonly adoptImage: AdoptImage;
   readonly containers: Containers;
-  readonly registries: Registries & TagDigests;
+  readonly registries: RegistryQueries;
   readonly features: RuntimeFeatures;
   readonly ociRuntimes: NodeRuntimes;
   readonly pluginHost: PluginHost;

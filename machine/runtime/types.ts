@@ -118,6 +118,8 @@ export interface ContainerRequest extends ContainerSettings, NodeAccess {
   readonly imageText?: string;
   /** Only stored: the digest that `image` had, for a task whose spec names none. */
   readonly imageDigest?: string;
+  /** The id that `image` must still have, because its signature was checked for that. */
+  readonly admittedId?: string;
   /** Only stored: the caller runs the health checks, through `exec` or `connect`. */
   readonly healthcheck?: HealthRequest;
   /** The files must exist at the creation and at each start. */

@@ -28,6 +28,7 @@ import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
 import { redactCluster } from './redact.ts';
 import { requireId, requireObject, requireVersion } from './request.ts';
 import { refuseEdgeOnTakenPorts } from './service/edge-ports.ts';
+import { refuseUnenforceableRules } from './service/signatures.ts';
 import { refuseRootRotation } from './takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
@@ -71,6 +72,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     const cluster = requireObject('cluster', id, tx.cluster.get(id));
     refuseRename(cluster, spec);
     refuseUnenforceablePolicy(tx, spec);
+    refuseUnenforceableRules(tx, spec);
     const stored = cluster.spec?.caConfig ?? CAConfig.create();
     const requested = spec.caConfig ?? stored;
     refuseExternalCaChange(stored, requested);

@@ -23,6 +23,7 @@ import { loginHandlers } from './service/login.ts';
 import { rebalanceHandlers } from './service/rebalance.ts';
 import { moveRoutes } from './service/route-move.ts';
 import { serviceHandlers } from './service/services.ts';
+import { signatureHandlers } from './service/signatures.ts';
 import { updateService } from './service/update.ts';
 import { statusHandlers } from './swarm-status.ts';
 import { takeoverHandlers } from './takeover/handlers.ts';
@@ -51,6 +52,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group((own) => ({ updateService: (request) => updateService(own, request) })),
     ...group((own) => ({ moveRoutes: (request) => moveRoutes(own, request) })),
     ...group(loginHandlers),
+    ...group(signatureHandlers),
     ...group(rebalanceHandlers),
     ...group(routeListHandlers),
     ...group(statusHandlers),

@@ -22,6 +22,7 @@ import type {
   Service,
   TaskMove,
 } from '#proto/gen/swarm';
+import type { Verifier } from '#proto/model/images/signatures';
 
 /** A manager in the Raft group. */
 export interface GroupMember {
@@ -76,6 +77,8 @@ export interface ControlDeps {
   readonly alerter?: () => Pick<Alerter, 'test'> | undefined;
   /** Calls the agent of a node. */
   readonly agentOf?: (nodeId: string) => Pick<Client<typeof AgentService>, 'checkTaskPorts'>;
+  /** Without it, no image that needs a signature is admitted. */
+  readonly verifier?: Verifier<string> | undefined;
   /** Creates a key that locks the managers' disks. */
   readonly newUnlockKey: () => EncryptionKey;
 }

@@ -2,10 +2,12 @@
  * An agent's registration with the leader. Sessions exist only in the leader's memory: after a
  * leader change agents register again, and old session ids are invalid.
  */
+
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import type { Cluster, Node, SessionMessage, WeightedPeer } from '#proto/gen/swarm';
 import { SessionMessage as SessionMessageType } from '#proto/gen/swarm';
 import { allowedBy } from '#proto/model/host-access/policy';
+import { rulesLabelOf } from '#proto/model/images/signatures';
 import { AssignmentSet } from './assignment-set.ts';
 
 /** One of a session's streams. A node may open it again, which ends the previous one. */
@@ -86,12 +88,13 @@ export function sessionMessage(
 ): SessionMessage {
   const rootCa = cluster?.rootCa?.caCert ?? new Uint8Array(0);
   const policy = { allowed: allowedBy(cluster?.spec?.annotations?.labels) };
-  return SessionMessageType.create({ sessionId: session.id, node, managers, rootCa, policy });
+  const rules = { policy, signatures: { rules: rulesLabelOf(cluster) } };
+  return SessionMessageType.create({ sessionId: session.id, node, managers, rootCa, ...rules });
 }
 
 /** The parts of a session message that an agent acts on, which exclude the node's own status. */
 export function fingerprint(message: SessionMessage): string {
-  const { node, managers, rootCa, policy } = message;
+  const { node, managers, rootCa, policy, signatures } = message;
   const info = {
     spec: node?.spec,
     role: node?.role,
@@ -100,6 +103,7 @@ export function fingerprint(message: SessionMessage): string {
     managers: managers.map(({ peer, weight }) => [peer?.nodeId, peer?.addr, weight]),
     rootCa: Buffer.from(rootCa).toString('base64'),
     policy,
+    signatures,
   };
   return JSON.stringify(info);
 }

@@ -9,6 +9,7 @@ import { revisionOf } from '#manager/scheduler/plan';
 import { awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
 import { type Node, Task } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
+import { rulesIn } from '#proto/model/images/signatures';
 import { openRelease } from '#proto/model/release/release';
 import { blockedByOldTask } from '#proto/model/replacement';
 import { conditionsOf } from './conditions.ts';
@@ -56,7 +57,9 @@ async function loadNodes(
   pending: readonly Task[],
 ): Promise<Map<string, NodeInfo>> {
   if (pending.length === 0) return new Map();
-  const nodes = new Map(view.node.all().map((node) => [node.id, new NodeInfo(node)]));
+  const nodes = new Map(
+    view.node.all().map((node) => [node.id, new NodeInfo(node, rulesIn(view))]),
+  );
   const tasks = pending.some(competes) ? view.task.all() : view.task.where('service', service.id);
   for await (const part of slices(tasks, sliceSize)) {
     for (const task of part) {

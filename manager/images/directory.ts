@@ -2,6 +2,7 @@
  * Finds images on the nodes, for the leader. It asks the nodes each time and stores nothing, so an
  * image can be deployed the moment it is built.
  */
+
 import type { Clock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
@@ -21,6 +22,7 @@ import {
   imageReferenceText,
   parseImageReference,
 } from '#proto/model/image-reference';
+import { admittedImages, isImageOf } from '#proto/model/images/signatures';
 import { tagTrustOf } from '#proto/model/images/tag-trust';
 import { normalImageName } from '#proto/model/revision/lists';
 import { authorizeImage, isSpareCopy, type SpareGrant } from './access.ts';
@@ -65,6 +67,11 @@ export class ImageDirectory {
   readonly handlers: Required<Omit<Handlers<typeof ImagesService>, 'fetch'>> = {
     resolve: ({ reference }) => this.#resolve(reference),
     locate: async (request, { peer }) => this.#locate(request, peer.nodeId),
+    findAdmitted: async (image) => ({
+      images: admittedImages
+        .all(this.#deps.store.view)
+        .filter((one) => one.repository === image.repository && isImageOf(one, image)),
+    }),
     findUnused: async ({ images }) => ({
       ids: unusedImages(this.#deps.store.view.service.all(), images),
     }),

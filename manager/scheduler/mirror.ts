@@ -5,6 +5,7 @@
 
 import type { Change, Commit, ReadTx } from '#manager/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { rulesIn, rulesOf } from '#proto/model/images/signatures';
 import { settings } from '#proto/model/settings/table';
 import { hasFailed } from '#proto/model/task-state';
 import { volumeOperations } from '#proto/model/volumes/operations';
@@ -48,6 +49,7 @@ export class Mirror {
   hasWork = true;
 
   constructor(view: ReadTx) {
+    this.nodes.setSignatureRules(rulesIn(view));
     for (const node of view.node.all()) this.nodes.setNode(node);
     for (const task of view.task.all()) this.#setTask(task);
   }
@@ -73,6 +75,7 @@ export class Mirror {
     } else if (change.table === 'resource') {
       this.hasWork ||= holdKinds.includes(change.object.kind);
     } else if (change.table === 'cluster') {
+      this.nodes.setSignatureRules(rulesOf(change.object));
       // The policy may allow more now.
       this.hasWork = true;
     } else if (change.table === 'service' && movesOf(change.previous) !== movesOf(change.object)) {

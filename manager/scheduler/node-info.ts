@@ -2,6 +2,7 @@
  * What the scheduler knows about one node: the node object, the tasks that occupy it, and totals
  * over them, so that filters need not iterate over tasks.
  */
+
 import { addCount } from '#lib/collections';
 import {
   type GenericResource,
@@ -11,6 +12,8 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import type { SignatureRules } from '#proto/model/images/signature-label';
+import { noRules } from '#proto/model/images/signatures';
 
 /** A node with `failuresMax` failures within `failureWindowMs` comes last. SwarmKit's values. */
 export const failureWindowMs = 5 * 60_000;
@@ -57,6 +60,8 @@ export function genericAmounts(resources: readonly GenericResource[]): Map<strin
 export class NodeInfo {
   readonly id: string;
   node: Node;
+  /** Those of the swarm, which an older node would not apply. */
+  signatureRules: SignatureRules;
   /** Active tasks of all services. Serves as the node's load. */
   activeCount = 0;
   reservedNanoCpus = 0;
@@ -68,7 +73,8 @@ export class NodeInfo {
   /** Failure times by service revision, newest last. */
   readonly #failures = new Map<string, number[]>();
 
-  constructor(node: Node) {
+  constructor(node: Node, signatureRules: SignatureRules = noRules) {
+    this.signatureRules = signatureRules;
     this.id = node.id;
     this.node = node;
   }

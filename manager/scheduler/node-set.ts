@@ -2,8 +2,11 @@
  * All nodes in order of load, with one bucket per number of active tasks. The search for the least
  * loaded suitable node only visits the nodes that it skips, not the whole cluster.
  */
+
 import { SetMap } from '#lib/collections';
 import type { Node, Task } from '#proto/gen/swarm';
+import type { SignatureRules } from '#proto/model/images/signature-label';
+import { noRules } from '#proto/model/images/signatures';
 import { NodeInfo, occupies } from './node-info.ts';
 import { VolumeIndex } from './volumes/volume-index.ts';
 
@@ -16,6 +19,7 @@ export class NodeSet {
   readonly #nodeOfTask = new Map<string, string>();
   /** Tasks whose node is not in the set. They are counted when it is added. */
   readonly #tasksOfUnknownNodes = new Map<string, Task>();
+  #signatureRules = noRules;
 
   get size(): number {
     return this.#infos.size;
@@ -52,6 +56,11 @@ export class NodeSet {
     }
   }
 
+  setSignatureRules(rules: SignatureRules): void {
+    this.#signatureRules = rules;
+    for (const info of this.#infos.values()) info.signatureRules = rules;
+  }
+
   setNode(node: Node): void {
     const known = this.#infos.get(node.id);
     if (known !== undefined) {
@@ -59,7 +68,7 @@ export class NodeSet {
       known.node = node;
       return;
     }
-    const info = new NodeInfo(node);
+    const info = new NodeInfo(node, this.#signatureRules);
     this.#infos.set(node.id, info);
     this.#volumes.update(info, undefined, node);
     this.#bucket(0).add(info);

@@ -15,6 +15,7 @@ import {
   oneOffFilter,
   routesFilter,
   secretEnvFilter,
+  signaturesFilter,
   swapFilter,
   tablesFilter,
 } from './filters/abilities.ts';
@@ -48,6 +49,7 @@ export const filterMakers = {
   'host-access': hostAccessFilter,
   'secret-env': secretEnvFilter,
   'http-check': httpCheckFilter,
+  signatures: signaturesFilter,
   platform: platformFilter,
   runtime: runtimeFilter,
   'host-port': hostPortFilter,

@@ -132,6 +132,25 @@ describe('schedule', () => {
     }
   });
 
+  test('an image that needs a signature → not on older nodes; other images → anywhere', () => {
+    const old = makeNode('a');
+    const description = NodeDescription.create({ ...old.description, secretEnv: true });
+    const planOn = (image: string, ...nodes: (typeof old)[]): Record<string, number> => {
+      const set = makeSet(nodes);
+      set.setSignatureRules(new Map([['r.test/shop', ['key']]]));
+      const spec = TaskSpec.create({ container: ContainerSpec.create({ image }) });
+      return plan(
+        tasks(2).map((task) => ({ ...task, spec })),
+        set,
+      );
+    };
+    assert.deepEqual(planOn('r.test/shop/web', old, { ...makeNode('b'), description }), { b: 2 });
+    assert.deepEqual(planOn('r.test/blog', old), { a: 2 });
+    assert.deepEqual(planOn('r.test/shop/web', old), {
+      'no suitable node (signed images need a newer shoald on 1 node)': 2,
+    });
+  });
+
   test('mount of an image → only nodes that can mount it; if there are none, explained', () => {
     const old = makeNode('a');
     const description = NodeDescription.create({ ...old.description, imageMounts: true });

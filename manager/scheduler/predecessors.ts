@@ -30,7 +30,7 @@ function without(info: NodeInfo, leaves: (task: Task) => boolean): NodeInfo {
   const { DOWN, READY } = NodeStatusState;
   const status =
     node.status && node.status.state !== DOWN ? { ...node.status, state: READY } : node.status;
-  const copy = new NodeInfo({ ...node, status });
+  const copy = new NodeInfo({ ...node, status }, info.signatureRules);
   for (const task of info.tasks()) if (!leaves(task)) copy.set(task);
   return copy;
 }

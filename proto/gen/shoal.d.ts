@@ -3,6 +3,7 @@
 import type { MessageType, Method } from '#lib/rpc/service';
 import type { Reader, Writer } from '#proto/codec/runtime';
 import type { ConfState, Entry, HardState, Message } from './raft.js';
+import type { AdmittedImage } from './swarm.js';
 
 export declare const LogLineKind: {
   readonly LOG_CAUGHT_UP: 0;
@@ -651,6 +652,26 @@ export declare const LocateImageRequest: MessageType<LocateImageRequest>;
 export declare function createLocateImageRequest(init?: Partial<LocateImageRequest>): LocateImageRequest;
 export declare function readLocateImageRequest(reader: Reader, end: number): LocateImageRequest;
 export declare function writeLocateImageRequest(message: LocateImageRequest, writer: Writer): Writer;
+
+export interface FindAdmittedRequest {
+  /** As in `AdmittedImage`. */
+  readonly repository: string;
+  /** Of the image's index or manifest, and of its configuration. */
+  readonly digest: string;
+  readonly id: string;
+}
+export declare const FindAdmittedRequest: MessageType<FindAdmittedRequest>;
+export declare function createFindAdmittedRequest(init?: Partial<FindAdmittedRequest>): FindAdmittedRequest;
+export declare function readFindAdmittedRequest(reader: Reader, end: number): FindAdmittedRequest;
+export declare function writeFindAdmittedRequest(message: FindAdmittedRequest, writer: Writer): Writer;
+
+export interface AdmittedImages {
+  readonly images: readonly AdmittedImage[];
+}
+export declare const AdmittedImages: MessageType<AdmittedImages>;
+export declare function createAdmittedImages(init?: Partial<AdmittedImages>): AdmittedImages;
+export declare function readAdmittedImages(reader: Reader, end: number): AdmittedImages;
+export declare function writeAdmittedImages(message: AdmittedImages, writer: Writer): Writer;
 
 export interface FindUnusedImagesRequest {
   readonly images: readonly ImageNames[];
@@ -1691,6 +1712,7 @@ export declare const ImagesService: {
     readonly resolve: Method<ResolveImageRequest, ImageLocation, false, false>;
     readonly locate: Method<LocateImageRequest, ImageLocation, false, false>;
     readonly findUnused: Method<FindUnusedImagesRequest, UnusedImages, false, false>;
+    readonly findAdmitted: Method<FindAdmittedRequest, AdmittedImages, false, false>;
     readonly fetch: Method<FetchImageRequest, ImageChunk, false, true>;
   };
 };

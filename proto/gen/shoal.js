@@ -2,6 +2,7 @@
 
 import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readInt64, readUint64, withElement, withEntry, writeInt64, writeUint64 } from '#proto/codec/runtime';
 import { ConfState, createConfState, readConfState, writeConfState, Entry, createEntry, readEntry, writeEntry, HardState, createHardState, readHardState, writeHardState, Message, createMessage, readMessage, writeMessage } from './raft.js';
+import { AdmittedImage, createAdmittedImage, readAdmittedImage, writeAdmittedImage } from './swarm.js';
 
 export const LogLineKind = globalThis.Object.freeze({
   LOG_CAUGHT_UP: 0,
@@ -1973,6 +1974,64 @@ export function readLocateImageRequest(r, end) {
   return m;
 }
 export const LocateImageRequest = messageType('shoal.v1.LocateImageRequest', createLocateImageRequest, writeLocateImageRequest, readLocateImageRequest);
+
+export function createFindAdmittedRequest(init) {
+  return { repository: '', digest: '', id: '', ...init };
+}
+export function writeFindAdmittedRequest(m, w) {
+  if (m.repository !== '') w.uint32(10).string(m.repository);
+  if (m.digest !== '') w.uint32(18).string(m.digest);
+  if (m.id !== '') w.uint32(26).string(m.id);
+  return w;
+}
+export function readFindAdmittedRequest(r, end) {
+  const m = createFindAdmittedRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.repository = r.string();
+        break;
+      }
+      case 2: {
+        m.digest = r.string();
+        break;
+      }
+      case 3: {
+        m.id = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FindAdmittedRequest = messageType('shoal.v1.FindAdmittedRequest', createFindAdmittedRequest, writeFindAdmittedRequest, readFindAdmittedRequest);
+
+export function createAdmittedImages(init) {
+  return { images: emptyList, ...init };
+}
+export function writeAdmittedImages(m, w) {
+  if (m.images !== emptyList) for (const v of m.images) writeAdmittedImage(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readAdmittedImages(r, end) {
+  const m = createAdmittedImages();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.images = withElement(m.images, readAdmittedImage(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AdmittedImages = messageType('shoal.v1.AdmittedImages', createAdmittedImages, writeAdmittedImages, readAdmittedImages);
 
 export function createFindUnusedImagesRequest(init) {
   return { images: emptyList, ...init };
@@ -5251,6 +5310,14 @@ export const ImagesService = {
       path: '/shoal.v1.Images/FindUnused',
       request: FindUnusedImagesRequest,
       response: UnusedImages,
+      requestStream: false,
+      responseStream: false,
+      roles: ["worker","manager"],
+    },
+    findAdmitted: {
+      path: '/shoal.v1.Images/FindAdmitted',
+      request: FindAdmittedRequest,
+      response: AdmittedImages,
       requestStream: false,
       responseStream: false,
       roles: ["worker","manager"],

@@ -381,6 +381,42 @@ export declare const HealthCheckResponseServingStatus: {
 };
 export type HealthCheckResponseServingStatus = (typeof HealthCheckResponseServingStatus)[keyof typeof HealthCheckResponseServingStatus];
 
+/** A digest whose signature cosign has verified. It counts as long as its key is in the rule. */
+export interface AdmittedImage {
+  /** In the form of `repositoryKey`. */
+  readonly repository: string;
+  /** Of the index or manifest. */
+  readonly digest: string;
+  /** The public key, as in the label. */
+  readonly key: string;
+  /** The digests of the configurations of its platforms. An image keeps its id when it is saved and loaded, but not always its digest. */
+  readonly imageIds: readonly string[];
+  /** The tag that was asked for, if any. It only serves to tell that a tag has moved. */
+  readonly tag: string;
+}
+export declare const AdmittedImage: MessageType<AdmittedImage>;
+export declare function createAdmittedImage(init?: Partial<AdmittedImage>): AdmittedImage;
+export declare function readAdmittedImage(reader: Reader, end: number): AdmittedImage;
+export declare function writeAdmittedImage(message: AdmittedImage, writer: Writer): Writer;
+
+export interface CheckSignaturesRequest {
+  /** Empty to check the nodes instead. */
+  readonly serviceId: string;
+}
+export declare const CheckSignaturesRequest: MessageType<CheckSignaturesRequest>;
+export declare function createCheckSignaturesRequest(init?: Partial<CheckSignaturesRequest>): CheckSignaturesRequest;
+export declare function readCheckSignaturesRequest(reader: Reader, end: number): CheckSignaturesRequest;
+export declare function writeCheckSignaturesRequest(message: CheckSignaturesRequest, writer: Writer): Writer;
+
+export interface CheckSignaturesResponse {
+  /** Why new tasks of the service cannot start, or which nodes do not apply the rules. */
+  readonly warnings: readonly string[];
+}
+export declare const CheckSignaturesResponse: MessageType<CheckSignaturesResponse>;
+export declare function createCheckSignaturesResponse(init?: Partial<CheckSignaturesResponse>): CheckSignaturesResponse;
+export declare function readCheckSignaturesResponse(reader: Reader, end: number): CheckSignaturesResponse;
+export declare function writeCheckSignaturesResponse(message: CheckSignaturesResponse, writer: Writer): Writer;
+
 export interface AlertMessage {
   /** A message that is delivered twice has the same id both times. */
   readonly id: string;
@@ -5279,11 +5315,22 @@ export interface SessionMessage {
   readonly rootCa: Uint8Array;
   /** A worker checks the plugins that are installed on it against this. Older managers leave it out. */
   readonly policy: HostAccessPolicy | undefined;
+  /** Versions before 0.4.0 leave it out. A node then keeps the rules that it has. */
+  readonly signatures: SignaturePolicy | undefined;
 }
 export declare const SessionMessage: MessageType<SessionMessage>;
 export declare function createSessionMessage(init?: Partial<SessionMessage>): SessionMessage;
 export declare function readSessionMessage(reader: Reader, end: number): SessionMessage;
 export declare function writeSessionMessage(message: SessionMessage, writer: Writer): Writer;
+
+export interface SignaturePolicy {
+  /** The cluster's label `shoal.require-signature`. */
+  readonly rules: string;
+}
+export declare const SignaturePolicy: MessageType<SignaturePolicy>;
+export declare function createSignaturePolicy(init?: Partial<SignaturePolicy>): SignaturePolicy;
+export declare function readSignaturePolicy(reader: Reader, end: number): SignaturePolicy;
+export declare function writeSignaturePolicy(message: SignaturePolicy, writer: Writer): Writer;
 
 export interface HostAccessPolicy {
   /** The words of the cluster's label `shoal.allow`. */
@@ -5739,6 +5786,7 @@ export declare const ControlService: {
     readonly listAlerts: Method<ListAlertsRequest, ListAlertsResponse, false, false>;
     readonly testAlerts: Method<TestAlertsRequest, TestAlertsResponse, false, false>;
     readonly muteAlerts: Method<MuteAlertsRequest, MuteAlertsResponse, false, false>;
+    readonly checkSignatures: Method<CheckSignaturesRequest, CheckSignaturesResponse, false, false>;
     readonly listRoutes: Method<ListRoutesRequest, ListRoutesResponse, false, false>;
     readonly moveRoutes: Method<MoveRoutesRequest, MoveRoutesResponse, false, false>;
     readonly getRouteAuthority: Method<GetRouteAuthorityRequest, GetRouteAuthorityResponse, false, false>;

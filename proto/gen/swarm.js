@@ -330,6 +330,98 @@ export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
   NOT_SERVING: 2,
 });
 
+export function createAdmittedImage(init) {
+  return { repository: '', digest: '', key: '', imageIds: emptyList, tag: '', ...init };
+}
+export function writeAdmittedImage(m, w) {
+  if (m.repository !== '') w.uint32(10).string(m.repository);
+  if (m.digest !== '') w.uint32(18).string(m.digest);
+  if (m.key !== '') w.uint32(26).string(m.key);
+  if (m.imageIds !== emptyList) for (const v of m.imageIds) w.uint32(34).string(v);
+  if (m.tag !== '') w.uint32(42).string(m.tag);
+  return w;
+}
+export function readAdmittedImage(r, end) {
+  const m = createAdmittedImage();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.repository = r.string();
+        break;
+      }
+      case 2: {
+        m.digest = r.string();
+        break;
+      }
+      case 3: {
+        m.key = r.string();
+        break;
+      }
+      case 4: {
+        m.imageIds = withElement(m.imageIds, r.string());
+        break;
+      }
+      case 5: {
+        m.tag = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AdmittedImage = messageType('docker.swarmkit.v1.AdmittedImage', createAdmittedImage, writeAdmittedImage, readAdmittedImage);
+
+export function createCheckSignaturesRequest(init) {
+  return { serviceId: '', ...init };
+}
+export function writeCheckSignaturesRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  return w;
+}
+export function readCheckSignaturesRequest(r, end) {
+  const m = createCheckSignaturesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CheckSignaturesRequest = messageType('docker.swarmkit.v1.CheckSignaturesRequest', createCheckSignaturesRequest, writeCheckSignaturesRequest, readCheckSignaturesRequest);
+
+export function createCheckSignaturesResponse(init) {
+  return { warnings: emptyList, ...init };
+}
+export function writeCheckSignaturesResponse(m, w) {
+  if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(10).string(v);
+  return w;
+}
+export function readCheckSignaturesResponse(r, end) {
+  const m = createCheckSignaturesResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.warnings = withElement(m.warnings, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CheckSignaturesResponse = messageType('docker.swarmkit.v1.CheckSignaturesResponse', createCheckSignaturesResponse, writeCheckSignaturesResponse, readCheckSignaturesResponse);
+
 export function createAlertMessage(init) {
   return { id: '', createdAt: undefined, begun: emptyList, ended: emptyList, lasting: emptyList, open: 0, isTest: false, ...init };
 }
@@ -14840,7 +14932,7 @@ export function readRunningTasks(r, end) {
 export const RunningTasks = messageType('docker.swarmkit.v1.RunningTasks', createRunningTasks, writeRunningTasks, readRunningTasks);
 
 export function createSessionMessage(init) {
-  return { sessionId: '', node: undefined, managers: emptyList, networkBootstrapKeys: emptyList, rootCa: emptyBytes, policy: undefined, ...init };
+  return { sessionId: '', node: undefined, managers: emptyList, networkBootstrapKeys: emptyList, rootCa: emptyBytes, policy: undefined, signatures: undefined, ...init };
 }
 export function writeSessionMessage(m, w) {
   if (m.sessionId !== '') w.uint32(10).string(m.sessionId);
@@ -14849,6 +14941,7 @@ export function writeSessionMessage(m, w) {
   if (m.networkBootstrapKeys !== emptyList) for (const v of m.networkBootstrapKeys) writeEncryptionKey(v, w.uint32(34).fork()).ldelim();
   if (m.rootCa.length > 0) w.uint32(42).bytes(m.rootCa);
   if (m.policy !== undefined) writeHostAccessPolicy(m.policy, w.uint32(8002).fork()).ldelim();
+  if (m.signatures !== undefined) writeSignaturePolicy(m.signatures, w.uint32(9602).fork()).ldelim();
   return w;
 }
 export function readSessionMessage(r, end) {
@@ -14880,6 +14973,10 @@ export function readSessionMessage(r, end) {
         m.policy = readHostAccessPolicy(r, readEnd(r));
         break;
       }
+      case 1200: {
+        m.signatures = readSignaturePolicy(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -14887,6 +14984,30 @@ export function readSessionMessage(r, end) {
   return m;
 }
 export const SessionMessage = messageType('docker.swarmkit.v1.SessionMessage', createSessionMessage, writeSessionMessage, readSessionMessage);
+
+export function createSignaturePolicy(init) {
+  return { rules: '', ...init };
+}
+export function writeSignaturePolicy(m, w) {
+  if (m.rules !== '') w.uint32(10).string(m.rules);
+  return w;
+}
+export function readSignaturePolicy(r, end) {
+  const m = createSignaturePolicy();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.rules = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SignaturePolicy = messageType('docker.swarmkit.v1.SignaturePolicy', createSignaturePolicy, writeSignaturePolicy, readSignaturePolicy);
 
 export function createHostAccessPolicy(init) {
   return { allowed: emptyList, ...init };
@@ -16406,6 +16527,14 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/MuteAlerts',
       request: MuteAlertsRequest,
       response: MuteAlertsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    checkSignatures: {
+      path: '/docker.swarmkit.v1.Control/CheckSignatures',
+      request: CheckSignaturesRequest,
+      response: CheckSignaturesResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

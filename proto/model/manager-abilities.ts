@@ -15,6 +15,7 @@ import { optionName, optionNamesIn, optionSettings } from './edge/option-labels.
 import { hasRoutes } from './edge/routes.ts';
 import { allowedIn, needsHostAccess, type PolicyView } from './host-access/policy.ts';
 import { httpCheckOf } from './http-check.ts';
+import { rulesIn } from './images/signatures.ts';
 import { releasePolicyOf } from './release/release.ts';
 import { needsWasm, runtimeOf } from './runtimes.ts';
 import { hasSecretEnv } from './secret-env.ts';
@@ -104,7 +105,7 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
     },
   },
   // Such a leader would assign tasks to nodes that start them without their passwords, checks or
-  // runtimes, serve routes without their protections, and send no alerts.
+  // runtimes, serve routes without their protections, admit unsigned images, and send no alerts.
   knowsSecretEnv: {
     olderVersion: 'a version before 0.4.0',
     isLackedBy: ({ description }) => description !== undefined && !description.secretEnv,
@@ -117,6 +118,7 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
     },
     obstacles: {
       alerts: (view) => hasAlerts(swarmLabels(view)) && ignored('the swarm has alerts'),
+      signatures: (view) => rulesIn(view).size > 0 && ignored('the swarm requires signatures'),
       cloudflare: (view) =>
         usesCloudflare(swarmLabels(view)) &&
         ': its version does not know --acme-dns cloudflare, and would renew no certificate',

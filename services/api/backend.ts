@@ -14,6 +14,7 @@ import type { Requester } from '#machine/containers/exec-record';
 import type { MachineContainerStatus } from '#machine/core';
 import type { RegistrySettings } from '#machine/images/registry-client/settings';
 import type { LocalRegistry } from '#machine/images/registry-server/local-registry';
+import type { ImageGate } from '#machine/images/signatures/gate';
 import type { ImageTransfers } from '#machine/images/transfer/transfers';
 import type { Registries } from '#machine/images/types';
 import type { Bridges } from '#machine/network/bridge/bridges';
@@ -277,6 +278,7 @@ export interface Backend {
   /** Addresses of the node's own network; undefined before its first container. */
   bridge(): Promise<BridgeAddresses | undefined>;
   readonly registries: Registries;
+  readonly imageGate?: Pick<ImageGate, 'admit'>;
   readonly imageTransfers: ImageTransfers;
   readonly builds: Pick<Builds, 'build' | 'prepare' | 'prune' | 'cacheRecords'>;
   readonly localRegistry: Pick<LocalRegistry, 'open'>;

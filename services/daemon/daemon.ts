@@ -172,6 +172,7 @@ export class Daemon {
         daemonCalls: { ...this.#calls, ...routeLogCalls({ clock, accessLogs: this.#accessLogs }) },
         ...leaderNetworksOf(registries),
         tagDigests: machine.runtime.registries,
+        verifier: machine.verifier,
       },
     );
     this.#swarm = swarm;
@@ -346,6 +347,7 @@ function makeBackend(swarm: SwarmBackend, machine: Machine, info: () => EngineIn
     localRegistry: machine.localRegistry,
     builds: machine.builds,
     plugins: machine.plugins,
+    imageGate: machine.imageGate,
     allowedHostAccess: () => swarm.node?.agent.session.allowed,
     attachments: {
       attach: (request) => attachmentsOf(swarm).attach(request),

@@ -24,6 +24,7 @@ import type { Member, RaftOptions, StartMode } from '#manager/raft/types';
 import { CorruptionError, WalFailure } from '#manager/raft/wal/failure';
 import { type CallNotice, RaftPeerService, RelayService } from '#proto/gen/shoal';
 import { CAService, ControlService, RaftMember, RaftMembershipService } from '#proto/gen/swarm';
+import type { Verifier } from '#proto/model/images/signatures';
 import { parseHostPort } from './address.ts';
 import type { Connections } from './connections.ts';
 import { routeControl } from './control-route.ts';
@@ -76,6 +77,7 @@ export interface LocalManagerDeps {
   readonly ownImages: ImageCalls;
   readonly ownGatewayTable: ManagerDeps['ownGatewayTable'];
   readonly tagDigests?: TagDigests;
+  readonly verifier?: Verifier<string>;
   readonly acmeNetwork?: AcmeNetwork;
   readonly alertNetwork?: AlertNetwork;
   readonly repositories?: Repositories;
@@ -141,6 +143,7 @@ export class LocalManager {
         ownImages: deps.ownImages,
         ownGatewayTable: deps.ownGatewayTable,
         tagDigests: deps.tagDigests,
+        verifier: deps.verifier,
         acmeNetwork: deps.acmeNetwork,
         alertNetwork: deps.alertNetwork,
         ...{ repositories: deps.repositories, backUpState },

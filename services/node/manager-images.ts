@@ -1,8 +1,10 @@
 /** This node's client of the managers' `Images` service. */
+
 import type { ImageManagers } from '#agent/images/types';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { askManagers, type ManagersDeps } from '#lib/rpc/leader-client';
 import type { CallOptions, Client } from '#lib/rpc/types';
+import type { AskLeader } from '#machine/images/signatures/gate';
 import {
   type FetchImageRequest,
   type ImageChunk,
@@ -17,6 +19,8 @@ import type { LocalManager } from './local-manager.ts';
 
 /** The leader may wait 3 s for each of three groups of nodes. */
 const searchDeadlineMs = 12_000;
+/** Without a leader, a new container waits this long before its node verifies the image itself. */
+const admittedDeadlineMs = 3_000;
 const finding = 'find the image';
 
 export interface ManagerImagesDeps extends ManagersDeps {
@@ -41,6 +45,16 @@ export class ManagerImages implements ImageManagers {
   locate(request: LocateImageRequest, signal: AbortSignal): Promise<ImageLocation> {
     return this.#ask(finding, signal, (leader, options) => leader.locate(request, options));
   }
+
+  readonly findAdmitted: AskLeader = async (request, signal) => {
+    const { images } = await this.#ask(
+      'ask whether an image is signed',
+      signal,
+      (leader, options) => leader.findAdmitted(request, options),
+      admittedDeadlineMs,
+    );
+    return images;
+  };
 
   /** The ids of those images that no service names. Errors: unimplemented, deadline_exceeded. */
   async findUnused(all: readonly ImageNames[], signal: AbortSignal): Promise<readonly string[]> {
@@ -82,9 +96,10 @@ export class ManagerImages implements ImageManagers {
     purpose: string,
     signal: AbortSignal,
     call: (leader: Client<typeof ImagesService>, options: CallOptions) => Promise<R>,
+    patienceMs = searchDeadlineMs,
   ): Promise<R> {
     const { addresses, connections } = this.#deps;
-    const options = { purpose, addresses, deadlineMs: searchDeadlineMs, signal };
+    const options = { purpose, addresses, deadlineMs: patienceMs, signal };
     return askManagers(options, this.#deps, (address, deadlineMs) =>
       call(connections.client(ImagesService, address), { deadlineMs, signal }),
     );

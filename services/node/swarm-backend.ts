@@ -100,9 +100,10 @@ export class SwarmBackend implements Swarm {
   }
 
   /** A membership that is not resumed has unknown tables, so its networks stay as they are. */
-  #settleNetworks(): Promise<void> {
-    const { networks } = this.#deps.machine;
+  async #settleNetworks(): Promise<void> {
+    const { networks, imageGate } = this.#deps.machine;
     const hasMembership = this.#node !== undefined || this.#notMemberReason() !== undefined;
+    if (!hasMembership) await imageGate.leave();
     return hasMembership ? networks.settle() : networks.leave();
   }
 

@@ -61,7 +61,7 @@ export interface SwarmNodeDeps
   extends DefaultsDeps,
     Pick<
       LocalManagerDeps,
-      'raftLimits' | 'tagDigests' | 'acmeNetwork' | 'alertNetwork' | 'repositories'
+      'raftLimits' | 'tagDigests' | 'verifier' | 'acmeNetwork' | 'alertNetwork' | 'repositories'
     > {
   readonly clock: Clock;
   readonly random: Random;
@@ -136,6 +136,7 @@ export class SwarmNode {
       addresses: () => this.#addresses(),
       localManager,
     });
+    deps.machine.imageGate.askLeader = this.images.findAdmitted;
     this.#agent = this.#makeAgent(material.nodeId);
     this.#roles = new RoleFollower({
       ...deps,

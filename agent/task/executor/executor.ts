@@ -2,6 +2,7 @@
  * Carries out the steps of a container task on this node: image, volumes, network, files and
  * container. Every operation can be repeated; it keeps what exists already.
  */
+
 import { type Clock, pause } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
@@ -19,6 +20,7 @@ import { anonymousPathsOf } from '#machine/containers/mounts';
 import { detailOf, type ProberDeps, probeUntilChange } from '#machine/containers/prober';
 import type { TaskFiles } from '#machine/containers/task-files';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
+import type { ImageGate } from '#machine/images/signatures/gate';
 import type { ImageInfo } from '#machine/images/types';
 import type { TaskAttachment } from '#machine/network/attachment/task-attachment';
 import type { ContainerNetworks } from '#machine/network/container-networks';
@@ -77,6 +79,7 @@ export interface ExecutorDeps extends DefaultsDeps, ListeningDeps {
   readonly copier: ImagePullerDeps['copier'];
   readonly network: TaskNetwork;
   readonly taskFiles: TaskFiles;
+  readonly imageGate: Pick<ImageGate, 'admit'>;
   readonly volumes: { readonly gate: Pick<VolumeGate, 'probe'> };
   readonly dependencies: DependencyStore;
   readonly clock: Clock;
@@ -145,16 +148,17 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     onStatus: (message: string) => void,
   ): Promise<void> {
     const spec = specOf(task);
-    const { dependencies, runtime, taskFiles } = this.#deps;
+    const { dependencies, imageGate, runtime, taskFiles } = this.#deps;
     const context = templateContextOf(task, this.#deps.describeNode());
     // The leader cannot place a task by names that are over their budget, so make no such volume.
     expandNames(nodeBoundSources(task.spec), context);
     dependencies.filesOf(spec, task.id, context);
     const auth = parseRegistryAuth(spec.pullOptions?.registryAuth ?? '');
     const waiter = { taskId: task.id, stack: stackOf(task.serviceAnnotations), signal, onStatus };
-    const imageAndMounts = async (): Promise<[ImageInfo, MountRequest[]]> => {
+    const imageAndMounts = async (): Promise<[ImageInfo, MountRequest[], object]> => {
       const inherited = await taskFiles.inheritances.of(task);
       const found = inherited.image ?? (await this.#images.ensure(spec.image, auth, waiter));
+      const admitted = await imageGate.admit(spec.image, found, { ...waiter, login: auth });
       const input = {
         mounts: inherited.mounts,
         imageVolumes: found.volumes,
@@ -162,16 +166,16 @@ export class ContainerExecutor implements ContainerTaskExecutor {
         context,
         localVolumes: task.localVolumes,
       };
-      const findImage = (reference: string): Promise<ImageInfo> =>
-        this.#images.ensure(
-          reference,
-          isSameRegistry(reference, spec.image) ? auth : undefined,
-          waiter,
-        );
-      return [found, await taskFiles.prepareMounts(input, found, signal, findImage)];
+      const findImage = async (reference: string): Promise<ImageInfo> => {
+        const login = isSameRegistry(reference, spec.image) ? auth : undefined;
+        const mounted = await this.#images.ensure(reference, login, waiter);
+        await imageGate.admit(reference, mounted, { ...waiter, login });
+        return mounted;
+      };
+      return [found, await taskFiles.prepareMounts(input, found, signal, findImage), admitted];
     };
     // Wait for both even if one fails, so that none continues in the background.
-    const [[image, mounts], attachment] = await settleAll([
+    const [[image, mounts, admitted], attachment] = await settleAll([
       imageAndMounts(),
       this.#deps.network.attach(containerIdOf(task.id), networkingOf(task)),
     ]);
@@ -186,7 +190,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       netnsPath: attachment.netnsPath,
       defaults: this.#deps.defaults,
     });
-    const request = await this.complete(task, base);
+    const request = await this.complete(task, { ...base, ...admitted });
     await this.#creations.run(() => runtime.containers.create(request), signal);
     this.#prepared.add(request.id);
   }

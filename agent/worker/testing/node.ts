@@ -12,6 +12,7 @@ import { FakeDisk } from '#machine/conditions/testing/fake-disk';
 import { Presence } from '#machine/containers/standalone/presence';
 import { plainRecord } from '#machine/containers/standalone/testing/records';
 import { TaskFiles } from '#machine/containers/task-files';
+import { openGate } from '#machine/images/signatures/testing/open-gate';
 import { LocalVolumes } from '#machine/volumes/volumes';
 import type { AssignmentChange, Task } from '#proto/gen/swarm';
 import {
@@ -197,6 +198,7 @@ export class Node {
     const executorDeps: ExecutorDeps = {
       volumes,
       copier: noCopies,
+      imageGate: openGate,
       ...shared,
       runtime,
       network: this.network,

@@ -112,6 +112,10 @@ export class Creator {
 
   async #image(request: ContainerRequest): Promise<ImageDetails> {
     const info = await this.#deps.store.find(request.image);
+    if (info && request.admittedId && info.configDigest !== request.admittedId) {
+      const message = `image ${request.image} has changed while its signature was checked`;
+      throw new ShoalError('aborted', `container ${request.name}: ${message}: try again`);
+    }
     if (info !== undefined) return this.#deps.store.details(info.targetDigest);
     throw new ShoalError(
       'not_found',

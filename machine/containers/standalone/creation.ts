@@ -1,6 +1,8 @@
 /** Creates a standalone container with its image, mounts and files, without starting it. */
+
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
+import type { ImageGate } from '../../images/signatures/gate.ts';
 import type { ImageInfo } from '../../images/types.ts';
 import { netnsPathOf } from '../../network/names.ts';
 import type { ContainerRequest, MountRequest, Runtime } from '../../runtime/types.ts';
@@ -16,7 +18,9 @@ export interface CreationOptions {
   nodeHostname(): string;
 }
 
-export type CreationDeps = MountParts;
+export interface CreationDeps extends MountParts {
+  readonly imageGate: Pick<ImageGate, 'admit'>;
+}
 
 /** The directory of a container's own /etc files, next to those of tasks' containers. */
 export function etcDirectory({ dataRoot }: CreationOptions, id: string): string {
@@ -142,9 +146,10 @@ export async function createContainer(
   deps: CreationDeps,
 ): Promise<void> {
   const { signal } = new AbortController();
+  const admitted = await deps.imageGate.admit(request.image, image);
   const findImage = async (reference: string): Promise<ImageInfo> => {
     const found = await deps.runtime.images.find(reference);
-    if (found !== undefined) return found;
+    if (found !== undefined) return deps.imageGate.admit(reference, found).then(() => found);
     // With `not_found`, Docker's client would pull the container's own image and try again.
     const reason = `No such image: ${reference}: pull it first`;
     throw new ShoalError('invalid_argument', `invalid mount config for type "image": ${reason}`);
@@ -169,5 +174,5 @@ export async function createContainer(
   // `docker cp` finds these files before the first start, which completes them.
   const files = { hostname: wanted.hostname, address: '', hosts: [], resolvConf: '' };
   await writeEtcFiles(deps.disk, etcDirectory(options, record.id), files);
-  await deps.runtime.containers.create(wanted);
+  await deps.runtime.containers.create({ ...wanted, ...admitted });
 }

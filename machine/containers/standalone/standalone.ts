@@ -22,7 +22,13 @@ import type { ProcessStreams } from '../../runtime/process.ts';
 import type { AttachOptions, ContainerInfo } from '../../runtime/types.ts';
 import { isKill, killContainer } from '../kill.ts';
 import { Connections } from './connections.ts';
-import { type CreationOptions, createContainer, recordOf, requireImage } from './creation.ts';
+import {
+  type CreationDeps,
+  type CreationOptions,
+  createContainer,
+  recordOf,
+  requireImage,
+} from './creation.ts';
 import { lendNetwork } from './lend-network.ts';
 import { containersMax, leaveGraceMsMax, operationsWaitMs } from './limits.ts';
 import { checkName, makeName, nameConflict } from './names.ts';
@@ -44,6 +50,7 @@ import {
 import type { WaitCondition } from './waits.ts';
 
 export interface StandaloneDeps extends ContainerReconcilerDeps {
+  readonly imageGate: CreationDeps['imageGate'];
   readonly disk: Disk;
   readonly conditions?: Pick<NodeConditions, 'set'>;
   readonly random: Random;

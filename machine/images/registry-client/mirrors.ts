@@ -37,6 +37,10 @@ class MirroredRepository implements TaggedSource {
     return this.#first(signal, (source) => source.document(digest, signal));
   }
 
+  referrers(digest: string, signal: AbortSignal): Promise<FetchedManifest> {
+    return this.#first(signal, (source) => source.referrers(digest, signal));
+  }
+
   tags(signal: AbortSignal): Promise<readonly string[]> {
     return this.#first(signal, (source) => source.tags(signal));
   }

@@ -15,7 +15,7 @@ import { openRepository } from './mirrors.ts';
 import type { NodeLogins } from './node-logins.ts';
 import type { Platform } from './platform.ts';
 import { type ImageReference, parseReference } from './reference.ts';
-import type { ImageSource } from './registry.ts';
+import type { ImageSource, TaggedSource } from './registry.ts';
 import type { RegistrySettings } from './settings.ts';
 import type { RegistryCircuitBreaker } from './transport/circuit-breaker.ts';
 import { HttpFailure } from './transport/failure.ts';
@@ -74,17 +74,29 @@ export class RegistryQueries implements Registries, TagDigests {
     const advice =
       'the registry credentials cannot be read: update the service --with-registry-auth';
     const auth = decodeCredentials(credentials, advice);
-    const reference = parseReference(text);
-    const access = { domain: reference.domain, stack, auth };
-    return this.#deps.logins.attempt(access, signal, async (login) => {
-      const repository = openRepository(reference, login, this.#options, this.#deps);
-      const digest = await repository.digestOf(reference.tag, signal);
+    const { tag } = parseReference(text);
+    return this.withRepository(text, auth, stack, signal, async (repository) => {
+      const digest = await repository.digestOf(tag, signal);
       if (digest !== undefined) return digest;
-      const fetched = await repository.manifest(reference.tag, signal);
+      const fetched = await repository.manifest(tag, signal);
       // The page of a proxy has a digest, too.
       parseManifest(fetched.bytes, `manifest of ${text}`);
       return fetched.digest;
     });
+  }
+
+  /** Runs `read` on the repository of an image, with each login until the registry accepts one. */
+  withRepository<T>(
+    text: string,
+    auth: RegistryAuth | undefined,
+    stack: string | undefined,
+    signal: AbortSignal,
+    read: (repository: TaggedSource) => Promise<T>,
+  ): Promise<T> {
+    const reference = parseReference(text);
+    return this.#deps.logins.attempt({ domain: reference.domain, stack, auth }, signal, (login) =>
+      read(openRepository(reference, login, this.#options, this.#deps)),
+    );
   }
 
   async login(server: string, auth: RegistryAuth, signal: AbortSignal): Promise<string> {

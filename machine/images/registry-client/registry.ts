@@ -46,6 +46,8 @@ export interface ImageSource {
 
 export interface TaggedSource extends ImageSource {
   tags(signal: AbortSignal): Promise<readonly string[]>;
+  /** The index of what refers to a digest. Errors: not_found if the registry lacks this API. */
+  referrers(digest: string, signal: AbortSignal): Promise<FetchedManifest>;
 }
 
 export function sha256Digest(bytes: Uint8Array): string {
@@ -110,6 +112,17 @@ export class Repository implements TaggedSource {
     if (sha256Digest(bytes) === digest) return bytes;
     const message = `${this.#session.subject}: the registry sent wrong content for blob ${digest}`;
     throw new ShoalError('data_loss', message);
+  }
+
+  async referrers(digest: string, signal: AbortSignal): Promise<FetchedManifest> {
+    const response = await this.#session.send({ path: `referrers/${digest}`, headers: {} }, signal);
+    // Older registries refuse the unknown path in various ways.
+    if (response.status >= 400 && response.status < 408) {
+      response.cancel();
+      throw new ShoalError('not_found', `${this.#session.subject}: the registry has no referrers`);
+    }
+    const bytes = await this.#session.readDocument(response, `referrers of ${digest}`);
+    return { mediaType: mediaTypes.ociIndex, digest: sha256Digest(bytes), bytes };
   }
 
   async tags(signal: AbortSignal): Promise<readonly string[]> {

@@ -21,6 +21,7 @@ import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
 import { refuseMissingData } from './references.ts';
 import { refuseForeignLogins, refuseOlderEdges } from './route-options.ts';
 import { type RouteChange, refuseBadRoutes, refuseWithoutProxy } from './routes.ts';
+import { refuseUnsigned } from './signatures.ts';
 import { refuseUnsupported } from './supported.ts';
 import { refuseChangedVolumeOptions } from './volume-options.ts';
 
@@ -98,6 +99,10 @@ const rules = {
   backupTarget: {
     check: ({ view, spec, stored }) => refuseMissingTarget(view, spec, stored?.spec),
     on: { create, update, restore: repairable, rollback: repairable, importing: held, sync: held },
+  },
+  signatures: {
+    check: ({ view, spec, stored }) => refuseUnsigned(view, spec, stored),
+    on: { create, update, restore, rollback: unlessAbort, importing: true, sync: imported },
   },
   networks: {
     rewrite: ({ view, spec }) => withNetworkIds(view, spec),

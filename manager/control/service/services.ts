@@ -26,6 +26,7 @@ import { requireId, requireStored } from '../request.ts';
 import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { admit } from './admission.ts';
+import { withSignedImages } from './signatures.ts';
 import { listStatusesInTurns } from './status.ts';
 import { recordApprovals } from './volume-approvals.ts';
 import { awaitVolumeReports } from './volume-options.ts';
@@ -55,7 +56,8 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
       const spec = withName(request.spec, store.view, random);
       validateServiceSpec(spec);
       await awaitVolumeReports(deps, spec);
-      const service = await createService(deps, request.spec ?? spec, request);
+      const signed = await withSignedImages(deps, request.spec ?? spec);
+      const service = await createService(deps, signed, request);
       return { service: redactService(service) };
     },
     removeService: async ({ serviceId }) => {

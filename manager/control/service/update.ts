@@ -41,6 +41,7 @@ import { promoted, takePromotion } from './promotion.ts';
 import { type ReleaseScope, withRelease } from './release.ts';
 import { isRepetition } from './repetition.ts';
 import { refuseClosedPorts } from './route-listeners.ts';
+import { withSignedImages } from './signatures.ts';
 import { recordApprovals } from './volume-approvals.ts';
 import { awaitVolumeReports } from './volume-options.ts';
 
@@ -68,13 +69,15 @@ export async function prepareUpdate(
   const revisions = stored && restored !== 0 ? listRevisions(view, stored) : [];
   const target = revisions.find(({ number }) => number === restored);
   validateServiceSpec(sent, stored?.spec, target?.spec);
-  const { spec, revision } = takePromotion(sent);
-  await awaitVolumeReports(deps, spec, stored?.spec);
+  const { spec: asked, revision } = takePromotion(sent);
+  await awaitVolumeReports(deps, asked, stored?.spec);
   const causeFor = (service: Service | undefined): Cause => {
     if (restored === 0) return 'update';
-    return isSameSpec(service?.previousSpec, spec) ? 'rollback' : 'restore';
+    return isSameSpec(service?.previousSpec, asked) ? 'rollback' : 'restore';
   };
-  if (!isAbort(causeFor(stored), stored)) await refuseClosedPorts(deps, stored, spec);
+  const aborts = isAbort(causeFor(stored), stored);
+  if (!aborts) await refuseClosedPorts(deps, stored, asked);
+  const spec = aborts ? asked : await withSignedImages(deps, asked, stored, restored === 0);
   return (tx) => {
     const service = requireStored(tx, 'service', id);
     refuseHeld(service, 'change');
@@ -114,7 +117,9 @@ async function rollBack(
   const id = requireId('service', serviceId);
   const meta = requireVersion('service', serviceVersion);
   const stored = deps.store.view.service.get(id);
-  if (!isAbort('rollback', stored)) await refuseClosedPorts(deps, stored, stored?.previousSpec);
+  const checked = isAbort('rollback', stored) ? undefined : stored?.previousSpec;
+  if (checked) await refuseClosedPorts(deps, stored, checked);
+  const signed = checked && (await withSignedImages(deps, checked, stored));
   return deps.store.update((tx) => {
     const service = requireStored(tx, 'service', id);
     refuseHeld(service, 'change');
@@ -123,7 +128,8 @@ async function rollBack(
       const message = `service ${id} does not have a previous spec: it was never updated`;
       throw new ShoalError('failed_precondition', message);
     }
-    const change = { view: tx, deps, spec: previousSpec, stored: service, rights };
+    const target = signed && previousSpec === checked ? signed : previousSpec;
+    const change = { view: tx, deps, spec: target, stored: service, rights };
     const spec = admit({ cause: 'rollback', ...change });
     recordApprovals(tx, id, {
       before: service.spec?.task,

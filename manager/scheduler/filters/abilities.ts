@@ -12,6 +12,8 @@ import {
 import { isRouted } from '#proto/model/edge/routes';
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { httpCheckOf } from '#proto/model/http-check';
+import { coveredImagesOf } from '#proto/model/images/signatures';
+import { lacks } from '#proto/model/manager-abilities';
 import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#proto/model/network';
 import { hasSwapSettings, isTooOldForSwap } from '#proto/model/node/swap';
 import { isOneOff } from '#proto/model/one-off';
@@ -81,6 +83,17 @@ export function secretEnvFilter({ spec }: Task): Filter | undefined {
 export function httpCheckFilter({ spec }: Task): Filter | undefined {
   if (httpCheckOf(spec?.container) === undefined) return undefined;
   return requiring((node) => node?.httpChecks === true, 'HTTP health checks need a newer shoald');
+}
+
+/** An older node may have any image under a signed digest's name. */
+export function signaturesFilter({ spec }: Task): Filter {
+  return {
+    lacks: ({ node, signatureRules: rules }) =>
+      rules.size > 0 && lacks(node, 'knowsSecretEnv') && coveredImagesOf(rules, spec).length > 0
+        ? ''
+        : undefined,
+    explain: (nodes) => `signed images need a newer shoald on ${countNodes(nodes)}`,
+  };
 }
 
 export function hostAccessFilter({ spec }: Task): Filter | undefined {

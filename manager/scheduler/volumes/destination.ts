@@ -10,6 +10,7 @@ import {
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
+import { rulesIn } from '#proto/model/images/signatures';
 import { refusalOf } from '#proto/model/node/conditions';
 import { isOneOff } from '#proto/model/one-off';
 import { isTerminal, observedState } from '#proto/model/task-state';
@@ -180,7 +181,7 @@ export class Destinations {
   /** What the node has lost since it took the tasks, such as a plugin. */
   #lackInPlace(node: Node, tasks: readonly Task[]): string | undefined {
     if (node.status?.state !== NodeStatusState.READY) return undefined;
-    const info = new NodeInfo(node);
+    const info = new NodeInfo(node, rulesIn(this.#view));
     for (const task of this.#view.task.where('node', node.id)) if (isActive(task)) info.set(task);
     for (const { id } of tasks) info.delete(id);
     return lackOf(info, tasks);
@@ -189,7 +190,7 @@ export class Destinations {
   /** The nodes with their tasks, also those that are about to arrive. The best one comes first. */
   #ranked(nodes: readonly Node[], request: DestinationRequest, tasks: readonly Task[]): NodeInfo[] {
     const view = this.#view;
-    const infos = new Map(nodes.map((node) => [node.id, new NodeInfo(node)]));
+    const infos = new Map(nodes.map((node) => [node.id, new NodeInfo(node, rulesIn(view))]));
     for (const info of infos.values()) {
       for (const task of view.task.where('node', info.id)) if (occupies(task)) info.set(task);
     }

@@ -3,11 +3,13 @@
  * fields when they update an object. Validation, flags, the rights of users and the manual follow
  * this table, so a new setting needs a row here and the code that acts on it.
  */
+
 import { plainCronForm } from '#lib/cron/plain-form';
 import { defaultVolumeRetention, retention } from '../backups/retention.ts';
 import { acmeDirectory, acmeDns, acmeEmail, acmeProfile } from '../edge/acme-values.ts';
 import { addressBlock, edgeConstraint } from '../edge/edge-values.ts';
 import { parseGpus } from '../host-access/gpus.ts';
+import { signatureRules } from '../images/signature-label.ts';
 import { deviceKey } from '../kernel/devices.ts';
 import { replicasMax } from '../limits.ts';
 import { parseSteps, plainSteps, stepsSyntax } from '../release/steps.ts';
@@ -39,6 +41,7 @@ const health = rowsOf('health', 'operator', 'container');
 const runtimes = rowsOf('runtime', 'admin', 'container');
 const hostAccess = rowsOf('host access', 'admin', 'container');
 const policy = rowsOf('policy', 'admin', 'cluster');
+const signatures = rowsOf('signatures', 'admin', 'cluster');
 const prometheus = rowsOf('prometheus', 'admin', 'cluster');
 const edge = rowsOf('edge', 'admin', 'cluster');
 const acme = rowsOf('acme', 'admin', 'cluster');
@@ -280,6 +283,10 @@ export const settings = {
     initial: '',
     flag: '--allow <list>',
     help: `All that services may use of their nodes: ${permissions.join(', ')}, or none`,
+  }),
+  requireSignature: signatures('shoal.require-signature', signatureRules, {
+    initial: '',
+    help: 'Keys that must have signed the images below a prefix; see `--require-signature`',
   }),
   prometheusUrl: prometheus('shoal.prometheus.url', values.serverUrl, {
     initial: '',

@@ -14,6 +14,7 @@ import { portForwardRoutes } from './cluster/port-forward.ts';
 import { routeLogRoutes } from './cluster/route-logs.ts';
 import { secretAndConfigRoutes } from './cluster/secrets-and-configs.ts';
 import { serviceRoutes } from './cluster/services.ts';
+import { signatureRoutes } from './cluster/signatures.ts';
 import { statusRoutes } from './cluster/status.ts';
 import { swarmRoutes } from './cluster/swarm.ts';
 import { takeoverMemberRoutes } from './cluster/takeover-member.ts';
@@ -67,6 +68,7 @@ export const routeTable: Routes = withAudit([
   ...oneOffRoutes,
   ...statusRoutes,
   ...alertRoutes,
+  ...signatureRoutes,
   ...usageRoutes,
   ...portForwardRoutes,
   ...logRoutes,

@@ -3,9 +3,12 @@
 import { type Command, Option } from 'commander';
 import { parseInteger } from '#lib/text/units';
 import { allowedBy } from '#proto/model/host-access/policy';
+import { readRules } from '#proto/model/images/signature-label';
+import { settings } from '#proto/model/settings/table';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import { path } from '../client.ts';
+import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { caCommand } from './ca.ts';
@@ -17,6 +20,12 @@ import {
 } from './cluster-flags.ts';
 import { joinWithWarnings } from './doctor.ts';
 import { noteWithdrawn, requirePolicy } from './service/policy.ts';
+import {
+  changedRules,
+  checkNodes,
+  noteRefusedServices,
+  type SignatureFlags,
+} from './signatures.ts';
 import { addUnlockCommands, printUnlockHelp } from './unlock.ts';
 
 const listenDefault = '0.0.0.0:2377';
@@ -128,28 +137,45 @@ async function joinToken(
   await printJoinCommand(context, role);
 }
 
-async function update(context: Context, flags: ClusterFlags): Promise<void> {
+async function update(context: Context, flags: ClusterFlags & SignatureFlags): Promise<void> {
   const client = context.client();
   const { Version, Spec } = await client.get<SwarmJson>('/swarm');
   const query = { version: String(Version.Index) };
   const body = applyClusterFlags(Spec, await withAuthorityRoots(flags));
   const [before, after] = [allowedBy(Spec.Labels), allowedBy(body.Labels)];
   if (flags.allow !== undefined) await requirePolicy(client, after);
-  await client.post('/swarm/update', { query, body });
+  const label = settings.requireSignature.name;
+  const isSigning = (flags.requireSignature ?? flags.requireSignatureRm) !== undefined;
+  const rules = isSigning ? await changedRules(Spec.Labels?.[label] ?? '', flags) : undefined;
+  const warnings = rules ? await checkNodes(context) : [];
+  const labels = rules === undefined ? {} : { Labels: { ...body.Labels, [label]: rules } };
+  await client.post('/swarm/update', { query, body: { ...body, ...labels } });
   context.print('Swarm updated.\n');
   const wasLocked = Spec.EncryptionConfig?.AutoLockManagers === true;
   if (flags.autolock === true && !wasLocked) await printUnlockHelp(context);
   const withdrawn = before.filter((permission) => !after.includes(permission));
   await noteWithdrawn(context, withdrawn);
+  if (rules)
+    context.print(`Signatures are required below: ${[...readRules(rules).keys()].join(', ')}\n`);
+  for (const warning of warnings) context.note(`${warning}\n`);
+  if (rules) await noteRefusedServices(context);
 }
 
 function updateCommand(context: Context): Command {
   const command = new ShoalCommand('update').description('Change the settings of the swarm');
   addClusterFlags(command);
+  command
+    .option(
+      '--require-signature <prefix=keyfile>',
+      'Run images below the prefix only if this public key has signed them; repeat for more keys',
+      collect,
+    )
+    .option('--require-signature-rm <prefix>', 'Stop requiring signatures for a prefix', collect);
   command.examples(
     'shoal swarm update --autolock',
     'shoal swarm update --cert-expiry 720h',
     'shoal swarm update --allow devices,host-namespaces',
+    'shoal swarm update --require-signature registry.example.com/shop=cosign.pub',
     'shoal swarm update --acme-email admin@example.com',
   );
   return command.action(async (flags: ClusterFlags) => {

@@ -35,6 +35,7 @@ function setUp() {
       runCommand: () => assert.fail(),
     }),
     standalone: { has: (id: string) => id === 'own' },
+    imageGate: { leave: async () => undefined },
     networks: { leave: async () => undefined, removeTunnels: async () => undefined },
   };
   const lock = new NodeLock(disk, paths.lock, seededRandom(1));

@@ -83,6 +83,7 @@ export interface RemoveSwarmDeps extends RemoveMembershipDeps {
       readonly edgeProxy: Pick<EdgeProxy, 'apply'>;
       readonly taskFiles: Pick<TaskFiles, 'removeStrays'>;
       readonly volumeWork: { releaseAll(): Promise<void> };
+      readonly imageGate: { leave(): Promise<void> };
       readonly standalone: { has(id: string): boolean };
       readonly networks: { leave(): Promise<void>; removeTunnels(): Promise<void> };
     };
@@ -119,6 +120,7 @@ export async function removeSwarm(
     const why = `networks of the swarm may still be open (${explain(error)})`;
     failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
   });
+  await machine.imageGate.leave();
   await removeMembership(paths, deps);
   log.info('this node has left the swarm');
 }

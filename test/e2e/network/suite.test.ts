@@ -1,4 +1,5 @@
 /** All tests that need one manager and two workers, in one lab. */
+
 import { after, before, describe } from 'node:test';
 import { stackBuilds } from '../build/stack-build.ts';
 import { composeKeys } from '../cluster/compose-keys.ts';
@@ -12,6 +13,7 @@ import { secrets } from '../cluster/secrets.ts';
 import { stack } from '../cluster/stack.ts';
 import { stackRollback } from '../cluster/stack-rollback.ts';
 import { imagesOfNodes } from '../images/node-images.ts';
+import { signedImages, withCosignOnPath } from '../images/signed.ts';
 import { runOptions } from '../runtime/run-options.ts';
 import { registryFlags } from '../support/lab.ts';
 import { lab } from '../support/small-lab.ts';
@@ -27,6 +29,7 @@ import { networkVerify } from './verify.ts';
 describe('one manager and two workers', () => {
   before(async () => {
     lab.environment.SHOALD_ARGS = registryFlags;
+    withCosignOnPath();
     await lab.up('--managers', '1', '--workers', '2');
     await lab.loadImages(['m1', 'w1', 'w2']);
   });
@@ -48,6 +51,7 @@ describe('one manager and two workers', () => {
   describe('keys of Compose files', composeKeys);
   describe('service logs', serviceLogs);
   describe('registry', imagesFromRegistry);
+  describe('signed images', signedImages);
   describe('images of other nodes', imagesOfNodes);
   describe('no registry', noRegistry);
   describe('compose on bridge networks', composeOnBridges);

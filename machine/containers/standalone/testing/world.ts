@@ -7,6 +7,7 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { NodeConditions } from '../../../conditions/node-conditions.ts';
+import { openGate } from '../../../images/signatures/testing/open-gate.ts';
 import { fakeBridges } from '../../../network/bridge/testing/fake-bridges.ts';
 import { FakeRuntime } from '../../../runtime/testing/fake.ts';
 import type { FakeProgram } from '../../../runtime/testing/fake-container.ts';
@@ -20,6 +21,7 @@ const roundsMax = 20_000;
 
 /** A node whose daemon can crash at any time; disk, runtime and network stay. */
 export class World {
+  readonly imageGate = openGate;
   readonly clock = new FakeClock();
   readonly memory = new MemoryDisk();
   readonly disk = this.memory.mount();

@@ -34,6 +34,13 @@ async function* pullOne(
   const image = step.value;
   emitImageEvent(deps, 'pull', shortImageName(name), name, image.labels);
   if (image.digest !== '') yield jsonLine({ status: `Digest: ${image.digest}` });
+  // Clients send their login with a pull, but not when they create the container.
+  try {
+    await backend.imageGate?.admit(name, image, { login: registryAuth(request), signal });
+  } catch (error) {
+    if (!isShoalError(error) || signal.aborted) throw error;
+    yield jsonLine({ status: `Warning: ${error.message}` });
+  }
   return before?.configDigest !== image.configDigest;
 }
 
