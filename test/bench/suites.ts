@@ -24,7 +24,14 @@ export const suites: Readonly<Record<string, Suite>> = {
     about: 'operations of a whole cluster, compared with Docker Swarm and Nomad',
     run: async (options) => (await import('./skeleton/suite.ts')).runSkeleton(options),
     rounds: 3,
-    peers: ['dockerd', 'containerd', 'nomad'],
+    peers: ['nomad'],
+    against: 'labs',
+  },
+  apps: {
+    about: "the examples' images on Debian 13, compared with Docker Swarm 26",
+    run: async (options) => (await import('./apps/suite.ts')).runApps(options),
+    rounds: 3,
+    peers: ['docker-registry'],
     against: 'labs',
   },
   cli: {

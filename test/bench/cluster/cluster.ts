@@ -2,6 +2,7 @@
  * The interfaces of the measured clusters: three managers and two workers. Daemons can be killed,
  * hosts powered off and links cut.
  */
+import type { Socket } from 'node:net';
 
 /** What the clusters of all orchestrators have in common. */
 export interface Hosts {
@@ -9,6 +10,8 @@ export interface Hosts {
   readonly title: string;
   readonly managers: readonly string[];
   readonly workers: readonly string[];
+  /** The value of `SHOAL_LAB`. */
+  readonly labDirectory: string;
   /** Starts a new cluster, in place of an earlier one. */
   up(): Promise<void>;
   /** Removes the cluster. Synchronous, so that a program can call it right before it exits. */
@@ -19,6 +22,10 @@ export interface Hosts {
   /** Cuts the host off from all others in both directions. */
   partition(host: string): Promise<void>;
   heal(): Promise<void>;
+  /** Runs a command on a host or in the switch, and returns its output. Throws if it fails. */
+  exec(host: string, command: readonly string[]): Promise<string>;
+  /** Opens a TCP connection from the lab's switch. */
+  connect(host: string, port: number): Promise<Socket>;
   /** Total CPU time of all hosts so far, including containers. */
   cpuMs(): Promise<number>;
   /** CPU time of the host's daemon, containerd and shims so far, without containers. */

@@ -1,4 +1,4 @@
-/** The compared clusters: Shoal and, if dockerd is installed, Docker Swarm. */
+/** The compared clusters: Shoal and, if the hosts have dockerd, Docker Swarm. */
 import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
 import type { Build } from '../../measure/options.ts';
@@ -23,9 +23,12 @@ export function isInstalled(program: string): boolean {
   return folders.some((folder) => folder !== '' && isExecutable(join(folder, program)));
 }
 
-export function shoalCluster(build: Build = checkout): Cluster {
-  return new LabCluster(build);
+/** `settings` are variables of the lab. */
+export function shoalCluster(build: Build = checkout, settings: NodeJS.ProcessEnv = {}): Cluster {
+  return new LabCluster(build, settings);
 }
+
+const dockerd = 'dockerd --userland-proxy=false --storage-driver=overlay2';
 
 /**
  * The environment of a lab whose hosts run dockerd. It accepts all flags of the lab and starts its
@@ -34,14 +37,19 @@ export function shoalCluster(build: Build = checkout): Cluster {
  * one that survives a power cut would prevent the next start.
  */
 export const dockerDaemon: Readonly<Record<string, string>> = {
-  SHOALD:
-    'env DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 dockerd --userland-proxy=false ' +
-    '--storage-driver=overlay2',
+  SHOALD: `env DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 ${dockerd}`,
   SHOALD_ARGS: '--pidfile=/run/docker.pid',
 };
 
-/** Returns undefined if dockerd is not installed. */
-export function swarmCluster(): Cluster | undefined {
-  if (!isInstalled('dockerd')) return undefined;
-  return new LabCluster({ ...checkout, title: 'Docker Swarm' }, dockerDaemon);
+/** Returns undefined if the hosts would have no dockerd. The lab's Debian 13 has one. */
+export function swarmCluster(settings: NodeJS.ProcessEnv): Cluster | undefined {
+  const root = settings.SHOAL_LAB_ROOT ?? process.env.SHOAL_LAB_ROOT;
+  if (!root && !isInstalled('dockerd')) return undefined;
+  const flags = `${dockerDaemon.SHOALD_ARGS} ${settings.SHOALD_ARGS ?? ''}`;
+  const build = { ...checkout, title: 'Docker Swarm' };
+  // With DOCKER_SERVICE_PREFER_OFFLINE_IMAGE, Docker would not even pull the images that it lacks.
+  const daemon = flags.includes('--insecure-registry') ? dockerd : dockerDaemon.SHOALD;
+  // Docker keeps its default runtime.
+  const own = { SHOALD: daemon, SHOALD_ARGS: flags, SHOAL_LAB_RUNTIME: '' };
+  return new LabCluster(build, { ...settings, ...own });
 }

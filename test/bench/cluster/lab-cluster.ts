@@ -11,14 +11,14 @@ import { LabHosts } from './lab-hosts.ts';
 export class LabCluster extends LabHosts implements Cluster {
   readonly isShoal: boolean;
 
-  /** Runs the shoald of the build, unless `otherDaemon` has the lab's settings for another. */
-  constructor(build: Build, otherDaemon?: NodeJS.ProcessEnv) {
-    super(build, otherDaemon ?? {});
-    this.isShoal = otherDaemon === undefined;
+  /** Runs the shoald of the build, unless the lab's `settings` name another daemon. */
+  constructor(build: Build, settings: NodeJS.ProcessEnv = {}) {
+    super(build, settings);
+    this.isShoal = settings.SHOALD === undefined;
   }
 
   socket(host: string): string {
-    return join(this.directory, 'lab', host, 'docker.sock');
+    return join(this.labDirectory, host, 'docker.sock');
   }
 
   protected override async startDaemons(): Promise<void> {

@@ -4,12 +4,14 @@
  */
 import { type ChildProcess, type StdioOptions, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mustRun } from '../../e2e/support/command.ts';
 import type { Build } from '../../measure/options.ts';
 import { cpuMsOf, daemonBytes, labCpuFolder } from './accounting.ts';
 import type { Hosts } from './cluster.ts';
+import { Connector } from './connector.ts';
 
 const downMs = 60_000;
 const commandMs = 180_000;
@@ -25,18 +27,21 @@ export abstract class LabHosts implements Hosts {
   readonly workers: readonly string[] = ['w1', 'w2'];
   /** Short, because the path of a unix socket may have at most 107 bytes. */
   protected readonly directory = mkdtempSync(join(tmpdir(), 'sbench-'));
+  readonly labDirectory = join(this.directory, 'lab');
   readonly #script: string;
   readonly #environment: NodeJS.ProcessEnv;
   #cpuFolder = '';
+  #connector: Connector | undefined;
 
   /** Uses the lab of that build, which knows how to start its daemon. */
   constructor({ title, root }: Build, environment: NodeJS.ProcessEnv) {
     this.title = title;
     this.#script = join(root, 'infra', 'lab', 'lab');
-    this.#environment = { ...environment, SHOAL_LAB: join(this.directory, 'lab') };
+    this.#environment = { ...environment, SHOAL_LAB: this.labDirectory };
   }
 
   async up(): Promise<void> {
+    this.#connector = undefined;
     await this.startDaemons();
     this.#cpuFolder = labCpuFolder(await this.pid('m1'));
   }
@@ -84,6 +89,18 @@ export abstract class LabHosts implements Hosts {
 
   async memoryBytes(host: string): Promise<number> {
     return daemonBytes(await this.pid(host));
+  }
+
+  exec(host: string, command: readonly string[]): Promise<string> {
+    const options = { env: this.#environment, timeoutMs: commandMs };
+    return mustRun(this.#script, ['exec', host, '--', ...command], options);
+  }
+
+  connect(host: string, port: number): Promise<Socket> {
+    this.#connector ??= new Connector((command) =>
+      this.spawnOn('switch', command, ['ignore', 'inherit', 'inherit', 'ipc']),
+    );
+    return this.#connector.connect(host, port);
   }
 
   protected async lab(args: readonly string[], environment: NodeJS.ProcessEnv = {}): Promise<void> {

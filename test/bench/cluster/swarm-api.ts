@@ -73,6 +73,20 @@ async function nodes(cluster: Cluster): Promise<readonly NodeJson[]> {
   return new HttpClient(cluster.socket(first)).must('GET', '/nodes');
 }
 
+/** The versions of the engine and of containerd, and the runtime that containers get by default. */
+export async function programsOf(cluster: Cluster): Promise<string> {
+  const [host = ''] = cluster.workers;
+  const client = new HttpClient(cluster.socket(host));
+  const { DefaultRuntime } = await client.must<{ DefaultRuntime: string }>('GET', '/info');
+  const { Version, ShoalVersion } = await client.must<Record<string, string>>('GET', '/version');
+  const versions = ['containerd', DefaultRuntime].map(async (program) => {
+    const text = await cluster.exec(host, [program, '--version']);
+    return `${program} ${/\d+\.\d+(\.\d+)?/.exec(text)?.[0] ?? 'of unknown version'}`;
+  });
+  const engine = cluster.isShoal ? `shoald ${ShoalVersion}` : `dockerd ${Version}`;
+  return [engine, ...(await Promise.all(versions))].join(', ');
+}
+
 export async function nodeId(cluster: Cluster, host: string): Promise<string> {
   const node = (await nodes(cluster)).find(({ Description }) => Description.Hostname === host);
   if (node === undefined) throw new Error(`${cluster.title}: no node is called ${host}`);

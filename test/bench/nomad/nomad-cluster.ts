@@ -1,13 +1,11 @@
 /** Nomad in infra/lab: a server on each manager, and a client on every host. */
 import { join } from 'node:path';
-import { must } from '#lib/assert';
 import { checkout } from '../checkout.ts';
 import { hostsOf } from '../cluster/cluster.ts';
 import { LabHosts } from '../cluster/lab-hosts.ts';
 import { settleMs } from '../cluster/swarm-api.ts';
 import { HttpClient, removersMax } from '../http.ts';
 import { until } from '../until.ts';
-import { Connector } from './connector.ts';
 
 const httpPort = 4646;
 const waiting = { deadlineMs: settleMs, periodMs: 200 };
@@ -18,8 +16,6 @@ interface Health {
 }
 
 export class NomadCluster extends LabHosts {
-  #connector: Connector | undefined;
-
   constructor(program: string) {
     const daemon = `${join(import.meta.dirname, 'agent.sh')} ${program}`;
     super({ ...checkout, title: 'Nomad' }, { SHOALD: daemon });
@@ -28,9 +24,6 @@ export class NomadCluster extends LabHosts {
   /** The lab's `up` would wait for a Docker API, so the daemons start afterwards. */
   protected override async startDaemons(): Promise<void> {
     await this.lab(['up', '--bare'], { SHOALD: '' });
-    this.#connector = new Connector((command) =>
-      this.spawnOn('switch', command, ['ignore', 'inherit', 'inherit', 'ipc']),
-    );
     for (const host of hostsOf(this)) await this.start(host);
     await this.settle();
   }
@@ -41,8 +34,7 @@ export class NomadCluster extends LabHosts {
     connections: number,
     use: (client: HttpClient) => Promise<T>,
   ): Promise<T> {
-    const connector = must(this.#connector, 'the cluster is up');
-    const client = new HttpClient(() => connector.connect(host, httpPort), connections);
+    const client = new HttpClient(() => this.connect(host, httpPort), connections);
     try {
       return await use(client);
     } finally {

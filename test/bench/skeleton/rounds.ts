@@ -15,6 +15,10 @@ import { type Rows, renderTables } from './tables.ts';
 
 export interface ClusterSuite extends Rows {
   readonly measurements: readonly Measurement[];
+  /** Variables for the labs of Shoal and Docker Swarm. */
+  readonly labSettings?: NodeJS.ProcessEnv;
+  /** Printed below the tables. */
+  readonly footnote?: string;
 }
 
 /** A daemon of a new build saves its compile cache 20 s after its start. */
@@ -22,6 +26,8 @@ const youngMs = 25_000;
 
 class Rounds {
   readonly disturbance = new Disturbance();
+  /** What each swarm runs on, by its title. */
+  readonly programs = new Map<string, string>();
   readonly #options: BenchOptions;
   /** The systems whose cluster is up. */
   readonly #running = new Set<System>();
@@ -37,6 +43,7 @@ class Rounds {
   async start(system: System): Promise<void> {
     try {
       await system.hosts.up();
+      if (system.programs) this.programs.set(system.hosts.title, await system.programs());
       this.#running.add(system);
       if (system.role === 'own' && !this.#options.quick) {
         this.#matureAtMs = performance.now() + youngMs;
@@ -139,12 +146,14 @@ export async function runRounds(suite: ClusterSuite, options: BenchOptions): Pro
     say(`--only matches none of these measurements: ${names}`);
     return false;
   }
-  const systems = await systemsFor(measurements, options);
+  const systems = await systemsFor(measurements, options, suite.labSettings);
   const labs = systems.map(({ hosts }) => hosts);
   const rounds = new Rounds(options);
   const failures = (): readonly string[] => systems.flatMap(({ collector }) => collector.failures);
   const report = (): void => {
     say(`\n${renderTables(suite, systems)}\n${rounds.disturbance.text}`.trimEnd());
+    for (const [title, programs] of rounds.programs) say(`${title}: ${programs}`);
+    if (suite.footnote !== undefined) say(suite.footnote);
     for (const failure of failures()) say(`failed: ${failure}`);
   };
   const release = downAtExit(labs, report);

@@ -1,9 +1,10 @@
 /** The systems that take turns in the measurements of whole clusters, each in a lab of its own. */
 import type { BenchOptions } from '../../measure/options.ts';
 import { SampleCollector } from '../../measure/sample-collector.ts';
+import { checkout } from '../checkout.ts';
 import type { Cluster, Hosts } from '../cluster/cluster.ts';
 import { shoalCluster, swarmCluster } from '../cluster/clusters.ts';
-import { settle } from '../cluster/swarm-api.ts';
+import { programsOf, settle } from '../cluster/swarm-api.ts';
 import { HttpClient } from '../http.ts';
 import { NomadCluster } from '../nomad/nomad-cluster.ts';
 import { findNomad } from '../nomad/program.ts';
@@ -19,6 +20,8 @@ export interface System {
   readonly role: Role;
   readonly hosts: Hosts;
   readonly collector: SampleCollector;
+  /** Names the programs of a running swarm, with their versions. */
+  programs?(): Promise<string>;
   /** Whether the system is measured in this round. */
   takesPart(measurement: Measurement, round: number): boolean;
   /** Brings the cluster back to an empty, healthy state. */
@@ -32,6 +35,7 @@ function swarmSystem(role: Role, cluster: Cluster): System {
     role,
     hosts: cluster,
     collector: new SampleCollector(),
+    programs: () => programsOf(cluster),
     takesPart: ({ once }, round) =>
       round === 0 || once === undefined || (once === 'peers' && role !== 'swarm'),
     settle: () => settle(cluster),
@@ -70,17 +74,18 @@ function nomadSystem(cluster: NomadCluster): System {
 export async function systemsFor(
   measurements: readonly Measurement[],
   { old, alone }: BenchOptions,
+  labSettings: NodeJS.ProcessEnv = {},
 ): Promise<readonly System[]> {
   const wantsNomad = !alone && measurements.some(({ nomad }) => nomad !== undefined);
   const nomad = wantsNomad ? await findNomad() : undefined;
   if (wantsNomad && nomad === undefined) say('Nomad is not measured: infra/nomad.sh says why');
-  const swarm = alone ? undefined : swarmCluster();
+  const swarm = alone ? undefined : swarmCluster(labSettings);
   if (swarm === undefined && !alone) {
     say('dockerd is not installed: values of Docker Swarm in brackets are from another machine');
   }
   return [
-    swarmSystem('own', shoalCluster()),
-    ...(old === undefined ? [] : [swarmSystem('old', shoalCluster(old))]),
+    swarmSystem('own', shoalCluster(checkout, labSettings)),
+    ...(old === undefined ? [] : [swarmSystem('old', shoalCluster(old, labSettings))]),
     ...(swarm === undefined ? [] : [swarmSystem('swarm', swarm)]),
     ...(nomad === undefined ? [] : [nomadSystem(new NomadCluster(nomad))]),
   ];
