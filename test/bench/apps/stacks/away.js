@@ -11,7 +11,10 @@ async function connect() {
     const client = new pg.Client({ connectionTimeoutMillis: 2_000 });
     // The next query reports a lost connection.
     client.on('error', () => {});
-    const keep = () => (connected === undefined ? (connected = client) : client.end());
+    const keep = () => {
+      if (connected === undefined) connected = client;
+      else client.end();
+    };
     client.connect().then(keep, () => {});
     await pause(periodMs);
   }
