@@ -80,6 +80,7 @@ async function withBackend(
           runtime: new FakeRuntime({}, { clock }),
           containers: {},
           volumeWork: { versions: {} },
+          imageGate: { leave: async () => undefined },
           volumes: { links: { areShared: async () => false } },
           networks: {
             warnings: [],
