@@ -160,7 +160,10 @@ export function limitsOfTrust(): void {
     const former = hostWithMount;
     const copy = lab.path(former, 'former-certificates');
     cpSync(lab.path(former, 'data', 'swarm', 'certificates'), copy, { recursive: true });
-    assert.equal((await callAs(former, 'getUnlockKey', copy)).code, 'ok');
+    // This manager has only just returned, so the leader may still change.
+    await waitFor(`the certificate of ${former} is accepted`, deadlineMs, async () => {
+      return (await callAs(former, 'getUnlockKey', copy)).code === 'ok';
+    });
     const other = former === 'm1' ? 'm2' : 'm1';
     await lab.mustDocker(other, 'node', 'demote', former);
     await waitFor(`${former} is a worker`, deadlineMs, async () => {
