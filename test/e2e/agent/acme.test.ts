@@ -55,6 +55,8 @@ async function changeText(action: 'set' | 'clear', host: string, value = ''): Pr
 }
 
 const cloudflare = new StubCloudflare();
+/** How many records it had when the DNS server last got all of them. */
+let copiedRecords = 0;
 const cloudflareServer = createTlsServer(
   { cert: tls.leaf + tls.intermediate, key: tls.key },
   async (request, response) => {
@@ -70,6 +72,7 @@ const cloudflareServer = createTlsServer(
       await changeText('clear', `${name}.`);
       for (const value of cloudflare.textsOf(name)) await changeText('set', `${name}.`, value);
     }
+    copiedRecords = cloudflare.records.length;
     response.writeHead(status, headers).end(body);
   },
 );
@@ -250,6 +253,6 @@ test('pebble: Cloudflare, with a token that lacks a permission, then a good one 
   assert.match(error, /refuses to add the record .* needs the permission DNS:Edit/);
   await setSecret(store, 'cloudflare', `\uFEFFCF_DNS_API_TOKEN=${good}\r\n`);
   await assertIssued(host);
-  await waitFor('the removal of the record', 10_000, async () => cloudflare.records.length === 1);
+  await waitFor('the removal of the record', 10_000, async () => copiedRecords === 1);
   assert.deepEqual([cloudflare.records, orderCount()], [[foreign], earlier + 1]);
 });
