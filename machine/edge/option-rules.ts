@@ -53,7 +53,7 @@ export const beginOptions: readonly string[] = [
   `set-var(txn.headers) ${value('headers')},b64dec if ${has('headers')}`,
 ];
 
-/** Refuses what the route serves to nobody, or not to this client. */
+/** Refuses the requests for a closed route or a denied path, and clients outside the allow list. */
 export function admissionRules(): string[] {
   const closed = 'The route is closed, because one of its options cannot be applied.';
   return [

@@ -226,7 +226,7 @@ function headers(scheme: Scheme): string[] {
 
 /**
  * The client is the last address in X-Forwarded-For that is not a trusted proxy. The search ends at
- * an entry that is no address, because the client may have written those before it.
+ * an invalid entry, because the client may have written those before it.
  */
 function headersBehindProxies(scheme: Scheme): string[] {
   const hops = Array.from(

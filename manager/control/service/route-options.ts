@@ -24,7 +24,7 @@ export function refuseOlderEdges(view: ReadTx, spec: ServiceSpec, before?: Servi
 }
 
 /**
- * Whoever has the host of a login sees the cookies of its users, and decides who gets in. So only an
+ * The service on a login's host sees the cookies of its users, and decides who gets in. So only an
  * admin gives a stack a host that another stack relies on.
  */
 export function refuseForeignLogins(view: ReadTx, { spec, stored, rights }: RouteChange): void {

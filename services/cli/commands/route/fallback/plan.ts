@@ -45,7 +45,7 @@ export function trustingEdge(
     if (addresses.every((address) => trusted.includes(address))) return false;
     throw new Error(
       `its entry point ${name} accepts the PROXY protocol from ${trusted.join(', ')}, and the ` +
-        'edge accepts it from nobody. Turn it off in the balancer in front of the nodes, and ' +
+        'edge does not accept it. Turn it off in the balancer in front of the nodes, and ' +
         'remove the setting from Traefik',
     );
   });
