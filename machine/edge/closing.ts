@@ -9,7 +9,10 @@ export const showRoutes = 'show map routes.map';
 /** No slot has this name, so a worker with the rules of Shoal 0.3 answers 503, too. */
 const closed = `closed:http:${letters.closed}::`;
 
-/** `shown` is the worker's answer to `showRoutes`. A route that has its options stays as it is. */
+/**
+ * `shown` is the worker's answer to `showRoutes`. A route that has its options stays as it is. An
+ * entry that the answer lacks is added and then set, because the worker may have it all the same.
+ */
 export function closingCommands(wanted: Wanted, shown: string): Command[] {
   const lines = shown.split('\n').map((line) => line.split(' '));
   const served = new Map(lines.map(([, key, value]) => [key, value]));
@@ -19,5 +22,9 @@ export function closingCommands(wanted: Wanted, shown: string): Command[] {
     .filter(({ options }) => isProtected(options))
     .map(routeEntry)
     .filter((key) => optionsIn(served.get(key)) !== optionsIn(targets.get(key)))
-    .map((key) => ({ line: `${served.has(key) ? 'set' : 'add'} map routes.map ${key} ${closed}` }));
+    .flatMap((key) =>
+      (served.has(key) ? ['set'] : ['add', 'set']).map((verb) => ({
+        line: `${verb} map routes.map ${key} ${closed}`,
+      })),
+    );
 }

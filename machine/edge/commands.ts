@@ -7,6 +7,7 @@ import {
   serverArguments,
 } from './config.ts';
 import { type Layout, type MapFile, mapFiles, serversOf } from './layout.ts';
+import { slotOf } from './slots.ts';
 
 export interface Command {
   readonly line: string;
@@ -21,7 +22,7 @@ export interface Command {
 export interface Change {
   readonly served: Layout;
   readonly next: Layout;
-  /** The servers, as `SLOT/SERVER`, that are in maintenance and not yet deleted. */
+  /** The servers, as `SLOT/SERVER`, that are removed and not yet deleted. */
   readonly retired: { has(server: string): boolean };
   /** The content of each certificate that differs in `next`, by host. */
   readonly pems: ReadonlyMap<string, string>;
@@ -38,6 +39,8 @@ export function commandsFor(change: Change): Command[] {
   const { served, next } = change;
   const before = serversOf(served);
   const after = serversOf(next);
+  // A slot that is given up keeps its servers, because a request that waits for a login has chosen it.
+  const slots = new Set<number | undefined>([...next.pools.values()].map(({ slot }) => slot));
   const removals = (...files: readonly MapFile[]): Command[] =>
     batched(
       files.flatMap((file) =>
@@ -63,7 +66,9 @@ export function commandsFor(change: Change): Command[] {
     ...mapFiles.flatMap((file) => batched(putEntries(file, served.maps[file], next.maps[file]))),
     ...removals('challenges.map', 'node.map', 'routes.map'),
     ...reweighted((from, to) => to < from),
-    ...gone(before, after).map((server) => ({ line: `set server ${server} state maint` })),
+    ...gone(before, after)
+      .filter((server) => slots.has(slotOf(server)))
+      .map((server) => ({ line: maintenance(server) })),
     ...late.map((command) => ({ ...command, isLate: true })),
   ];
 }
@@ -80,9 +85,14 @@ function batched(lines: readonly string[]): Command[] {
   return batches.map((line) => ({ line }));
 }
 
+function maintenance(server: string): string {
+  return `set server ${server} state maint`;
+}
+
 /** Fails while the server has a connection. */
 export function deleteServer(server: string): Command {
-  return { line: `${experimental} del server ${server}`, success: /Server deleted|No such server/ };
+  const line = `${maintenance(server)}; ${experimental} del server ${server}`;
+  return { line, success: /Server deleted|No such server/ };
 }
 
 export function hasSucceeded({ success }: Command, answer: string): boolean {

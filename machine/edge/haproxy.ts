@@ -78,7 +78,7 @@ export class Haproxy implements EdgeProxy {
   #machine: MachineSettings | undefined;
   /** Undefined while the worker's state is unknown. */
   #served: Omit<Served, 'retired'> | undefined;
-  /** The monotonic time at which each server, as `SLOT/SERVER`, went into maintenance. */
+  /** The monotonic time at which each server, as `SLOT/SERVER`, was removed. */
   #retired = new Map<string, number>();
   #sweptAtMs = Number.NEGATIVE_INFINITY;
   #watch: Timer | undefined;

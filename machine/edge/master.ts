@@ -10,7 +10,7 @@ import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import { poll } from '#lib/poll';
 import { DetachedProgram, startDetached } from '#lib/process/detached';
 import { programAt } from '#lib/process/programs';
-import { hasOutdatedLibrary, isProgramReplaced } from '#lib/process-identity';
+import { hasOutdatedLibrary, identify, isProgramReplaced } from '#lib/process-identity';
 import { configFile, workerSocket } from './config.ts';
 import { ask } from './socket.ts';
 
@@ -104,6 +104,11 @@ export class Master {
 
   async stop(): Promise<void> {
     await this.#process.stop();
+  }
+
+  /** Whether a worker ends soon. It closes its sockets a moment before its process ends. */
+  ends(pid: number): Promise<boolean> {
+    return poll(this.#clock, stopWait, async () => (await identify(pid)) === undefined);
   }
 
   async processes(): Promise<Processes> {

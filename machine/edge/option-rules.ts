@@ -42,7 +42,10 @@ export const readOptions = 'set-var(txn.options) var(txn.target),field(3,:,0)';
 
 export const hasAny = '{ var(txn.options) -m len 1: }';
 
-/** Ends the rules of a request without options. */
+/**
+ * Ends the rules of a request without options. Also reads the values that are needed after a login,
+ * because the options may change while a request waits for it.
+ */
 export const beginOptions: readonly string[] = [
   `allow unless ${hasAny}`,
   'set-var(txn.flags) var(txn.options),field(1,:)',
@@ -51,6 +54,7 @@ export const beginOptions: readonly string[] = [
   'set-var(txn.sent) path',
   `set-var(txn.log) var(txn.owner) if ${has('log')}`,
   `set-var(txn.headers) ${value('headers')},b64dec if ${has('headers')}`,
+  `set-var(txn.prefix) ${value('prefix')} if ${has('strip')}`,
 ];
 
 /** Refuses the requests for a closed route or a denied path, and clients outside the allow list. */
@@ -137,7 +141,6 @@ export function loginRules(hasLua: boolean): string[] {
 export function stripRules(): string[] {
   const rest = String.raw`var(txn.prefix),concat(" ",txn.sent),regsub("^([^ ]*) \\1(/|$)",/)`;
   return [
-    `set-var(txn.prefix) ${value('prefix')} if ${has('strip')}`,
     `set-var(txn.rest) '${rest}' if ${has('strip')}`,
     `${answer(400, 'The path is invalid.')} if ${has('strip')} !{ var(txn.rest) -m reg '^/[^ ]*$' }`,
     `set-path %[var(txn.rest)] if ${has('strip')}`,

@@ -1,5 +1,4 @@
 /** Reads the counters of the current worker and of the old ones that still have connections. */
-import { identify } from '#lib/process-identity';
 import { type Layout, parseServerName } from './layout.ts';
 import type { Master } from './master.ts';
 import { slotName } from './slots.ts';
@@ -126,7 +125,7 @@ export class Workers {
     try {
       return await ask();
     } catch (error) {
-      if ((await identify(pid)) === undefined) return undefined;
+      if (await this.#master.ends(pid)) return undefined;
       throw error;
     }
   }

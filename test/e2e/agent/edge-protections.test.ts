@@ -194,7 +194,8 @@ test('auth: the login service decides, and only it names the user', async (t) =>
   );
   app.seen.length = 0;
   const hopping = { headers: { cookie: 'as=ann', connection: 'remote-user' } };
-  assert.doesNotMatch(JSON.parse((await edge.call('a.test/', hopping)).body).connection, /remote/);
+  const { connection = '' } = JSON.parse((await edge.call('a.test/', hopping)).body);
+  assert.doesNotMatch(connection, /remote/);
   assert.equal(await (await edge.webSocket(t, 'a.test', 'Cookie: as=ann\r\n'))('echo'), 'echo');
 
   await edge.proxy.close();
@@ -285,6 +286,22 @@ test('changes, previews and reloads: every permitted request passes, and no othe
   assert.ok((await strangers()).has(401));
   assert.deepEqual(new Set(app.seen), new Set(['GET /']));
   assert.ok(edge.reloads >= 3);
+});
+
+test('a request waits for its login while its preview and its options go → it is served', async (t) => {
+  const [edge, app] = await Promise.all([Edge.open(t), startApp(t, 'app')]);
+  const login = await startApp(t, 'login');
+  const options = { authHost: 'login.test', authPath: '/hold', strip: true };
+  const route = routeWith('a.test/app', { ...app.backend, isPreview: true }, options);
+  await edge.proxy.apply(
+    serving([{ ...route, previewToken: 'token' }, routeWith('login.test', login.backend)]),
+  );
+  const answer = edge.who('a.test/app/x', { headers: { 'shoal-preview': 'token' } });
+  const admit = await login.held();
+  await edge.proxy.apply(serving([routeWith('a.test/app', app.backend)]));
+  admit();
+  assert.equal(await answer, 'app');
+  assert.deepEqual([app.seen, edge.reloads], [['GET /x'], 0]);
 });
 
 test('a protection that cannot be written → the route closes, and the others serve', async (t) => {
