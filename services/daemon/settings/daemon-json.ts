@@ -18,7 +18,8 @@ export interface ConfigFile extends Required<GivenOptions> {
 }
 
 export type Value = NonNullable<Values[OptionName]>;
-type Convert = (value: unknown) => Value;
+type Ignore = (key: string, reason: string) => void;
+type Convert = (value: unknown, ignore: Ignore) => Value;
 type Entry = readonly [key: string, value: unknown];
 
 /** Options whose key in the file is their plural. */
@@ -124,9 +125,9 @@ const converters: Readonly<Partial<Record<OptionName, Convert>>> = {
   'default-network-opt': networkOptions,
 };
 
-function optionValue(name: OptionName, value: unknown): Value {
+function optionValue(name: OptionName, value: unknown, ignore: Ignore): Value {
   const convert = converters[name];
-  if (convert !== undefined) return convert(value);
+  if (convert !== undefined) return convert(value, ignore);
   const option: { type: string; multiple?: boolean } = options[name];
   if (option.multiple === true) return texts(value);
   if (typeof value === option.type) return value as Value;
@@ -163,12 +164,17 @@ export function parseObject(text: string, path: string): Fields {
 }
 
 /** The options that one key sets. Proxies are in an object of their own. */
-function optionsOf(key: string, value: unknown): readonly (readonly [OptionName, Value])[] {
+function optionsOf(
+  key: string,
+  value: unknown,
+  ignore: Ignore,
+): readonly (readonly [OptionName, Value])[] {
   if (key === 'proxies') {
     const inner = Object.entries(isObject(value) ? value : { '': '' });
     const given = inner.filter(([, item]) => item !== null);
     return given.map(([name, item]) => {
-      if (isOptionName(name) && proxyKeys.includes(name)) return [name, optionValue(name, item)];
+      if (isOptionName(name) && proxyKeys.includes(name))
+        return [name, optionValue(name, item, ignore)];
       throw unusable(`must be an object with ${proxyKeys.join(', ')}`);
     });
   }
@@ -176,7 +182,7 @@ function optionsOf(key: string, value: unknown): readonly (readonly [OptionName,
   if (!isOptionName(name) || [...commandLineOnly, ...proxyKeys].includes(name)) {
     throw unknownKey(key);
   }
-  return isEmpty(value) ? [] : [[name, optionValue(name, value)]];
+  return isEmpty(value) ? [] : [[name, optionValue(name, value, ignore)]];
 }
 
 /** Throws `invalid_argument` unless the text is a JSON object or empty. Other problems are returned. */
@@ -188,6 +194,9 @@ export function configOf(json: Fields, path: string): ConfigFile {
   const values: Values = {};
   const keys: Partial<Record<OptionName, string>> = {};
   const ignored: Record<string, string> = {};
+  const ignore: Ignore = (key, reason) => {
+    ignored[key] = reason;
+  };
   const problems: string[] = [];
   for (const [key, value] of Object.entries(json)) {
     const rule = Object.hasOwn(otherKeys, key) ? otherKeys[key] : undefined;
@@ -195,8 +204,8 @@ export function configOf(json: Fields, path: string): ConfigFile {
     try {
       const verdict = rule?.(value);
       if (verdict?.kind === 'refused') throw unusable(verdict.reason);
-      if (verdict !== undefined) ignored[key] = verdict.reason;
-      for (const [name, converted] of verdict === undefined ? optionsOf(key, value) : []) {
+      if (verdict !== undefined) ignore(key, verdict.reason);
+      for (const [name, converted] of verdict === undefined ? optionsOf(key, value, ignore) : []) {
         if (name in values) throw unusable(`is also set as "${keys[name]}": keep one of them`);
         values[name] = converted;
         keys[name] = key === 'proxies' ? name : key;

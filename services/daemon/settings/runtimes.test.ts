@@ -30,13 +30,28 @@ test("runtimes: Docker's entries and the flag → read", () => {
   });
 });
 
-test('runtimes: mistakes → refused, each with its cause', () => {
+test('runtimes: a bad entry in the file → ignored with its cause, and the others count', () => {
+  const cases: readonly [string, unknown, RegExp][] = [
+    ['a', '/bin/a', /must be like/],
+    ['runc', { path: '/a' }, /reserved/],
+    ['../a', { path: '/a' }, /not the name of a runtime/],
+    ['a', { path: 'bin/a' }, /a needs a path/],
+    ['a', { path: 'a', runtimeArgs: '-x' }, /list of strings/],
+  ];
+  for (const [name, entry, reason] of cases) {
+    const file = { runtimes: { [name]: entry, good: { path: 'good' } } };
+    assert.match(configOf(file, '').ignored[`runtimes.${name}`] ?? '', reason);
+    assert.deepEqual(flagsFrom({ text: JSON.stringify(file) }).defaults.runtimes.configured, [
+      { name: 'good', path: 'good', args: [] },
+    ]);
+  }
+  assert.match(configOf({ runtimes: ['a'] }, '').ignored.runtimes ?? '', /must be like/);
+});
+
+test('runtimes: a bad flag, or a default that cannot run → refused', () => {
+  assert.throws(() => flagsFrom({ args: ['--add-runtime', 'a=bin/a'] }), /a needs a path/);
   const cases: readonly [object, RegExp][] = [
-    [{ runtimes: ['a'] }, /must be like/],
-    [{ runtimes: { runc: { path: '/a' } } }, /reserved/],
-    [{ runtimes: { '../a': { path: '/a' } } }, /not the name of a runtime/],
-    [{ runtimes: { a: { path: 'bin/a' } } }, /a needs a path/],
-    [{ runtimes: { a: { path: 'a', runtimeArgs: '-x' } } }, /list of strings/],
+    [{ runtimes: { a: { path: 'bin/a' } }, 'default-runtime': 'a' }, /give it a valid entry/],
     [{ ...json, 'default-runtime': 'kata' }, /needs the shim/],
   ];
   for (const [file, reason] of cases) {

@@ -2,6 +2,7 @@
  * Reads the node's OCI runtimes. An item of `--add-runtime` is `NAME=PATH`, or `NAME=` and the
  * JSON of an entry of `runtimes` in the file. Pure.
  */
+import { isShoalError } from '#lib/errors';
 import { isObject } from '#lib/objects';
 import type { ConfiguredRuntime, RuntimeSettings } from '#machine/runtime/oci-runtimes';
 import { plainRuntime } from '#proto/model/runtimes';
@@ -10,14 +11,31 @@ import { type OptionReader, unusable, withCode } from './option-reader.ts';
 
 /** The node's description lists them all. */
 const runtimesMax = 32;
+const tooMany = `at most ${runtimesMax} runtimes are allowed`;
 const example = '{"youki": {"path": "/usr/bin/youki", "runtimeArgs": ["--debug"]}}';
 
-/** Converts `runtimes` of the file to items. */
-export function runtimeItems(value: unknown): string[] {
-  if (!isObject(value) || !Object.values(value).every(isObject)) {
-    throw unusable(`must be like ${example}`);
+/**
+ * Converts `runtimes` of the file to items, and says why it leaves an entry out. A bad entry must
+ * not stop the daemon, because Shoal 0.3 starts with any value.
+ */
+export function runtimeItems(
+  value: unknown,
+  ignore: (key: string, reason: string) => void,
+): string[] {
+  if (!isObject(value)) ignore('runtimes', `it must be like ${example}`);
+  const items: string[] = [];
+  for (const [name, entry] of Object.entries(isObject(value) ? value : {})) {
+    try {
+      if (!isObject(entry)) throw unusable(`"runtimes" must be like ${example}`);
+      if (items.length === runtimesMax) throw unusable(tooMany);
+      runtimeOf(name, entry);
+      items.push(`${name}=${JSON.stringify(entry)}`);
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      ignore(`runtimes.${name}`, error.message);
+    }
   }
-  return Object.entries(value).map(([name, entry]) => `${name}=${JSON.stringify(entry)}`);
+  return items;
 }
 
 /** The reverse of `runtimeItems`, for one item. */
@@ -29,8 +47,7 @@ export function runtimeEntry(item: string): readonly [name: string, entry: objec
 const isText = (value: unknown): value is string =>
   typeof value === 'string' && !value.includes('\0');
 
-function runtimeOf(item: string): ConfiguredRuntime {
-  const [name, entry] = runtimeEntry(item);
+function runtimeOf(name: string, entry: object): ConfiguredRuntime {
   if ([plainRuntime, ''].includes(name) || withCode(() => runtimeName.parse(name)) !== name) {
     throw unusable(`the name "${name}" is reserved: choose another one`);
   }
@@ -49,9 +66,9 @@ function runtimeOf(item: string): ConfiguredRuntime {
 export function readRuntimes(read: OptionReader): RuntimeSettings {
   const byName = new Map<string, ConfiguredRuntime>();
   read.each('add-runtime', (item) => {
-    const runtime = runtimeOf(item);
+    const runtime = runtimeOf(...runtimeEntry(item));
     if (byName.has(runtime.name)) throw unusable(`${runtime.name} is given twice`);
-    if (byName.size === runtimesMax) throw unusable(`at most ${runtimesMax} are allowed`);
+    if (byName.size === runtimesMax) throw unusable(tooMany);
     byName.set(runtime.name, runtime);
   });
   const defaultName = read.parse('default-runtime', (text) => {
@@ -59,7 +76,7 @@ export function readRuntimes(read: OptionReader): RuntimeSettings {
     const shim = byName.get(name)?.shim;
     if (shim) throw unusable(`${name} needs the shim ${shim}, which is not supported`);
     if ([plainRuntime, 'crun', ...byName.keys()].includes(name)) return name;
-    throw unusable(`${name} is neither runc nor crun: add it to "runtimes"`);
+    throw unusable(`${name} is neither runc nor crun: give it a valid entry in "runtimes"`);
   });
   return { configured: [...byName.values()], defaultName: defaultName ?? plainRuntime };
 }
