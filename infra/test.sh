@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Installs the required packages and runs all checks and tests: types, lint, style, unit tests,
-# simulator, and end-to-end tests with real containers. Works on a fresh clone and can be repeated.
+# infra/test.sh [--full]: installs the required packages and runs the checks and tests: types, lint,
+# style, unit tests, simulator, and end-to-end tests with real containers. Works on a fresh clone and
+# can be repeated. Only --full runs the slow unit tests, the long end-to-end tests and many seeds.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
@@ -15,10 +16,14 @@ source "$INFRA_DIR/node.sh"
 # shellcheck source=build.sh
 source "$INFRA_DIR/build.sh"
 
-# The seeds are fixed, so that a faster machine runs the same ones. The cluster gets more, until each
-# required situation has occurred; that takes about two minutes of CPU time.
-CONSENSUS_SEEDS=100
-CLUSTER_SEEDS=10
+# The seeds are fixed, so that a faster machine runs the same ones. With --cover, the cluster gets
+# more, until each required situation has occurred.
+case $* in
+  '') UNIT=() E2E=(--short) CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) ;;
+  --full) UNIT=(--all) E2E=() CONSENSUS=(--seeds 100) CLUSTER=(--seeds 10 --cover) ;;
+  *) die "usage: $0 [--full]" ;;
+esac
+IS_FULL=${1:+true}
 # The oldest and the newest supported release of Node.js.
 NODE_RELEASES=("$NODE_MAJOR_MIN.$NODE_MINOR_MIN" 26)
 
@@ -86,8 +91,8 @@ try_node_releases() {
 checks_and_unit_tests() {
   local checks='checks of the sources' failed=0
   start_job "$checks" check_sources
-  step 'unit tests, fast and slow'
-  npm test --silent -- --all || failed=1
+  step 'unit tests'
+  npm test --silent -- "${UNIT[@]}" || failed=1
   finish_job "$checks" || failed=1
   return "$failed"
 }
@@ -95,13 +100,15 @@ checks_and_unit_tests() {
 end_to_end_tests() {
   local fetch='other releases of Node.js' failed=0
   local trial='service, exec, logs and port with other releases of Node.js'
+  local runtime=runtime/features
+  [[ -z $IS_FULL ]] || runtime=runtime
   start_job "$fetch" fetch_node_releases
   step 'end-to-end tests: real containers on hosts of one kernel'
-  npm run --silent e2e || failed=1
+  npm run --silent e2e -- "${E2E[@]}" || failed=1
   finish_job "$fetch" || failed=1
   start_job "$trial" try_node_releases
   step 'end-to-end tests of the runtime with cgroup v2 only'
-  test/e2e/support/on-cgroup2.sh npm run --silent e2e -- runtime || failed=1
+  test/e2e/support/on-cgroup2.sh npm run --silent e2e -- "$runtime" || failed=1
   finish_job "$trial" || failed=1
   return "$failed"
 }
@@ -122,8 +129,8 @@ main() {
   infra/cosign.sh true || step 'tests with cosign will be skipped'
   trap stop_jobs EXIT
   start_job "$consensus" simulate --profile raft --profile store --profile consensus \
-    --seeds "$CONSENSUS_SEEDS"
-  start_job "$cluster" simulate --profile cluster --seeds "$CLUSTER_SEEDS" --cover --no-shrink
+    "${CONSENSUS[@]}"
+  start_job "$cluster" simulate --profile cluster "${CLUSTER[@]}" --no-shrink
   checks_and_unit_tests
   step "checks and unit tests passed after $((SECONDS - began)) s"
   build_if_stale
@@ -132,7 +139,8 @@ main() {
   finish_job "$consensus" || failed=1
   finish_job "$cluster" || failed=1
   ((failed == 0)) || die 'tests have failed, see above'
-  step "all tests passed in $((SECONDS - began)) s"
+  [[ -n $IS_FULL ]] || step 'left for --full: slow unit tests, long end-to-end tests, more seeds'
+  step "the tests passed in $((SECONDS - began)) s"
 }
 
 main "$@"

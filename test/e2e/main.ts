@@ -1,7 +1,7 @@
 /**
- * `npm run e2e [-- --jobs N] [--once] [PREFIX ...]`: runs the end-to-end tests, each file in
- * its own process. Tests mostly wait, so by default two files more than there are processors run
- * in parallel. Needs root.
+ * `npm run e2e [-- --jobs N] [--once] [--short] [PREFIX ...]`: runs the end-to-end tests, each file
+ * in its own process. Tests mostly wait, so by default two files more than there are processors run
+ * in parallel. `--short` leaves out the long files and tests. Needs root.
  */
 import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -10,6 +10,7 @@ import { OutputQueue } from '../support/output-queue.ts';
 import { removeLeftovers } from './runner/leftovers.ts';
 import { durations, failuresOf } from './runner/report.ts';
 import { type Result, runFile } from './runner/run-file.ts';
+import { shortRun } from './support/long.ts';
 
 /**
  * The longest files, longest first: a long file that starts last would run alone at the end. Take
@@ -18,13 +19,15 @@ import { type Result, runFile } from './runner/run-file.ts';
 const longest = [
   'apps/stories/shop',
   'network/suite',
-  'cluster/suite',
-  'network/overlay',
-  'volumes/suite',
-  'takeover/suite',
-  'membership/suite',
   'edge/suite',
+  'cluster/suite',
+  'takeover/suite',
+  'volumes/suite',
+  'network/overlay',
+  'membership/suite',
 ];
+/** Each needs a lab of its own, and other files cover its features. */
+const longFiles = ['cluster/chaos', 'cluster/docker-client', 'membership/disk'];
 /** These files need no cluster and are short. They run last, so that all jobs end together. */
 const shortFile = /^(agent|runtime|smoke)\//;
 /** The stories of the examples take long, and run only if a prefix names them. */
@@ -68,6 +71,7 @@ const { values, positionals } = parseArgs({
   options: {
     jobs: { type: 'string', default: `${availableParallelism() + 2}` },
     once: { type: 'boolean' },
+    short: { type: 'boolean' },
   },
   allowPositionals: true,
 });
@@ -76,7 +80,10 @@ if (!Number.isInteger(jobs) || jobs < 1) fail(`--jobs ${values.jobs}: must be a 
 if (process.getuid?.() !== 0) {
   fail('the end-to-end tests make namespaces and containers: run them as root');
 }
-const selected = selectFiles(positionals);
+if (values.short) process.env[shortRun] = '1';
+const selected = selectFiles(positionals).filter(
+  (name) => !(values.short && longFiles.includes(name)),
+);
 if (selected.length === 0) fail(`no end-to-end test matches ${positionals.join(', ')}`);
 
 await removeLeftovers();

@@ -2,9 +2,11 @@
  * Overlays and the mesh during changes, against the real kernel: draining backends, deleted links
  * and rules, restarted agents, unreachable nodes. Has the same requirements as overlay.test.ts.
  */
+
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { createNetworkTable, EndpointState } from '#proto/gen/shoal';
+import { long } from '../support/long.ts';
 import { openConnections } from './connections.ts';
 import { ask, client, ipIn, must, netnsDirectory, serve } from './fake-hosts.ts';
 import {
@@ -34,7 +36,7 @@ import {
 
 useOverlayFixture();
 
-describe('open connections', openConnections);
+describe('open connections', long, openConnections);
 
 test(
   'drain → no new connections, old ones stay until the endpoint is removed',

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { psql, query, Session } from './clients/session.ts';
 import { AppsLab, deadlineMs, password } from './lab.ts';
@@ -44,7 +45,7 @@ describe('PostgreSQL with one replica', () => {
     assert.equal(stdout, '500000\n', stderr);
   });
 
-  test('a short cut → an open transaction commits afterwards', async () => {
+  test('a short cut → an open transaction commits afterwards', long, async () => {
     const session = new Session(database);
     await session.query(`begin; insert into orders values ('cut')`);
     await lab.lab('partition', 'w1');
@@ -71,12 +72,16 @@ describe('PostgreSQL with one replica', () => {
     assert.deepEqual(await query(database, 'select * from orders order by 1'), ['cut', 'update']);
   });
 
-  test('its node is lost and removed → a client that waits for an answer gets an error', async () => {
-    const ended = assert.rejects(query(database, 'select pg_sleep(3600)'), /session has ended/);
-    const sleeping = `select 1 from pg_stat_activity where wait_event = 'PgSleep'`;
-    await waitFor('the query runs', deadlineMs, async () => (await query(database, sleeping))[0]);
-    await lab.powerOff('w1');
-    await lab.cli('node rm --force w1');
-    await ended;
-  });
+  test(
+    'its node is lost and removed → a client that waits for an answer gets an error',
+    long,
+    async () => {
+      const ended = assert.rejects(query(database, 'select pg_sleep(3600)'), /session has ended/);
+      const sleeping = `select 1 from pg_stat_activity where wait_event = 'PgSleep'`;
+      await waitFor('the query runs', deadlineMs, async () => (await query(database, sleeping))[0]);
+      await lab.powerOff('w1');
+      await lab.cli('node rm --force w1');
+      await ended;
+    },
+  );
 });

@@ -1,4 +1,5 @@
 /** Builds with the real buildah. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
@@ -6,6 +7,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { mustRun } from '../support/command.ts';
 import { lab } from '../support/large-lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { replayBuildx, standInDockerfile } from './buildx.ts';
 
@@ -119,7 +121,11 @@ async function cancellation(): Promise<void> {
 export function builds(): void {
   after(() => lab.clear());
 
-  test('another argument or mounted file → the cache is used only up to there', changedInputs);
+  test(
+    'another argument or mounted file → the cache is used only up to there',
+    long,
+    changedInputs,
+  );
   test(
     'shoal build → steps have secrets and their own network; the image has no secret',
     secretsAndNetwork,

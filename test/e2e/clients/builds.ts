@@ -1,4 +1,5 @@
 /** Builds with buildx and Compose as they are installed, without a setting. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { clientPath } from '../../support/current-clients.ts';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 import { clientEnv, docker, mustDocker } from './docker.ts';
@@ -118,7 +120,7 @@ export function buildxBuilds(): void {
   );
   it('a failed step → its line; several platforms → the command for a real BuildKit', failures);
   it('compose build: services that build on another → their images', compose);
-  it('bake, then compose up --build → each leaves its image on the node', bakeAndUp);
+  it('bake, then compose up --build → each leaves its image on the node', long, bakeAndUp);
   it(
     'Ctrl-C → the step ends and leaves nothing; builder prune → an empty cache',
     interruptAndPrune,

@@ -1,7 +1,9 @@
 /** All tests with the current docker client, Compose and buildx, in one lab. */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { skipWithoutClients } from '../../support/current-clients.ts';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { currentApi } from './api.ts';
 import { buildxBuilds } from './builds.ts';
@@ -25,6 +27,6 @@ describe('current clients', { skip: skipWithoutClients }, () => {
 
   describe('the API of Docker 29', currentApi);
   describe('builds through buildx', buildxBuilds);
-  describe('Dockerfiles', dockerfiles);
-  describe('build contexts', contexts);
+  describe('Dockerfiles', long, dockerfiles);
+  describe('build contexts', long, contexts);
 });

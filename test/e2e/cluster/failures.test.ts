@@ -2,11 +2,13 @@
  * Failures of daemons, hosts and links. Recovery times are printed but not checked, because
  * machines differ.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { mustRun } from '../support/command.ts';
 import { Lab, type TaskJson } from '../support/lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { interruptedDeploy } from './interrupted-deploy.ts';
 import { interruptedSessions } from './interrupted-sessions.ts';
@@ -77,7 +79,7 @@ function survivor(dead: string): string {
 
 describe('failures', () => {
   interruptedDeploy(lab);
-  describe('sessions', () => interruptedSessions(lab));
+  describe('sessions', long, () => interruptedSessions(lab));
 
   test('leader: daemon killed → another manager accepts writes, containers kept', async (t) => {
     const tasks = await create('m1', 'steady', 5);
@@ -107,27 +109,31 @@ describe('failures', () => {
     await lab.awaitRunning('m1', 'kept', 5, deadlineMs);
   });
 
-  test('worker: daemon stopped on purpose → node disconnected, tasks stay on it', async (t) => {
-    const tasks = await create('m1', 'waiting', 5);
-    const before = await runningOn('w1');
-    await lab.lab('stop', 'w1');
-    const status = () => statusOf('w1');
-    assert.equal((await status())?.State, 'disconnected');
-    assert.match((await status())?.Message ?? '', /^its daemon restarts: expected back by /);
-    // Longer than the managers need to notice a dead node.
-    await setTimeout(5_000);
-    assert.equal((await status())?.State, 'disconnected');
-    const began = performance.now();
-    await lab.lab('start', 'w1');
-    await waitFor('an answer of the daemon', deadlineMs, () => lab.get('w1', '/info'));
-    t.diagnostic(
-      `daemon started → /info answered after ${Math.round(performance.now() - began)} ms`,
-    );
-    await allReady('m1');
-    assert.deepEqual(await runningOn('w1'), before);
-    const later = await lab.awaitRunning('m1', 'waiting', 5, deadlineMs);
-    assert.deepEqual(containerIds(later), containerIds(tasks), 'no container was replaced');
-  });
+  test(
+    'worker: daemon stopped on purpose → node disconnected, tasks stay on it',
+    long,
+    async (t) => {
+      const tasks = await create('m1', 'waiting', 5);
+      const before = await runningOn('w1');
+      await lab.lab('stop', 'w1');
+      const status = () => statusOf('w1');
+      assert.equal((await status())?.State, 'disconnected');
+      assert.match((await status())?.Message ?? '', /^its daemon restarts: expected back by /);
+      // Longer than the managers need to notice a dead node.
+      await setTimeout(5_000);
+      assert.equal((await status())?.State, 'disconnected');
+      const began = performance.now();
+      await lab.lab('start', 'w1');
+      await waitFor('an answer of the daemon', deadlineMs, () => lab.get('w1', '/info'));
+      t.diagnostic(
+        `daemon started → /info answered after ${Math.round(performance.now() - began)} ms`,
+      );
+      await allReady('m1');
+      assert.deepEqual(await runningOn('w1'), before);
+      const later = await lab.awaitRunning('m1', 'waiting', 5, deadlineMs);
+      assert.deepEqual(containerIds(later), containerIds(tasks), 'no container was replaced');
+    },
+  );
 
   test('docker.sock in a container: daemon restarts → requests wait and succeed', async () => {
     const client = (await mustRun('sh', ['-c', 'readlink -f "$(command -v docker)"'])).trim();
@@ -151,37 +157,41 @@ describe('failures', () => {
     await allReady('m1');
   });
 
-  test('worker: cut off → tasks that can move are replaced, the others keep their process', async (t) => {
-    const tasks = await create('m1', 'moved', 5);
-    const pin = ['--constraint', 'node.hostname==w1'];
-    const [db] = await create('m1', 'db', 1, ...pin, '--mount', 'src=db-data,dst=/data');
-    await lab.mustDocker('m1', 'service', 'update', '-d', '--constraint-rm', pin[1] ?? '', 'db');
-    const [dbId = ''] = containerIds(db === undefined ? [] : [db]);
-    const process = () => lab.mustDocker('w1', 'inspect', '-f', '{{.State.Pid}}', dbId);
-    const pid = await process();
-    const lost = tasks.filter((task) => task.NodeID === db?.NodeID);
-    assert.ok(lost.length > 0, 'w1 has tasks to lose');
-    const began = performance.now();
-    await lab.lab('partition', 'w1');
-    try {
-      await waitFor('the tasks of w1 run elsewhere', deadlineMs, async () => {
-        const running = await lab.awaitRunning('m1', 'moved', 5, 0);
-        return running.every((task) => task.NodeID !== db?.NodeID);
+  test(
+    'worker: cut off → tasks that can move are replaced, the others keep their process',
+    long,
+    async (t) => {
+      const tasks = await create('m1', 'moved', 5);
+      const pin = ['--constraint', 'node.hostname==w1'];
+      const [db] = await create('m1', 'db', 1, ...pin, '--mount', 'src=db-data,dst=/data');
+      await lab.mustDocker('m1', 'service', 'update', '-d', '--constraint-rm', pin[1] ?? '', 'db');
+      const [dbId = ''] = containerIds(db === undefined ? [] : [db]);
+      const process = () => lab.mustDocker('w1', 'inspect', '-f', '{{.State.Pid}}', dbId);
+      const pid = await process();
+      const lost = tasks.filter((task) => task.NodeID === db?.NodeID);
+      assert.ok(lost.length > 0, 'w1 has tasks to lose');
+      const began = performance.now();
+      await lab.lab('partition', 'w1');
+      try {
+        await waitFor('the tasks of w1 run elsewhere', deadlineMs, async () => {
+          const running = await lab.awaitRunning('m1', 'moved', 5, 0);
+          return running.every((task) => task.NodeID !== db?.NodeID);
+        });
+        const tookMs = Math.round(performance.now() - began);
+        t.diagnostic(`worker cut off → its tasks run elsewhere after ${tookMs} ms`);
+      } finally {
+        await lab.lab('heal');
+      }
+      await allReady('m1');
+      await waitFor('the superseded containers are gone', deadlineMs, async () => {
+        const running = await runningOn('w1');
+        return containerIds(lost).every((id) => !running.includes(id));
       });
-      const tookMs = Math.round(performance.now() - began);
-      t.diagnostic(`worker cut off → its tasks run elsewhere after ${tookMs} ms`);
-    } finally {
-      await lab.lab('heal');
-    }
-    await allReady('m1');
-    await waitFor('the superseded containers are gone', deadlineMs, async () => {
-      const running = await runningOn('w1');
-      return containerIds(lost).every((id) => !running.includes(id));
-    });
-    await lab.awaitRunning('m1', 'moved', 5, deadlineMs);
-    assert.deepEqual(containerIds(await lab.awaitRunning('m1', 'db', 1, deadlineMs)), [dbId]);
-    assert.equal(await process(), pid);
-  });
+      await lab.awaitRunning('m1', 'moved', 5, deadlineMs);
+      assert.deepEqual(containerIds(await lab.awaitRunning('m1', 'db', 1, deadlineMs)), [dbId]);
+      assert.equal(await process(), pid);
+    },
+  );
 
   test('worker: power cut → tasks replaced; after power-on ready, no leftovers', async (t) => {
     await create('m1', 'powered', 5);
@@ -244,7 +254,7 @@ describe('failures', () => {
     assert.ok(!names.some((service) => service.Spec.Name === 'lost'));
   });
 
-  test('all daemons killed at once → same cluster, services and containers', async () => {
+  test('all daemons killed at once → same cluster, services and containers', long, async () => {
     await create('m1', 'survivor', 5);
     const services = await lab.get<readonly { ID: string }[]>('m1', '/services');
     const before = await Promise.all(hosts.map(runningOn));

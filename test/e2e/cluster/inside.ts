@@ -9,6 +9,7 @@ import { after, test } from 'node:test';
 import { seededRandom } from '#lib/random';
 import { mustRun, run } from '../support/command.ts';
 import { lab } from '../support/large-lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 
 const deadlineMs = 60_000;
@@ -125,7 +126,7 @@ export function insideContainers(): void {
     await docker('rmi marked:1');
   });
 
-  test('a few MB in both directions → unchanged, also in tasks of other nodes', async () => {
+  test('a few MB in both directions → unchanged, also in tasks of other nodes', long, async () => {
     const folder = await mkdtemp(join(tmpdir(), 'shoal-bytes-'));
     const file = join(folder, 'bytes');
     await writeFile(file, seededRandom(1).bytes(4_000_000));

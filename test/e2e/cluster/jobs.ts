@@ -1,6 +1,8 @@
 /** Jobs with the stock docker client: its commands wait until the job has completed. */
+
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 
 const create = ['service', 'create', '--restart-delay', '1s', '--name'];
@@ -27,7 +29,7 @@ export function jobs(): void {
     assert.equal(await counts('five'), '0/2 (5/5 completed)');
   });
 
-  test('update --force and scale → the job runs again', async () => {
+  test('update --force and scale → the job runs again', long, async () => {
     assert.match(await lab.mustDocker('m1', 'service', 'update', '--force', 'five'), /complete/);
     assert.equal((await states('five')).length, 10);
     await lab.mustDocker('m1', 'service', 'scale', 'five=2');

@@ -1,4 +1,5 @@
 /** Limits of what a node may do with its certificate, and a manager with a full disk. */
+
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { before, test } from 'node:test';
 import { build, stop } from 'esbuild';
 import { bundleOptions } from '#infra/bundle-options';
 import { lab } from '../support/large-lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 
 const deadlineMs = 60_000;
@@ -108,53 +110,57 @@ export function limitsOfTrust(): void {
     await lab.mustDocker('m1', 'service', 'rm', 's');
   });
 
-  test('leader: disk full → steps down with an error, no acknowledged write lost', async () => {
-    const leader = await lab.leader('m1');
-    hostWithMount = leader;
-    const other = leader === 'm1' ? 'm2' : 'm1';
-    const raft = lab.path(leader, 'data', 'swarm', 'raft');
-    await lab.lab('stop', leader);
-    // Move the Raft folder to a small file system that is almost full.
-    const move = `cp -a ${raft} ${raft}.copy && mount -t tmpfs -o size=80m none ${raft} && cp -a ${raft}.copy/. ${raft}/`;
-    assert.equal((await lab.exec(leader, 'sh', '-c', move)).code, 0);
-    await lab.lab('start', leader);
-    await waitFor(`${leader} is back`, deadlineMs, async () => {
-      const nodes = await lab.nodes(other);
-      return nodes.every((node) => node.Status.State === 'ready');
-    });
-    await lab.exec(leader, 'sh', '-c', `dd if=/dev/zero of=${raft}/ballast bs=1M; true`);
-    const accepted: string[] = [];
-    const write = async (name: string): Promise<void> => {
-      const body = {
-        Name: name,
-        Labels: { filler: 'x'.repeat(100_000) },
-        TaskTemplate: { ContainerSpec: { Image: 'whoami:1' } },
-        Mode: { Replicated: { Replicas: 0 } },
+  test(
+    'leader: disk full → steps down with an error, no acknowledged write lost',
+    long,
+    async () => {
+      const leader = await lab.leader('m1');
+      hostWithMount = leader;
+      const other = leader === 'm1' ? 'm2' : 'm1';
+      const raft = lab.path(leader, 'data', 'swarm', 'raft');
+      await lab.lab('stop', leader);
+      // Move the Raft folder to a small file system that is almost full.
+      const move = `cp -a ${raft} ${raft}.copy && mount -t tmpfs -o size=80m none ${raft} && cp -a ${raft}.copy/. ${raft}/`;
+      assert.equal((await lab.exec(leader, 'sh', '-c', move)).code, 0);
+      await lab.lab('start', leader);
+      await waitFor(`${leader} is back`, deadlineMs, async () => {
+        const nodes = await lab.nodes(other);
+        return nodes.every((node) => node.Status.State === 'ready');
+      });
+      await lab.exec(leader, 'sh', '-c', `dd if=/dev/zero of=${raft}/ballast bs=1M; true`);
+      const accepted: string[] = [];
+      const write = async (name: string): Promise<void> => {
+        const body = {
+          Name: name,
+          Labels: { filler: 'x'.repeat(100_000) },
+          TaskTemplate: { ContainerSpec: { Image: 'whoami:1' } },
+          Mode: { Replicated: { Replicas: 0 } },
+        };
+        const { status } = await lab.http(other, 'POST', '/services/create', body);
+        if (status === 201) accepted.push(name);
       };
-      const { status } = await lab.http(other, 'POST', '/services/create', body);
-      if (status === 201) accepted.push(name);
-    };
-    await waitFor(`${leader} says that its disk is full`, deadlineMs, async () => {
-      await write(`filler-${accepted.length}-${performance.now().toFixed(0)}`);
-      const { Swarm } = await lab.get<{ Swarm: { Error: string } }>(leader, '/info');
-      return /disk|space|ENOSPC/i.test(Swarm.Error);
-    });
-    assert.equal((await lab.http(leader, 'GET', '/_ping')).status, 200);
-    await write('after-the-failure');
-    assert.equal(accepted.at(-1), 'after-the-failure');
-    const services = await lab.get<readonly { Spec: { Name: string } }[]>(other, '/services');
-    const names = new Set(services.map((service) => service.Spec.Name));
-    assert.deepEqual(
-      accepted.filter((name) => !names.has(name)),
-      [],
-    );
-    await lab.exec(leader, 'rm', `${raft}/ballast`);
-    await waitFor(`${leader} takes part again`, deadlineMs, async () => {
-      const nodes = await lab.nodes(other);
-      const own = nodes.find((node) => node.Description.Hostname === leader);
-      return own?.ManagerStatus?.Reachability === 'reachable' && own.Status.State === 'ready';
-    });
-  });
+      await waitFor(`${leader} says that its disk is full`, deadlineMs, async () => {
+        await write(`filler-${accepted.length}-${performance.now().toFixed(0)}`);
+        const { Swarm } = await lab.get<{ Swarm: { Error: string } }>(leader, '/info');
+        return /disk|space|ENOSPC/i.test(Swarm.Error);
+      });
+      assert.equal((await lab.http(leader, 'GET', '/_ping')).status, 200);
+      await write('after-the-failure');
+      assert.equal(accepted.at(-1), 'after-the-failure');
+      const services = await lab.get<readonly { Spec: { Name: string } }[]>(other, '/services');
+      const names = new Set(services.map((service) => service.Spec.Name));
+      assert.deepEqual(
+        accepted.filter((name) => !names.has(name)),
+        [],
+      );
+      await lab.exec(leader, 'rm', `${raft}/ballast`);
+      await waitFor(`${leader} takes part again`, deadlineMs, async () => {
+        const nodes = await lab.nodes(other);
+        const own = nodes.find((node) => node.Description.Hostname === leader);
+        return own?.ManagerStatus?.Reachability === 'reachable' && own.Status.State === 'ready';
+      });
+    },
+  );
 
   test('manager: demoted → its old certificate is refused for RPCs of managers', async () => {
     const former = hostWithMount;

@@ -1,9 +1,11 @@
 /** Secrets as variables and HTTP health checks, which stack files of both clients can have. */
+
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { run } from '../support/command.ts';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -114,17 +116,21 @@ export function secretVariables(): void {
     assert.match(stderr, /GET :81\/: connection refused: nothing listens on port 81/);
   });
 
-  test('labels through docker stack deploy → both work, also after a restart of the daemon', async () => {
-    await lab.mustDocker('m1', 'stack', 'deploy', '-c', await fileWith(stackFile), 'labels');
-    const id = await containerOf('labels_web');
-    await lab.lab('stop', 'w1');
-    await lab.lab('start', 'w1');
-    await waitFor('w1 answers', 60_000, () => lab.containers('w1'));
-    await lab.mustDocker('w1', 'exec', id, 'sh', '-c', 'rm /tmp/$A');
-    await waitFor('the task fails with the status', 60_000, async () =>
-      (await lab.tasks('m1', 'labels_web')).some(({ Status }) =>
-        Status.Err?.endsWith('GET :81/A=1: status 404 Not Found'),
-      ),
-    );
-  });
+  test(
+    'labels through docker stack deploy → both work, also after a restart of the daemon',
+    long,
+    async () => {
+      await lab.mustDocker('m1', 'stack', 'deploy', '-c', await fileWith(stackFile), 'labels');
+      const id = await containerOf('labels_web');
+      await lab.lab('stop', 'w1');
+      await lab.lab('start', 'w1');
+      await waitFor('w1 answers', 60_000, () => lab.containers('w1'));
+      await lab.mustDocker('w1', 'exec', id, 'sh', '-c', 'rm /tmp/$A');
+      await waitFor('the task fails with the status', 60_000, async () =>
+        (await lab.tasks('m1', 'labels_web')).some(({ Status }) =>
+          Status.Err?.endsWith('GET :81/A=1: status 404 Not Found'),
+        ),
+      );
+    },
+  );
 }

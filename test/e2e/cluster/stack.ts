@@ -1,10 +1,12 @@
 /** A whole application, deployed by `docker stack deploy`. */
+
 import assert from 'node:assert/strict';
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { run } from '../support/command.ts';
 import type { TaskJson } from '../support/lab.ts';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -115,7 +117,7 @@ export function stack(): void {
     });
   });
 
-  test('shoal stack deploy: a migration fails → exit 1, also when repeated', async (t) => {
+  test('shoal stack deploy: a migration fails → exit 1, also when repeated', long, async (t) => {
     const file = join(folder, 'broken.yml');
     const migrate = {
       image: 'whoami:1',

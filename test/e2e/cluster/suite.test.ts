@@ -1,10 +1,12 @@
 /** All tests that need three managers and a worker, in one lab. */
+
 import { after, before, describe } from 'node:test';
 import { builds } from '../build/builds.ts';
 import { otherAddresses } from '../membership/address.ts';
 import { networkConnect } from '../network/connect.ts';
 import { dockerRun } from '../network/run.ts';
 import { lab } from '../support/large-lab.ts';
+import { long } from '../support/long.ts';
 import { commands } from './commands.ts';
 import { insideContainers } from './inside.ts';
 import { limitsOfTrust } from './limits-of-trust.ts';
@@ -25,7 +27,7 @@ describe('three managers and a worker', () => {
   describe('inside containers', insideContainers);
   describe('volumes', volumes);
   describe('builds', builds);
-  describe('another address', otherAddresses);
+  describe('another address', long, otherAddresses);
   // Last, because it demotes a manager.
   describe('limits of trust', limitsOfTrust);
 });

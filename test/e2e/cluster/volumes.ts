@@ -1,9 +1,11 @@
 /** Volumes with options, tasks that return to the node with their data, and backups. */
+
 import assert from 'node:assert/strict';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { lab } from '../support/large-lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 
 const deadlineMs = 60_000;
@@ -111,49 +113,54 @@ export function volumes(): void {
     await lab.mustDocker('m3', 'volume', 'rm', 'copy');
   });
 
-  test('a damaged record and a scale to 0 → the data is found; the volume removed → a note', async () => {
-    const m1 = (...args: readonly string[]): Promise<string> => lab.mustDocker('m1', ...args);
-    const constraint = 'node.hostname==w1';
-    const scale = async (replicas: number): Promise<void> => {
-      await m1('service', 'scale', '-d', `kept=${replicas}`);
-      if (replicas > 0) await lab.awaitRunning('m1', 'kept', replicas, deadlineMs);
-      else
-        await waitFor(
-          'no task',
-          deadlineMs,
-          async () => (await lab.tasks('m1', 'kept')).length === 0,
-        );
-    };
-    await m1(
-      ...['service', 'create', '-d', '--name', 'kept', '--constraint', constraint, ...stopFast],
-      ...['--mount', 'type=volume,source=rows,target=/d'],
-      ...['busybox', 'sh', '-c', 'echo row >>/d/rows; sleep 100000'],
-    );
-    const folder = join(lab.path('w1', 'data'), 'volumes', 'rows');
-    const hasRows = (count: number): Promise<unknown> =>
-      waitFor(
-        `${count} rows`,
-        deadlineMs,
-        async () => (await readFile(join(folder, '_data/rows'), 'utf8')) === 'row\n'.repeat(count),
+  test(
+    'a damaged record and a scale to 0 → the data is found; the volume removed → a note',
+    long,
+    async () => {
+      const m1 = (...args: readonly string[]): Promise<string> => lab.mustDocker('m1', ...args);
+      const constraint = 'node.hostname==w1';
+      const scale = async (replicas: number): Promise<void> => {
+        await m1('service', 'scale', '-d', `kept=${replicas}`);
+        if (replicas > 0) await lab.awaitRunning('m1', 'kept', replicas, deadlineMs);
+        else
+          await waitFor(
+            'no task',
+            deadlineMs,
+            async () => (await lab.tasks('m1', 'kept')).length === 0,
+          );
+      };
+      await m1(
+        ...['service', 'create', '-d', '--name', 'kept', '--constraint', constraint, ...stopFast],
+        ...['--mount', 'type=volume,source=rows,target=/d'],
+        ...['busybox', 'sh', '-c', 'echo row >>/d/rows; sleep 100000'],
       );
-    await hasRows(1);
-    await scale(0);
-    await m1('service', 'update', '-d', '--constraint-rm', constraint, 'kept');
-    await writeFile(join(folder, 'volume.json'), '');
-    assert.match(await w1('volume', 'inspect', 'rows'), /volume rows is damaged/);
-    assert.match(await w1('info', '--format', '{{.Warnings}}'), /volume rows is damaged/);
-    await scale(1);
-    await hasRows(2);
+      const folder = join(lab.path('w1', 'data'), 'volumes', 'rows');
+      const hasRows = (count: number): Promise<unknown> =>
+        waitFor(
+          `${count} rows`,
+          deadlineMs,
+          async () =>
+            (await readFile(join(folder, '_data/rows'), 'utf8')) === 'row\n'.repeat(count),
+        );
+      await hasRows(1);
+      await scale(0);
+      await m1('service', 'update', '-d', '--constraint-rm', constraint, 'kept');
+      await writeFile(join(folder, 'volume.json'), '');
+      assert.match(await w1('volume', 'inspect', 'rows'), /volume rows is damaged/);
+      assert.match(await w1('info', '--format', '{{.Warnings}}'), /volume rows is damaged/);
+      await scale(1);
+      await hasRows(2);
 
-    await scale(0);
-    await waitFor('removed', deadlineMs, () => w1('volume', 'rm', 'rows'));
-    await scale(1);
-    const note = /starts with an empty volume "rows": its data was removed from node w1/;
-    assert.match(await m1('service', 'ps', '--no-trunc', 'kept'), note);
-    // The client rounds `--until` down to a second.
-    await waitFor('the event', deadlineMs, async () =>
-      note.test(await m1('events', '--since', '10m', '--until', '0s', '-f', 'event=reset')),
-    );
-    await m1('service', 'rm', 'kept');
-  });
+      await scale(0);
+      await waitFor('removed', deadlineMs, () => w1('volume', 'rm', 'rows'));
+      await scale(1);
+      const note = /starts with an empty volume "rows": its data was removed from node w1/;
+      assert.match(await m1('service', 'ps', '--no-trunc', 'kept'), note);
+      // The client rounds `--until` down to a second.
+      await waitFor('the event', deadlineMs, async () =>
+        note.test(await m1('events', '--since', '10m', '--until', '0s', '-f', 'event=reset')),
+      );
+      await m1('service', 'rm', 'kept');
+    },
+  );
 }

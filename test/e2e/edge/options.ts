@@ -1,10 +1,12 @@
 /** Protections and affinity of routes in a swarm: secrets, a real login service, releases, reboots. */
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { clientPath, skipWithoutClients } from '../../support/current-clients.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { type Answer, type Ask, ask, echo, Load } from './client.ts';
 import { mounts, switchAddress } from './edge-lab.ts';
@@ -160,6 +162,7 @@ export function optionTests(): void {
   );
   test(
     'affinity: a release → a visitor has one task on all nodes; a preview needs the password',
+    long,
     keepsSides,
   );
   test(

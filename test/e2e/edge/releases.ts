@@ -1,6 +1,8 @@
 /** Canary and blue-green releases, with real traffic. */
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { type Ask, echo, Load } from './client.ts';
 import { publishedPort } from './edge-lab.ts';
@@ -106,7 +108,11 @@ export function releaseTests(): void {
     await shown('events --since 10m --until 0s --filter service=web', /abort/);
   });
 
-  test('a canary hangs on every second request → aborted, with the figures', abortsHangingCanary);
+  test(
+    'a canary hangs on every second request → aborted, with the figures',
+    long,
+    abortsHangingCanary,
+  );
 
   test('blue-green → no request reaches the new tasks before promote, and none fails', async (t) => {
     const load = new Load(await postingClients(host));

@@ -1,4 +1,5 @@
 /** Routes with the swarm's own certificates: protocols, refusals, and changes under load. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -7,6 +8,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import * as tls from 'node:tls';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { ask, echo, Load, openWebSocket, ping } from './client.ts';
 import { switchAddress } from './edge-lab.ts';
@@ -78,20 +80,29 @@ export function routeTests(): void {
     assert.deepEqual([body, trailers['grpc-status']], ['hi', '0']);
   });
 
-  test('a port is unpublished, a name added, the node full → the routes serve; a closed port → refused', async (t) => {
-    const { NCPU } = await lab.get<{ NCPU: number }>('m2', '/info');
-    const full = `--constraint node.hostname==m2 --reserve-cpu ${NCPU / 2 + 0.1}`;
-    await lab.createApp('big', `--route big.internal -p 8080:8080 ${full}`);
-    t.after(() => lab.docker('m1', 'service', 'rm', 'big'));
-    const update = ['service', 'update', '-d', 'big'];
-    await lab.mustDocker('m1', ...update, '--publish-rm', '8080');
-    await lab.mustShoal('m1', 'service update -d --route-add www.big.internal big');
-    for (const host of ['www.big.internal', 'big.internal']) await served('w1', host);
-    const closed = await lab.docker('m1', ...update, '--label-add', 'shoal.route=big.internal:81');
-    assert.match(closed.stderr, /does not listen on port 81: it listens on 8080/);
-    await lab.mustShoal('m1', 'service update --env-add VERSION=2 big');
-    await shown('service inspect big', /update completed; old tasks were stopped first/);
-  });
+  test(
+    'a port is unpublished, a name added, the node full → the routes serve; a closed port → refused',
+    long,
+    async (t) => {
+      const { NCPU } = await lab.get<{ NCPU: number }>('m2', '/info');
+      const full = `--constraint node.hostname==m2 --reserve-cpu ${NCPU / 2 + 0.1}`;
+      await lab.createApp('big', `--route big.internal -p 8080:8080 ${full}`);
+      t.after(() => lab.docker('m1', 'service', 'rm', 'big'));
+      const update = ['service', 'update', '-d', 'big'];
+      await lab.mustDocker('m1', ...update, '--publish-rm', '8080');
+      await lab.mustShoal('m1', 'service update -d --route-add www.big.internal big');
+      for (const host of ['www.big.internal', 'big.internal']) await served('w1', host);
+      const closed = await lab.docker(
+        'm1',
+        ...update,
+        '--label-add',
+        'shoal.route=big.internal:81',
+      );
+      assert.match(closed.stderr, /does not listen on port 81: it listens on 8080/);
+      await lab.mustShoal('m1', 'service update --env-add VERSION=2 big');
+      await shown('service inspect big', /update completed; old tasks were stopped first/);
+    },
+  );
 
   test('a bad name, or the host of another stack → refused with the cause', async () => {
     const update = ['service', 'update', '-d', '--label-add'];
@@ -104,7 +115,7 @@ export function routeTests(): void {
     assert.match((await lab.docker('m1', ...deploy)).stderr, /shop\.internal.*belongs to/);
   });
 
-  test('a host moves to another stack and back, under load → no POST fails', async (t) => {
+  test('a host moves to another stack and back, under load → no POST fails', long, async (t) => {
     const stack = '--label com.docker.stack.namespace=next';
     await lab.createApp('next_shop', `${stack} -e VERSION=next --constraint node.hostname==m3`);
     t.after(() => lab.docker('m1', 'service', 'rm', 'next_shop'));

@@ -1,10 +1,12 @@
 /** The commands of docs/guides/traefik.md, with a real Traefik and certificates from pebble. */
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { clientPath } from '../../support/current-clients.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { type Ask, type Echo, echo, openWebSocket } from './client.ts';
 import { libraries, switchAddress } from './edge-lab.ts';
@@ -148,12 +150,16 @@ export function traefikTests(): void {
   });
   after(() => lab.shoal('m1', 'service', 'rm', 'proxy_traefik', ...sites.map((it) => `${it}_web`)));
 
-  test('Traefik with host ports and variables → goes behind the edge, and back', async (t) => {
-    const output = await putBehindEdge(t, 'host');
-    assert.match(output, /- TRAEFIK_ENTRYPOINTS_WEB_PROXYPROTOCOL_TRUSTEDIPS=169\.254/);
-    await lab.mustShoal('m1', /"shoal (service rollback .*)"/.exec(output)?.[1] ?? '');
-    await servedBy('traefik', 'shop');
-  });
+  test(
+    'Traefik with host ports and variables → goes behind the edge, and back',
+    long,
+    async (t) => {
+      const output = await putBehindEdge(t, 'host');
+      assert.match(output, /- TRAEFIK_ENTRYPOINTS_WEB_PROXYPROTOCOL_TRUSTEDIPS=169\.254/);
+      await lab.mustShoal('m1', /"shoal (service rollback .*)"/.exec(output)?.[1] ?? '');
+      await servedBy('traefik', 'shop');
+    },
+  );
 
   test('Traefik with ingress ports → goes behind the edge; its old stack file is refused', async (t) => {
     const output = await putBehindEdge(t, 'ingress');

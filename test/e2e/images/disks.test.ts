@@ -1,6 +1,8 @@
 /** Hosts with small disks of their own: a power cut, and a disk above the prune threshold. */
+
 import { after, before, describe } from 'node:test';
 import { registryFlags } from '../support/lab.ts';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { autoPrune } from './auto-prune.ts';
 import { powerCuts } from './power-cuts.ts';
@@ -13,6 +15,6 @@ describe('a manager and a worker with disks of their own', () => {
   });
   after(() => lab.down());
 
-  describe('power cuts', powerCuts);
+  describe('power cuts', long, powerCuts);
   describe('automatic prune', autoPrune);
 });

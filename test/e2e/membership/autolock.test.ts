@@ -2,12 +2,14 @@
  * Autolock with the docker client: what managers store on disk, which keys unlock them, what a
  * locked node still does, and a power cut of the whole swarm.
  */
+
 import assert from 'node:assert/strict';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { type CommandResult, run } from '../support/command.ts';
 import { Lab } from '../support/lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import {
   awaitManagerSocket,
@@ -216,7 +218,7 @@ describe('autolock', () => {
     await awaitManagerSocket(lab, 'm3');
   });
 
-  test('worker promoted → keys sealed; demoted → keys in clear', async () => {
+  test('worker promoted → keys sealed; demoted → keys in clear', long, async () => {
     const id = await idOf(lab, 'w1');
     await lab.mustDocker('m1', 'node', 'promote', id);
     await awaitManagerSocket(lab, 'w1');
@@ -240,7 +242,7 @@ describe('autolock', () => {
     await awaitWorkerSocket(lab, 'w1');
   });
 
-  test('locked node: leave --force without a key → left, can join again', async () => {
+  test('locked node: leave --force without a key → left, can join again', long, async () => {
     const former = await idOf(lab, 'm3');
     const runsOne = async () => (await runningOn('m3')).length === 1;
     await waitFor('m3 has its task again', deadlineMs, runsOne);
@@ -283,7 +285,7 @@ describe('autolock', () => {
     await awaitManagerSocket(lab, 'w1');
   });
 
-  test('backup of a locked swarm → restored locked, with the same unlock key', async () => {
+  test('backup of a locked swarm → restored locked, with the same unlock key', long, async () => {
     const file = join(lab.directory, 'locked.backup');
     const passphrase = join(lab.directory, 'passphrase');
     await writeFile(passphrase, 'a passphrase of a test\n');
@@ -303,7 +305,7 @@ describe('autolock', () => {
     await awaitManagerSocket(lab, 'w1');
   });
 
-  test('swarm init interrupted early → node inactive, init works again', async () => {
+  test('swarm init interrupted early → node inactive, init works again', long, async () => {
     await lab.lab('kill', 'w1');
     const swarm = lab.path('w1', 'data', 'swarm');
     await rm(join(swarm, 'state.json'));

@@ -2,9 +2,11 @@
  * A worker leaves and joins again at every stage of its work: just joined, while tasks are
  * prepared, with running tasks.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { bareLab as lab, leaveAll } from '../support/bare-lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { deadlineMs, idOf, joinSwarm } from './swarm.ts';
 
@@ -24,50 +26,54 @@ export function leaving(): void {
   });
   after(leaveAll);
 
-  test('worker: leaves and joins repeatedly → accepted each time, runs tasks again', async (t) => {
-    const docker = (...args: readonly string[]) => lab.mustDocker('m1', ...args);
-    await docker('network', 'create', '-d', 'overlay', '--opt', 'encrypted', 'secret');
-    const common = ['--stop-grace-period', '1s', '--restart-delay', '100ms'];
-    const everywhere = ['--mode', 'global', '--network', 'secret', '-p', '8080:80', ...common];
-    await docker('service', 'create', '-d', '--name', 'everywhere', ...everywhere, 'whoami:1');
-    await docker(
-      'service',
-      'create',
-      '-d',
-      '--name',
-      'some',
-      '--replicas',
-      '4',
-      ...common,
-      'whoami:1',
-    );
-    for (let round = 1; round <= rounds; round++) {
-      for (const [when, states] of stages) {
-        const id = await idOf(lab, 'w1');
-        await waitFor(
-          `a task of w1 in ${states.join(', ') || 'any state'}`,
-          deadlineMs,
-          async () => {
-            if (states.length === 0) return true;
-            const tasks = [
-              ...(await lab.tasks('m1', 'everywhere')),
-              ...(await lab.tasks('m1', 'some')),
-            ];
-            return tasks.some(
-              ({ NodeID, Status }) => NodeID === id && states.includes(Status.State),
-            );
-          },
-        );
-        t.diagnostic(`round ${round}, ${when}`);
-        await lab.mustDocker('w1', 'swarm', 'leave');
-        assert.deepEqual(await lab.containers('w1'), [], 'nothing of the swarm is left');
-        await docker('node', 'rm', '--force', id);
-        await joinSwarm(lab, 'w1', 'worker', 'm1');
+  test(
+    'worker: leaves and joins repeatedly → accepted each time, runs tasks again',
+    long,
+    async (t) => {
+      const docker = (...args: readonly string[]) => lab.mustDocker('m1', ...args);
+      await docker('network', 'create', '-d', 'overlay', '--opt', 'encrypted', 'secret');
+      const common = ['--stop-grace-period', '1s', '--restart-delay', '100ms'];
+      const everywhere = ['--mode', 'global', '--network', 'secret', '-p', '8080:80', ...common];
+      await docker('service', 'create', '-d', '--name', 'everywhere', ...everywhere, 'whoami:1');
+      await docker(
+        'service',
+        'create',
+        '-d',
+        '--name',
+        'some',
+        '--replicas',
+        '4',
+        ...common,
+        'whoami:1',
+      );
+      for (let round = 1; round <= rounds; round++) {
+        for (const [when, states] of stages) {
+          const id = await idOf(lab, 'w1');
+          await waitFor(
+            `a task of w1 in ${states.join(', ') || 'any state'}`,
+            deadlineMs,
+            async () => {
+              if (states.length === 0) return true;
+              const tasks = [
+                ...(await lab.tasks('m1', 'everywhere')),
+                ...(await lab.tasks('m1', 'some')),
+              ];
+              return tasks.some(
+                ({ NodeID, Status }) => NodeID === id && states.includes(Status.State),
+              );
+            },
+          );
+          t.diagnostic(`round ${round}, ${when}`);
+          await lab.mustDocker('w1', 'swarm', 'leave');
+          assert.deepEqual(await lab.containers('w1'), [], 'nothing of the swarm is left');
+          await docker('node', 'rm', '--force', id);
+          await joinSwarm(lab, 'w1', 'worker', 'm1');
+        }
       }
-    }
-    await lab.awaitRunning('m1', 'everywhere', 2, deadlineMs);
-    await lab.awaitRunning('m1', 'some', 4, deadlineMs);
-  });
+      await lab.awaitRunning('m1', 'everywhere', 2, deadlineMs);
+      await lab.awaitRunning('m1', 'some', 4, deadlineMs);
+    },
+  );
 
   test('all nodes leave → no link, rule or namespace of the swarm left', async () => {
     const left = async (host: string): Promise<string> => {
@@ -84,7 +90,7 @@ export function leaving(): void {
     }
   });
 
-  test('swarm on another port → the printed join command works', async () => {
+  test('swarm on another port → the printed join command works', long, async () => {
     const { address = '' } = (await lab.status()).find(({ host }) => host === 'm1') ?? {};
     const listen = ['--listen-addr', '0.0.0.0:15000'];
     await lab.mustDocker('m1', 'swarm', 'init', ...listen, '--advertise-addr', address);

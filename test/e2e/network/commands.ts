@@ -2,8 +2,10 @@
  * `docker network` with the stock client: output, error messages, services that move between
  * networks, and removal of a network while its last tasks stop.
  */
+
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 import { type Container, containersOf, inside, lookUp, mustInside } from './support.ts';
@@ -159,7 +161,7 @@ export function networkCommands(): void {
     await docker('network', 'rm', 'net');
   });
 
-  test('service moved to another network → names, aliases and addresses follow', async () => {
+  test('service moved to another network → names, aliases and addresses follow', long, async () => {
     for (const name of ['front', 'back', 'later']) await overlay(name);
     await createService(
       'probe',

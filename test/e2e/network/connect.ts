@@ -2,9 +2,11 @@
  * `docker network connect` on the node that runs the container: the attachment works at once,
  * survives crashes of daemons, and ends with `disconnect` or with the container.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { lab } from '../support/large-lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { type Container, containersOf, inside, lookUp, mustInside } from './support.ts';
 
@@ -103,27 +105,31 @@ export function networkConnect(): void {
     peer = await createService('peer', 'm2', 'extra');
   });
 
-  test('daemon of the node restarts, leader killed → no packet lost, names stay', async () => {
-    const pings = 120;
-    const traffic = inside(lab, peer, `ping -c ${pings} -i 0.1 -W 1 db`);
-    await lab.lab('stop', 'w1');
-    await lab.lab('start', 'w1');
-    const leader = await lab.leader('m1');
-    const other = hosts.find((host) => host !== leader && host !== 'w1') ?? '';
-    await lab.lab('kill', leader);
-    await waitFor('another leader', deadlineMs, async () => {
-      const now = await lab.leader(other);
-      return now !== leader;
-    });
-    const { stdout } = await traffic;
-    assert.match(stdout, new RegExp(`${pings} packets transmitted, ${pings} packets received`));
-    await lab.lab('start', leader);
-    await waitFor('the names under the new leader', deadlineMs, async () => {
-      const found = await lookUp(lab, peer, 'db');
-      return found.length === 1 && found[0] === '10.0.0.77';
-    });
-    assert.equal(await containerOf('w1', 'app'), container, 'the container was left alone');
-  });
+  test(
+    'daemon of the node restarts, leader killed → no packet lost, names stay',
+    long,
+    async () => {
+      const pings = 120;
+      const traffic = inside(lab, peer, `ping -c ${pings} -i 0.1 -W 1 db`);
+      await lab.lab('stop', 'w1');
+      await lab.lab('start', 'w1');
+      const leader = await lab.leader('m1');
+      const other = hosts.find((host) => host !== leader && host !== 'w1') ?? '';
+      await lab.lab('kill', leader);
+      await waitFor('another leader', deadlineMs, async () => {
+        const now = await lab.leader(other);
+        return now !== leader;
+      });
+      const { stdout } = await traffic;
+      assert.match(stdout, new RegExp(`${pings} packets transmitted, ${pings} packets received`));
+      await lab.lab('start', leader);
+      await waitFor('the names under the new leader', deadlineMs, async () => {
+        const found = await lookUp(lab, peer, 'db');
+        return found.length === 1 && found[0] === '10.0.0.77';
+      });
+      assert.equal(await containerOf('w1', 'app'), container, 'the container was left alone');
+    },
+  );
 
   test('disconnect → address and names removed, container runs on', async () => {
     await waitFor('the worker to have its session', deadlineMs, async () => {

@@ -2,10 +2,12 @@
  * An encrypted overlay on three hosts: the wire only shows WireGuard, clear packets are refused,
  * and crashes and repairs never leak a packet in the clear.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { must } from '#lib/assert';
 import { recordedPid } from '../support/lab-folder.ts';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 import {
@@ -306,45 +308,53 @@ export function encryptedNetworks(): void {
     await within.stop();
   });
 
-  test('rules, peers or addresses deleted → reported by network verify and repaired', async () => {
-    await on('m1', 'nft delete table inet shoal_wg');
-    const peer = await on('w2', `wg show ${link} allowed-ips | grep 169.254.2.1/32 | cut -f1`);
-    await on('w2', `wg set ${link} peer ${peer} remove; ip address flush dev ${link}`);
-    const expected = [
-      ['m1', /^repaired: missing nft table inet shoal_wg$/],
-      [
-        'w2',
-        /^repaired: missing WireGuard peer m1\nrepaired: missing address shoal-wg 169\.254\.2\.\d\/32/,
-      ],
-    ] as const;
-    const seen = await differences('secret');
-    for (const [host, words] of expected) assert.match(seen.get(host) ?? '', words);
-    await checkConnectivity();
-    await awaitVerified(lab);
-  });
+  test(
+    'rules, peers or addresses deleted → reported by network verify and repaired',
+    long,
+    async () => {
+      await on('m1', 'nft delete table inet shoal_wg');
+      const peer = await on('w2', `wg show ${link} allowed-ips | grep 169.254.2.1/32 | cut -f1`);
+      await on('w2', `wg set ${link} peer ${peer} remove; ip address flush dev ${link}`);
+      const expected = [
+        ['m1', /^repaired: missing nft table inet shoal_wg$/],
+        [
+          'w2',
+          /^repaired: missing WireGuard peer m1\nrepaired: missing address shoal-wg 169\.254\.2\.\d\/32/,
+        ],
+      ] as const;
+      const seen = await differences('secret');
+      for (const [host, words] of expected) assert.match(seen.get(host) ?? '', words);
+      await checkConnectivity();
+      await awaitVerified(lab);
+    },
+  );
 
-  test('all daemons killed and restarted → no request fails, wireguard-go keeps running', async (t) => {
-    const pids = await Promise.all(hosts.map(wireguardPid));
-    const traffic = startTraffic(lab, at(clients, 'w1'), `http://${at(web, 'm1').address}/`);
-    await Promise.all(hosts.map((host) => lab.lab('kill', host)));
-    const ping = `ping -c 10 -i 0.2 -W 2 ${at(web, 'w2').address}`;
-    await mustInside(lab, at(clients, 'w1'), ping);
-    await Promise.all(hosts.map((host) => lab.lab('start', host)));
-    await waitFor('the api of m1', deadlineMs, async () => {
-      return (await lab.http('m1', 'GET', '/services')).status === 200;
-    });
-    await waitFor('all nodes are ready', deadlineMs, async () => {
-      return (await lab.nodes('m1')).every(({ Status }) => Status.State === 'ready');
-    });
-    await awaitVerified(lab);
-    const outcomes = await traffic.stop();
-    t.diagnostic(JSON.stringify([...outcomes]));
-    assert.deepEqual([...outcomes.keys()], ['200 0'], JSON.stringify([...outcomes]));
-    assert.ok((outcomes.get('200 0') ?? 0) >= 20);
-    assert.deepEqual(await Promise.all(hosts.map(wireguardPid)), pids);
-  });
+  test(
+    'all daemons killed and restarted → no request fails, wireguard-go keeps running',
+    long,
+    async (t) => {
+      const pids = await Promise.all(hosts.map(wireguardPid));
+      const traffic = startTraffic(lab, at(clients, 'w1'), `http://${at(web, 'm1').address}/`);
+      await Promise.all(hosts.map((host) => lab.lab('kill', host)));
+      const ping = `ping -c 10 -i 0.2 -W 2 ${at(web, 'w2').address}`;
+      await mustInside(lab, at(clients, 'w1'), ping);
+      await Promise.all(hosts.map((host) => lab.lab('start', host)));
+      await waitFor('the api of m1', deadlineMs, async () => {
+        return (await lab.http('m1', 'GET', '/services')).status === 200;
+      });
+      await waitFor('all nodes are ready', deadlineMs, async () => {
+        return (await lab.nodes('m1')).every(({ Status }) => Status.State === 'ready');
+      });
+      await awaitVerified(lab);
+      const outcomes = await traffic.stop();
+      t.diagnostic(JSON.stringify([...outcomes]));
+      assert.deepEqual([...outcomes.keys()], ['200 0'], JSON.stringify([...outcomes]));
+      assert.ok((outcomes.get('200 0') ?? 0) >= 20);
+      assert.deepEqual(await Promise.all(hosts.map(wireguardPid)), pids);
+    },
+  );
 
-  test('wireguard-go killed → restarted, nothing sent in the clear', async (t) => {
+  test('wireguard-go killed → restarted, nothing sent in the clear', long, async (t) => {
     const before = await wireCounters();
     const pid = await wireguardPid('w1');
     await on('w1', `kill -9 ${pid}`);
@@ -363,27 +373,33 @@ export function encryptedNetworks(): void {
     assert.deepEqual([clear, port], [before.secret, before.encrypted_port]);
   });
 
-  test('interface and rules deleted while the daemon is down → nothing leaves the host', async () => {
-    await lab.lab('kill', 'w2');
-    await on('w2', `ip link delete ${link} && nft delete table inet shoal_wg`);
-    const before = await wireCounters();
-    const ping = `ping -c 5 -i 0.2 -W 1 ${at(web, 'm1').address}`;
-    assert.notEqual((await inside(lab, at(clients, 'w2'), ping)).code, 0);
-    const { secret: clear, encrypted_port: port } = await wireCounters();
-    assert.deepEqual([clear, port], [before.secret, before.encrypted_port]);
-    await lab.lab('start', 'w2');
-    await waitFor('the interface again', deadlineMs, () => on('w2', `wg show ${link} public-key`));
-    await waitFor('all nodes are ready', deadlineMs, async () => {
-      return (await lab.nodes('m1')).every(({ Status }) => Status.State === 'ready');
-    });
-    await waitFor('requests again', deadlineMs, async () => {
-      await checkConnectivity();
-      return true;
-    });
-    await awaitVerified(lab);
-  });
+  test(
+    'interface and rules deleted while the daemon is down → nothing leaves the host',
+    long,
+    async () => {
+      await lab.lab('kill', 'w2');
+      await on('w2', `ip link delete ${link} && nft delete table inet shoal_wg`);
+      const before = await wireCounters();
+      const ping = `ping -c 5 -i 0.2 -W 1 ${at(web, 'm1').address}`;
+      assert.notEqual((await inside(lab, at(clients, 'w2'), ping)).code, 0);
+      const { secret: clear, encrypted_port: port } = await wireCounters();
+      assert.deepEqual([clear, port], [before.secret, before.encrypted_port]);
+      await lab.lab('start', 'w2');
+      await waitFor('the interface again', deadlineMs, () =>
+        on('w2', `wg show ${link} public-key`),
+      );
+      await waitFor('all nodes are ready', deadlineMs, async () => {
+        return (await lab.nodes('m1')).every(({ Status }) => Status.State === 'ready');
+      });
+      await waitFor('requests again', deadlineMs, async () => {
+        await checkConnectivity();
+        return true;
+      });
+      await awaitVerified(lab);
+    },
+  );
 
-  test('WireGuard key of a node replaced → other nodes learn the new one', async () => {
+  test('WireGuard key of a node replaced → other nodes learn the new one', long, async () => {
     const key = await on('w2', `wg show ${link} public-key`);
     await lab.lab('stop', 'w2');
     await on('w2', `rm ${lab.path('w2', 'data', 'network', 'wireguard.key')}`);
@@ -410,7 +426,7 @@ export function encryptedNetworks(): void {
     assert.equal(mode, '600');
   });
 
-  test('network removed → no interface, process, socket or rule left', async () => {
+  test('network removed → no interface, process, socket or rule left', long, async () => {
     await docker('service', 'rm', 'web', 'client');
     await docker('network', 'rm', 'secret');
     for (const host of hosts) {
@@ -424,31 +440,35 @@ export function encryptedNetworks(): void {
     }
   });
 
-  test('node without WireGuard → gets no tasks on encrypted networks, reports why', async () => {
-    await lab.lab('stop', 'w2');
-    await on('w2', 'mount --bind /bin/false /usr/bin/wg');
-    await lab.lab('start', 'w2');
-    await waitFor('w2 says so', deadlineMs, async () => {
-      const text = await lab.mustDocker('m1', 'node', 'inspect', 'w2');
-      return text.includes('"overlay"') && !text.includes('overlay-encrypted');
-    });
-    const info = await lab.docker('w2', 'info');
-    assert.match(info.stdout + info.stderr, /Without WireGuard.*wireguard-tools/);
-    await docker('network', 'create', '-d', 'overlay', '--opt', 'encrypted', 'secret');
-    const fixed = ['service', 'create', '-d', '--name', 'bound', '--network', 'secret'];
-    const image = ['busybox', 'sleep', '100000'];
-    await docker(...fixed, '--constraint', 'node.hostname==w2', ...image);
-    const reason = await waitFor('a reason', deadlineMs, async () => {
-      const [task] = await lab.tasks('m1', 'bound');
-      return task?.Status.Err;
-    });
-    assert.match(reason, /^no suitable node \(.*encrypted networks not possible on 1 node/);
-    await docker('service', 'update', '-d', '--constraint-rm', 'node.hostname==w2', 'bound');
-    const [task] = await lab.awaitRunning('m1', 'bound', 1, deadlineMs);
-    const nodes = await lab.nodes('m1');
-    const host = nodes.find(({ ID }) => ID === task?.NodeID)?.Description.Hostname;
-    assert.ok(host === 'm1' || host === 'w1', host);
-  });
+  test(
+    'node without WireGuard → gets no tasks on encrypted networks, reports why',
+    long,
+    async () => {
+      await lab.lab('stop', 'w2');
+      await on('w2', 'mount --bind /bin/false /usr/bin/wg');
+      await lab.lab('start', 'w2');
+      await waitFor('w2 says so', deadlineMs, async () => {
+        const text = await lab.mustDocker('m1', 'node', 'inspect', 'w2');
+        return text.includes('"overlay"') && !text.includes('overlay-encrypted');
+      });
+      const info = await lab.docker('w2', 'info');
+      assert.match(info.stdout + info.stderr, /Without WireGuard.*wireguard-tools/);
+      await docker('network', 'create', '-d', 'overlay', '--opt', 'encrypted', 'secret');
+      const fixed = ['service', 'create', '-d', '--name', 'bound', '--network', 'secret'];
+      const image = ['busybox', 'sleep', '100000'];
+      await docker(...fixed, '--constraint', 'node.hostname==w2', ...image);
+      const reason = await waitFor('a reason', deadlineMs, async () => {
+        const [task] = await lab.tasks('m1', 'bound');
+        return task?.Status.Err;
+      });
+      assert.match(reason, /^no suitable node \(.*encrypted networks not possible on 1 node/);
+      await docker('service', 'update', '-d', '--constraint-rm', 'node.hostname==w2', 'bound');
+      const [task] = await lab.awaitRunning('m1', 'bound', 1, deadlineMs);
+      const nodes = await lab.nodes('m1');
+      const host = nodes.find(({ ID }) => ID === task?.NodeID)?.Description.Hostname;
+      assert.ok(host === 'm1' || host === 'w1', host);
+    },
+  );
 
   test('node leaves → no interface, process, rule or key left', async () => {
     await docker(

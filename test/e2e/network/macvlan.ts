@@ -2,8 +2,10 @@
  * Containers on the hosts' own LAN: managers assign the addresses, and hosts and containers reach
  * each other directly. Published ports and overlays also work.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 import {
@@ -199,83 +201,95 @@ export function macvlanNetworks(): void {
     }
   });
 
-  test('service on macvlan and overlay → both work, interfaces in the order of the spec', async () => {
-    await docker('network', 'create', '-d', 'overlay', 'back');
-    await docker(
-      ...['service', 'create', '-d', '--name', 'both', '--mode', 'global', ...fast, ...checked],
-      ...['--network', 'back', '--network', 'lan', 'whoami:1'],
-    );
-    await lab.awaitRunning('m1', 'both', hosts.length, deadlineMs);
-    const onLan = await lanContainersOf('both');
-    const onBack = await containersOf(lab, 'both', 'back');
-    const [first, second] = onLan;
-    assert.ok(first !== undefined && second !== undefined);
-    // The client sends networks in the order of their ids.
-    const { NetworksAttachments } = await lab.get<TaskAddresses>('m1', `/tasks/${first.taskId}`);
-    const order = NetworksAttachments.map(({ Network }) => Network.Spec.Name);
-    assert.deepEqual([...order].sort(), ['back', 'lan']);
-    const device = (name: string): string => `eth${order.indexOf(name)}`;
-    const shown = await net(first, `ip -o -4 address show dev ${device('lan')}`);
-    assert.match(shown, new RegExp(`inet ${first.address}/24 `));
-    const back = onBack.find(({ taskId }) => taskId === second.taskId)?.address ?? '';
-    for (const address of [second.address, back]) {
-      const answer = await fetchFrom(lab, first, `http://${address}/`);
-      assert.match(answer, /client: 10\./);
-    }
-    assert.match(await net(first, `ip route get ${back}`), new RegExp(`dev ${device('back')} `));
-    const out = await net(first, 'ip route get 192.0.2.1');
-    assert.match(out, new RegExp(`dev ${device('lan')} `));
-    // A container on both networks gets names from the first one by name, one on the LAN from the
-    // LAN.
-    await waitFor('names of both', deadlineMs, async () => {
-      assert.deepEqual(
-        await lookUp(lab, first, 'tasks.both'),
-        onBack.map(({ address }) => address).sort(),
+  test(
+    'service on macvlan and overlay → both work, interfaces in the order of the spec',
+    long,
+    async () => {
+      await docker('network', 'create', '-d', 'overlay', 'back');
+      await docker(
+        ...['service', 'create', '-d', '--name', 'both', '--mode', 'global', ...fast, ...checked],
+        ...['--network', 'back', '--network', 'lan', 'whoami:1'],
       );
-      assert.deepEqual(
-        await lookUp(lab, at('m1'), 'both'),
-        onLan.map(({ address }) => address).sort(),
-      );
-      return true;
-    });
-    await awaitVerified(lab);
-    await docker('service', 'rm', 'both');
-    await waitFor('its links are gone', deadlineMs, async () => {
-      for (const host of hosts) {
-        assert.equal((await lanLinks(host)).split('\n').length, 1, host);
+      await lab.awaitRunning('m1', 'both', hosts.length, deadlineMs);
+      const onLan = await lanContainersOf('both');
+      const onBack = await containersOf(lab, 'both', 'back');
+      const [first, second] = onLan;
+      assert.ok(first !== undefined && second !== undefined);
+      // The client sends networks in the order of their ids.
+      const { NetworksAttachments } = await lab.get<TaskAddresses>('m1', `/tasks/${first.taskId}`);
+      const order = NetworksAttachments.map(({ Network }) => Network.Spec.Name);
+      assert.deepEqual([...order].sort(), ['back', 'lan']);
+      const device = (name: string): string => `eth${order.indexOf(name)}`;
+      const shown = await net(first, `ip -o -4 address show dev ${device('lan')}`);
+      assert.match(shown, new RegExp(`inet ${first.address}/24 `));
+      const back = onBack.find(({ taskId }) => taskId === second.taskId)?.address ?? '';
+      for (const address of [second.address, back]) {
+        const answer = await fetchFrom(lab, first, `http://${address}/`);
+        assert.match(answer, /client: 10\./);
       }
-      return true;
-    });
-    await docker('network', 'rm', 'back');
-  });
+      assert.match(await net(first, `ip route get ${back}`), new RegExp(`dev ${device('back')} `));
+      const out = await net(first, 'ip route get 192.0.2.1');
+      assert.match(out, new RegExp(`dev ${device('lan')} `));
+      // A container on both networks gets names from the first one by name, one on the LAN from the
+      // LAN.
+      await waitFor('names of both', deadlineMs, async () => {
+        assert.deepEqual(
+          await lookUp(lab, first, 'tasks.both'),
+          onBack.map(({ address }) => address).sort(),
+        );
+        assert.deepEqual(
+          await lookUp(lab, at('m1'), 'both'),
+          onLan.map(({ address }) => address).sort(),
+        );
+        return true;
+      });
+      await awaitVerified(lab);
+      await docker('service', 'rm', 'both');
+      await waitFor('its links are gone', deadlineMs, async () => {
+        for (const host of hosts) {
+          assert.equal((await lanLinks(host)).split('\n').length, 1, host);
+        }
+        return true;
+      });
+      await docker('network', 'rm', 'back');
+    },
+  );
 
-  test('daemons killed and restarted → no request fails, kernel state unchanged', async () => {
-    await awaitVerified(lab);
-    const before = new Map<string, string>();
-    for (const container of web) {
-      before.set(container.host, await kernelState(lab, container.host));
-      before.set(`${container.host} link`, await net(container, 'ip -o link show eth0'));
-    }
-    const traffic = startTraffic(lab, 'w2', `http://${at('w1').address}/`);
-    for (const host of ['w1', 'm1']) await lab.lab('kill', host);
-    for (const host of ['w1', 'm1']) await lab.lab('start', host);
-    await waitFor('all nodes are ready', deadlineMs, async () => {
-      const nodes = await lab.nodes('m1');
-      assert.ok(nodes.every(({ Status }) => Status.State === 'ready'));
-      return true;
-    });
-    await awaitVerified(lab);
-    const outcomes = await traffic.stop();
-    assert.deepEqual([...outcomes.keys()], ['200 0']);
-    for (const container of web) {
-      const state = await kernelState(lab, container.host);
-      assert.deepEqual(state.split('\n'), before.get(container.host)?.split('\n'), container.host);
-      assert.equal(
-        await net(container, 'ip -o link show eth0'),
-        before.get(`${container.host} link`),
-      );
-    }
-  });
+  test(
+    'daemons killed and restarted → no request fails, kernel state unchanged',
+    long,
+    async () => {
+      await awaitVerified(lab);
+      const before = new Map<string, string>();
+      for (const container of web) {
+        before.set(container.host, await kernelState(lab, container.host));
+        before.set(`${container.host} link`, await net(container, 'ip -o link show eth0'));
+      }
+      const traffic = startTraffic(lab, 'w2', `http://${at('w1').address}/`);
+      for (const host of ['w1', 'm1']) await lab.lab('kill', host);
+      for (const host of ['w1', 'm1']) await lab.lab('start', host);
+      await waitFor('all nodes are ready', deadlineMs, async () => {
+        const nodes = await lab.nodes('m1');
+        assert.ok(nodes.every(({ Status }) => Status.State === 'ready'));
+        return true;
+      });
+      await awaitVerified(lab);
+      const outcomes = await traffic.stop();
+      assert.deepEqual([...outcomes.keys()], ['200 0']);
+      for (const container of web) {
+        const state = await kernelState(lab, container.host);
+        assert.deepEqual(
+          state.split('\n'),
+          before.get(container.host)?.split('\n'),
+          container.host,
+        );
+        assert.equal(
+          await net(container, 'ip -o link show eth0'),
+          before.get(`${container.host} link`),
+        );
+      }
+    },
+  );
 
   test('link deleted → reported by `network verify` and repaired', async () => {
     const container = at('w1');
@@ -292,7 +306,7 @@ export function macvlanNetworks(): void {
     await awaitVerified(lab);
   });
 
-  test('node without the parent interface → task rejected with the reason', async () => {
+  test('node without the parent interface → task rejected with the reason', long, async () => {
     await on('w1', 'ip link add lan9 type veth peer name lan9p && ip link set lan9 up');
     await docker(
       ...['network', 'create', '-d', 'macvlan', '-o', 'parent=lan9', '-o', 'macvlan_mode=private'],

@@ -2,10 +2,12 @@
  * Published ports over IPv6 on three hosts with a custom tunnel port: every address of every host
  * answers, tasks see the client's address, and removal leaves nothing behind.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { joinSwarm } from '../membership/swarm.ts';
 import { bareLab as lab, leaveAll } from '../support/bare-lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { askDatagrams, serveDatagrams } from './datagrams.ts';
 import {
@@ -171,7 +173,7 @@ export function meshByIPv6(): void {
     assert.doesNotMatch(stdout, /LACKS|SCTP/, 'no service uses what the kernel lacks');
   });
 
-  test('all daemons killed and restarted → no request fails', async (t) => {
+  test('all daemons killed and restarted → no request fails', long, async (t) => {
     const traffic = [
       startTraffic(lab, 'm1', `http://[${addresses.w1}]:${webPort}/`),
       startTraffic(lab, 'w2', `http://[::1]:${webPort}/`),

@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { Lab } from '../support/lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import {
   awaitVerified,
@@ -104,41 +105,45 @@ describe('overlay networks', () => {
   });
   after(() => lab.down());
 
-  test('services created, scaled and removed repeatedly → kernel state as before', async () => {
-    await awaitVerified(lab);
-    // Until a node has learned its own address, its rules contain "masquerade" instead.
-    for (const host of hosts) {
-      const state = await waitFor(`${host} knows its address`, deadlineMs, async () => {
-        const text = await kernelState(lab, host);
-        return text.includes('ip saddr 127.0.0.0/8 snat to') ? text : undefined;
-      });
-      baseline.set(host, state);
-    }
-    for (let round = 1; round <= 3; round++) {
-      await docker('network', 'create', '-d', 'overlay', `round${round}`);
-      const flags = ['--network', `round${round}`, '-p', `${9000 + round}:80`];
-      await createService(`round${round}`, 5, ['whoami:1'], ...flags, ...checked);
-      const url = `http://${addresses.w2}:${9000 + round}/`;
-      const answer = await lab.exec('m1', 'curl', '-sS', '-m', '5', url);
-      assert.match(answer.stdout, /hostname: /, answer.stderr);
-      assert.notDeepEqual(
-        await containerFlows(lab, 'w2'),
-        [],
-        'the kernel has an entry for the connection',
-      );
-      await docker('service', 'scale', '-d', `round${round}=2`);
-      await lab.awaitRunning('m1', `round${round}`, 2, deadlineMs);
-      await docker('service', 'rm', `round${round}`);
-      await docker('network', 'rm', `round${round}`);
-    }
-    for (const host of hosts) {
-      await waitFor(`${host} is clean`, deadlineMs, async () => {
-        assert.equal(await kernelState(lab, host), baseline.get(host));
-        assert.deepEqual(await containerFlows(lab, host), []);
-        return true;
-      });
-    }
-  });
+  test(
+    'services created, scaled and removed repeatedly → kernel state as before',
+    long,
+    async () => {
+      await awaitVerified(lab);
+      // Until a node has learned its own address, its rules contain "masquerade" instead.
+      for (const host of hosts) {
+        const state = await waitFor(`${host} knows its address`, deadlineMs, async () => {
+          const text = await kernelState(lab, host);
+          return text.includes('ip saddr 127.0.0.0/8 snat to') ? text : undefined;
+        });
+        baseline.set(host, state);
+      }
+      for (let round = 1; round <= 3; round++) {
+        await docker('network', 'create', '-d', 'overlay', `round${round}`);
+        const flags = ['--network', `round${round}`, '-p', `${9000 + round}:80`];
+        await createService(`round${round}`, 5, ['whoami:1'], ...flags, ...checked);
+        const url = `http://${addresses.w2}:${9000 + round}/`;
+        const answer = await lab.exec('m1', 'curl', '-sS', '-m', '5', url);
+        assert.match(answer.stdout, /hostname: /, answer.stderr);
+        assert.notDeepEqual(
+          await containerFlows(lab, 'w2'),
+          [],
+          'the kernel has an entry for the connection',
+        );
+        await docker('service', 'scale', '-d', `round${round}=2`);
+        await lab.awaitRunning('m1', `round${round}`, 2, deadlineMs);
+        await docker('service', 'rm', `round${round}`);
+        await docker('network', 'rm', `round${round}`);
+      }
+      for (const host of hosts) {
+        await waitFor(`${host} is clean`, deadlineMs, async () => {
+          assert.equal(await kernelState(lab, host), baseline.get(host));
+          assert.deepEqual(await containerFlows(lab, host), []);
+          return true;
+        });
+      }
+    },
+  );
 
   test('network create → visible on every manager, with its subnet', async () => {
     await docker('network', 'create', '-d', 'overlay', '--subnet', '10.99.0.0/24', network);
@@ -297,7 +302,7 @@ describe('overlay networks', () => {
     });
   }
 
-  test('leader killed during an update under load → no request fails', async (t) => {
+  test('leader killed during an update under load → no request fails', long, async (t) => {
     const leader = await lab.leader('m1');
     // Use a client on another node: without its daemon, the leader's node keeps using old backends.
     const client = clients.find(({ host }) => host !== leader);
@@ -333,7 +338,7 @@ describe('overlay networks', () => {
     clients = await containersOf(lab, 'client', network);
   });
 
-  test('service scaled up and down under load → no request fails', async (t) => {
+  test('service scaled up and down under load → no request fails', long, async (t) => {
     const [client] = clients;
     assert.ok(client !== undefined);
     const traffic = [
@@ -352,7 +357,7 @@ describe('overlay networks', () => {
     web = await containersOf(lab, 'web', network);
   });
 
-  test('all daemons killed and restarted → no request fails, containers kept', async (t) => {
+  test('all daemons killed and restarted → no request fails, containers kept', long, async (t) => {
     const [client] = clients;
     assert.ok(client !== undefined);
     const before = web.map(({ taskId }) => taskId).sort();
@@ -381,93 +386,105 @@ describe('overlay networks', () => {
     });
   });
 
-  test('daemon down until its tasks are replaced → its containers keep their network', async (t) => {
-    const client = clients.find(({ host }) => host === 'w1');
-    assert.ok(client !== undefined);
-    const stateOf = async (state: string): Promise<boolean> => {
-      const nodes = await lab.nodes('m1');
-      const node = nodes.find(({ Description }) => Description.Hostname === client.host);
-      return node?.Status.State === state;
-    };
-    const others = web.filter(({ host }) => host !== client.host);
-    await lab.lab('kill', client.host);
-    await waitFor(`${client.host} is down`, deadlineMs, () => stateOf('down'));
-    await waitFor('its tasks run elsewhere', deadlineMs, async () => {
-      const containers = await containersOf(lab, 'web', network);
-      return containers.length === 5 && containers.every(({ host }) => host !== client.host);
-    });
-    for (const task of others) await mustInside(lab, client, `ping -c 1 -W 2 ${task.address}`);
-    const seen = await spread(client, `http://${await virtualAddress('web')}/`, 20);
-    t.diagnostic(JSON.stringify([...seen]));
-    assert.equal(seen.get('hostname: FAILED'), undefined);
-    const url = `http://${addresses[client.host]}:${meshPort}/`;
-    const meshed = await lab.exec('m2', 'curl', '-sS', '-m', '5', url);
-    assert.match(meshed.stdout, /client: 10\.77\.0\.12/, meshed.stderr);
-    await lab.lab('start', client.host);
-    await waitFor(`${client.host} is ready`, deadlineMs, () => stateOf('ready'));
-    await lab.awaitRunning('m1', 'client', 5, deadlineMs);
-    await awaitVerified(lab);
-    web = await containersOf(lab, 'web', network);
-    clients = await containersOf(lab, 'client', network);
-  });
-
-  test('host partitioned, then healed → no request fails elsewhere, no stale names left', async (t) => {
-    const client = clients.find(({ host }) => host === 'm1');
-    const victim = 'w1';
-    assert.ok(client !== undefined);
-    const isThere = async (state: string): Promise<boolean> => {
-      const nodes = await lab.nodes('m1');
-      const node = nodes.find(({ Description }) => Description.Hostname === victim);
-      return node?.Status.State === state;
-    };
-    const vip = await virtualAddress('web');
-    await lab.lab('partition', victim);
-    await waitFor(`${victim} is down`, deadlineMs, () => isThere('down'));
-    await lab.awaitRunning('m1', 'web', 5, deadlineMs);
-    const traffic = startTraffic(lab, client, `http://${vip}/`);
-    await waitFor('its tasks run elsewhere', deadlineMs, async () => {
-      const containers = await containersOf(lab, 'web', network);
-      return containers.length === 5 && containers.every(({ host }) => host !== victim);
-    });
-    await lab.lab('heal');
-    await waitFor(`${victim} is ready`, deadlineMs, () => isThere('ready'));
-    await lab.awaitRunning('m1', 'client', 5, deadlineMs);
-    await awaitVerified(lab);
-    const outcomes = await traffic.stop();
-    t.diagnostic(JSON.stringify([...outcomes]));
-    assertNoFailure(outcomes);
-    web = await containersOf(lab, 'web', network);
-    clients = await containersOf(lab, 'client', network);
-    const expected = web.map(({ address }) => address).sort();
-    for (const each of clients) {
-      await waitFor(`names on ${each.host}`, deadlineMs, async () => {
-        assert.deepEqual(await lookUp(lab, each, 'tasks.web'), expected);
-        return true;
+  test(
+    'daemon down until its tasks are replaced → its containers keep their network',
+    long,
+    async (t) => {
+      const client = clients.find(({ host }) => host === 'w1');
+      assert.ok(client !== undefined);
+      const stateOf = async (state: string): Promise<boolean> => {
+        const nodes = await lab.nodes('m1');
+        const node = nodes.find(({ Description }) => Description.Hostname === client.host);
+        return node?.Status.State === state;
+      };
+      const others = web.filter(({ host }) => host !== client.host);
+      await lab.lab('kill', client.host);
+      await waitFor(`${client.host} is down`, deadlineMs, () => stateOf('down'));
+      await waitFor('its tasks run elsewhere', deadlineMs, async () => {
+        const containers = await containersOf(lab, 'web', network);
+        return containers.length === 5 && containers.every(({ host }) => host !== client.host);
       });
-    }
-  });
+      for (const task of others) await mustInside(lab, client, `ping -c 1 -W 2 ${task.address}`);
+      const seen = await spread(client, `http://${await virtualAddress('web')}/`, 20);
+      t.diagnostic(JSON.stringify([...seen]));
+      assert.equal(seen.get('hostname: FAILED'), undefined);
+      const url = `http://${addresses[client.host]}:${meshPort}/`;
+      const meshed = await lab.exec('m2', 'curl', '-sS', '-m', '5', url);
+      assert.match(meshed.stdout, /client: 10\.77\.0\.12/, meshed.stderr);
+      await lab.lab('start', client.host);
+      await waitFor(`${client.host} is ready`, deadlineMs, () => stateOf('ready'));
+      await lab.awaitRunning('m1', 'client', 5, deadlineMs);
+      await awaitVerified(lab);
+      web = await containersOf(lab, 'web', network);
+      clients = await containersOf(lab, 'client', network);
+    },
+  );
 
-  test('power cut of a host → its backends removed from names and virtual address', async () => {
-    const client = clients.find(({ host }) => host === 'm1');
-    assert.ok(client !== undefined);
-    // Updates may have moved the tasks, so choose a host that has one, except the client's.
-    const victim = ['w2', 'w1', 'm3'].find((host) => web.some((task) => task.host === host));
-    assert.ok(victim !== undefined);
-    const lost = web.filter(({ host }) => host === victim).map(({ address }) => address);
-    await lab.lab('power-off', victim);
-    await waitFor('names without the lost tasks', deadlineMs, async () => {
-      const found = await lookUp(lab, client, 'tasks.web');
-      return found.length > 0 && !found.some((address) => lost.includes(address));
-    });
-    const seen = await spread(client, `http://${await virtualAddress('web')}/`, 50);
-    assert.equal(seen.get('hostname: FAILED'), undefined, JSON.stringify([...seen]));
-    await lab.lab('power-on', victim);
-    await waitFor(`${victim} is ready`, deadlineMs, async () => {
-      const nodes = await lab.nodes('m1');
-      return nodes.every(({ Status }) => Status.State === 'ready');
-    });
-    await awaitVerified(lab);
-  });
+  test(
+    'host partitioned, then healed → no request fails elsewhere, no stale names left',
+    long,
+    async (t) => {
+      const client = clients.find(({ host }) => host === 'm1');
+      const victim = 'w1';
+      assert.ok(client !== undefined);
+      const isThere = async (state: string): Promise<boolean> => {
+        const nodes = await lab.nodes('m1');
+        const node = nodes.find(({ Description }) => Description.Hostname === victim);
+        return node?.Status.State === state;
+      };
+      const vip = await virtualAddress('web');
+      await lab.lab('partition', victim);
+      await waitFor(`${victim} is down`, deadlineMs, () => isThere('down'));
+      await lab.awaitRunning('m1', 'web', 5, deadlineMs);
+      const traffic = startTraffic(lab, client, `http://${vip}/`);
+      await waitFor('its tasks run elsewhere', deadlineMs, async () => {
+        const containers = await containersOf(lab, 'web', network);
+        return containers.length === 5 && containers.every(({ host }) => host !== victim);
+      });
+      await lab.lab('heal');
+      await waitFor(`${victim} is ready`, deadlineMs, () => isThere('ready'));
+      await lab.awaitRunning('m1', 'client', 5, deadlineMs);
+      await awaitVerified(lab);
+      const outcomes = await traffic.stop();
+      t.diagnostic(JSON.stringify([...outcomes]));
+      assertNoFailure(outcomes);
+      web = await containersOf(lab, 'web', network);
+      clients = await containersOf(lab, 'client', network);
+      const expected = web.map(({ address }) => address).sort();
+      for (const each of clients) {
+        await waitFor(`names on ${each.host}`, deadlineMs, async () => {
+          assert.deepEqual(await lookUp(lab, each, 'tasks.web'), expected);
+          return true;
+        });
+      }
+    },
+  );
+
+  test(
+    'power cut of a host → its backends removed from names and virtual address',
+    long,
+    async () => {
+      const client = clients.find(({ host }) => host === 'm1');
+      assert.ok(client !== undefined);
+      // Updates may have moved the tasks, so choose a host that has one, except the client's.
+      const victim = ['w2', 'w1', 'm3'].find((host) => web.some((task) => task.host === host));
+      assert.ok(victim !== undefined);
+      const lost = web.filter(({ host }) => host === victim).map(({ address }) => address);
+      await lab.lab('power-off', victim);
+      await waitFor('names without the lost tasks', deadlineMs, async () => {
+        const found = await lookUp(lab, client, 'tasks.web');
+        return found.length > 0 && !found.some((address) => lost.includes(address));
+      });
+      const seen = await spread(client, `http://${await virtualAddress('web')}/`, 50);
+      assert.equal(seen.get('hostname: FAILED'), undefined, JSON.stringify([...seen]));
+      await lab.lab('power-on', victim);
+      await waitFor(`${victim} is ready`, deadlineMs, async () => {
+        const nodes = await lab.nodes('m1');
+        return nodes.every(({ Status }) => Status.State === 'ready');
+      });
+      await awaitVerified(lab);
+    },
+  );
 
   test('services and network removed → kernel state of every host as at the start', async () => {
     await docker('service', 'rm', 'web', 'client');

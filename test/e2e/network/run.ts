@@ -2,9 +2,11 @@
  * Containers that users start on one node with `docker run` or `shoal run`: output, exit codes,
  * restart policies, attachable networks and cleanup.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { lab } from '../support/large-lab.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import {
   type Container,
@@ -78,7 +80,7 @@ export function dockerRun(): void {
     assert.equal(await kernelState(lab, 'w1'), before);
   });
 
-  test('`shoal run` → like `docker run`; refused by the daemon → exit code 125', async () => {
+  test('`shoal run` → like `docker run`; refused by the daemon → exit code 125', long, async () => {
     const script = 'echo out; echo err >&2; exit 3';
     const { code, stdout, stderr } = await lab.shoal(
       'w1',
@@ -170,7 +172,7 @@ export function dockerRun(): void {
     await w1('rm', '-f', 'debug');
   });
 
-  test('daemon killed, then the leader → container runs on, reachable by name', async () => {
+  test('daemon killed, then the leader → container runs on, reachable by name', long, async () => {
     await w1('run', '-d', '--name', 'keep', '--network', 'open', ...sleeper);
     const pid = await inspect('keep', '{{.State.Pid}}');
     const found = await lookUp(lab, web, 'keep');
@@ -205,28 +207,38 @@ export function dockerRun(): void {
     await w1('rm', '-f', 'keep');
   });
 
-  test('run --restart: process killed or power cut → restarted, reachable by name', async () => {
-    const flags = ['--name', 'ever', '--restart', 'always', '--network', 'open'];
-    await w1('run', '-d', ...flags, ...sleeper);
-    const pid = await inspect('ever', '{{.State.Pid}}');
-    await lab.exec('w1', 'kill', '-9', pid);
-    await waitFor('the next run', deadlineMs, async () => {
-      const now = await inspect('ever', '{{.State.Pid}} {{.RestartCount}}');
-      return /^[1-9]\d* 1$/.test(now) && !now.startsWith(`${pid} `);
-    });
-    await waitFor('its name', deadlineMs, () => isReached('ever'));
-    await w1('run', '-d', '--name', 'once', ...sleeper);
-    await lab.lab('power-off', 'w1');
-    await lab.lab('power-on', 'w1');
-    await waitFor('it is back', deadlineMs, async () => {
-      const { code, stdout } = await lab.docker('w1', 'inspect', 'ever', '-f', '{{.State.Status}}');
-      return code === 0 && stdout.trim() === 'running';
-    });
-    assert.equal(await stateOf('once'), 'exited');
-    await waitFor('its name', deadlineMs, () => isReached('ever'));
-    await w1('stop', '-t', '0', 'ever');
-    await w1('rm', 'ever', 'once');
-  });
+  test(
+    'run --restart: process killed or power cut → restarted, reachable by name',
+    long,
+    async () => {
+      const flags = ['--name', 'ever', '--restart', 'always', '--network', 'open'];
+      await w1('run', '-d', ...flags, ...sleeper);
+      const pid = await inspect('ever', '{{.State.Pid}}');
+      await lab.exec('w1', 'kill', '-9', pid);
+      await waitFor('the next run', deadlineMs, async () => {
+        const now = await inspect('ever', '{{.State.Pid}} {{.RestartCount}}');
+        return /^[1-9]\d* 1$/.test(now) && !now.startsWith(`${pid} `);
+      });
+      await waitFor('its name', deadlineMs, () => isReached('ever'));
+      await w1('run', '-d', '--name', 'once', ...sleeper);
+      await lab.lab('power-off', 'w1');
+      await lab.lab('power-on', 'w1');
+      await waitFor('it is back', deadlineMs, async () => {
+        const { code, stdout } = await lab.docker(
+          'w1',
+          'inspect',
+          'ever',
+          '-f',
+          '{{.State.Status}}',
+        );
+        return code === 0 && stdout.trim() === 'running';
+      });
+      assert.equal(await stateOf('once'), 'exited');
+      await waitFor('its name', deadlineMs, () => isReached('ever'));
+      await w1('stop', '-t', '0', 'ever');
+      await w1('rm', 'ever', 'once');
+    },
+  );
 
   test('last container removed → network can be removed, no namespace left', async () => {
     await m1('service', 'rm', 'web');
@@ -246,29 +258,36 @@ export function dockerRun(): void {
     });
   });
 
-  test('node leaves the swarm and joins again → containers on the bridge network run on', async () => {
-    await m1('network', 'create', '-d', 'overlay', '--attachable', 'other');
-    await w1('run', '-d', '--name', 'stays', '-p', '8086:86', ...sleeper);
-    const flags = ['--name', 'stops', '--network', 'other', '--stop-timeout', '0'];
-    await w1('run', '-d', ...flags, ...sleeper);
-    const address = await inspect('stays', '{{.NetworkSettings.Networks.bridge.IPAddress}}');
-    const formerNode = (await w1('info', '-f', '{{.Swarm.NodeID}}')).trim();
-    await w1('swarm', 'leave');
-    assert.deepEqual([await stateOf('stays'), await stateOf('stops')], ['running', 'exited']);
-    assert.match(await mustFail('w1', 'start', 'stops'), /^network other not found/);
-    // Outside a swarm, containers reach the outside and each other, and published ports are unique.
-    await w1('run', '--rm', 'busybox', 'ping', '-c', '1', '-W', '2', '10.77.0.11');
-    await w1('run', '--rm', 'busybox', 'ping', '-c', '1', '-W', '2', address);
-    const taken = await mustFail('w1', 'run', '--rm', '-p', '8086:1', 'busybox', 'true');
-    assert.match(taken, /port 8086\/tcp .* is already used by container stays/);
-    const token = (await m1('swarm', 'join-token', '-q', 'worker')).trim();
-    await w1('swarm', 'join', '--token', token, '10.77.0.11:2377');
-    await waitFor('its networks', deadlineMs, async () => {
-      const { code } = await lab.docker('w1', 'start', 'stops');
-      return code === 0;
-    });
-    assert.equal(await inspect('stays', '{{.NetworkSettings.Networks.bridge.IPAddress}}'), address);
-    await w1('rm', '-f', 'stays', 'stops');
-    await m1('node', 'rm', formerNode);
-  });
+  test(
+    'node leaves the swarm and joins again → containers on the bridge network run on',
+    long,
+    async () => {
+      await m1('network', 'create', '-d', 'overlay', '--attachable', 'other');
+      await w1('run', '-d', '--name', 'stays', '-p', '8086:86', ...sleeper);
+      const flags = ['--name', 'stops', '--network', 'other', '--stop-timeout', '0'];
+      await w1('run', '-d', ...flags, ...sleeper);
+      const address = await inspect('stays', '{{.NetworkSettings.Networks.bridge.IPAddress}}');
+      const formerNode = (await w1('info', '-f', '{{.Swarm.NodeID}}')).trim();
+      await w1('swarm', 'leave');
+      assert.deepEqual([await stateOf('stays'), await stateOf('stops')], ['running', 'exited']);
+      assert.match(await mustFail('w1', 'start', 'stops'), /^network other not found/);
+      // Outside a swarm, containers reach the outside and each other, and published ports are unique.
+      await w1('run', '--rm', 'busybox', 'ping', '-c', '1', '-W', '2', '10.77.0.11');
+      await w1('run', '--rm', 'busybox', 'ping', '-c', '1', '-W', '2', address);
+      const taken = await mustFail('w1', 'run', '--rm', '-p', '8086:1', 'busybox', 'true');
+      assert.match(taken, /port 8086\/tcp .* is already used by container stays/);
+      const token = (await m1('swarm', 'join-token', '-q', 'worker')).trim();
+      await w1('swarm', 'join', '--token', token, '10.77.0.11:2377');
+      await waitFor('its networks', deadlineMs, async () => {
+        const { code } = await lab.docker('w1', 'start', 'stops');
+        return code === 0;
+      });
+      assert.equal(
+        await inspect('stays', '{{.NetworkSettings.Networks.bridge.IPAddress}}'),
+        address,
+      );
+      await w1('rm', '-f', 'stays', 'stops');
+      await m1('node', 'rm', formerNode);
+    },
+  );
 }

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { ServiceJson } from '#services/api-types/cluster';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 import { askDatagrams, serveDatagrams } from './datagrams.ts';
@@ -105,7 +106,7 @@ export function twoNetworks(): void {
     }
   });
 
-  test('ping, TCP and UDP to each address of every task → answered', async () => {
+  test('ping, TCP and UDP to each address of every task → answered', long, async () => {
     for (const network of ['front', 'back']) {
       const addresses = await addressesOn('server', network);
       const own = await addressesOn('client', network);
@@ -130,23 +131,27 @@ export function twoNetworks(): void {
     }
   });
 
-  test('TCP and UDP to the virtual addresses of both networks → reach every task', async () => {
-    for (const network of ['front', 'back']) {
-      const virtual = await virtualAddresses('server', network);
-      assert.equal(virtual.length, network === 'front' ? 2 : 1);
-      for (const address of virtual) {
-        for (const client of clients) {
-          await mustInside(lab, client, `ping -c 1 -W 2 ${address}`);
-          const pages = [];
-          for (let n = 0; n < 6; n++) pages.push(await fetchFrom(lab, client, urlOf(address)));
-          assert.equal(new Set(pages.map((page) => page.match(/hostname: \S+/)?.[0])).size, 3);
-          const answers = await askDatagrams(lab, client, address, udpPort, 6);
-          const slots = new Set(answers.map((answer) => answer.split(' ')[0]));
-          assert.deepEqual([...slots].sort(), ['1', '2', '3'], `${address} from ${client.host}`);
+  test(
+    'TCP and UDP to the virtual addresses of both networks → reach every task',
+    long,
+    async () => {
+      for (const network of ['front', 'back']) {
+        const virtual = await virtualAddresses('server', network);
+        assert.equal(virtual.length, network === 'front' ? 2 : 1);
+        for (const address of virtual) {
+          for (const client of clients) {
+            await mustInside(lab, client, `ping -c 1 -W 2 ${address}`);
+            const pages = [];
+            for (let n = 0; n < 6; n++) pages.push(await fetchFrom(lab, client, urlOf(address)));
+            assert.equal(new Set(pages.map((page) => page.match(/hostname: \S+/)?.[0])).size, 3);
+            const answers = await askDatagrams(lab, client, address, udpPort, 6);
+            const slots = new Set(answers.map((answer) => answer.split(' ')[0]));
+            assert.deepEqual([...slots].sort(), ['1', '2', '3'], `${address} from ${client.host}`);
+          }
         }
       }
-    }
-  });
+    },
+  );
 
   test('service name → virtual address of the first network by name', async () => {
     const [first = ''] = await virtualAddresses('server', 'back');

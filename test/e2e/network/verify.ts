@@ -2,9 +2,11 @@
  * A node repairs its networks by itself, and `shoal network verify` reports that once. It also
  * reports a small MTU and nodes that do not answer. Names resolve while a daemon is away.
  */
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 import { droppingFirewalls } from './firewall.ts';
@@ -97,8 +99,9 @@ export function networkVerify(): void {
       /missing namespace/,
     ],
   ];
-  for (const [what, script, network, words] of damages) {
-    test(`deleted: ${what} → repaired unasked, logged, and reported once`, async () => {
+  for (const [index, [what, script, network, words]] of damages.entries()) {
+    const options = index === 0 ? {} : long;
+    test(`deleted: ${what} → repaired unasked, logged, and reported once`, options, async () => {
       const repairs = countRepairs('w1');
       await on('w1', script);
       await waitFor(
@@ -138,21 +141,25 @@ export function networkVerify(): void {
 
   droppingFirewalls(() => client);
 
-  test('daemon stopped → names resolve; reported as not answering until it is back', async () => {
-    // A killed daemon's node is down within seconds, and such nodes are left out.
-    await lab.lab('stop', 'w1');
-    const { code, lines } = await findProblems();
-    const byUdp = await inNetworkOf(lab, client, 'curl -sS -m 4 http://web/');
-    const byTcp = await inNetworkOf(lab, client, 'RES_OPTIONS=use-vc getent ahostsv4 web');
-    await lab.lab('start', 'w1');
-    assert.deepEqual([byUdp.code, byTcp.code], [0, 0], byUdp.stderr);
-    assert.equal(code, 1);
-    assert.deepEqual(
-      lines
-        .filter((line) => !line.startsWith('last report: '))
-        .map((line) => line.split(' | ').slice(0, 3).join(' ')),
-      ['backend w1 no answer', 'ingress w1 no answer'],
-    );
-    await awaitHealthy();
-  });
+  test(
+    'daemon stopped → names resolve; reported as not answering until it is back',
+    long,
+    async () => {
+      // A killed daemon's node is down within seconds, and such nodes are left out.
+      await lab.lab('stop', 'w1');
+      const { code, lines } = await findProblems();
+      const byUdp = await inNetworkOf(lab, client, 'curl -sS -m 4 http://web/');
+      const byTcp = await inNetworkOf(lab, client, 'RES_OPTIONS=use-vc getent ahostsv4 web');
+      await lab.lab('start', 'w1');
+      assert.deepEqual([byUdp.code, byTcp.code], [0, 0], byUdp.stderr);
+      assert.equal(code, 1);
+      assert.deepEqual(
+        lines
+          .filter((line) => !line.startsWith('last report: '))
+          .map((line) => line.split(' | ').slice(0, 3).join(' ')),
+        ['backend w1 no answer', 'ingress w1 no answer'],
+      );
+      await awaitHealthy();
+    },
+  );
 }

@@ -1,4 +1,5 @@
 /** `shoal dashboard` in a real browser. The tests continue on one page. */
+
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,6 +9,7 @@ import { createInterface } from 'node:readline';
 import { after, before, it } from 'node:test';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { launchBrowser } from '#test/support/browser';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -174,7 +176,7 @@ export function dashboardTests(): void {
     await button('Close').click();
   });
 
-  it('a worker is lost → its task is shown as moved, until the worker returns', async () => {
+  it('a worker is lost → its task is shown as moved, until the worker returns', long, async () => {
     await section('Cluster');
     await lab.lab('kill', 'w1');
     try {

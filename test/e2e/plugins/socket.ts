@@ -1,9 +1,11 @@
 /** `rclone serve docker` beside each daemon. A directory of the machine stands for its bucket. */
+
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { storageToolPath } from '../../support/storage-tools.ts';
+import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -177,6 +179,6 @@ export function socketTests(): void {
   describe('on both nodes at once', { concurrency: true }, () => {
     test('volume create, ls, cp and rm → they reach the plugin and its files', commands);
     test('a stack file with a driver → both clients deploy it, but only for admins', stacks);
-    test('it hangs, then is killed → only its own task fails, and returns with it', failing);
+    test('it hangs, then is killed → only its own task fails, and returns with it', long, failing);
   });
 }

@@ -2,12 +2,14 @@
  * Takes over an autolocked Docker Swarm of three hosts, step by step. It has one manager;
  * SHOAL_TAKEOVER_MANAGERS=3 makes all hosts managers.
  */
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { DockerLab, shoalCommand } from '../support/docker-lab.ts';
+import { long } from '../support/long.ts';
 import { commandIn, mustType } from '../support/manual.ts';
 import { waitFor } from '../support/wait.ts';
 import { compareInside } from './inside.ts';
@@ -292,18 +294,21 @@ describe(`takeover of a Docker Swarm with ${managers} of 3 hosts as managers`, (
 
   test('check → names only the service with awslogs, and changes no file', testCheck);
   test('start → the same nodes, labels and tokens, and no container restarts', testStart);
-  test('a container from inside → differs from Docker as documented', (t) => compareInside(lab, t));
+  test('a container from inside → differs from Docker as documented', long, (t) =>
+    compareInside(lab, t),
+  );
   test('move → names, the volume in place and ports work; other groups run on', testMove);
   test('undo → Docker runs the group with the data that Shoal has written', testUndo);
-  test('a move is killed and repeated → two databases never run', testKilledMove);
-  test('move and undo with an image that one host has → back on that host', testRareImage);
+  test('a move is killed and repeated → two databases never run', long, testKilledMove);
+  test('move and undo with an image that one host has → back on that host', long, testRareImage);
   test(
     'move and undo with a rebuilt tag and an anonymous volume → the same image and data',
+    long,
     testDiary,
   );
   test('move --all and finish → everything runs, and Shoal has the socket', testFinish);
   test("mounts of Docker's paths → old and new volumes, and Shoal's socket", testDockerPaths);
   test('an unchanged stack file → its tag stays unpinned, and nothing restarts', testRedeploy);
-  test('a power cycle → everything runs, and the job has not run again', testPowerCycle);
+  test('a power cycle → everything runs, and the job has not run again', long, testPowerCycle);
   test("a new node → joins on port 2377 with Docker's token", () => testJoin(token));
 });

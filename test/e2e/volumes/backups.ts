@@ -1,4 +1,5 @@
 /** Backups of a database under writes to an S3 server, their failures, and the loss of its node. */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { before, test } from 'node:test';
 import type { BackupStatusJson } from '#services/api-types/storage';
 import { s3Credentials } from '../../support/storage-tools.ts';
 import { mustRun, run } from '../support/command.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { deadlineMs, lab, outside, s3Url, shared } from './lab.ts';
 import { assertHasRows, checkQuery, Ledger } from './ledger.ts';
@@ -119,47 +121,55 @@ export function backupTests(): void {
     await ledger.exec('w1', 'rm', '/data/refuse');
   });
 
-  test('a wrong password gives an event and a warning, and is refused as a new secret', async () => {
-    writeFileSync(join(outside, 'other.txt'), 'another password');
-    const update = ['secret', 'update', 'backup-password', join(outside, 'other.txt')];
-    assert.match((await lab.shoal('m1', ...update)).stderr, /does not open/);
-    await changePassword('password.txt', 'other.txt');
-    const reason = /password does not open/;
-    assert.match((await lab.shoal('m1', 'backup', 'run', '--state')).stderr, reason);
-    assert.match(await events(), reason);
-    assert.match((await status()).Targets[0]?.Warning ?? '', reason);
-    await changePassword('other.txt', 'password.txt');
-  });
+  test(
+    'a wrong password gives an event and a warning, and is refused as a new secret',
+    long,
+    async () => {
+      writeFileSync(join(outside, 'other.txt'), 'another password');
+      const update = ['secret', 'update', 'backup-password', join(outside, 'other.txt')];
+      assert.match((await lab.shoal('m1', ...update)).stderr, /does not open/);
+      await changePassword('password.txt', 'other.txt');
+      const reason = /password does not open/;
+      assert.match((await lab.shoal('m1', 'backup', 'run', '--state')).stderr, reason);
+      assert.match(await events(), reason);
+      assert.match((await status()).Targets[0]?.Warning ?? '', reason);
+      await changePassword('other.txt', 'password.txt');
+    },
+  );
 
-  test('a stopped S3 server gives an event and a warning', async () => {
+  test('a stopped S3 server gives an event and a warning', long, async () => {
     await lab.mustExec('switch', 'kill', '-KILL', s3Pid);
     await assertBackupFails(/reach|refused/);
     s3Pid = await lab.startS3();
     await lab.awaitS3();
   });
 
-  test('restic, shoald and the leader die in backups; the next backup and prune succeed', async () => {
-    await disturbBackup((pid) => lab.mustExec('w1', 'kill', '-KILL', pid));
-    await disturbBackup(async () => {
-      await lab.lab('kill', 'w1');
-      await lab.lab('start', 'w1');
-    });
-    await disturbBackup(async () => {
-      const leader = await lab.leader('m1');
-      await lab.lab('kill', leader);
-      await lab.lab('start', leader);
-    });
-    await lab.awaitState('w1', 'ready');
-    await backUp();
-    await waitFor('a prune', deadlineMs, async () => {
-      const [target] = (await status()).Targets;
-      if (target?.PrunedAt !== undefined && target.PruneError === undefined) return true;
-      throw new Error(JSON.stringify(target));
-    });
-    assert.equal((await status()).Volumes[0]?.Warning, undefined);
-  });
+  test(
+    'restic, shoald and the leader die in backups; the next backup and prune succeed',
+    long,
+    async () => {
+      await disturbBackup((pid) => lab.mustExec('w1', 'kill', '-KILL', pid));
+      await disturbBackup(async () => {
+        await lab.lab('kill', 'w1');
+        await lab.lab('start', 'w1');
+      });
+      await disturbBackup(async () => {
+        const leader = await lab.leader('m1');
+        await lab.lab('kill', leader);
+        await lab.lab('start', leader);
+      });
+      await lab.awaitState('w1', 'ready');
+      await backUp();
+      await waitFor('a prune', deadlineMs, async () => {
+        const [target] = (await status()).Targets;
+        if (target?.PrunedAt !== undefined && target.PruneError === undefined) return true;
+        throw new Error(JSON.stringify(target));
+      });
+      assert.equal((await status()).Volumes[0]?.Warning, undefined);
+    },
+  );
 
-  test('shoald dies while the task is frozen, and the task writes on', async () => {
+  test('shoald dies while the task is frozen, and the task writes on', long, async () => {
     const [container = ''] = await ledger.containersOn('w1');
     const pid = (await lab.mustDocker('w1', 'inspect', '-f', '{{.State.Pid}}', container)).trim();
     const daemon = (await lab.mustExec('w1', 'pgrep', '--oldest', '--full', 'daemon/main')).trim();

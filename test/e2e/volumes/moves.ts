@@ -1,9 +1,11 @@
 /** A volume moves between the workers under writes, also while their power and space fail. */
+
 import assert from 'node:assert/strict';
 import { rmSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { mustRun, run } from '../support/command.ts';
+import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { deadlineMs, lab, shared } from './lab.ts';
 import { Ledger } from './ledger.ts';
@@ -125,23 +127,27 @@ export function moveTests(): void {
 
   for (const [phase, begin] of Object.entries(phases)) {
     for (const victim of ['source', 'target']) {
-      test(`a power cut of the ${victim} in ${phase} leaves one owner with all rows`, async () => {
-        await removeCopies();
-        const from = await ledger.writesOn(...workers);
-        const to = otherThan(from);
-        await waitFor(`${to} takes tasks`, deadlineMs, async () => {
-          const { body } = await lab.http('m1', 'GET', `/nodes/${to}`);
-          return /"State":"ready"/.test(body) && !/disk.full/.test(body);
-        });
-        const goOn = await begin(to);
-        const host = victim === 'source' ? from : to;
-        await lab.lab('power-cut', host);
-        await goOn();
-        await lab.awaitState(host, 'down');
-        await lab.lab('power-on', host);
-        await lab.awaitState(host, 'ready');
-        await assertOneOwner();
-      });
+      test(
+        `a power cut of the ${victim} in ${phase} leaves one owner with all rows`,
+        long,
+        async () => {
+          await removeCopies();
+          const from = await ledger.writesOn(...workers);
+          const to = otherThan(from);
+          await waitFor(`${to} takes tasks`, deadlineMs, async () => {
+            const { body } = await lab.http('m1', 'GET', `/nodes/${to}`);
+            return /"State":"ready"/.test(body) && !/disk.full/.test(body);
+          });
+          const goOn = await begin(to);
+          const host = victim === 'source' ? from : to;
+          await lab.lab('power-cut', host);
+          await goOn();
+          await lab.awaitState(host, 'down');
+          await lab.lab('power-on', host);
+          await lab.awaitState(host, 'ready');
+          await assertOneOwner();
+        },
+      );
     }
   }
 }

@@ -1,8 +1,10 @@
 /** Docker Compose on a worker, and the bridge networks that it creates there. */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { mustRun } from '../../support/command.ts';
+import { long } from '../../support/long.ts';
 import { lab } from '../../support/small-lab.ts';
 import { waitFor } from '../../support/wait.ts';
 
@@ -56,16 +58,24 @@ export function composeOnBridges(): void {
     assert.match(seen, /^shop\n.*refused/);
   });
 
-  test('the daemon crashes, then the containers restart → networks and data are still there', async () => {
-    await lab.lab('kill', 'w1');
-    await lab.lab('start', 'w1');
-    await waitFor('the daemon', deadlineMs, async () => (await lab.docker('w1', 'ps')).code === 0);
-    await awaitText('tea', readOrders);
-    await compose('restart');
-    await awaitText('tea', readOrders);
-  });
+  test(
+    'the daemon crashes, then the containers restart → networks and data are still there',
+    long,
+    async () => {
+      await lab.lab('kill', 'w1');
+      await lab.lab('start', 'w1');
+      await waitFor(
+        'the daemon',
+        deadlineMs,
+        async () => (await lab.docker('w1', 'ps')).code === 0,
+      );
+      await awaitText('tea', readOrders);
+      await compose('restart');
+      await awaitText('tea', readOrders);
+    },
+  );
 
-  test('a container is created again → it keeps its address and its volume', async () => {
+  test('a container is created again → it keeps its address and its volume', long, async () => {
     await compose('up', '-d', '--force-recreate', 'db');
     await awaitText('tea', () => curl('w1', `${dbAddress}:5432/orders`));
   });
