@@ -120,7 +120,7 @@ const refused: readonly [key: string, value: unknown, reason: RegExp][] = [
   ['iptables', 'true', /publish private ports/],
   ['ip-masq', false, /--internal/],
   ['bridge', 'none', /--network none/],
-  ['default-runtime', 'runsc', /add it to "runtimes"/],
+  ['default-runtime', 'runsc', /give it a valid entry in "runtimes"/],
   ['storage-opts', ['overlay2.size=1G'], /no disk quota/],
   ['features', { cdi: false }, /cannot be turned off/],
   ['builder', { entitlements: { 'network-host': false } }, /cannot forbid/],
