@@ -103,6 +103,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   readonly #prepared = new Set<string>();
   /** The pids of running containers whose network could not be taken over, by container id. */
   readonly #unadopted = new Map<string, number>();
+  /** Ended tasks that are giving up their host ports. */
+  readonly #releases = new Set<Promise<void>>();
 
   constructor(deps: ExecutorDeps) {
     this.#deps = deps;
@@ -206,7 +208,10 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     // After a restart of the node, the namespace and the files on the tmpfs are gone.
     const attachment = await network.attach(id, networkingOf(task));
     if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment);
-    await network.publish(id, taskName(task), hostPortRequests(task));
+    const ports = hostPortRequests(task);
+    // Managers start a replacement once the old task has ended, and that may still have its ports.
+    if (ports.length > 0) await abortable(Promise.allSettled(this.#releases), signal);
+    await network.publish(id, taskName(task), ports);
     const hasVolumes = specOf(task).mounts.some(({ type }) => type === MountType.VOLUME);
     const start = (): Promise<{ pid: number }> =>
       this.#starts.run(() => runtime.containers.start(id), signal);
@@ -332,8 +337,11 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   }
 
   async release(task: Task): Promise<void> {
-    await this.#removeSecrets(task);
-    await this.#deps.network.detach(containerIdOf(task.id));
+    const release = this.#removeSecrets(task).then(() =>
+      this.#deps.network.detach(containerIdOf(task.id)),
+    );
+    if (hostPortRequests(task).length > 0) this.#releases.add(release);
+    await release.finally(() => this.#releases.delete(release));
   }
 
   async #removeSecrets({ id, spec }: Task): Promise<void> {

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { deferred } from '#lib/signal';
+import {
+  createEndpoint,
+  createPortConfig,
+  PortConfigPublishMode,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
+import { onNode, taskOf } from './testing/node.ts';
+
+function publishing(id: string, desiredState: TaskState): Task {
+  const publishMode = PortConfigPublishMode.HOST;
+  const ports = [createPortConfig({ targetPort: 80, publishedPort: 8080, publishMode })];
+  return { ...taskOf(id, desiredState), endpoint: createEndpoint({ ports }) };
+}
+
+test('worker: an ended task still has its host port → its replacement waits for the port', (t) =>
+  onNode(async (node) => {
+    const detached = deferred<void>();
+    const detach = node.network.detach.bind(node.network);
+    t.mock.method(node.network, 'detach', (id: string) => detached.promise.then(() => detach(id)));
+    await node.complete([publishing('old', TaskState.RUNNING), publishing('new', TaskState.READY)]);
+    await node.until('the old one runs', () => node.stateOf('old') === TaskState.RUNNING);
+    await node.change([publishing('old', TaskState.SHUTDOWN)], []);
+    await node.until('it has ended', () => node.stateOf('old') === TaskState.SHUTDOWN);
+
+    await node.change([publishing('new', TaskState.RUNNING), taskOf('other')], []);
+    const laterMs = node.clock.monotonic() + 5_000;
+    await node.until('time has passed', () => node.clock.monotonic() > laterMs);
+    const states = [node.stateOf('new'), node.stateOf('other')];
+    detached.resolve();
+    assert.deepEqual(states, [TaskState.STARTING, TaskState.RUNNING]);
+    await node.until('the new one runs', () => node.stateOf('new') === TaskState.RUNNING);
+  }));
