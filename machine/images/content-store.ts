@@ -86,22 +86,25 @@ class WriteCall {
   }
 }
 
-/** Splits or joins chunks so that each request to containerd has about `writeBytesMax`. */
+/**
+ * Splits or joins chunks into pieces of `writeBytesMax`. All pieces share one buffer, so each is
+ * valid only until the next one is requested.
+ */
 async function* regroup(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  let held: Uint8Array[] = [];
+  const buffer = Buffer.allocUnsafeSlow(writeBytesMax);
   let size = 0;
-  for await (const piece of body) {
-    held.push(piece);
-    size += piece.length;
-    if (size < writeBytesMax) continue;
-    const joined = held.length === 1 ? piece : Buffer.concat(held);
-    for (let at = 0; at < joined.length; at += writeBytesMax) {
-      yield joined.subarray(at, at + writeBytesMax);
+  for await (let rest of body) {
+    while (rest.length > 0) {
+      const part = rest.subarray(0, writeBytesMax - size);
+      buffer.set(part, size);
+      size += part.length;
+      rest = rest.subarray(part.length);
+      if (size < writeBytesMax) continue;
+      yield buffer;
+      size = 0;
     }
-    held = [];
-    size = 0;
   }
-  if (size > 0) yield Buffer.concat(held);
+  if (size > 0) yield buffer.subarray(0, size);
 }
 
 async function* dataOf(
