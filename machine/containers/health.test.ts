@@ -36,9 +36,9 @@ function run(config: HealthCheck, results: readonly boolean[]): { at: number[]; 
 
 test('health: ready early → healthy early, although only one probe per interval counts', () => {
   const { at, end } = run(check, [false, false, true]);
-  assert.deepEqual(at, [500, 1_000, 2_000]);
+  assert.deepEqual(at, [250, 500, 1_000]);
   assert.equal(end.status, 'healthy');
-  assert.equal(nextProbeMs(end), 12_000);
+  assert.equal(nextProbeMs(end), 11_000);
 });
 
 test('health: never ready → unhealthy after as many intervals as retries, not earlier', () => {

@@ -30,7 +30,7 @@ const startIntervalDefaultMs = 5_000;
 /** HTTP probes wait in no queue, so only this keeps a service from filling the daemon's time. */
 const httpIntervalMsMin = 100;
 /** Time until the first uncounted probe. It roughly doubles with each further one. */
-const eagerFirstMs = 500;
+const eagerFirstMs = 250;
 
 /** As in Docker, the image fills in each field that the spec leaves out. */
 export function mergeHealthcheck(
