@@ -35,7 +35,7 @@ packages_test() {
   printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server \
     mkfs.ext4:e2fsprogs ssh-add:openssh-client conntrack:conntrack pebble:pebble \
     sqlite3:sqlite3 fusermount3:fuse3 setfattr:attr setfacl:acl mmdebstrap:mmdebstrap \
-    faketime:faketime
+    faketime:faketime unpigz:pigz
 }
 
 # Only for the story of a remote client.
