@@ -2,30 +2,13 @@
  * Reads and changes the static settings of Traefik in the spec of its service. Pure. Traefik takes
  * them from a file if it finds one, else from its arguments if it has any, else from variables.
  */
+
 import { posix } from 'node:path';
 import type { ContainerSpecJson } from '#services/api-types/specs';
-
-/** One setting: its name in lower case with dots, and its value. */
-type Entry = readonly [name: string, value: string];
+import { flagsOf, variablesOf } from '../traefik-settings.ts';
 
 const variablePrefix = 'TRAEFIK_';
 const trustedIps = 'proxyProtocol.trustedIPs';
-
-function flagsOf({ Command = [], Args = [] }: ContainerSpecJson): Entry[] {
-  const words = [...Command, ...Args];
-  return words.flatMap((word, at): Entry[] => {
-    const [, name, value] = /^--?([a-z][^=\s]*)(?:=(.*))?$/is.exec(word) ?? [];
-    const next = words[at + 1] ?? '-';
-    return name ? [[name.toLowerCase(), value ?? (next.startsWith('-') ? 'true' : next)]] : [];
-  });
-}
-
-function variablesOf({ Env = [] }: ContainerSpecJson): Entry[] {
-  return Env.flatMap((text): Entry[] => {
-    const [, name, value = ''] = /^TRAEFIK_([^=]+)=(.*)$/s.exec(text) ?? [];
-    return name ? [[name.toLowerCase().replaceAll('_', '.'), value]] : [];
-  });
-}
 
 function settingsOf(container: ContainerSpecJson): Map<string, string> {
   const flags = flagsOf(container);

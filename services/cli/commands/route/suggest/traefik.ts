@@ -1,8 +1,10 @@
 /** Finds Traefik among the services, and reads its entry points and which labels it obeys. */
+
 import { readStored } from '#proto/model/settings/read';
 import { type Labels, settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { flagsOf, variablesOf } from '../traefik-settings.ts';
 import { below, hasSection, isTrue, type Keys, keysOf, named } from './keys.ts';
 
 export interface EntryPoint {
@@ -46,27 +48,13 @@ function isTraefik({ TaskTemplate }: ServiceSpecJson): boolean {
 
 /** Undefined if a file or a script may say something else. */
 function ownKeys({ TaskTemplate: { ContainerSpec } }: ServiceSpecJson): Keys | undefined {
-  const {
-    Command = [],
-    Args = [],
-    Env = [],
-    Mounts = [],
-    Configs = [],
-    Secrets = [],
-  } = ContainerSpec;
+  const { Command = [], Args = [], Mounts = [], Configs = [], Secrets = [] } = ContainerSpec;
   const words = [...Command, ...Args];
   const flags = new Map<string, string>();
-  for (const [at, word] of words.entries()) {
-    const [, name, value] = /^--?([^=\s]+)(?:=(.*))?$/s.exec(word) ?? [];
-    if (name === undefined) continue;
-    const [key, next = '-'] = [name.toLowerCase(), words[at + 1]];
+  for (const [key, value] of flagsOf(ContainerSpec)) {
     const before = key.endsWith('.middlewares') && flags.has(key) ? `${flags.get(key)},` : '';
-    flags.set(key, before + (value ?? (next.startsWith('-') ? 'true' : next)));
+    flags.set(key, before + value);
   }
-  const variables = Env.flatMap((entry): [string, string][] => {
-    const [, name, value = ''] = /^traefik_([^=]+)=(.*)$/is.exec(entry) ?? [];
-    return name === undefined ? [] : [[name.toLowerCase().replaceAll('_', '.'), value]];
-  });
   const paths = [...Configs, ...Secrets].map(({ File }) => File?.Name ?? '');
   const dynamic = flags.get('providers.file.filename');
   const hasFile = [...paths, ...Mounts.map(({ Target }) => Target)].some(
@@ -77,7 +65,7 @@ function ownKeys({ TaskTemplate: { ContainerSpec } }: ServiceSpecJson): Keys | u
   const hasHidden = flags.size === 0 && ContainerSpec.Labels?.[settings.secretEnv.name];
   if (hasFile || flags.has('configfile') || isScript || hasHidden) return undefined;
   // Traefik ignores variables beside arguments, but the user meant these protections.
-  const meant = variables.filter(
+  const meant = variablesOf(ContainerSpec).filter(
     ([key]) => flags.size === 0 || /\.(middlewares|options)$/.test(key),
   );
   return new Map([...meant, ...flags]);
