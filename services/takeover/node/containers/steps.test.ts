@@ -173,3 +173,14 @@ test('remove: there is no safe way back → refused before anything stops', asyn
   await assert.rejects(steps.removeContainers(saved), reasons);
   assert.ok(!shoal.changes.some((change) => /^(stop|remove)/.test(change)));
 });
+
+test("container steps: Shoal lacks a container's runtime → refused before anything stops", async () => {
+  const { engine, shoal, move } = node();
+  const app = named('app', { Runtime: 'crun' });
+  engine.containers.set(app.Id, app);
+  await assert.rejects(move(), /container app needs the runtime crun/);
+  assert.deepEqual([engine.changes, shoal.changes], [[], []]);
+  shoal.runtimes = { runc: {}, crun: {} };
+  await move();
+  assert.equal(shoal.containers.get(app.Id)?.HostConfig.Runtime, 'crun');
+});

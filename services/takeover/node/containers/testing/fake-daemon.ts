@@ -41,6 +41,7 @@ export class FakeDaemon implements Api {
   readonly containers: Map<string, Container>;
   networks: readonly Network[];
   hasVolumes = true;
+  runtimes: object = { runc: {} };
   /** Such as `stop app`, in order. */
   readonly changes: string[] = [];
   /** Called before and after each change. It may throw, as if the connection had broken. */
@@ -53,7 +54,9 @@ export class FakeDaemon implements Api {
 
   async find<T>(path: string): Promise<T | undefined> {
     const [, kind, id = ''] = path.split('/').map(decodeURIComponent);
-    if (kind === 'info') return { Name: 'w1', DockerRootDir: '/var/lib/docker' } as T;
+    if (kind === 'info') {
+      return { Name: 'w1', DockerRootDir: '/var/lib/docker', Runtimes: this.runtimes } as T;
+    }
     if (kind === 'networks') return this.networks as T;
     if (kind === 'images') return sample.images.get(id) as T;
     if (kind === 'volumes') return (this.hasVolumes ? {} : undefined) as T;
