@@ -29,6 +29,7 @@ interface Expected {
 interface Breakage {
   /** The first one is the root of the others. */
   readonly problems: readonly Expected[];
+  readonly limitsMemory?: true;
   /** Resolves at the first evidence. */
   harm(): Promise<unknown>;
   /** Runs once all problems have appeared everywhere. */
@@ -100,6 +101,7 @@ const sideBySide: Readonly<Record<string, Breakage>> = {
   },
   'too little memory': {
     problems: [{ kind: 'out-of-memory', object: 'greedy', cause: /more memory than its limit/ }],
+    limitsMemory: true,
     harm: async () => {
       await create('greedy', '--limit-memory 16M --restart-delay 20s', 'exec tail /dev/zero');
       await awaitFailures('greedy', 1);
@@ -263,7 +265,11 @@ describe('breakages', () => {
 
   describe('side by side', { concurrency: true }, () => {
     for (const [name, breakage] of Object.entries(sideBySide)) {
-      test(name, (t) => appearsAndEnds(t, breakage));
+      test(name, async (t) => {
+        const { MemoryLimit } = await lab.get<{ MemoryLimit: boolean }>('m1', '/info');
+        if (MemoryLimit || !breakage.limitsMemory) await appearsAndEnds(t, breakage);
+        else t.skip("the hosts' cgroups lack the memory controller");
+      });
     }
   });
 
