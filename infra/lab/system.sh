@@ -10,7 +10,7 @@ SYSTEM_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/shoal/systems
 system_packages() {
   packages_of_control
   printf '%s\n' docker.io docker-cli libstdc++6 libatomic1 netbase curl busybox-static wireguard-go \
-    conntrack sqlite3 fuse3 attr acl openssh-client crun libwasmedge0 wabt
+    conntrack sqlite3 fuse3 attr acl openssh-client openssh-server faketime crun libwasmedge0 wabt
 }
 
 system_dir() {

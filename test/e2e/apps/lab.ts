@@ -1,7 +1,9 @@
 /** A lab for real applications. They run on the workers, and their clients on the first manager. */
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { TestContext } from 'node:test';
 import { EdgeLab } from '../edge/edge-lab.ts';
 import { mustRun } from '../support/command.ts';
 import type { TaskJson } from '../support/lab.ts';
@@ -55,6 +57,13 @@ export class AppsLab extends EdgeLab {
   cli(line: string, ...args: readonly string[]): Promise<string> {
     const words = this.cliArguments([...line.split(' '), ...args]);
     return mustRun('node', words, { env: { DOMAIN: domain }, timeoutMs });
+  }
+
+  /** crun needs cgroup v2, which has no memory controller if the machine gives that to v1. */
+  async skipsWithoutMemoryLimits(t: TestContext): Promise<boolean> {
+    const { MemoryLimit } = await this.get<{ MemoryLimit: boolean }>('m1', '/info');
+    if (!MemoryLimit) t.skip("the hosts' cgroups lack the memory controller");
+    return !MemoryLimit;
   }
 
   async createPassword(secret: string): Promise<void> {

@@ -266,9 +266,8 @@ describe('breakages', () => {
   describe('side by side', { concurrency: true }, () => {
     for (const [name, breakage] of Object.entries(sideBySide)) {
       test(name, async (t) => {
-        const { MemoryLimit } = await lab.get<{ MemoryLimit: boolean }>('m1', '/info');
-        if (MemoryLimit || !breakage.limitsMemory) await appearsAndEnds(t, breakage);
-        else t.skip("the hosts' cgroups lack the memory controller");
+        if (breakage.limitsMemory && (await lab.skipsWithoutMemoryLimits(t))) return;
+        await appearsAndEnds(t, breakage);
       });
     }
   });

@@ -20,6 +20,7 @@ interface Mistake {
   readonly cause: RegExp;
   /** A refusal comes before any change, and a warning leaves the exit code at 0. */
   readonly end: 'a refusal' | 'a failure' | 'a warning';
+  readonly limitsMemory?: true;
 }
 
 const [openRegistry, privateRegistry] = ['10.77.0.254:5000', '10.77.0.254:5001'];
@@ -107,6 +108,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     services: 'web: {deploy: {resources: {limits: {memory: 8M}}}}',
     cause: /more memory than its limit/,
     end: 'a failure',
+    limitsMemory: true,
   },
   'a crash': {
     services: 'web: {environment: {PGPASSWORD_FILE: /run/secrets/password}}',
@@ -203,6 +205,7 @@ describe('mistakes in a deployment', () => {
 
   for (const [name, mistake] of Object.entries(mistakes)) {
     test(`${name} → ${mistake.end}, with the cause, and no order fails`, async (context) => {
+      if (mistake.limitsMemory && (await lab.skipsWithoutMemoryLimits(context))) return;
       const failures = await posts.failuresIn(async () => {
         const { code, output, delay } = await deploy(mistake);
         const wayBack = /go back with "shoal (.*)"/.exec(output)?.[1];

@@ -130,6 +130,9 @@ describe('the node of a database joins again', () => {
       await lab.mustShoal('m1', 'volume abandon db --from m3'),
       /db.1 may start without/,
     );
+    await waitFor('the database runs on m1', deadlineMs, async () => {
+      return (await lab.mustDocker('m1', 'ps', '--quiet', '--filter', 'name=db')) !== '';
+    });
     await lab.awaitRunning('m1', 'db', 1, deadlineMs);
     assert.match(
       await lab.mustShoal('m1', 'service ps --no-trunc db'),

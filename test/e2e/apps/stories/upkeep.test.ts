@@ -67,7 +67,10 @@ async function startReleasedSwarm(): Promise<void> {
   const build = (await mustRun(script, [released.commit], { timeoutMs })).trim();
   await lab.buildCheckout();
   lab.environment.SHOALD = `node ${build}/dist/services/daemon/main.js`;
+  // The release has no choice of runtimes. The upgrade brings the lab's.
+  lab.environment.SHOAL_LAB_RUNTIME = '';
   await lab.startWith('postgres');
+  delete lab.environment.SHOAL_LAB_RUNTIME;
   for (const host of lab.hosts) {
     writeFileSync(lab.path(host, 'build'), build);
     writeFileSync(lab.path(host, 'version'), released.version);

@@ -74,6 +74,9 @@ class MixedLab extends EdgeLab {
     this.builds.set(host, build);
     if (build === 'release') this.environment.SHOALD = this.#releaseDaemon;
     else delete this.environment.SHOALD;
+    // The release has no choice of runtimes.
+    const { SHOAL_LAB_RUNTIME = '' } = process.env;
+    this.environment.SHOAL_LAB_RUNTIME = build === 'release' ? '' : SHOAL_LAB_RUNTIME;
   }
 
   /** Returns the id of the new config, or undefined if the write was not acknowledged. */
