@@ -481,6 +481,7 @@ export class Agent {
       bootId: bootIdOf(this.#deps.readKernelFile),
       cgroupVersion,
       edge: this.edge.support,
+      lacksCosign: this.#deps.machine.imageGate.lacksCosign,
       tlsInfo: this.#deps.tlsInfo?.(),
     };
   }

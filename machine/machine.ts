@@ -21,7 +21,7 @@ import {
 } from './core.ts';
 import { nodePlatform } from './images/registry-client/platform.ts';
 import { LocalRegistry } from './images/registry-server/local-registry.ts';
-import { systemCosign } from './images/signatures/cosign.ts';
+import { hasCosign, systemCosign } from './images/signatures/cosign.ts';
 import { SignatureVerifier } from './images/signatures/verifier.ts';
 import { openPlugins } from './plugins/host/open.ts';
 import type { Plugins } from './plugins/plugins.ts';
@@ -74,6 +74,7 @@ export async function openMachine(options: MachineOptions, deps: MachineDeps): P
     runtime,
     treeCopier,
     verifier,
+    hasCosign: () => hasCosign(deps.environment),
     volumeHost,
     pluginHost,
     pluginSource: plugins,

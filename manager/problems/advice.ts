@@ -8,6 +8,13 @@ import { serviceVolumes } from '#manager/scheduler/volumes/inventory';
 import type { ReadTx } from '#manager/store/types';
 import { type Node, type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
+import {
+  coveredImagesOf,
+  isAdmitted,
+  managersWithoutCosign,
+  noCosign,
+  rulesIn,
+} from '#proto/model/images/signatures';
 import { isJob } from '#proto/model/revision/iteration';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
@@ -71,6 +78,27 @@ function aboutResults(view: ReadTx): Problem[] {
   });
 }
 
+function aboutSignatures(view: ReadTx): Problem[] {
+  const rules = rulesIn(view);
+  if (rules.size === 0) return [];
+  const install = hint('Install cosign 3 in the PATH of its shoald');
+  const ofServices = view.service.all().flatMap((service) => {
+    const image = coveredImagesOf(rules, service.spec?.task).find((one) => !isAdmitted(view, one));
+    if (image === undefined) return [];
+    const cause = `has no verified signature for ${image.name}: its next tasks may be refused`;
+    const object = ofService(service);
+    const words = ['service', 'update', '--force', object.objectName];
+    const help = hint(`Sign the image with a key of ${image.prefix}, and then run`, ...words);
+    return advice('not-signed', object, cause, help);
+  });
+  return [
+    ...managersWithoutCosign(view).map((one) =>
+      advice('no-cosign', ofNode(one), noCosign, install),
+    ),
+    ...ofServices,
+  ];
+}
+
 function aboutAlerts(view: ReadTx): Problem[] {
   const [cluster] = view.cluster.all();
   if (!cluster || secretNameOf(swarmLabels(view), 'receiver') !== '') return [];
@@ -87,5 +115,6 @@ export function adviceOf(view: ReadTx, voters: readonly Voter[]): Problem[] {
     ...view.node.all().flatMap(aboutNode),
     ...aboutVolumes(view),
     ...aboutResults(view),
+    ...aboutSignatures(view),
   ];
 }

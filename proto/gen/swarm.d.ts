@@ -1972,6 +1972,8 @@ export interface NodeDescription {
   readonly oneOffTasks: boolean;
   /** Empty for Docker Engines and for nodes before version 0.4.0, which ignore `shoal.runtime`. */
   readonly runtimes: readonly NodeRuntime[];
+  /** Whether cosign is missing, which verifies signed images. */
+  readonly lacksCosign: boolean;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;

@@ -4890,7 +4890,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, runtimes: emptyList, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, runtimes: emptyList, lacksCosign: false, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -4919,6 +4919,7 @@ export function writeNodeDescription(m, w) {
   if (m.httpChecks !== false) w.uint32(9208).bool(m.httpChecks);
   if (m.oneOffTasks !== false) w.uint32(9280).bool(m.oneOffTasks);
   if (m.runtimes !== emptyList) for (const v of m.runtimes) writeNodeRuntime(v, w.uint32(12162).fork()).ldelim();
+  if (m.lacksCosign !== false) w.uint32(12168).bool(m.lacksCosign);
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -5028,6 +5029,10 @@ export function readNodeDescription(r, end) {
       }
       case 1520: {
         m.runtimes = withElement(m.runtimes, readNodeRuntime(r, readEnd(r)));
+        break;
+      }
+      case 1521: {
+        m.lacksCosign = r.bool();
         break;
       }
       default:

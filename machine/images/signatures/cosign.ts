@@ -3,8 +3,9 @@
  * client has the logins, certificates and mirrors for registries, and no log of Sigstore is used.
  */
 
+import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { ProgramFailure, runProgram } from '#lib/process/run';
 import type { Environment } from '#lib/process/start';
@@ -42,6 +43,10 @@ function argumentsOf({ signature, digest }: Claim): string[] {
 export interface CosignDeps {
   readonly environment: Environment;
   hostname(): string;
+}
+
+export function hasCosign({ PATH = '' }: Environment): boolean {
+  return PATH.split(delimiter).some((folder) => existsSync(join(folder, 'cosign')));
 }
 
 /** `directory` takes temporary files. */

@@ -49,30 +49,37 @@ function isPayloadFor(bytes: Uint8Array, digest: string): boolean {
   return asObject(image)['docker-manifest-digest'] === digest;
 }
 
+/** Throws at the end if a place could not be read: a mirror may have the signature in a later one. */
 export async function* signaturesOf(
   source: Source,
   digest: string,
   signal: AbortSignal,
 ): AsyncGenerator<Signature> {
-  const read = (target: string): Promise<FetchedManifest | undefined> =>
-    unlessMissing(source.manifest(target, signal));
+  const failures: unknown[] = [];
+  const list = (reading: Promise<FetchedManifest>): Promise<readonly BlobDescriptor[]> =>
+    unlessMissing(reading).then(partsOf, (error: unknown) => {
+      signal.throwIfAborted();
+      failures.push(error);
+      return [];
+    });
   const tag = digest.replace(':', '-');
   // Registries without the referrers API keep the same list under a tag.
-  const listed = partsOf(await unlessMissing(source.referrers(digest, signal)));
-  for (const referrer of listed.length > 0 ? listed : partsOf(await read(tag))) {
-    const [layer] = partsOf(await read(referrer.digest));
+  const listed = await list(source.referrers(digest, signal));
+  for (const referrer of listed.length > 0 ? listed : await list(source.manifest(tag, signal))) {
+    const [layer] = await list(source.manifest(referrer.digest, signal));
     if (layer?.mediaType.startsWith(bundleType) !== true) continue;
     const type = referrer.annotations['dev.sigstore.bundle.predicateType'] ?? signatureType;
     if (type !== signatureType || layer.size > signatureBytesMax) continue;
     const bytes = await source.document(layer.digest, signal);
     if (isBundleFor(bytes, digest)) yield { kind: 'bundle', bytes };
   }
-  for (const layer of partsOf(await read(`${tag}.sig`))) {
+  for (const layer of await list(source.manifest(`${tag}.sig`, signal))) {
     const signature = layer.annotations[signatureAnnotation];
     if (signature === undefined) continue;
     const bytes = await source.document(layer.digest, signal);
     if (isPayloadFor(bytes, digest)) yield { kind: 'payload', bytes, signature };
   }
+  if (failures.length > 0) throw failures[0];
 }
 
 /** The ids of the images of all platforms. A registry may lack some platforms of an index. */

@@ -35,7 +35,9 @@ export function refusal({ name, prefix }: Covered, reason: string): string {
 
 function whyUnsigned(image: Covered, digest: string, earlier: readonly AdmittedImage[]): string {
   const { repository, tag } = image;
-  const advice = `sign it with "cosign sign --key KEY ${repository}@${digest}"`;
+  // Without these flags, cosign would publish the image's name in Sigstore's log.
+  const flags = '--key KEY --use-signing-config=false --tlog-upload=false';
+  const advice = `sign it with "cosign sign ${flags} ${repository}@${digest}"`;
   if (tag === undefined) return `it is not signed; ${advice}`;
   const before = earlier.findLast(
     (one) => one.repository === repository && one.tag === tag && one.digest !== digest,

@@ -3,9 +3,12 @@ import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { adviceOf } from '#manager/problems/advice';
 import {
   ContainerSpec,
   CreateServiceRequest,
+  Node,
+  NodeDescription,
   NodeRole,
   type Service,
   type ServiceSpec,
@@ -88,6 +91,28 @@ test('signatures: a service from before the rule → named; scales, but gets no 
   );
   await assert.rejects(world.update({ spec: specOf(digestOf('1')) }), /use its name/);
   assert.equal(world.image, `r.test/web:1@${digestOf('1')}`);
+});
+
+test('signatures: an unverified image, a manager without cosign → advice, while there is a rule', async () => {
+  const world = new World();
+  const { store, control } = world.fixture;
+  const advised = (): string[] =>
+    adviceOf(store.view, []).flatMap(({ kind }) => (/sign/.test(kind) ? kind : []));
+  await world.create('r.test/web:bad');
+  const description = NodeDescription.create({
+    hostname: 'm2',
+    secretEnv: true,
+    lacksCosign: true,
+  });
+  assert.deepEqual(advised(), []);
+  await world.require();
+  const node = Node.create({ id: 'm2', role: NodeRole.MANAGER, description });
+  await store.update((tx) => tx.create('node', node));
+  assert.deepEqual(advised(), ['no-cosign', 'not-signed']);
+  const { warnings } = await control.checkSignatures({ serviceId: '' }, context);
+  assert.match(warnings.join(), /node m2 lacks cosign/);
+  await world.update({ spec: specOf('r.test/web:1') });
+  assert.deepEqual(advised(), ['no-cosign']);
 });
 
 test('signatures: registry away → the bare tag and a rollback keep admitted digests', async () => {

@@ -20,9 +20,11 @@ import { loginOf } from '#proto/model/images/login';
 import {
   admittedImages,
   type Covered,
-  counts,
   coveredImagesOf,
   imagesOf,
+  isAdmitted,
+  managersWithoutCosign,
+  noCosign,
   rulesIn,
   rulesLabelOf,
 } from '#proto/model/images/signatures';
@@ -54,11 +56,6 @@ function keepsTasks({ task, endpoint }: ServiceSpec, before: ServiceSpec | undef
     deepEqual(task.resources?.reservations, resources?.reservations) &&
     deepEqual(endpoint?.ports ?? [], before.endpoint?.ports ?? [])
   );
-}
-
-function isAdmitted(view: ReadTx, image: Covered): boolean {
-  const admitted = admittedImages.get(view, `${image.repository}@${image.digest}`);
-  return admitted !== undefined && counts(admitted, image);
 }
 
 /** Oldest first. */
@@ -205,7 +202,11 @@ export function signatureHandlers(deps: ControlDeps): Pick<ControlHandlers, 'che
       }
       const effect = 'it gets no tasks that need one, but "docker run" there is not checked';
       const older = view.node.all().filter(isOlder).map(nameOf);
-      return { warnings: older.map((name) => `node ${name} cannot check signatures: ${effect}`) };
+      const warnings = [
+        ...older.map((name) => `node ${name} cannot check signatures: ${effect}`),
+        ...managersWithoutCosign(view).map((node) => `node ${nameOf(node)} ${noCosign}`),
+      ];
+      return { warnings };
     },
   };
 }

@@ -88,6 +88,8 @@ async function check(context: Context, service?: string): Promise<readonly strin
 /** Returns the warnings about nodes. Throws for managers that would store the rules in vain. */
 export function checkNodes(context: Context): Promise<readonly string[]> {
   return check(context).catch((error: unknown) => {
+    // The update itself tells a user without the right what is refused.
+    if (hasStatus(error, 403)) return [];
     if (!hasStatus(error, 404)) throw error;
     throw new Error('this swarm cannot require signatures: upgrade all managers');
   });

@@ -130,6 +130,11 @@ function changes(): void {
     }
     await lab.registry('down');
     await refused(update(`${prefix}/other:1`), /its registry is away/);
+    // The image that a manager has loaded under this tag has another digest than the signed one.
+    await lab.mustDocker('m1', 'tag', 'whoami:1', web);
+    const before = await taskIds();
+    await lab.mustDocker('m1', 'service', 'update', '-d', '--image', web, 'web');
+    assert.deepEqual(await taskIds(), before);
     const move = ['--constraint-rm=node.hostname==w1', '--constraint-add=node.hostname==m1'];
     await lab.mustShoal('m1', 'service update --update-monitor=1ms', ...move, 'web');
     assert.match(await lab.mustDocker('m1', 'ps'), /web\.1\./);

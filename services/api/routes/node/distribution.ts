@@ -13,6 +13,7 @@ import type { ImageLocation } from '#proto/gen/shoal';
 import { coversStack, stackOf } from '#proto/model/access/roles';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { loginOf } from '#proto/model/images/login';
+import { coverOf, isAdmitted, rulesOf } from '#proto/model/images/signatures';
 import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
 import { isWasm } from '#proto/model/platform';
 import { shortImageName } from '../../convert/image.ts';
@@ -141,6 +142,15 @@ async function checkDeployment(
   );
 }
 
+/**
+ * Whether the leader would refuse this digest while it cannot read signatures. A client that gets no
+ * digest sends the bare tag, and its service then keeps the digest that was admitted.
+ */
+function lacksSignature({ backend }: RouteDeps, name: string, digest: string): boolean {
+  const image = coverOf(rulesOf(backend.swarm.cluster()), name);
+  return image !== undefined && !isAdmitted(backend.swarm.localStore().view, { ...image, digest });
+}
+
 /** Answers with an image of the cluster's nodes, after the registry has failed with `failure`. */
 async function inspectOnNodes(
   deps: RouteDeps,
@@ -158,6 +168,7 @@ async function inspectOnNodes(
   }
   if (location === undefined || standIn === undefined) return undefined;
   const { mediaType, digest, size, isImported } = standIn;
+  if (isTag && lacksSignature(deps, name, digest)) return undefined;
   const mayBeOld = isTag && !isImported;
   const doubts = mayBeOld ? [unconfirmed(name, location.hostname, digest, failure)] : [];
   // A service that keeps its digest may get no update, whose answer would have the warning.
@@ -204,7 +215,8 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   } catch (error) {
     const fromNode = await inspectOnNodes(deps, request, name, error);
     if (fromNode !== undefined) return fromNode;
-    if (!hasDigest || !isUnreachable(error)) throw error;
+    if (!hasDigest || !isUnreachable(error) || lacksSignature(deps, name, local.digest))
+      throw error;
     deps.pinWarnings.set(local.digest, [unconfirmed(name, 'this node', local.digest, error)]);
     const fields = { image: name, digest: local.digest, reason: error.message };
     deps.log.warn('registry does not answer: using the digest of the local image', fields);
