@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { runningImages } from './digests.ts';
 
-test('digests: pinned, reported, unknown and ended → one row for each image that runs', () => {
+test('digests: pinned, reported, unknown, ended and scheduled → one row for each image that runs', () => {
   const digest = `sha256:${'a'.repeat(64)}`;
   const taskOf = (ServiceID: string, Image: string, State: string, ImageDigest = ''): TaskJson =>
     ({
@@ -18,8 +18,11 @@ test('digests: pinned, reported, unknown and ended → one row for each image th
     taskOf('web', 'old', 'shutdown'),
   ];
   const services = ['web', 'api'].map((ID) => ({ ID, Spec: { Name: ID } }) as ServiceJson);
+  const Spec = { Name: 'night', TaskTemplate: { ContainerSpec: { Image: 'report:1' } } };
+  services.push({ ID: 'night', Spec, JobStatus: { Schedule: {} } } as ServiceJson);
   assert.deepEqual(runningImages(tasks, services), [
     { image: `docker.io/library/nginx@${digest}`, services: ['api', 'web'], tasks: 2 },
     { image: 'redis:7', services: ['web'], tasks: 1 },
+    { image: 'report:1', services: ['night'], tasks: 0 },
   ]);
 });

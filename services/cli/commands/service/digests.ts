@@ -1,4 +1,5 @@
 /** `service digests`: the images that the tasks of the swarm run, for a scanner. */
+
 import { groupBy } from '#lib/collections';
 import { unlessInvalid } from '#lib/errors';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
@@ -14,6 +15,11 @@ interface Row {
   readonly tasks: number;
 }
 
+interface WithImages {
+  readonly Image?: string;
+  readonly Mounts?: readonly { readonly Type?: string; readonly Source?: string }[];
+}
+
 const columns: readonly Column<Row>[] = [
   { head: 'IMAGE', name: 'Image', cell: ({ image }) => image },
   { head: 'TASKS', name: 'Tasks', cell: ({ tasks }) => String(tasks) },
@@ -27,26 +33,42 @@ function pinnedName(name: string, reported?: string): string {
   return imageReferenceText({ ...reference, tag: undefined, digest });
 }
 
-function imagesOf({ Spec: { ContainerSpec: spec }, Status }: TaskJson): string[] {
+function imagesOf(spec: WithImages | undefined, reported?: string): string[] {
   if (spec?.Image === undefined) return [];
   const mounted = (spec.Mounts ?? []).filter(({ Type }) => Type === 'image');
-  const own = pinnedName(spec.Image, Status.ContainerStatus?.ImageDigest);
+  const own = pinnedName(spec.Image, reported);
   return [...new Set([own, ...mounted.map(({ Source = '' }) => pinnedName(Source))])];
 }
 
-/** Looks at tasks and not at specs, which lack the old image during an update or a release. */
+/**
+ * Looks at tasks, because specs lack the old image during an update or a release. A scheduled job
+ * counts between its runs, too.
+ */
 export function runningImages(tasks: readonly TaskJson[], services: readonly ServiceJson[]): Row[] {
   const names = new Map(services.map(({ ID, Spec }) => [ID, Spec.Name]));
   const uses = tasks
     .filter(({ Status }) => Status.State === 'starting' || Status.State === 'running')
     .flatMap((task) => {
       const service = names.get(task.ServiceID ?? '') ?? task.Name ?? task.ID;
-      return imagesOf(task).map((image) => ({ image, service }));
+      const images = imagesOf(task.Spec.ContainerSpec, task.Status.ContainerStatus?.ImageDigest);
+      return images.map((image) => ({ image, service, tasks: 1 }));
     });
-  return [...groupBy(uses, ({ image }) => image)]
+  const idle = services
+    .filter(
+      ({ JobStatus, Spec }) =>
+        JobStatus?.Schedule && !uses.some(({ service }) => service === Spec.Name),
+    )
+    .flatMap(({ Spec }) =>
+      imagesOf(Spec.TaskTemplate.ContainerSpec).map((image) => ({
+        image,
+        service: Spec.Name,
+        tasks: 0,
+      })),
+    );
+  return [...groupBy([...uses, ...idle], ({ image }) => image)]
     .map(([image, own]) => {
       const users = [...new Set(own.map(({ service }) => service))].sort();
-      return { image, services: users, tasks: own.length };
+      return { image, services: users, tasks: own.reduce((sum, one) => sum + one.tasks, 0) };
     })
     .sort((a, b) => (a.image < b.image ? -1 : 1));
 }
