@@ -41,7 +41,8 @@ export function chooseRuntime<R extends NodeRuntime>(
   if (offered.length === 0) return 'upgrade to a newer shoald';
   const found = offered.find((one) => (name === '' ? one.isDefault : one.name === name));
   if (found === undefined) {
-    if (name !== 'crun') return `add ${name} to "runtimes" in daemon.json`;
+    const known = offered.map((one) => one.name).join(' or ');
+    if (name !== 'crun') return `add ${name} to "runtimes" in daemon.json, or use ${known}`;
     return isModule ? wasmAdvice : 'install crun (apt-get install crun)';
   }
   if (found.problem !== '') return `${found.name} does not work (${found.problem})`;

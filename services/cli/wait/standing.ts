@@ -108,7 +108,8 @@ function nodesThat(
 
 function obstacleOf(seen: Observation, hasNoTasks: boolean, holdText: string): Problem | undefined {
   const what = 'tasks cannot start';
-  if (holdText.endsWith('which does not exist')) return { what, reason: holdText };
+  const isInVain = holdText.endsWith('which does not exist') || holdText.includes(lostExitCode);
+  if (isInVain) return { what, reason: holdText };
   if (holdText !== '') return undefined;
   if (hasNoTasks) return { what, reason: 'no node takes any' };
   const open = seen.tasks.filter((task) => !hasEnded(task));

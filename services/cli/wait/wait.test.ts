@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { killedText } from '#proto/model/replacement';
+import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
 import { ApiError, type Client } from '../client.ts';
 import type { Context } from '../context.ts';
@@ -242,13 +243,15 @@ describe('waiting: giving up', () => {
     assert.deepEqual((await wait(cluster, web)).errors, []);
   });
 
-  test('a cycle → at once; a service that does not exist → after the limit', async () => {
+  test('a cycle → at once; a service that does not exist or has no result → after the limit', async () => {
     const cycle = await wait(() => ({ web: heldBy('a', 'waiting for itself: web → a') }), web);
     assert.deepEqual([cycle.errors.length, cycle.seconds < 5], [1, true]);
-    const text = 'waiting for service a, which does not exist';
-    const missing = await wait(() => ({ web: heldBy('a', text) }), web);
-    assert.deepEqual(missing.errors, [`tasks cannot start: ${text}`]);
-    assert.equal(missing.seconds, stalledMsMax / 1000);
+    for (const why of ['which does not exist', `whose success is unknown: ${lostExitCode}`]) {
+      const text = `waiting for service a, ${why}`;
+      const missing = await wait(() => ({ web: heldBy('a', text) }), web);
+      assert.deepEqual(missing.errors, [`tasks cannot start: ${text}`]);
+      assert.equal(missing.seconds, stalledMsMax / 1000);
+    }
   });
 
   const starts: readonly [string, (turn: number) => Partial<Task>, boolean][] = [
