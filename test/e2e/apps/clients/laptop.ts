@@ -39,11 +39,11 @@ export class Laptop {
     writeFileSync(file, content, { mode: 0o700 });
   }
 
-  /** Runs a script in the folder `project`, in the network of the host `w1`. Stops at a failure. */
+  /** Runs a script in the folder `project`, on the lab's switch. Stops at a failure. */
   async type(script: string, ...variables: readonly string[]): Promise<CommandResult> {
     await mustRun('chown', ['-hR', `${nobody}:${nobody}`, this.home]);
     return this.#lab.exec(
-      'w1',
+      'switch',
       ...['unshare', '--mount', 'sh', '-ec', 'mount -t tmpfs none /proc; exec "$@"', 'sh'],
       ...['setpriv', '--reuid', nobody, '--regid', nobody, '--clear-groups', 'env', '-i'],
       ...[`HOME=${this.home}`, `TMPDIR=${this.home}`, `PATH=${this.home}/.local/bin:${this.bin}`],
