@@ -45,7 +45,7 @@ describe('PostgreSQL with one replica', () => {
     assert.equal(stdout, '500000\n', stderr);
   });
 
-  test('a short cut → an open transaction commits afterwards', long, async () => {
+  test('a short cut → an open transaction commits afterwards', async () => {
     const session = new Session(database);
     await session.query(`begin; insert into orders values ('cut')`);
     await lab.lab('partition', 'w1');

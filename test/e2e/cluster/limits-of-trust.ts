@@ -22,8 +22,8 @@ export function limitsOfTrust(): void {
     await stop();
   });
 
-  /** The host whose Raft folder is a separate mount. */
-  let hostWithMount = '';
+  /** The manager to demote. It is the one whose Raft folder has become a separate mount, if any. */
+  let toDemote = 'm3';
   async function callAs(
     host: string,
     method: string,
@@ -115,7 +115,7 @@ export function limitsOfTrust(): void {
     long,
     async () => {
       const leader = await lab.leader('m1');
-      hostWithMount = leader;
+      toDemote = leader;
       const other = leader === 'm1' ? 'm2' : 'm1';
       const raft = lab.path(leader, 'data', 'swarm', 'raft');
       await lab.lab('stop', leader);
@@ -163,7 +163,7 @@ export function limitsOfTrust(): void {
   );
 
   test('manager: demoted → its old certificate is refused for RPCs of managers', async () => {
-    const former = hostWithMount;
+    const former = toDemote;
     const copy = lab.path(former, 'former-certificates');
     cpSync(lab.path(former, 'data', 'swarm', 'certificates'), copy, { recursive: true });
     // This manager has only just returned, so the leader may still change.

@@ -426,7 +426,7 @@ export function encryptedNetworks(): void {
     assert.equal(mode, '600');
   });
 
-  test('network removed → no interface, process, socket or rule left', long, async () => {
+  test('network removed → no interface, process, socket or rule left', async () => {
     await docker('service', 'rm', 'web', 'client');
     await docker('network', 'rm', 'secret');
     for (const host of hosts) {
@@ -470,7 +470,7 @@ export function encryptedNetworks(): void {
     },
   );
 
-  test('node leaves → no interface, process, rule or key left', async () => {
+  test('node leaves → no interface, process, rule or key left', long, async () => {
     await docker(
       'service',
       'update',

@@ -371,7 +371,8 @@ export function macvlanNetworks(): void {
       return true;
     });
     await waitFor('the networks are gone', deadlineMs, async () => {
-      await docker('network', 'rm', 'lan', 'second', 'third');
+      const left = (await docker('network', 'ls', '-q', '--filter', 'driver=macvlan')).trim();
+      if (left !== '') await docker('network', 'rm', ...left.split('\n'));
       return true;
     });
     await awaitVerified(lab);

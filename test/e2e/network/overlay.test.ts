@@ -102,6 +102,15 @@ describe('overlay networks', () => {
   before(async () => {
     await lab.up();
     await lab.loadImages(hosts);
+    await awaitVerified(lab);
+    // Until a node has learned its own address, its rules contain "masquerade" instead.
+    for (const host of hosts) {
+      const state = await waitFor(`${host} knows its address`, deadlineMs, async () => {
+        const text = await kernelState(lab, host);
+        return text.includes('ip saddr 127.0.0.0/8 snat to') ? text : undefined;
+      });
+      baseline.set(host, state);
+    }
   });
   after(() => lab.down());
 
@@ -109,15 +118,6 @@ describe('overlay networks', () => {
     'services created, scaled and removed repeatedly → kernel state as before',
     long,
     async () => {
-      await awaitVerified(lab);
-      // Until a node has learned its own address, its rules contain "masquerade" instead.
-      for (const host of hosts) {
-        const state = await waitFor(`${host} knows its address`, deadlineMs, async () => {
-          const text = await kernelState(lab, host);
-          return text.includes('ip saddr 127.0.0.0/8 snat to') ? text : undefined;
-        });
-        baseline.set(host, state);
-      }
       for (let round = 1; round <= 3; round++) {
         await docker('network', 'create', '-d', 'overlay', `round${round}`);
         const flags = ['--network', `round${round}`, '-p', `${9000 + round}:80`];

@@ -303,7 +303,6 @@ describe(`takeover of a Docker Swarm with ${managers} of 3 hosts as managers`, (
   test('move and undo with an image that one host has → back on that host', long, testRareImage);
   test(
     'move and undo with a rebuilt tag and an anonymous volume → the same image and data',
-    long,
     testDiary,
   );
   test('move --all and finish → everything runs, and Shoal has the socket', testFinish);
