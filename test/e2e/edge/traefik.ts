@@ -170,23 +170,27 @@ export function traefikTests(): void {
     assert.deepEqual([code, /lacks the settings.*--entryPoints/s.test(stderr)], [1, true], stderr);
   });
 
-  test('three sites move, and one returns → no request fails; Traefik obtains certificates meanwhile', async (t) => {
-    const routers = ['http', 'tls'].map((kind) => routerFlags(`by${kind}`, kind, '--label-add'));
-    await lab.mustShoal('m1', `service update -d ${routers.join(' ')} wiki_web`);
-    const { requests, failures } = await underLoad(everySite(), async () => {
-      for (const site of sites) await move(site);
-    });
-    // These clients begin with connections that the edge has decrypted.
-    const back = await underLoad(everySite(), async () => {
-      await follow('Move a site back');
-      for (const node of lab.hosts) await servedBy('traefik', 'shop', node);
-    });
-    t.diagnostic(`${requests + back.requests} requests`);
-    assert.deepEqual([...failures, ...back.failures], []);
-    for (const name of ['byhttp', 'bytls']) await servedBy('traefik', name);
-  });
+  test(
+    'three sites move, and one returns → no request fails; Traefik obtains certificates meanwhile',
+    long,
+    async (t) => {
+      const routers = ['http', 'tls'].map((kind) => routerFlags(`by${kind}`, kind, '--label-add'));
+      await lab.mustShoal('m1', `service update -d ${routers.join(' ')} wiki_web`);
+      const { requests, failures } = await underLoad(everySite(), async () => {
+        for (const site of sites) await move(site);
+      });
+      // These clients begin with connections that the edge has decrypted.
+      const back = await underLoad(everySite(), async () => {
+        await follow('Move a site back');
+        for (const node of lab.hosts) await servedBy('traefik', 'shop', node);
+      });
+      t.diagnostic(`${requests + back.requests} requests`);
+      assert.deepEqual([...failures, ...back.failures], []);
+      for (const name of ['byhttp', 'bytls']) await servedBy('traefik', name);
+    },
+  );
 
-  test('the last site moves, and Traefik is removed → no request fails', async () => {
+  test('the last site moves, and Traefik is removed → no request fails', long, async () => {
     await move('shop');
     const { failures } = await underLoad(everySite(), async () => {
       await follow('Remove Traefik');
