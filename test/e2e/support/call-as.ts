@@ -18,6 +18,8 @@ const [folder = '', address = '', method = ''] = process.argv.slice(2);
 const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
 const channel = openChannel({
   address,
+  // On a busy machine, this new process needs seconds for its first connection.
+  connectTimeoutMs: 30_000,
   tls: () => ({
     rootsPem: read('swarm-root-ca.crt'),
     serverName: 'swarm-manager',
