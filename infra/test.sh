@@ -118,9 +118,9 @@ main() {
   ensure_build_packages
   ensure_node_modules
   infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
-  infra/storage-tools.sh true || step 'tests with rclone and SeaweedFS will be skipped'
-  infra/cosign.sh true || step 'tests with cosign will be skipped'
-  infra/actionlint.sh true || step 'the test of the workflows will be skipped'
+  infra/tools.sh storage true || step 'tests with rclone and SeaweedFS will be skipped'
+  infra/tools.sh cosign true || step 'tests with cosign will be skipped'
+  infra/tools.sh actionlint true || step 'the test of the workflows will be skipped'
   IS_COMPLETE=0
   trap conclude EXIT
   start_part "$consensus" simulate --profile raft --profile store --profile consensus \

@@ -24,4 +24,4 @@ jobs:
       - run: npm ci
       - run: npm run gen -- --check
       - run: npm run check
-      - run: infra/actionlint.sh actionlint
+      - run: infra/tools.sh actionlint actionlint

@@ -8,10 +8,10 @@ import { run } from './tools.ts';
 const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
 const skip =
   !existsSync(join(cache, 'shoal/actionlint/complete')) &&
-  'actionlint is missing: run "infra/actionlint.sh true", which needs micromamba';
+  'actionlint is missing: run "infra/tools.sh actionlint true", which needs micromamba';
 
 test('workflows: checked by actionlint → no findings', { skip }, async () => {
-  const findings = await run(['infra/actionlint.sh', 'actionlint']).catch(
+  const findings = await run(['infra/tools.sh', 'actionlint', 'actionlint']).catch(
     (error) => error.stdout + error.message,
   );
   assert.equal(findings, '');

@@ -1,15 +1,15 @@
-/** Finds rclone and SeaweedFS, which `infra/storage-tools.sh` installs, and configures them. */
+/** Finds rclone and SeaweedFS, which `infra/tools.sh storage` installs, and configures them. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
 const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
-const directory = join(cache, 'shoal/storage-tools');
+const directory = join(cache, 'shoal/storage');
 
 /** The `skip` option of a test that needs the tools. */
 export const skipWithoutStorageTools: string | false =
   !existsSync(join(directory, 'complete')) &&
-  'rclone and SeaweedFS are missing: run "infra/storage-tools.sh true", which needs micromamba';
+  'rclone and SeaweedFS are missing: run "infra/tools.sh storage true", which needs micromamba';
 
 export function storageToolPath(name: 'rclone' | 'weed'): string {
   return join(directory, 'bin', name);

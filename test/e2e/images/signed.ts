@@ -12,7 +12,7 @@ const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
 const installed = join(cache, 'shoal/cosign');
 const skip =
   !existsSync(join(installed, 'complete')) &&
-  'cosign is missing: run "infra/cosign.sh true", which needs micromamba';
+  'cosign is missing: run "infra/tools.sh cosign true", which needs micromamba';
 
 const prefix = '10.77.0.254:5000/signed';
 const lockedPrefix = '10.77.0.254:5001/signed';
