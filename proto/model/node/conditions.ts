@@ -68,6 +68,10 @@ const silences = [
   /^Routes do not reach tasks of encrypted networks: node (.+?) does not answer /,
 ];
 
+export function isSilence(message: string): boolean {
+  return silences.some((sentence) => sentence.test(message));
+}
+
 /**
  * If the condition says that another node is silent, those of `nodes` that have its hostname.
  * Otherwise undefined. The reporting node cannot tell a firewall from a machine that is off.

@@ -9,6 +9,8 @@ import type { ReadTx, WriteTx } from '#manager/store/types';
 import {
   Annotations,
   ContainerSpec,
+  Node,
+  NodeDescription,
   Service,
   ServiceSpec,
   TaskSpec,
@@ -97,6 +99,19 @@ describe('overview backlog', () => {
       await store.update((tx) => tx.remove('task', id));
     }
     assert.equal(backlog.size, 0);
+  });
+
+  it('a node that does not reach another → its row does not blame it', async () => {
+    const store = createTestStore();
+    const own = 'The firewall chain FORWARD drops packets';
+    const lacks = ['Containers here do not reach those of node w2: nothing answers at 4789', own];
+    const description = NodeDescription.create({ lacks });
+    await store.update((tx) => tx.create('node', Node.create({ id: 'w1', description })));
+    const [row] = deliver(new Backlog(store.view, () => true), store.view, new Cluster()).list(
+      'node',
+    );
+    assert.equal(row?.Message, own);
+    assert.deepEqual(row?.Conditions, ['firewall drops packets of containers']);
   });
 
   it('a service and a task of another stack → not even their ids are sent', async () => {

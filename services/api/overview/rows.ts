@@ -19,7 +19,7 @@ import { routesOf } from '#proto/model/edge/routes';
 import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
 import { followStatusOf } from '#proto/model/images/follow';
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
-import { conditionsOf } from '#proto/model/node/conditions';
+import { conditionsOf, isSilence } from '#proto/model/node/conditions';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { matchesSpec } from '#proto/model/revision/revision';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -53,18 +53,22 @@ function keyOf(words: Readonly<Record<string, number>>, value: number): string {
   return Object.keys(words).find((word) => words[word] === value) ?? 'unknown';
 }
 
+/**
+ * A row changes only with its own node. So it counts no feature as used, and leaves silent nodes to
+ * the list of problems, which knows whether they are down.
+ */
 function nodeRow(node: Node): NodeRow {
   const { id, spec, role, status, description } = node;
-  const { platform, resources } = description ?? {};
+  const { platform, resources, lacks = [] } = description ?? {};
+  const conditions = conditionsOf(node, () => false).filter(({ message }) => !isSilence(message));
   return {
     ID: id,
     Name: description?.hostname || id,
     Role: role === NodeRole.MANAGER ? 'manager' : 'worker',
     State: nodeStateText(status),
     Availability: keyOf(availabilityWords, spec?.availability ?? availabilityWords.active),
-    Message: status?.message || (description?.lacks.join('; ') ?? ''),
-    // A row does not change with the services, so it counts no feature as used.
-    Conditions: conditionsOf(node, () => false).map(({ summary }) => summary),
+    Message: status?.message || lacks.filter((lack) => !isSilence(lack)).join('; '),
+    Conditions: conditions.map(({ summary }) => summary),
     Address: status?.addr ?? '',
     Platform: platform === undefined ? '' : `${platform.os}/${platform.architecture}`,
     Engine: description?.engine?.engineVersion ?? '',
