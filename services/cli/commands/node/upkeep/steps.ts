@@ -78,7 +78,8 @@ export function awaitReturn(
     const { bootId, state } = await machines.read(node);
     if (bootId === goal.formerBootId) return 'the machine has not rebooted yet';
     if (state === 'locked') await machines.unlock(node);
-    if (state === '') return 'shoald does not answer; "journalctl -u shoald" there says why';
+    if (state === '')
+      return 'shoald does not answer yet; "journalctl -u shoald" there shows its start';
     if (state !== 'active') return `its state is ${state}`;
     const now = (await swarm.nodes()).find(isSameAs(node));
     if (now === undefined || !isUp(now)) return 'the managers do not reach it';
