@@ -1,5 +1,6 @@
 /** Sends UDP datagrams between containers and hosts, from the container's namespace. */
 import type { Lab } from '../support/lab.ts';
+import { waitFor } from '../support/wait.ts';
 import type { Container } from './support.ts';
 
 function enter({ pid }: Container): string[] {
@@ -8,15 +9,20 @@ function enter({ pid }: Container): string[] {
 
 /**
  * Starts a UDP server in a container's network, which answers with its slot and the client's
- * address. It runs until the lab goes down.
+ * address. Resolves when it listens. It runs until the lab goes down.
  */
-export function serveDatagrams(lab: Lab, container: Container, port: number): void {
+export async function serveDatagrams(lab: Lab, container: Container, port: number): Promise<void> {
   const program = `
     const s = require('dgram').createSocket('udp6');
     s.on('message', (m, from) => s.send('${container.slot} ' + from.address, from.port, from.address));
     s.bind(${port});`;
-  const run = `${enter(container).join(' ')} node -e "${program.replaceAll('\n', ' ')}" </dev/null &`;
-  void lab.exec(container.host, 'bash', '-c', run);
+  await lab.spawn(container.host, 'datagrams', ...enter(container), 'node', '-e', program);
+  const sockets = [...enter(container), 'ss', '-Huln', 'sport', `:${port}`];
+  await waitFor(
+    'the UDP server listens',
+    60_000,
+    async () => (await lab.mustExec(container.host, ...sockets)) !== '',
+  );
 }
 
 /** Sends each datagram from a new port and returns the answers. `from` is a container or a host. */

@@ -114,7 +114,7 @@ export function meshByIPv6(): void {
   });
 
   test('UDP datagrams → reach every task, which sees the client’s address', async () => {
-    for (const container of web) serveDatagrams(lab, container, 53);
+    await Promise.all(web.map((container) => serveDatagrams(lab, container, 53)));
     const expected = ['1', '2', '3'].map((slot) => `${slot} ${addresses.w2}`);
     await waitFor('all servers answer', deadlineMs, async () => {
       const answers = await askDatagrams(lab, 'w2', addresses.w1 ?? '', udpPort, 6);

@@ -74,7 +74,7 @@ export function twoNetworks(): void {
     );
     servers = await onEveryHost('server', ['front', 'back'], ['whoami:1']);
     clients = await onEveryHost('client', ['front', 'back'], ['busybox', 'sleep', '100000']);
-    for (const server of servers) serveDatagrams(lab, server, udpPort);
+    await Promise.all(servers.map((server) => serveDatagrams(lab, server, udpPort)));
   });
   after(() => lab.clear());
 
