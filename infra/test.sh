@@ -10,6 +10,8 @@ INFRA_DIR=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
 ROOT=$(realpath "$INFRA_DIR/..")
 # shellcheck source=lab/common.sh
 source "$INFRA_DIR/lab/common.sh"
+# shellcheck source=lab/system.sh
+source "$INFRA_DIR/lab/system.sh"
 # shellcheck source=packages.sh
 source "$INFRA_DIR/packages.sh"
 # shellcheck source=node.sh
@@ -22,8 +24,8 @@ source "$INFRA_DIR/test-parts.sh"
 # The seeds are fixed, so that a faster machine runs the same ones. With --cover, the cluster gets
 # more, until each required situation has occurred.
 case $* in
-  '') UNIT=() RUNTIME=runtime/features CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) ;;
-  --full) UNIT=(--all) RUNTIME=runtime CONSENSUS=(--seeds 100) CLUSTER=(--seeds 10 --cover) ;;
+  '') UNIT=() E2E=(--short) RUNTIME=runtime/features CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) ;;
+  --full) UNIT=(--all) E2E=() RUNTIME=runtime CONSENSUS=(--seeds 100) CLUSTER=(--seeds 10 --cover) ;;
   *) die "usage: $0 [--full]" ;;
 esac
 IS_FULL=${1:+true}
@@ -60,6 +62,15 @@ fetch_node_releases() {
   done
 }
 
+# Only Debian 13 has a crun that runs WebAssembly.
+with_crun() {
+  if system_ensure; then
+    test/e2e/support/with-crun.sh "$@"
+  else
+    say 'skipped: Debian 13 could not be built, so crun and WebAssembly are not tested'
+  fi
+}
+
 checks_and_unit_tests() {
   local checks='generated code, types, lint, format and style' unit='unit tests' failed=0
   start_part "$checks" check_sources
@@ -71,7 +82,8 @@ checks_and_unit_tests() {
 
 end_to_end_tests() {
   local all='end-to-end tests' v2='the runtime with cgroup v2 only' failed=0 release trial
-  local fetch='download of other releases of Node.js' e2e=(npm run --silent e2e --)
+  local fetch='download of other releases of Node.js' crun='crun and WebAssembly'
+  local e2e=(npm run --silent e2e --)
   start_part "$fetch" fetch_node_releases
   # The short run uses the Node.js of the Debian package, and the full run that of the machine.
   if [[ -n $IS_FULL ]]; then
@@ -81,6 +93,7 @@ end_to_end_tests() {
   fi
   follow_part "$all" || failed=1
   finish_part "$fetch" || failed=1
+  start_part "$crun" with_crun "${e2e[@]}" "${E2E[@]}" apps/stories/wasm
   start_part "$v2" test/e2e/support/on-cgroup2.sh "${e2e[@]}" "$RUNTIME"
   # One after the other, because the runs of a test file share the folder for its logs.
   for release in "${NODE_RELEASES[@]}"; do
@@ -89,6 +102,7 @@ end_to_end_tests() {
     follow_part "$trial" || failed=1
   done
   follow_part "$v2" || failed=1
+  follow_part "$crun" || failed=1
   return "$failed"
 }
 

@@ -32,7 +32,6 @@ const longFiles = [
   'agent/edge-changes',
   'agent/edge-log',
   'agent/edge-requests',
-  'agent/mesh6',
   'agent/network',
   'agent/overlay-changes',
   'apps/postgres',

@@ -13,6 +13,7 @@ import {
   createTableService,
   EndpointState,
 } from '#proto/gen/shoal';
+import { long } from '../support/long.ts';
 import type { Service } from './fake-hosts.ts';
 import {
   ask,
@@ -32,7 +33,9 @@ import {
 import { answerSctp, askSctp } from './sctp-packets.ts';
 
 const isRoot = process.getuid?.() === 0;
-const options = { skip: isRoot ? false : 'needs root', timeout: 300_000 };
+const short = { skip: isRoot ? false : 'needs root', timeout: 300_000 };
+/** In the short run, `network/mesh6.ts` covers IPv6. */
+const options = { ...short, ...long };
 const gatewayId = 'gategategategategategateg';
 const deadlineMs = 15_000;
 
@@ -210,7 +213,7 @@ test('mesh, IPv6: port bound to an address → answers only there', options, asy
   assert.deepEqual(await ask(client, two.address, 8443), ['ECONNREFUSED']);
 });
 
-test('mesh: SCTP through any node, IPv4 and IPv6 → a task answers', options, async () => {
+test('mesh: SCTP through any node, IPv4 and IPv6 → a task answers', short, async () => {
   const answering: Service[] = [];
   for (const host of hosts) answering.push(await answerSctp(host.container(idOf(host)), 3868));
   try {

@@ -15,6 +15,7 @@ import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import { interruptedDeploy } from './interrupted-deploy.ts';
 import { interruptedSessions } from './interrupted-sessions.ts';
+import { upkeep } from './upkeep.ts';
 
 const hosts = ['m1', 'm2', 'm3', 'w1', 'w2'];
 const deadlineMs = 60_000;
@@ -280,6 +281,7 @@ describe('failures', () => {
   });
 });
 
+describe('upkeep', upkeep);
 describe('backup', swarmBackup);
 // Last, because it ends the swarm.
 describe('restore', swarmRestore);

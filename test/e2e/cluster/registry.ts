@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type CommandResult, mustRun, run } from '../support/command.ts';
 import { lab } from '../support/small-lab.ts';
+import { waitFor } from '../support/wait.ts';
 
 const open = '10.77.0.254:5000';
 const locked = '10.77.0.254:5001';
@@ -18,6 +19,11 @@ function shoalWith(password: string, ...args: readonly string[]): Promise<Comman
   const main = join(import.meta.dirname, '..', '..', '..', 'dist', 'services', 'cli', 'main.js');
   const env = { DOCKER_CONFIG: folder };
   return run('node', [main, '-H', `unix://${lab.socket('m1')}`, ...args], { env });
+}
+
+async function imageOfPulled(): Promise<string> {
+  const format = '{{.Spec.TaskTemplate.ContainerSpec.Image}}';
+  return (await lab.mustDocker('m1', 'service', 'inspect', '-f', format, 'pulled')).trim();
 }
 
 export function imagesFromRegistry(): void {
@@ -95,8 +101,7 @@ export function imagesFromRegistry(): void {
     const image = `${open}/whoami:1`;
     const deployed = async (): Promise<string> => {
       await lab.mustDocker('m1', 'service', 'update', '-d', '--image', image, 'pulled');
-      const format = '{{.Spec.TaskTemplate.ContainerSpec.Image}}';
-      return (await lab.mustDocker('m1', 'service', 'inspect', '-f', format, 'pulled')).trim();
+      return imageOfPulled();
     };
     const pulled = await lab.mustDocker('m1', 'pull', image);
     const [old = 'none'] = /sha256:[0-9a-f]{64}/.exec(pulled) ?? [];
@@ -105,6 +110,18 @@ export function imagesFromRegistry(): void {
     const now = await deployed();
     assert.match(now, /@sha256:[0-9a-f]{64}$/);
     assert.notEqual(now, `${image}@${old}`);
+  });
+
+  test('--image-follow: the tag has moved → the leader deploys its new image', async () => {
+    const old = await imageOfPulled();
+    await lab.registry('push', join(lab.images, 'whoami-1.tar'), 'whoami:1');
+    await lab.mustShoal('m1', 'service update -d --image-follow 1h --update-parallelism 0 pulled');
+    await waitFor('another digest', 60_000, async () => (await imageOfPulled()) !== old);
+    const image = await imageOfPulled();
+    await waitFor('tasks with the new image', 60_000, async () => {
+      const tasks = await lab.awaitRunning('m1', 'pulled', 2);
+      return tasks.every(({ Spec }) => Spec.ContainerSpec?.Image === image);
+    });
   });
 }
 

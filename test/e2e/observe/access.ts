@@ -1,8 +1,9 @@
 /** A user of one stack works from another machine, with the stock client and with `shoal`. */
 import assert from 'node:assert/strict';
-import { writeFile } from 'node:fs/promises';
+import { cp, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, it } from 'node:test';
+import { Laptop } from '../apps/clients/laptop.ts';
 import type { CommandResult } from '../support/command.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
@@ -10,7 +11,8 @@ import { waitFor } from '../support/wait.ts';
 /** The lab's hosts have network namespaces of their own. */
 export const accessFlags = '-H tcp://0.0.0.0:2376';
 
-const shoal = `node ${join(import.meta.dirname, '../../../dist/services/cli/main.js')} -c olga`;
+const root = join(import.meta.dirname, '..', '..', '..');
+const shoal = `node ${join(root, 'dist/services/cli/main.js')} -c olga`;
 const docker = 'docker -c olga';
 const stackFile = `
 services:
@@ -46,6 +48,21 @@ export function accessTests(): void {
     await outputOf(onWorker('docker context import olga olga.tar'));
     await outputOf(onWorker(`${docker} stack deploy --resolve-image never -c access.yml olgas`));
     await lab.awaitRunning('m1', 'olgas_app', 1);
+  });
+
+  it('a laptop without root, /proc and the native module → its shoal works in the stack', async (t) => {
+    const laptop = new Laptop(lab);
+    t.after(() => laptop.remove());
+    await laptop.provide('busybox');
+    for (const name of ['package.json', 'infra/commands', 'dist/services/cli']) {
+      await cp(join(root, name), join(laptop.home, 'shoal', name), { recursive: true });
+    }
+    await symlink('../shoal/infra/commands/shoal.js', join(laptop.bin, 'shoal'));
+    laptop.write('project/olga.tar', await readFile(join(lab.directory, 'olga.tar')));
+    const script = `shoal context import olga olga.tar >&2
+      echo hello >note && shoal -c olga service cp note olgas_app:/data/ >&2
+      shoal -c olga service exec olgas_app cat /data/note`;
+    assert.equal(await laptop.mustType(script), 'hello\n');
   });
 
   it('exec: the input ends first → the output still arrives', async () => {

@@ -116,23 +116,19 @@ describe('Debian package on hosts without a checkout', () => {
     });
   });
 
-  test(
-    'upgrade: newer package, daemons restarted → new version, same containers',
-    long,
-    async () => {
-      const running = await runningContainers();
-      const next = await makeNext(archive);
-      for (const host of hosts) {
-        await install(host, next);
-        await lab.lab('stop', host);
-        await lab.lab('start', host);
-        const version = await on(host, 'shoal', 'version', '--format', '{{.Server.Version}}');
-        assert.equal(version.trim(), nextVersion);
-      }
-      assert.equal(running.length, hosts.length);
-      assert.deepEqual(await runningContainers(), running);
-    },
-  );
+  test('upgrade: newer package, daemons restarted → new version, same containers', async () => {
+    const running = await runningContainers();
+    const next = await makeNext(archive);
+    for (const host of hosts) {
+      await install(host, next);
+      await lab.lab('stop', host);
+      await lab.lab('start', host);
+      const version = await on(host, 'shoal', 'version', '--format', '{{.Server.Version}}');
+      assert.equal(version.trim(), nextVersion);
+    }
+    assert.equal(running.length, hosts.length);
+    assert.deepEqual(await runningContainers(), running);
+  });
 
   test(
     'purge of a node with a swarm and a volume → both kept and named, containers run on',

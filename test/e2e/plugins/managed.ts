@@ -98,35 +98,21 @@ function failureTests(trial: Trial): void {
     await waitFor('another process', 10_000, async () => ![pid, ''].includes(await trial.pid()));
     await trial.create('fresh');
     assert.equal(await trial.read('fresh'), 'kept');
-    await lab.mustDocker('m1', 'service', 'rm', 'reader');
   });
 
-  test(
-    'upgrade → the settings stay; rm --force under a container → its data stays',
-    long,
-    async () => {
-      await trial.docker('plugin', 'disable', '--force', 'files');
-      await trial.docker('plugin', 'upgrade', '--grant-all-permissions', 'files');
-      await trial.docker('plugin', 'enable', 'files');
-      await trial.create('last');
-      await trial.docker(
-        'run',
-        '-d',
-        '--name',
-        'holder',
-        '-v',
-        'last:/v',
-        'busybox',
-        'sleep',
-        '999',
-      );
-      await trial.docker('plugin', 'rm', '--force', 'files');
-      await trial.docker('rm', '-f', 'holder');
-      assert.equal(await readFile(join(trial.share, 'note'), 'utf8'), 'kept');
-      assert.deepEqual(await readdir(lab.path('w1', 'data', 'plugins')), ['logs']);
-      assert.equal(await trial.pid(), '');
-    },
-  );
+  test('upgrade → the settings stay; rm --force under a container → its data stays', async () => {
+    await lab.mustDocker('m1', 'service', 'rm', 'reader');
+    await trial.docker('plugin', 'disable', '--force', 'files');
+    await trial.docker('plugin', 'upgrade', '--grant-all-permissions', 'files');
+    await trial.docker('plugin', 'enable', 'files');
+    await trial.create('last');
+    await trial.docker('run', '-d', '--name', 'holder', '-v', 'last:/v', 'busybox', 'sleep', '999');
+    await trial.docker('plugin', 'rm', '--force', 'files');
+    await trial.docker('rm', '-f', 'holder');
+    assert.equal(await readFile(join(trial.share, 'note'), 'utf8'), 'kept');
+    assert.deepEqual(await readdir(lab.path('w1', 'data', 'plugins')), ['logs']);
+    assert.equal(await trial.pid(), '');
+  });
 }
 
 /** Builds the plugin on m1, and pushes it to the lab's registry. */

@@ -8,7 +8,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { echo, Load } from '../../edge/client.ts';
-import { type CommandResult, mustRun, run } from '../../support/command.ts';
+import { type CommandResult, mustRun } from '../../support/command.ts';
 import type { TaskJson } from '../../support/lab.ts';
 import { labScript } from '../../support/lab-folder.ts';
 import { scriptsOf } from '../../support/manual.ts';
@@ -18,10 +18,9 @@ import { Receiver } from '../clients/receiver.ts';
 import { psql, query } from '../clients/session.ts';
 import { assertEachOnce, pooledWriter, Writers } from '../clients/writers.ts';
 import { AppsLab, deadlineMs, domain, password } from '../lab.ts';
+import { packageOf, recordPackage, root, throughStandIns, version } from '../stand-ins/upkeep.ts';
 
 const released = { commit: '4d5fd97', version: '0.3.0' };
-const root = join(import.meta.dirname, '..', '..', '..', '..');
-const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const timeoutMs = 30 * 60_000;
 
 const lab = new AppsLab(2, 3);
@@ -38,28 +37,14 @@ const database = [
   ...psql('/tmp', 'postgres'),
 ];
 
-/** Runs `shoal node …` against m1, with the stand-in for ssh. */
 function chore(line: string): Promise<CommandResult> {
-  const main = join(root, 'dist', 'services', 'cli', 'main.js');
-  const words = `-H unix://${lab.socket('m1')} node ${line} --all --unlock-key-file ${keyFile}`;
-  const PATH = `${join(import.meta.dirname, '..', 'stand-ins', 'client')}:${process.env.PATH}`;
-  return run('node', [main, ...words.split(' ')], { env: { ...lab.environment, PATH }, timeoutMs });
+  return throughStandIns(lab, `${line} --all --unlock-key-file ${keyFile}`);
 }
 
 async function mustDo(line: string): Promise<string> {
   const { code, stdout, stderr } = await chore(line);
   assert.equal(code, 0, stdout + stderr);
   return stdout;
-}
-
-/** A package without files, for the stand-in for apt-get. */
-async function packageOf(name: string, build: string): Promise<string> {
-  const folder = join(lab.directory, name);
-  mkdirSync(join(folder, 'DEBIAN'), { recursive: true, mode: 0o755 });
-  const fields = `Package: shoal\nVersion: ${version}~${name}\nArchitecture: all\nBuild: ${build}\n`;
-  writeFileSync(join(folder, 'DEBIAN', 'control'), fields);
-  await mustRun('dpkg-deb', ['--build', folder]);
-  return `${folder}.deb`;
 }
 
 async function startReleasedSwarm(): Promise<void> {
@@ -71,10 +56,7 @@ async function startReleasedSwarm(): Promise<void> {
   lab.environment.SHOAL_LAB_RUNTIME = '';
   await lab.startWith('postgres');
   delete lab.environment.SHOAL_LAB_RUNTIME;
-  for (const host of lab.hosts) {
-    writeFileSync(lab.path(host, 'build'), build);
-    writeFileSync(lab.path(host, 'version'), released.version);
-  }
+  for (const host of lab.hosts) recordPackage(lab, host, build, released.version);
   await lab.cli('node update --availability drain m2');
   await lab.cli('swarm update --autolock');
   writeFileSync(keyFile, await lab.cli('swarm unlock-key --quiet'));
@@ -176,12 +158,12 @@ describe('the upkeep of five nodes', () => {
   test('a broken package, then a good one → one node stops; then all run it, with the same tasks', async () => {
     const before = await processes();
     const errors = await underLoad(0, async () => {
-      const broken = await packageOf('broken', join(lab.directory, 'nothing'));
+      const broken = await packageOf(lab, 'broken', join(lab.directory, 'nothing'));
       const { code, stderr } = await chore(`upgrade --wait-timeout 1s --package ${broken}`);
       assert.equal(code, 1);
       assert.match(stderr, /shoald does not answer.*stopped at node m[23]/s);
       assert.equal(stderr.match(/installing the package/g)?.length, 1);
-      await mustDo(`upgrade --package ${await packageOf('good', root)}`);
+      await mustDo(`upgrade --package ${await packageOf(lab, 'good', root)}`);
     });
     assert.equal(await ofNodes('EngineVersion'), lab.hosts.map(() => version).join(' '));
     assert.deepEqual([await processes(), errors], [before, []]);
@@ -191,7 +173,9 @@ describe('the upkeep of five nodes', () => {
   test('another upgrade, with a receiver of alerts → the same tasks', async () => {
     await receiver.start();
     const before = await processes();
-    await underLoad(0, async () => mustDo(`upgrade --package ${await packageOf('next', root)}`));
+    await underLoad(0, async () =>
+      mustDo(`upgrade --package ${await packageOf(lab, 'next', root)}`),
+    );
     assert.deepEqual(await processes(), before);
   });
 

@@ -4,6 +4,7 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Lab, registryFlags } from '../../support/lab.ts';
+import { long } from '../../support/long.ts';
 import { waitFor } from '../../support/wait.ts';
 import { deadlineMs, exampleFile } from '../lab.ts';
 
@@ -89,41 +90,49 @@ describe('runtimes', { skip }, () => {
     assert.equal(await lab.mustDocker('w1', ...read), 'world\n');
   });
 
-  test('a module that exits with 7, from a registry → nothing takes it for a success', async () => {
-    const image = '10.77.0.254:5000/seven';
-    await lab.registry('up');
-    await importModule(image, '(call $exit (i32.const 7))');
-    await lab.mustDocker('m1', 'push', image);
-    await lab.mustDocker('m1', 'rmi', image);
-    await fails(`service create --name seven ${job} ${image}`, /may have failed/);
-    await shown('status', /seven.*may have failed/);
-    assert.equal(await fails('service run seven', /may have failed/), 255);
-    const after = '--label shoal.depends-on=seven:completed busybox sleep 1d';
-    await fails(`service create --name after ${after}`, /waits for service seven/);
-    await shown('service ps --no-trunc after', /whose success is unknown/);
-    const { stderr } = await lab.docker('w1', 'run', '--rm', '--platform', 'wasi/wasm', image);
-    assert.match(stderr, /WARNING: crun does not report/);
-  });
+  test(
+    'a module that exits with 7, from a registry → nothing takes it for a success',
+    long,
+    async () => {
+      const image = '10.77.0.254:5000/seven';
+      await lab.registry('up');
+      await importModule(image, '(call $exit (i32.const 7))');
+      await lab.mustDocker('m1', 'push', image);
+      await lab.mustDocker('m1', 'rmi', image);
+      await fails(`service create --name seven ${job} ${image}`, /may have failed/);
+      await shown('status', /seven.*may have failed/);
+      assert.equal(await fails('service run seven', /may have failed/), 255);
+      const after = '--label shoal.depends-on=seven:completed busybox sleep 1d';
+      await fails(`service create --name after ${after}`, /waits for service seven/);
+      await shown('service ps --no-trunc after', /whose success is unknown/);
+      const { stderr } = await lab.docker('w1', 'run', '--rm', '--platform', 'wasi/wasm', image);
+      assert.match(stderr, /WARNING: crun does not report/);
+    },
+  );
 
-  test('a module that traps → its task fails', async () => {
+  test('a module that traps → its task fails', long, async () => {
     await importModule('trap', 'unreachable');
     await fails(`service create --name trap ${job} trap`, /non-zero exit \(1\)/);
     await fails('container run trap', /needs WebAssembly.*libwasmedge0/);
   });
 
-  test('a module as a service → confined, counted, and debugged, but without exec', async () => {
-    await importModule('spin', '(loop (br 0))');
-    await lab.mustShoal('m1', 'service create --name spin --init --update-monitor 0s spin');
-    const status = await lab.mustShoal(
-      'm1',
-      'service debug --image busybox spin cat /proc/1/status',
-    );
-    assert.match(status, /^Seccomp:\s+2$/m);
-    assert.match(status, /^CapEff:\s+00000000a80425fb$/m);
-    await fails('service exec spin sh', /cannot run other commands/);
-    await shown('service stats --no-stream spin', /spin.*%/);
-    await lab.mustShoal('m1', 'service rm spin');
-  });
+  test(
+    'a module as a service → confined, counted, and debugged, but without exec',
+    long,
+    async () => {
+      await importModule('spin', '(loop (br 0))');
+      await lab.mustShoal('m1', 'service create --name spin --init --update-monitor 0s spin');
+      const status = await lab.mustShoal(
+        'm1',
+        'service debug --image busybox spin cat /proc/1/status',
+      );
+      assert.match(status, /^Seccomp:\s+2$/m);
+      assert.match(status, /^CapEff:\s+00000000a80425fb$/m);
+      await fails('service exec spin sh', /cannot run other commands/);
+      await shown('service stats --no-stream spin', /spin.*%/);
+      await lab.mustShoal('m1', 'service rm spin');
+    },
+  );
 
   test('a service with --runtime → checks, exec and run use it', async () => {
     const flags = '--runtime crun --health-cmd true --health-interval 1s --update-monitor 0s';
@@ -134,28 +143,32 @@ describe('runtimes', { skip }, () => {
     assert.equal((await shoal('service run light sh -c', 'exit 7')).code, 7);
   });
 
-  test('a configured default with arguments → new containers get it, and old ones keep theirs', async () => {
-    const w1 = (line: string): Promise<string> => lab.mustDocker('w1', ...line.split(' '));
-    await w1('run -d --name old --stop-timeout 0 busybox sleep 1d');
-    const calls = "/run/crun's calls";
-    const runtimes = {
-      marked: { path: 'sh', runtimeArgs: ['-c', 'echo "$@" >>"$0"; exec crun "$@"', calls] },
-      broken: { path: '/bin/false' },
-    };
-    const settings = JSON.stringify({ runtimes, 'default-runtime': 'marked' });
-    writeFileSync(lab.path('w1', 'etc', 'shoal.json'), settings);
-    await restart('w1');
-    const id = await w1('run -d --name new busybox sleep 1d');
-    await w1('restart old');
-    assert.deepEqual(
-      [await runtimeOf('w1', 'old'), await runtimeOf('w1', 'new')],
-      ['runc', 'marked'],
-    );
-    assert.match(await lab.mustExec('w1', 'cat', calls), new RegExp(`start ${id}`));
-    const info = await lab.docker('w1', 'info');
-    assert.match(info.stdout, /Default Runtime: marked/);
-    assert.match(info.stderr, /the runtime broken does not work/);
-    assert.equal((await lab.docker('w1', 'run', 'busybox', 'missing')).code, 127);
-    assert.equal((await lab.docker('w1', 'run', 'busybox', '/etc')).code, 126);
-  });
+  test(
+    'a configured default with arguments → new containers get it, and old ones keep theirs',
+    long,
+    async () => {
+      const w1 = (line: string): Promise<string> => lab.mustDocker('w1', ...line.split(' '));
+      await w1('run -d --name old --stop-timeout 0 busybox sleep 1d');
+      const calls = "/run/crun's calls";
+      const runtimes = {
+        marked: { path: 'sh', runtimeArgs: ['-c', 'echo "$@" >>"$0"; exec crun "$@"', calls] },
+        broken: { path: '/bin/false' },
+      };
+      const settings = JSON.stringify({ runtimes, 'default-runtime': 'marked' });
+      writeFileSync(lab.path('w1', 'etc', 'shoal.json'), settings);
+      await restart('w1');
+      const id = await w1('run -d --name new busybox sleep 1d');
+      await w1('restart old');
+      assert.deepEqual(
+        [await runtimeOf('w1', 'old'), await runtimeOf('w1', 'new')],
+        ['runc', 'marked'],
+      );
+      assert.match(await lab.mustExec('w1', 'cat', calls), new RegExp(`start ${id}`));
+      const info = await lab.docker('w1', 'info');
+      assert.match(info.stdout, /Default Runtime: marked/);
+      assert.match(info.stderr, /the runtime broken does not work/);
+      assert.equal((await lab.docker('w1', 'run', 'busybox', 'missing')).code, 127);
+      assert.equal((await lab.docker('w1', 'run', 'busybox', '/etc')).code, 126);
+    },
+  );
 });
