@@ -3,7 +3,7 @@
  * The process runs a bundle, which starts sooner and runs faster than a thousand modules.
  */
 import { type ChildProcess, fork } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { systemClock } from '#lib/clock';
 import { bundleProgram, type Edit } from '../support/bundle-tests.ts';
@@ -58,6 +58,30 @@ export async function bundleSimulator(edits: readonly Edit[] = []): Promise<stri
   return bundle;
 }
 
+/** How long the process has waited for a processor. Zero where the kernel does not tell. */
+function queuedMs({ pid }: ChildProcess): number {
+  try {
+    return Number(readFileSync(`/proc/${pid}/schedstat`, 'latin1').split(' ')[1]) / 1e6;
+  } catch {
+    return 0;
+  }
+}
+
+/**
+ * Calls `onLate` after `limitMs`, unless the returned function is called first. Waiting for a
+ * processor does not count, because the simulator runs at a low priority beside other tests.
+ */
+function limitTime(child: ChildProcess, limitMs: number, onLate: () => void): () => void {
+  const before = queuedMs(child);
+  const timer = systemClock.schedule(limitMs, () => {
+    const lostMs = queuedMs(child) - before;
+    if (lostMs < 1_000) onLate();
+    else cancel = limitTime(child, lostMs, onLate);
+  });
+  let cancel = (): void => timer.cancel();
+  return () => cancel();
+}
+
 function lost(seed: number, violation: string): Answer {
   const nothing = { simulatedMs: 0, eventCount: 0, processorMs: 0, hash: '', seen: new Map() };
   return { ...nothing, seed, violation, trace: [], mustBeSeen: [] };
@@ -98,12 +122,12 @@ export class Simulator {
     this.#child = child;
     return new Promise((resolve) => {
       let problem: string | undefined;
-      const timer = systemClock.schedule(seedMsMax, () => {
+      const cancelLimit = limitTime(child, seedMsMax, () => {
         problem = `every run ends: this one was still busy after ${seedMsMax / 1_000} s`;
         child.kill('SIGKILL');
       });
       const finish = (answer: Answer): void => {
-        timer.cancel();
+        cancelLimit();
         child.off('message', finish).off('exit', onExit);
         resolve(answer);
       };
