@@ -19,6 +19,7 @@ async function task(): Promise<string | undefined> {
 
 export function upkeep(): void {
   before(async () => {
+    await lab.clear();
     recordPackage(lab, 'w2', root, '0.3.0');
     const flags = '--no-resolve-image --constraint node.hostname==w2 --stop-grace-period 0s';
     await lab.mustShoal('m1', `service create --detach --name kept ${flags} whoami:1`);
