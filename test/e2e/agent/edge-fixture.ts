@@ -205,9 +205,12 @@ export interface App {
   held(): Promise<() => void>;
 }
 
-/** `/cookies` sets the cookies that it gets. */
+/**
+ * `/cookies` sets the cookies that it gets. `/huge-headers` sets more than HAProxy's buffer holds:
+ * with h2c, HAProxy 2.6 can hang on headers that reach into the buffer's reserve.
+ */
 function cookiesFor(url: string, { cookie = '' }: http.IncomingHttpHeaders): string[] {
-  if (url === '/huge-headers') return Array.from({ length: 20 }, () => 'a='.padEnd(4_096, 'b'));
+  if (url === '/huge-headers') return Array.from({ length: 24 }, () => 'a='.padEnd(4_096, 'b'));
   return url === '/cookies' ? cookie.split('; ') : [];
 }
 
