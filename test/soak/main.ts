@@ -115,8 +115,9 @@ function show(titles: readonly string[], levels: readonly Level[]): void {
 async function emptyHosts(empty: Sample): Promise<Sample> {
   await examples.remove();
   let sample: Sample = {};
-  // Nodes remove networks and containers in the background. The table shows what has stayed.
-  await waitFor('the hosts are empty', deadlineMs, async () => {
+  // Nodes remove networks and containers in the background, and the leader backs up the new state.
+  // The table shows what has stayed.
+  await waitFor('the hosts are empty', healingMs, async () => {
     for (const host of lab.hosts) {
       await lab.mustDocker(host, 'system', 'prune', '--all', '--force');
       // A prune keeps the copies that moves have set aside.

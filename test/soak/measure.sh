@@ -34,7 +34,8 @@ use containerd $(pgrep --exact --ns "$shoald" --nslist pid containerd)
 # shellcheck disable=SC2046
 use haproxy $(pgrep --exact --ns "$shoald" --nslist pid haproxy)
 echo "processes $(pgrep --count --ns "$shoald" --nslist pid)"
-echo "mounts $(grep -cE " (/run|$data)/" /proc/self/mountinfo)"
+# A host that boots again inherits /run/netns if the machine has mounted it meanwhile.
+echo "mounts $(cut -d ' ' -f 5 /proc/self/mountinfo | grep -vx /run/netns | grep -cE "^(/run|$data)/")"
 echo "namespaces $(ip netns list | wc -l)"
 echo "network-objects $({ network_objects && ip -all netns exec bash -c network_objects; } | wc -l)"
 cgroup=$(tr '\0' '\n' <"/proc/$shoald/cmdline" | sed -n '/^--cgroup-parent$/{n;p}')
