@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { systemClock } from '#lib/clock';
 import { type Random, seededRandom } from '#lib/random';
-import { AppsLab, deadlineMs } from '../e2e/apps/lab.ts';
+import { AppsLab } from '../e2e/apps/lab.ts';
 import { removeLeftovers } from '../e2e/runner/leftovers.ts';
 import { environmentOf, errorLines, logFolder } from '../e2e/support/daemon-logs.ts';
 import { waitFor } from '../e2e/support/wait.ts';
