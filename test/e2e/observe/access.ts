@@ -73,7 +73,8 @@ export function accessTests(): void {
   });
 
   it('service run over TLS → the kernel probes the client; --end ends the command', async () => {
-    const running = onWorker(`${shoal} service run olgas_app sleep 600`);
+    const running = onWorker(`${shoal} service run olgas_app sleep 601`);
+    await waitFor('the command', 60_000, () => lab.mustExec('m1', 'pgrep', '-fx', 'sleep 601'));
     await waitFor('a connection with a keep-alive timer', 60_000, async () => {
       const sockets = await lab.mustExec('m1', 'ss', '-Hto', 'sport', ':2376');
       return /keepalive,1\dsec|keepalive,\d\./.test(sockets);

@@ -1,6 +1,6 @@
 /** A machine with only the client: no root, no /proc, no native module, and few programs. */
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type CommandResult, mustRun } from '../../support/command.ts';
@@ -29,7 +29,9 @@ export class Laptop {
     const links = new Map([['sh', '/bin/sh']]);
     const program = await pathOf(tools);
     for (const name of applets.trim().split('\n')) links.set(name, program);
-    links.set('node', process.execPath).set('npm', await pathOf('npm'));
+    // This Node.js may lie in root's home.
+    copyFileSync(process.execPath, join(this.bin, 'node'));
+    links.set('npm', await pathOf('npm'));
     for (const [name, target] of links) symlinkSync(target, join(this.bin, name));
   }
 
