@@ -68,6 +68,7 @@ const silences = [
   /^Routes do not reach tasks of encrypted networks: node (.+?) does not answer /,
 ];
 
+/** Whether the message says that another node does not answer. */
 export function isSilence(message: string): boolean {
   return silences.some((sentence) => sentence.test(message));
 }

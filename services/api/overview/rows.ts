@@ -54,8 +54,8 @@ function keyOf(words: Readonly<Record<string, number>>, value: number): string {
 }
 
 /**
- * A row changes only with its own node. So it counts no feature as used, and leaves silent nodes to
- * the list of problems, which knows whether they are down.
+ * Builds the row from the node alone, because other changes do not update it. So it counts no feature
+ * as used, and omits reports of other nodes that do not answer. The list of problems has those.
  */
 function nodeRow(node: Node): NodeRow {
   const { id, spec, role, status, description } = node;

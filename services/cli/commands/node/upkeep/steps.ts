@@ -78,8 +78,7 @@ export function awaitReturn(
     const { bootId, state } = await machines.read(node);
     if (bootId === goal.formerBootId) return 'the machine has not rebooted yet';
     if (state === 'locked') await machines.unlock(node);
-    if (state === '')
-      return 'shoald does not answer yet; "journalctl -u shoald" there shows its start';
+    if (state === '') return 'shoald does not answer yet; see "journalctl -u shoald" on the node';
     if (state !== 'active') return `its state is ${state}`;
     const now = (await swarm.nodes()).find(isSameAs(node));
     if (now === undefined || !isUp(now)) return 'the managers do not reach it';
