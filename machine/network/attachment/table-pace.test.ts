@@ -69,3 +69,23 @@ test('table pace: a ready task gets a new route → written at once', async () =
   await settle();
   assert.equal(isWritten, true);
 });
+
+test('table pace: a second container is attached → written at once', async () => {
+  const clock = new FakeClock();
+  const pace = new TablePace(clock);
+  const table = tableWith(EndpointState.ENDPOINT_READY, '');
+  pace.changed('net', table);
+  const slow = pace.run(() => sleep(clock, 1_000), signal);
+  await clock.advanceAsync(1_000);
+  await slow;
+  let isWritten = false;
+  void pace.run(async () => {
+    isWritten = true;
+  }, signal);
+  await settle();
+  assert.equal(isWritten, false);
+  const others = table.endpoints.map((each) => ({ ...each, taskId: 'other' }));
+  pace.changed('net', { ...table, endpoints: [...table.endpoints, ...others] });
+  await settle();
+  assert.equal(isWritten, true);
+});
