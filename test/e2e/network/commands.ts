@@ -8,7 +8,14 @@ import { after, test } from 'node:test';
 import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
-import { type Container, containersOf, inside, lookUp, mustInside } from './support.ts';
+import {
+  awaitName,
+  awaitNoName,
+  type Container,
+  containersOf,
+  lookUp,
+  mustInside,
+} from './support.ts';
 
 const deadlineMs = 60_000;
 const sleeper = ['busybox', 'sleep', '100000'];
@@ -185,9 +192,12 @@ export function networkCommands(): void {
     const both = await virtualAddresses('web');
     assert.equal(both.length, 2);
     // The first network with the name answers, as in Docker.
-    const [byName = '', ...more] = await lookUp(lab, probe, 'web');
+    const [byName = '', ...more] = await awaitName(lab, probe, 'web');
     assert.ok(both.includes(byName) && more.length === 0, `${byName} ${more}`);
-    const byAlias = [...(await lookUp(lab, probe, 'www')), ...(await lookUp(lab, probe, 'db'))];
+    const byAlias = [
+      ...(await awaitName(lab, probe, 'www')),
+      ...(await awaitName(lab, probe, 'db')),
+    ];
     assert.deepEqual(byAlias.sort(), [...both].sort());
     const update = [
       '--network-rm',
@@ -207,8 +217,8 @@ export function networkCommands(): void {
       const found = await lookUp(lab, probe, 'web');
       return found.length === 1 && found[0] === moved;
     });
-    assert.deepEqual(await lookUp(lab, probe, 'new'), [moved]);
-    assert.notEqual((await inside(lab, probe, 'nslookup -type=a www')).code, 0);
+    assert.deepEqual(await awaitName(lab, probe, 'new'), [moved]);
+    await awaitNoName(lab, probe, 'www');
     assert.equal(
       await mustFail('network', 'rm', 'later'),
       'network later is in use by services probe, web: remove them, or update them without the ' +

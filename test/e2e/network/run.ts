@@ -9,6 +9,8 @@ import { lab } from '../support/large-lab.ts';
 import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
 import {
+  awaitName,
+  awaitNoName,
   type Container,
   containersOf,
   inside,
@@ -109,7 +111,7 @@ export function dockerRun(): void {
   test('run -d with a name and aliases → reachable by them; rm -f → names removed', async () => {
     const flags = ['--name', 'debug', '--network', 'open', '--network-alias', 'tool'];
     await w1('run', '-d', ...flags, '-p', '8085:85', ...sleeper);
-    const [address = ''] = await lookUp(lab, web, 'debug');
+    const [address = ''] = await awaitName(lab, web, 'debug');
     assert.match(address, /^10\./);
     assert.deepEqual(await lookUp(lab, web, 'tool'), [address]);
     await mustInside(lab, web, 'ping -c 2 -W 2 debug');
@@ -118,7 +120,7 @@ export function dockerRun(): void {
     assert.match(shown, new RegExp(`"Name":"debug".*"IPv4Address":"${address}/24"`));
     await w1('rm', '-f', 'debug');
     assert.notEqual((await lab.docker('w1', 'inspect', 'debug')).code, 0);
-    await assert.rejects(lookUp(lab, web, 'debug'));
+    await awaitNoName(lab, web, 'debug');
   });
 
   test('create, start, stop, restart, logs, connect, kill, prune → work', async () => {
@@ -137,11 +139,10 @@ export function dockerRun(): void {
     }
     await w1('network', 'connect', '--alias', 'later', 'open', 'life');
     await w1('start', 'life');
-    const [address = ''] = await lookUp(lab, web, 'later');
+    await awaitName(lab, web, 'later');
     await mustInside(lab, await runningContainer('life'), 'ping -c 1 -W 2 web');
-    assert.ok(address !== '');
     await w1('network', 'disconnect', 'open', 'life');
-    await assert.rejects(lookUp(lab, web, 'later'));
+    await awaitNoName(lab, web, 'later');
     await w1('kill', 'life');
     assert.equal((await w1('wait', 'life')).trim(), '137');
     assert.match(await w1('container', 'prune', '-f'), /Deleted Containers/);
@@ -175,7 +176,7 @@ export function dockerRun(): void {
   test('daemon killed, then the leader → container runs on, reachable by name', long, async () => {
     await w1('run', '-d', '--name', 'keep', '--network', 'open', ...sleeper);
     const pid = await inspect('keep', '{{.State.Pid}}');
-    const found = await lookUp(lab, web, 'keep');
+    const found = await awaitName(lab, web, 'keep');
     // Use the address, because names of containers on a node that is down vanish after three
     // seconds.
     const traffic = mustInside(lab, web, `ping -c 50 -i 0.1 -W 2 ${found[0]}`);

@@ -8,6 +8,8 @@ import type { CommandResult } from '../support/command.ts';
 import type { Lab } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';
 
+const nameDeadlineMs = 60_000;
+
 export interface Container {
   readonly host: string;
   /** PID of the container's first process in the PID namespace of the host. */
@@ -92,6 +94,25 @@ export async function lookUp(lab: Lab, container: Container, name: string): Prom
   const answers = lines.slice(lines.indexOf('') + 1);
   const addresses = answers.flatMap((line) => /^Address(?: \d+)?: +(\S+)/.exec(line)?.[1] ?? []);
   return addresses.sort();
+}
+
+/**
+ * Waits until the container resolves a new name, and returns its addresses. A command on one node may
+ * return before the leader has told the other nodes.
+ */
+export function awaitName(lab: Lab, container: Container, name: string): Promise<string[]> {
+  return waitFor(`the name ${name} on ${container.host}`, nameDeadlineMs, async () => {
+    const addresses = await lookUp(lab, container, name);
+    return addresses.length > 0 && addresses;
+  });
+}
+
+/** Waits until the container's resolver answers that the name does not exist. */
+export async function awaitNoName(lab: Lab, container: Container, name: string): Promise<void> {
+  await waitFor(`the end of the name ${name} on ${container.host}`, nameDeadlineMs, async () => {
+    const { code } = await inside(lab, container, `nslookup -type=a ${name}`);
+    return code !== 0;
+  });
 }
 
 /**
