@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { it } from 'node:test';
 import { clientPath } from '../../support/current-clients.ts';
 import { mustRun } from '../support/command.ts';
@@ -111,7 +111,8 @@ async function whileWatching(
   story: (output: () => string) => Promise<void>,
 ): Promise<void> {
   const child = spawn(clientPath('docker'), ['compose', '-f', file, 'watch', '--no-up'], {
-    env: { ...process.env, ...clientEnv('m1') },
+    // Compose locks the project with a PID file there. One from an earlier run may name a live process.
+    env: { ...process.env, ...clientEnv('m1'), XDG_RUNTIME_DIR: dirname(file) },
     detached: true,
   });
   const closed = once(child, 'close');
