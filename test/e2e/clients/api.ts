@@ -111,7 +111,8 @@ async function whileWatching(
   story: (output: () => string) => Promise<void>,
 ): Promise<void> {
   const child = spawn(clientPath('docker'), ['compose', '-f', file, 'watch', '--no-up'], {
-    // Compose locks the project with a PID file there. One from an earlier run may name a live process.
+    // Compose locks the project with a PID file in XDG_RUNTIME_DIR. Use a new directory, because
+    // the file of an earlier run may name a PID that another process has now.
     env: { ...process.env, ...clientEnv('m1'), XDG_RUNTIME_DIR: dirname(file) },
     detached: true,
   });

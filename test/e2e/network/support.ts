@@ -107,11 +107,15 @@ export function awaitName(lab: Lab, container: Container, name: string): Promise
   });
 }
 
-/** Waits until the container's resolver answers that the name does not exist. */
+/**
+ * Waits until the container's resolver no longer knows the name. SERVFAIL counts too, because the
+ * resolver forwards unknown names and the lab may have no upstream server.
+ */
 export async function awaitNoName(lab: Lab, container: Container, name: string): Promise<void> {
   await waitFor(`the end of the name ${name} on ${container.host}`, nameDeadlineMs, async () => {
-    const { code } = await inside(lab, container, `nslookup -type=a ${name}`);
-    return code !== 0;
+    const { stdout, stderr } = await inside(lab, container, `nslookup -type=a ${name}`);
+    assert.match(stdout + stderr, /server can't find \S+: (NXDOMAIN|SERVFAIL)/);
+    return true;
   });
 }
 
