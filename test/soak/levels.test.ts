@@ -20,6 +20,15 @@ test('levels: memory that grows with each step → refused on that host only', (
   assert.deepEqual(refused(levelsOf(samples), 'shoald-memory'), ['m1']);
 });
 
+test('levels: memory of a restarted daemon → refused only if it ends above that of its peer', () => {
+  const samples = run((step) => ({
+    m1: { 'shoald-memory': 100 },
+    m2: { 'shoald-memory': step < 60 ? 60 : 90 },
+    m3: { 'shoald-memory': 120 },
+  }));
+  assert.deepEqual(refused(levelsOf(samples, { m2: 'm1', m3: 'm1' }), 'shoald-memory'), ['m3']);
+});
+
 test('levels: a peak at the end → accepted', () => {
   const samples = run((step) => ({ m1: { 'shoald-memory': step > 85 ? 500 : 80 } }));
   assert.deepEqual(levelsOf(samples)[0], {

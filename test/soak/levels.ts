@@ -11,13 +11,15 @@ interface Resource {
   readonly ceiling?: number;
   /** The use of one host depends on the tasks that it runs, so the sum of all hosts is judged. */
   readonly isSummed?: boolean;
+  /** The use rises for a while after the daemon starts, so a restarted one is compared with its peer. */
+  readonly warmsUp?: boolean;
   /** How much more than a new host an emptied host may use. Without it, this is not judged. */
   readonly leftoverMax?: number;
 }
 
 /** The names are those of `measure.sh`. Each slack is less than a leak of one for each task. */
 const resources: Readonly<Record<string, Resource>> = {
-  'shoald-memory': { unit: 'MiB', slack: 10 },
+  'shoald-memory': { unit: 'MiB', slack: 10, warmsUp: true },
   'containerd-memory': { unit: 'MiB', slack: 10 },
   'haproxy-memory': { unit: 'MiB', slack: 10 },
   // A manager that has become the leader has about 20 more connections.
@@ -55,21 +57,33 @@ function titleOf(name: string, { unit }: Resource): string {
 /**
  * Returns the median of each third of the run. The last must not exceed the middle one by more than
  * the slack. The first is not judged, because caches and histories fill then.
+ *
+ * `peers` maps each host whose daemon is restarted to a host of the same role whose daemon is not.
+ * The thirds of such a host show processes of different ages, so its memory must instead stay
+ * within the slack of the peer's last third.
  */
-export function levelsOf(samples: readonly Sample[]): Level[] {
+export function levelsOf(
+  samples: readonly Sample[],
+  peers: Readonly<Record<string, string>> = {},
+): Level[] {
   const hosts = Object.keys(samples[0] ?? {});
   const border = (third: number): number => Math.round((samples.length * third) / 3);
   const thirds = [0, 1, 2].map((third) => samples.slice(border(third), border(third + 1)));
+  const mediansOf = (name: string, group: readonly string[]): number[] => {
+    const use = (sample: Sample): number =>
+      group.reduce((sum, host) => sum + (sample[host]?.[name] ?? Number.NaN), 0);
+    return thirds.map((third) => median(third.map(use)));
+  };
   return Object.entries(resources)
     .filter(([name]) => hosts.some((host) => samples[0]?.[host]?.[name] !== undefined))
     .flatMap(([name, resource]) =>
       (resource.isSummed ? [hosts] : hosts.map((host) => [host])).map((group): Level => {
-        const use = (sample: Sample): number =>
-          group.reduce((sum, host) => sum + (sample[host]?.[name] ?? Number.NaN), 0);
-        const values = thirds.map((third) => median(third.map(use)));
-        const [, middle = Number.NaN, last = Number.NaN] = values;
         const host = resource.isSummed ? 'all' : group.join();
-        const isGood = last <= Math.max(middle + resource.slack, resource.ceiling ?? 0);
+        const values = mediansOf(name, group);
+        const peer = resource.warmsUp ? peers[host] : undefined;
+        const base = (peer === undefined ? values[1] : mediansOf(name, [peer])[2]) ?? Number.NaN;
+        const last = values[2] ?? Number.NaN;
+        const isGood = last <= Math.max(base + resource.slack, resource.ceiling ?? 0);
         return { name: titleOf(name, resource), host, values, isGood };
       }),
     );

@@ -17,7 +17,7 @@ import { waitFor } from '../e2e/support/wait.ts';
 import { renderTable } from '../measure/table.ts';
 import { Examples, images } from './examples.ts';
 import { type Level, leftoversOf, levelsOf, type Sample } from './levels.ts';
-import { type Step, shuffled, taskHosts } from './steps.ts';
+import { peersOfRestarted, type Step, shuffled, taskHosts } from './steps.ts';
 
 /** `status` lists a crash loop for up to ten minutes after the last crash. */
 const healingMs = 12 * 60_000;
@@ -150,7 +150,7 @@ async function soak(): Promise<void> {
   }
 
   say(`${count} steps; acknowledged: ${examples.acknowledged()}`);
-  show(['first third', 'second', 'last'], levelsOf(samples));
+  show(['first third', 'second', 'last'], levelsOf(samples, peersOfRestarted));
   await check('metrics', () => examples.awaitMetrics(taskHosts));
   await check('status', () => waitFor('no problem', healingMs, () => lab.cli('status')));
   show(['new', 'emptied'], leftoversOf(empty, await emptyHosts(empty)));

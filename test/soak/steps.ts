@@ -7,8 +7,12 @@ import { shopBase } from './examples.ts';
 
 /** The first manager has the clients, and takes no replicas. */
 export const taskHosts = ['m2', 'm3', 'w1', 'w2'] as const;
-/** A restart hides a leak of memory or descriptors, so the other daemons are never restarted. */
-const restartedHosts = ['m3', 'w2'] as const;
+/**
+ * Maps the hosts whose daemons are restarted to a host of the same role. The other daemons are never
+ * restarted, because a restart hides a leak of memory or descriptors.
+ */
+export const peersOfRestarted = { m3: 'm2', w2: 'w1' } as const;
+const restartedHosts = Object.keys(peersOfRestarted);
 const services = [
   'shop_web',
   'shop_db',
