@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { systemClock } from '#lib/clock';
 import { type Random, seededRandom } from '#lib/random';
-import { AppsLab } from '../e2e/apps/lab.ts';
+import { AppsLab, deadlineMs } from '../e2e/apps/lab.ts';
 import { removeLeftovers } from '../e2e/runner/leftovers.ts';
 import { environmentOf, errorLines, logFolder } from '../e2e/support/daemon-logs.ts';
 import { waitFor } from '../e2e/support/wait.ts';
@@ -81,6 +81,18 @@ async function measure(...flags: readonly string[]): Promise<Sample> {
   return sample;
 }
 
+/**
+ * Returns what the new hosts use. The last ones to join need a moment for the ingress network, and the
+ * kernel adds the routes of an IPv6 address only after it has checked for duplicates.
+ */
+function measureNewHosts(): Promise<Sample> {
+  return waitFor('all hosts have the same number of network objects', deadlineMs, async () => {
+    const sample = await measure('--all');
+    const counts = new Set(Object.values(sample).map((use) => use['network-objects']));
+    return counts.size === 1 ? sample : undefined;
+  });
+}
+
 async function take(step: Step, random: Random): Promise<void> {
   const picked: unknown[] = [];
   const pick = <T>(choices: readonly T[]): T => {
@@ -132,7 +144,7 @@ async function emptyHosts(empty: Sample): Promise<Sample> {
 
 async function soak(): Promise<void> {
   await lab.start();
-  const empty = await measure('--all');
+  const empty = await measureNewHosts();
   await lab.loadApps(...images);
   await examples.deploy();
   await examples.startClients();
