@@ -68,6 +68,8 @@ export class NodeInfo {
   reservedMemoryBytes = 0;
   readonly reservedGeneric = new Map<string, number>();
   readonly #tasks = new Map<string, Task>();
+  /** Ids of active tasks that `activeCount` and `activeOf` leave out. */
+  readonly #outgoing = new Set<string>();
   readonly #activeByService = new Map<string, number>();
   readonly #hostPorts = new Map<string, number>();
   /** Failure times by service revision, newest last. */
@@ -95,9 +97,10 @@ export class NodeInfo {
     return this.#tasks.values();
   }
 
-  /** Adds or replaces a task. */
-  set(task: Task): void {
+  /** Adds or replaces a task. An outgoing task keeps its room, but does not count for spreading. */
+  set(task: Task, isOutgoing = false): void {
     this.delete(task.id);
+    if (isOutgoing) this.#outgoing.add(task.id);
     this.#tasks.set(task.id, task);
     this.#count(task, 1);
   }
@@ -107,10 +110,11 @@ export class NodeInfo {
     if (task === undefined) return;
     this.#tasks.delete(taskId);
     this.#count(task, -1);
+    this.#outgoing.delete(taskId);
   }
 
   #count(task: Task, sign: 1 | -1): void {
-    if (isActive(task)) {
+    if (isActive(task) && !this.#outgoing.has(task.id)) {
       this.activeCount += sign;
       addCount(this.#activeByService, task.serviceId, sign);
     }

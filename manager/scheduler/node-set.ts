@@ -86,7 +86,7 @@ export class NodeSet {
   }
 
   /** Counts the task in its node, or removes it if it does not occupy one. */
-  setTask(task: Task): void {
+  setTask(task: Task, isOutgoing = false): void {
     if (!occupies(task)) {
       this.deleteTask(task.id);
       return;
@@ -101,7 +101,7 @@ export class NodeSet {
     this.#tasksOfUnknownNodes.delete(task.id);
     this.#nodeOfTask.set(task.id, task.nodeId);
     const previous = info.task(task.id);
-    this.#change(info, () => info.set(task), [task.serviceId, previous?.serviceId]);
+    this.#change(info, () => info.set(task, isOutgoing), [task.serviceId, previous?.serviceId]);
   }
 
   deleteTask(taskId: string): void {

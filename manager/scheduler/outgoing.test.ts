@@ -8,7 +8,7 @@ import { readOutgoing } from './outgoing.ts';
 import { planSchedule } from './plan.ts';
 import { makeNode, makeSet, makeTask, type TaskInit } from './testing/objects.ts';
 
-const nodes = ['n1', 'n2', 'n3'].map((id) => makeNode(id));
+const nodes = ['n1', 'n2', 'n3'].map((id) => makeNode(id, { volumes: [`data-${id}`] }));
 
 function old(slot: number, init: TaskInit = {}): Task {
   const place = { nodeId: `n${slot}`, state: TaskState.RUNNING };
@@ -54,4 +54,9 @@ test('start-first: the old task → keeps its processors, its port and its place
   for (const init of needs) {
     assert.equal(await placeOf(1, [old(1, init), old(2, init)], init), 'n3');
   }
+});
+
+test('start-first: the old task has a volume → the new one starts beside it', async () => {
+  const init = { volume: 'data-n2' };
+  assert.equal(await placeOf(2, [old(2, init)], init), 'n2');
 });

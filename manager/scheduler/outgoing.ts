@@ -3,7 +3,7 @@
  * an old task looks as busy as that of another replica, and two replicas can end on one node.
  */
 import { type ReadTx, slotKey } from '#manager/store/types';
-import { type Task, TaskState } from '#proto/gen/swarm';
+import type { Task } from '#proto/gen/swarm';
 import { isActive } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';
 
@@ -21,7 +21,11 @@ export function readOutgoing(view: ReadTx): Outgoing {
   };
 }
 
-/** The old tasks keep their resources and ports, and still count against a limit of replicas. */
+/**
+ * Runs `plan` while the old tasks do not count for spreading. They keep their resources, their ports
+ * and their place in a limit of replicas. They also stay active, because a new task waits for a
+ * stopping one that has its volumes, and nothing stops these before the new one runs.
+ */
 export function withoutOutgoing<T>(
   tasks: readonly Task[],
   nodes: NodeSet,
@@ -32,7 +36,7 @@ export function withoutOutgoing<T>(
     .filter(({ spec }) => (spec?.placement?.maxReplicas ?? 0) === 0)
     .flatMap((task) => outgoing(task).flatMap((id) => nodes.task(id) ?? []))
     .filter(isActive);
-  for (const old of olds) nodes.setTask({ ...old, desiredState: TaskState.SHUTDOWN });
+  for (const old of olds) nodes.setTask(old, true);
   const result = plan();
   for (const old of olds) nodes.setTask(old);
   return result;

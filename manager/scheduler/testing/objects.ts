@@ -1,10 +1,13 @@
 /** Nodes and tasks for the tests of placement. */
 import {
   Annotations,
+  ContainerSpec,
   Driver,
   Endpoint,
   EngineDescription,
   type GenericResource,
+  Mount,
+  MountType,
   Network,
   NetworkAttachment,
   NetworkSpec,
@@ -15,6 +18,7 @@ import {
   NodeSpecAvailability,
   NodeStatus,
   NodeStatusState,
+  NodeVolume,
   Placement,
   Platform,
   PluginDescription,
@@ -43,6 +47,7 @@ export interface NodeInit {
   readonly hasMacvlan?: boolean;
   readonly hasLogDrivers?: boolean;
   readonly networkTables?: boolean;
+  readonly volumes?: readonly string[];
 }
 
 function pluginsOf({ canEncrypt, hasMacvlan, hasLogDrivers }: NodeInit): PluginDescription[] {
@@ -70,6 +75,7 @@ export function makeNode(id: string, init: NodeInit = {}): Node {
       resources,
       platform,
       networkTables: init.networkTables ?? true,
+      volumes: (init.volumes ?? []).map((name) => NodeVolume.create({ name, nodeBound: true })),
       engine: EngineDescription.create({ plugins: pluginsOf(init) }),
     }),
   });
@@ -83,6 +89,8 @@ export interface TaskInit {
   readonly reserve?: Partial<Resources>;
   readonly hostPort?: number;
   readonly meshPort?: number;
+  /** The name of a volume that the task mounts. */
+  readonly volume?: string;
   /** Options of the task's only network. */
   readonly networkOptions?: Record<string, string>;
   readonly networkDriver?: string;
@@ -106,10 +114,16 @@ export function makeTask(id: string, init: TaskInit = {}): Task {
     networks: networksOf(init),
     endpoint: port.publishedPort === 0 ? undefined : Endpoint.create({ ports: [port] }),
     spec: TaskSpec.create({
+      container: init.volume === undefined ? undefined : containerWith(init.volume),
       placement: init.placement ? Placement.create(init.placement) : undefined,
       resources: reservations ? ResourceRequirements.create({ reservations }) : undefined,
     }),
   });
+}
+
+function containerWith(source: string): ContainerSpec {
+  const mount = Mount.create({ type: MountType.VOLUME, source, target: '/data' });
+  return ContainerSpec.create({ mounts: [mount] });
 }
 
 function networksOf({ networkOptions, networkDriver }: TaskInit): NetworkAttachment[] {

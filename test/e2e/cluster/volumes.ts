@@ -64,6 +64,24 @@ export function volumes(): void {
     },
   );
 
+  test('an update in each order → the new task has the rows of the old one', async () => {
+    const script = 'echo $ROW >>/d/rows; exec httpd -f';
+    const flags =
+      '--mount src=ordered,dst=/d -e ROW=first --health-cmd true --health-interval 100ms';
+    const create = `service create -d --name rows --update-monitor 1ms ${flags}`;
+    await lab.mustDocker('m1', ...create.split(' '), ...stopFast, 'busybox', 'sh', '-c', script);
+    await lab.awaitRunning('m1', 'rows', 1, deadlineMs);
+    for (const order of ['start-first', 'stop-first']) {
+      await lab.mustShoal(
+        'm1',
+        `service update --update-order ${order} --env-add ROW=${order} rows`,
+      );
+    }
+    const rows = await lab.mustShoal('m1', 'service exec rows cat /d/rows');
+    assert.equal(rows, 'first\nstart-first\nstop-first\n');
+    await lab.mustDocker('m1', 'service', 'rm', 'rows');
+  });
+
   test('a directory of the node → the container uses it; removing the volume keeps it', async () => {
     const directory = join(lab.directory, 'data of w1');
     await mkdir(directory);
