@@ -8,7 +8,12 @@ export const root = join(import.meta.dirname, '../../..');
 export const deadlineMs = 120_000;
 
 /** The commit of each released version, oldest first. */
-export const commits = { '0.1.0': 'a978bf5c', '0.2.0': 'fd239f0a', '0.3.0': '4d5fd973' } as const;
+export const commits = {
+  '0.1.0': 'a978bf5c',
+  '0.2.0': 'fd239f0a',
+  '0.3.0': '4d5fd973',
+  '0.4.0': '18d08d44',
+} as const;
 export type Version = keyof typeof commits;
 export const versions = Object.keys(commits) as readonly Version[];
 
@@ -24,7 +29,7 @@ export function archiveOf(version: Version): string {
 export const archived: readonly string[] = ['m1/data', 'w1/data', 'backups', 'user'];
 
 /** The published port of each service. */
-export const ports = { web: 8080, db: 8081, front: 8083, moved: 8084 } as const;
+export const ports = { web: 8080, db: 8081, front: 8083, moved: 8084, later: 8085 } as const;
 
 /** The file `user/saved.json`: what the released version answered before it stopped. */
 export interface Saved {
@@ -75,9 +80,9 @@ export class UpgradeLab extends EdgeLab {
   }
 
   /** Waits until the host serves the route. Returns the version of the task that has answered. */
-  routed(host: string, name: string): Promise<string> {
+  routed(host: string, name: string, ...flags: readonly string[]): Promise<string> {
     const request = ['--resolve', `${name}:443:${this.address(host)}`, `https://${name}/version`];
-    return waitFor(`${name} on ${host}`, deadlineMs, () => this.curl(...request));
+    return waitFor(`${name} on ${host}`, deadlineMs, () => this.curl(...flags, ...request));
   }
 
   /** Waits until the host shows a certificate for the name, and returns it in PEM. */

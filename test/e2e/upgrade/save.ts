@@ -2,7 +2,7 @@
  * `npm run save-release -- VERSION`: builds a released version from its commit, uses its features
  * in a lab, and saves what it has stored. Needs root and the history of the repository.
  */
-import { X509Certificate } from 'node:crypto';
+import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startPebble } from '../edge/pebble.ts';
@@ -26,6 +26,7 @@ import {
 const busybox = '--mount type=bind,src=/run/busybox,dst=/busybox,readonly';
 const onWorker = '--constraint node.role==worker';
 const buildMs = 600_000;
+const alertMs = 600_000;
 /** Random bytes, a cache, and a log that describes the machine. */
 const leftOut = ['*/data/reserve', '*/data/restic', 'containerd.log'];
 
@@ -137,6 +138,29 @@ async function useBackupsAndMoves(): Promise<void> {
   writeNote('w1', 'moved', 'after the move');
 }
 
+async function useProtections(): Promise<void> {
+  await shoal('secret create staff', userFile('staff', 'ann:open sesame\n'));
+  const route = '--route staff.internal:80 --route-users staff --route-deny-paths /run --route-log';
+  const health = '--health-http :80/version --health-interval 1s';
+  await createService('staff', `${onWorker} ${route} ${health} --secret-env VERSION=password`);
+  await lab.routed('w1', 'staff.internal', '--user', 'ann:open sesame');
+  const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const key = userFile('cosign.pub', `${publicKey.export({ type: 'spki', format: 'pem' })}`);
+  await shoal(`swarm update --require-signature signed.example.com/shop=${key}`);
+}
+
+/** The job fits on no node. That holds an update, and is a problem that the receiver does not get. */
+async function useProblemsAndAlerts(): Promise<void> {
+  await shoal('secret create hook', userFile('hook', 'http://127.0.0.1:2/closed'));
+  await shoal('swarm update --alert-secret hook');
+  await shoal('alert mute --for 24h service=web');
+  await createService('later', `${onWorker} -p ${ports.later}:80 -e VERSION=1`);
+  await createService('migrate', '-d --mode replicated-job --constraint node.labels.zone==b');
+  const dependency = '--label-add shoal.depends-on=migrate:completed';
+  await shoal(`service update -d --env-add VERSION=2 ${dependency} later`);
+  await waitFor('a failed alert', alertMs, async () => /sending/.test(await shoal('alert ls')));
+}
+
 async function createPlugin(): Promise<void> {
   const folder = join(lab.directory, 'plugin');
   mkdirSync(join(folder, 'rootfs'), { recursive: true });
@@ -158,6 +182,7 @@ async function answersOf(version: Version): Promise<Answer[]> {
     m1.push(...lists.map((list) => `/shoal/v1/${list}`));
     w1.push('/plugins');
   }
+  if (isAtLeast(version, '0.4.0')) m1.push('/shoal/v1/services/later/history');
   const answers: Answer[] = [];
   for (const [host, paths] of Object.entries({ m1, w1 })) {
     for (const path of paths) answers.push({ host, path, body: await lab.get(host, path) });
@@ -177,6 +202,10 @@ async function save(version: Version): Promise<void> {
     await createPlugin();
     await useBackupsAndMoves();
     certificates = await useRoutes();
+  }
+  if (isAtLeast(version, '0.4.0')) {
+    await useProtections();
+    await useProblemsAndAlerts();
   }
   await shoal('cluster backup --passphrase-file', passphrase, lab.path('user', 'backup'));
   const unlockKey = (await docker('m1', 'swarm unlock-key -q')).trim();

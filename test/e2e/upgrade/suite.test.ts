@@ -127,6 +127,41 @@ function routeAndVolumeTests(): void {
   });
 }
 
+function protectionAndAlertTests(): void {
+  test('a route with a password → still closed, and its task has its secret variable', async () => {
+    const version = await lab.routed('m1', 'staff.internal', '--user', 'ann:open sesame');
+    assert.equal(version, 'correct horse battery');
+    const stranger = ['--resolve', `staff.internal:443:${lab.address('m1')}`];
+    await assert.rejects(lab.curl(...stranger, 'https://staff.internal/version'), /401/);
+    assert.match(await lab.mustShoal('m1', 'route logs staff.internal'), /GET \/version/);
+  });
+
+  test('a problem, its unsent alert and a mute → still listed', async () => {
+    assert.match((await lab.shoal('m1', 'status')).stdout, /migrate/);
+    const alerts = await lab.mustShoal('m1', 'alert ls');
+    assert.match(alerts, /migrate.*sending|sending.*migrate/);
+    assert.match(alerts, /service=web/);
+  });
+
+  test('an update that waits for a job → the earlier revision runs until the wait ends', async () => {
+    assert.equal(await lab.read('later', '/version'), '1');
+    await lab.mustDocker(
+      'm1',
+      'service',
+      'update',
+      '-d',
+      '--label-rm',
+      'shoal.depends-on',
+      'later',
+    );
+    await waitFor(
+      'the update',
+      deadlineMs,
+      async () => (await lab.read('later', '/version')) === '2',
+    );
+  });
+}
+
 function lastTests(): void {
   test('the logs → no error, and no file was taken for damaged', () => {
     for (const host of lab.hosts) {
@@ -158,6 +193,7 @@ describe('released data', { skip }, () => {
       before(() => boot(version));
       startTests(version);
       if (isAtLeast(version, '0.3.0')) routeAndVolumeTests();
+      if (isAtLeast(version, '0.4.0')) protectionAndAlertTests();
       lastTests();
     });
   }
