@@ -15,6 +15,7 @@ import { deepEqual } from '#proto/model/equal';
 import { problemRecords } from '#proto/model/problems';
 import { judgeAlerts } from './alerts.ts';
 import { judgeBackups } from './backups.ts';
+import { judgeDrains } from './drains.ts';
 import { judgeNodes, type Voter } from './nodes.ts';
 import { ReapedTasks } from './reaped.ts';
 import { judgeRoutes } from './routes.ts';
@@ -181,7 +182,10 @@ export class ProblemKeeper extends ReconcileLoop {
     // A commit from now on marks its services for the next round.
     const { view } = store;
     const ofServices = await this.#judgeServices(view, monotonicMs);
-    const ofNodes = await this.#ask(nodes, () => judgeNodes(view, voters(), nowMs));
+    const ofNodes = await this.#ask(nodes, () => [
+      ...judgeNodes(view, voters(), nowMs),
+      ...judgeDrains(view, nowMs),
+    ]);
     const failing = new Set(ofServices.flatMap(({ problem }) => problem?.id ?? []));
     const ofRoutes = await this.#ask(routes, () => judgeRoutes({ view, nowMs, edge }, failing));
     const symptoms = [ofNodes, this.#ofBackups, ofServices, ofRoutes, judgeAlerts(view)].flat();
