@@ -18,6 +18,7 @@ import { shortRun } from './support/long.ts';
  */
 const longest = [
   'apps/stories/shop',
+  'combinations/suite',
   'network/suite',
   'edge/suite',
   'cluster/suite',
@@ -37,6 +38,7 @@ const longFiles = [
   'apps/postgres',
   'cluster/chaos',
   'cluster/docker-client',
+  'combinations/suite',
   'membership/disk',
   'network/overlay',
   'network/resolver',

@@ -19,7 +19,13 @@ const given = new Arguments(`usage: npm run mutants -- [OPTIONS]
   --jobs J         try so many mutants side by side (1)
 `);
 /** Every mutant must be found within this many seeds. Those of `consensus` are the shortest. */
-const seedsMax = { raft: 500, store: 200, consensus: 2_000, cluster: 500 } as const;
+const seedsMax = {
+  raft: 500,
+  store: 200,
+  consensus: 2_000,
+  cluster: 500,
+  combinations: 500,
+} as const;
 const violationShown = 160;
 
 const values = given.parse({

@@ -1,4 +1,5 @@
 /** `npm run sim`: runs a batch of seeds for each profile. */
+import { sample } from '../combinations/sample.ts';
 import { editsOf, findMutant } from '../mutants/mutant.ts';
 import { type Batch, runBatch, seedsForCoverage } from './batch.ts';
 import { featureNames } from './cluster/load-features.ts';
@@ -6,15 +7,17 @@ import { Arguments, profileNames } from './options.ts';
 import { bundleSimulator, Simulator } from './simulator.ts';
 
 const given = new Arguments(`usage: npm run sim -- [OPTIONS]
-  --profile NAME   raft, store, consensus or cluster; by default all
+  --profile NAME   raft, store, consensus, cluster or combinations; by default all
   --seed N         the first seed (1)
-  --seeds K        the number of seeds (100)
+  --seeds K        the number of seeds (100; for combinations, as many as cover all triples)
   --jobs J         run so many seeds side by side (1)
   --first          stop at the first failure
   --cover          fail unless each required situation occurs; the default for 100 plain seeds
   --trace          print each run as it goes, with the daemons' logs
   --without NAME   leave out a kind of fault; for a cluster also an operation, a feature or "faults"
   --mutant TEXT    put in the mutant whose name contains the text
+ for combinations:
+  --pairs          only as many seeds as cover all pairs
  for the cluster:
   --focus FEATURE  give every run all actions of this file in test/sim/cluster/features
   --nodes N        3 to 9 nodes; by default the seed decides
@@ -24,7 +27,8 @@ const given = new Arguments(`usage: npm run sim -- [OPTIONS]
 const values = given.parse({
   profile: { type: 'string', multiple: true, default: [...profileNames] },
   seed: { type: 'string', default: '1' },
-  seeds: { type: 'string', default: String(seedsForCoverage) },
+  seeds: { type: 'string' },
+  pairs: { type: 'boolean', default: false },
   jobs: { type: 'string', default: '1' },
   first: { type: 'boolean', default: false },
   trace: { type: 'boolean', default: false },
@@ -43,7 +47,7 @@ const mutant =
   values.mutant === undefined
     ? undefined
     : await findMutant(values.mutant).catch(({ message }: Error) => given.refuse(message));
-const seeds = given.number('seeds', values.seeds, 1);
+const seeds = given.number('seeds', values.seeds ?? String(seedsForCoverage), 1);
 const isPlain =
   values.without.length === 0 &&
   (values.nodes ?? values.steps ?? values.focus ?? mutant) === undefined;
@@ -68,6 +72,20 @@ function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
+/** Runs each row once. Those of the pairs are the first rows, so only they need the first seed. */
+async function runSample(): Promise<number> {
+  const size = values.pairs ? 'pairs' : 'triples';
+  const { rows, tuples } = sample(size);
+  const firstSeed = values.pairs ? 1 : batch.firstSeed;
+  const failed = await runBatch(
+    { ...batch, profile: 'combinations', firstSeed, seeds: rows.length },
+    deps,
+  );
+  const covered = `all ${tuples} ${size} of values that admission accepts, each with every action`;
+  if (failed === 0) print(`combinations: ${rows.length} rows have covered ${covered}`);
+  return failed;
+}
+
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(1));
 const bundle = await bundleSimulator(mutant && editsOf(mutant));
 const simulators = Array.from({ length: jobs }, () => new Simulator(bundle));
@@ -76,6 +94,9 @@ process.on('exit', () => {
 });
 const deps = { simulators, print, now: () => performance.now() };
 let failures = 0;
-for (const profile of profiles) failures += await runBatch({ ...batch, profile }, deps);
+for (const profile of profiles) {
+  const isSample = profile === 'combinations' && values.seeds === undefined;
+  failures += await (isSample ? runSample() : runBatch({ ...batch, profile }, deps));
+}
 print(failures === 0 ? 'no violations' : `${failures} failures`);
 process.exit(failures === 0 ? 0 : 1);

@@ -1,6 +1,7 @@
 /** The simulation profiles by name, and the events that many seeds of each must have seen. */
 import { loadFeatures } from './cluster/load-features.ts';
 import { runCluster } from './cluster/run.ts';
+import { runCombination } from './combinations/run.ts';
 import { mustBeSeen as consensusMustSee, runConsensus } from './consensus/run.ts';
 import type { ProfileName } from './options.ts';
 import { raftProfile } from './profiles/raft.ts';
@@ -35,7 +36,9 @@ const groupMustSee = [
 ] as const;
 
 /** The profiles of consensus and store. */
-export const profiles: Readonly<Record<Exclude<ProfileName, 'cluster'>, SimulationProfile>> = {
+export const profiles: Readonly<
+  Record<Exclude<ProfileName, 'cluster' | 'combinations'>, SimulationProfile>
+> = {
   raft: {
     run: (seed, options) => runSeed(seed, raftProfile(), options),
     mustBeSeen: groupMustSee,
@@ -58,5 +61,9 @@ export async function loadProfiles(): Promise<Readonly<Record<ProfileName, Simul
     mustBeSeen: [...focusFor.keys()],
     focusFor,
   };
-  return { ...profiles, cluster };
+  const combinations: SimulationProfile = {
+    run: (seed, options) => runCombination(seed, features, options),
+    mustBeSeen: [],
+  };
+  return { ...profiles, cluster, combinations };
 }

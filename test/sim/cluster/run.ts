@@ -29,7 +29,7 @@ const stableMs = 4_000;
 /** Looking for problems is costly, so a cluster that has one is left alone for this long. */
 const unsettledPeriodMs = 1_000;
 const tearDownPeriodMs = 2_000;
-const storyLinesMax = 2_000;
+export const storyLinesMax = 2_000;
 
 type OwnAction = Omit<NamedAction, 'feature' | 'isOfWorkload' | 'isFocused'>;
 
@@ -37,6 +37,13 @@ function actionsOf({ operations = {}, faults = {} }: Behaviour): OwnAction[] {
   const named = (kind: OwnAction['kind'], actions: typeof faults): OwnAction[] =>
     Object.entries(actions).map(([name, action]) => ({ ...action, name, kind }));
   return [...named('operation', operations), ...named('fault', faults)];
+}
+
+export function printLogs(cluster: SimCluster, onLine: (line: string) => void): void {
+  cluster.on('log', (host, level, message, fields) => {
+    const facts = inspect(fields, { breakLength: Number.POSITIVE_INFINITY });
+    onLine(`${cluster.world.trace.time}     ${host.name} ${level}: ${message} ${facts}`);
+  });
 }
 
 class Run {
@@ -69,12 +76,7 @@ class Run {
       return actionsOf(behaviour).map((action) => ({ ...action, ...facts }));
     });
     this.#plan = stepsOf(world.seed, this.#shape, actions);
-    const { onLine } = options;
-    if (onLine === undefined) return;
-    cluster.on('log', (host, level, message, fields) => {
-      const facts = inspect(fields, { breakLength: Number.POSITIVE_INFINITY });
-      onLine(`${world.trace.time}     ${host.name} ${level}: ${message} ${facts}`);
-    });
+    if (options.onLine !== undefined) printLogs(cluster, options.onLine);
   }
 
   async run(): Promise<void> {

@@ -9,6 +9,7 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { dependenciesOf } from '#proto/model/depends-on';
 import { refusalOf } from '#proto/model/node/conditions';
 import { blockedByOldTask } from '#proto/model/replacement';
 import {
@@ -105,6 +106,8 @@ class UpdateJudge {
       const isRetired = isWanted(change.before) && record.task.desiredState === TaskState.SHUTDOWN;
       if (!isRetired || !this.#serves(service, record)) return;
       const updated = isUpdating(service) ? service : before;
+      // Outside an update, such a task may be restarted after the update of another service.
+      if (!isUpdating(updated) && dependenciesOf(service.spec).some((it) => it.restarts)) return;
       if (config.order === UpdateConfigUpdateOrder.START_FIRST) this.#checkOrder(updated, record);
       else if (isRunning(change.before)) this.#checkPreparation(updated, record.task, others);
       return;

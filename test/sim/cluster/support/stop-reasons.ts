@@ -12,6 +12,7 @@ import {
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
 import { waitsForNode } from '#proto/model/node/conditions';
+import { isReplica } from '#proto/model/volumes/drain';
 import { volumeOperations } from '#proto/model/volumes/operations';
 import type { SimCluster } from '../cluster.ts';
 import { hasVolumeOf, leavesWithVolumes } from './ledger/operations.ts';
@@ -238,7 +239,8 @@ function nodeReason({ task, place }: KnownTask, view: ReadTx): string | undefine
   const node = view.node.get(task.nodeId);
   if (node === undefined) return 'its node was removed';
   const isDrained = node.spec?.availability === NodeSpecAvailability.DRAIN;
-  if (isDrained && !leavesWithVolumes(view, task, node)) return 'its node was drained';
+  const isMoved = isDrained && isReplica(task) && leavesWithVolumes(view, task, node);
+  if (isDrained && !isMoved) return 'its node was drained';
   const placement = view.service.get(task.serviceId)?.spec?.task?.placement;
   const hasConstraints = (placement?.constraints.length ?? 0) > 0;
   const hasChanged = hasConstraints && !isDeepStrictEqual(place, placeOf(view, task.nodeId));

@@ -1,0 +1,170 @@
+/**
+ * What users do with a service. Each combination lives through all of it, so each triple of two
+ * settings and an action occurs, too. The services of one swarm take each step together.
+ */
+import { allowedNodes, isTied, roomOn, sharesVolume } from './room.ts';
+import { allOf, type Expectation, isUpdating, listed, runningOf, type Subject } from './subject.ts';
+import { type Availability, broken, type Seen, type Swarm } from './swarm.ts';
+import { baseOf, isGlobal, isJob } from './table.ts';
+
+type Action = (subjects: readonly Subject[], swarm: Swarm) => Promise<void>;
+
+function forEach(act: (subject: Subject) => Promise<void>): Action {
+  return async (subjects) => void (await Promise.all(subjects.map(act)));
+}
+
+/** The service exists before the one that it waits for. */
+async function create(subject: Subject): Promise<void> {
+  await subject.deploy(subject.specOf(subject.version));
+  await subject.deployBase();
+  await subject.settle('the service starts');
+}
+
+async function scale(subject: Subject): Promise<void> {
+  const { combination } = subject;
+  if (isGlobal(combination)) return;
+  for (const replicas of [combination.replicas + 1, 0, combination.replicas]) {
+    if (isJob(combination)) subject.version = subject.nextVersion();
+    await subject.deploy(subject.specOf(subject.version, {}, replicas));
+    await subject.settle(`scaling to ${replicas} ends`, replicas);
+  }
+}
+
+/** A migration runs before the update. `count` replicas must outlast a wait for room. */
+async function update(subject: Subject, count?: number): Promise<void> {
+  subject.version = subject.nextVersion();
+  if (subject.combination.dependency === 'completed') await subject.deployBase();
+  if (!(await subject.begin(subject.version))) await subject.makeRoom();
+  await subject.finish('update', count);
+}
+
+/** Only a dependency with `restart` makes the tasks follow. */
+async function updateBase(subject: Subject): Promise<void> {
+  if (subject.combination.dependency !== 'restart') return;
+  const old = new Set(runningOf(await subject.swarm.see(subject.name)).map(({ id }) => id));
+  subject.nextVersion();
+  await subject.deployBase();
+  await subject.expect('the tasks restart', (seen) =>
+    runningOf(seen).some(({ id }) => old.has(id)) ? 'an old task runs' : undefined,
+  );
+  await subject.settle('the restart ends');
+}
+
+function failureOf(subject: Subject): Expectation {
+  const { combination } = subject;
+  const state =
+    (wanted: string): Expectation =>
+    ({ update }) =>
+      update === wanted ? undefined : `the update is not ${wanted}`;
+  if (isJob(combination)) {
+    const hasFailed = ({ tasks }: Seen): boolean =>
+      tasks.some((it) => it.version === broken && it.state === 'failed');
+    return allOf((seen) => (hasFailed(seen) ? undefined : 'no task has failed'), listed);
+  }
+  if (combination.release !== 'none' || combination.failure === 'rollback') {
+    return allOf(state('rollback_completed'), subject.runs(), listed);
+  }
+  return allOf(state(combination.failure === 'pause' ? 'paused' : 'completed'), listed);
+}
+
+/** The failure action applies, and the next good version repairs the service. */
+async function failUpdate(subject: Subject): Promise<void> {
+  if (await subject.begin(broken)) {
+    await subject.expect('a bad update ends', subject.orWaits('update', failureOf(subject), 0));
+  }
+  await update(subject, 0);
+}
+
+/** An update that waits for room is rolled back in its middle. */
+async function rollBack(subject: Subject): Promise<void> {
+  const { version, swarm, name, combination } = subject;
+  subject.version = subject.nextVersion();
+  const isBegun = await subject.begin(subject.version);
+  if (isBegun) {
+    const ends = isJob(combination) ? subject.completes() : subject.runs();
+    await subject.expect('the update ends', subject.orWaits('update', ends));
+    await swarm.rollBack(name);
+  }
+  subject.version = version;
+  await subject.finish('rollback');
+}
+
+/** What must hold while the node is drained. `before` is the service before the drain. */
+function drained(subject: Subject, node: string, isCareful: boolean, before: Seen): Expectation {
+  const { combination, swarm } = subject;
+  const others = swarm.nodes.filter(({ name }) => name !== node);
+  const isEmpty: Expectation = (seen) =>
+    runningOf(seen).some((it) => it.node === node) ? `a task runs on ${node}` : undefined;
+  if (isJob(combination)) {
+    return allowedNodes(combination, others).length === 0 || isTied(combination)
+      ? isEmpty
+      : subject.completes(subject.wanted(others));
+  }
+  const runs = (count: number): Expectation => subject.runs(count, subject.wanted(others));
+  if (isGlobal(combination)) return allOf(isEmpty, runs(subject.fitting(others)));
+  const running = runningOf(before);
+  const elsewhere = running.filter((it) => it.node !== node).length;
+  if (!isCareful)
+    return allOf(isEmpty, runs(isTied(combination) ? elsewhere : subject.fitting(others)));
+  const used = new Set(running.map((it) => it.node));
+  const hasPlace =
+    roomOn(combination, others) >= running.length &&
+    (!sharesVolume(combination) ||
+      allowedNodes(combination, others).some(({ name }) => !subject.visited.has(name)));
+  return allOf(runs(running.length), hasPlace || !used.has(node) ? isEmpty : listed);
+}
+
+/** Drains, in turn, a node of each service. A job runs meanwhile. */
+function drain(availability: Availability): Action {
+  const isCareful = availability === 'careful drain';
+  return async (subjects, swarm) => {
+    const seeAll = (): Promise<Seen[]> => Promise.all(subjects.map(({ name }) => swarm.see(name)));
+    const nodes = (await seeAll()).flatMap(
+      ({ tasks }) => tasks.find((it) => it.node && it.isWanted)?.node ?? [],
+    );
+    for (const node of new Set(nodes)) {
+      const before = await seeAll();
+      await swarm.setAvailability(node, availability);
+      await forEach(async (subject) => {
+        if (isJob(subject.combination)) {
+          subject.version = subject.nextVersion();
+          await subject.begin(subject.version);
+        }
+        if (isCareful) subject.homes.clear();
+        const seen = before[subjects.indexOf(subject)] as Seen;
+        await subject.expect(
+          `the ${availability} of ${node} ends`,
+          drained(subject, node, isCareful, seen),
+        );
+      })(subjects, swarm);
+      await swarm.setAvailability(node, 'active');
+      await forEach((subject) => subject.settle(`${node} returns`))(subjects, swarm);
+    }
+  };
+}
+
+async function remove(subject: Subject): Promise<void> {
+  const { swarm, name, setting, combination } = subject;
+  await swarm.remove(name);
+  if (combination.dependency !== 'none') await swarm.remove(baseOf(setting));
+  await subject.expect('the service is removed', (seen) =>
+    seen.tasks.length > 0 || isUpdating(seen) ? 'tasks are left' : undefined,
+  );
+}
+
+export const actions = {
+  create: forEach(create),
+  scale: forEach(scale),
+  update: forEach((subject) => update(subject)),
+  'update a dependency': forEach(updateBase),
+  'fail an update': forEach(failUpdate),
+  'roll back': forEach(rollBack),
+  drain: drain('drain'),
+  'drain carefully': drain('careful drain'),
+  remove: forEach(remove),
+} as const satisfies Record<string, Action>;
+
+export type ActionName = keyof typeof actions;
+
+/** The actions between `create` and `remove`. They may come in any order. */
+export const changes = (Object.keys(actions) as ActionName[]).slice(1, -1);
