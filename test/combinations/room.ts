@@ -6,6 +6,9 @@ export interface Machine {
   readonly isManager: boolean;
 }
 
+/** A `repair` is an update that may begin while replicas are missing. */
+export type Change = 'update' | 'repair' | 'new settings' | 'rollback';
+
 export function allowedNodes({ placement }: Combination, nodes: readonly Machine[]): Machine[] {
   if (placement !== 'workers' && placement !== 'manager') return [...nodes];
   return nodes.filter(({ isManager }) => isManager === (placement === 'manager'));
@@ -39,13 +42,15 @@ export function roomOn(combination: Combination, nodes: readonly Machine[]): num
 export function mayLackRoom(
   combination: Combination,
   nodes: readonly Machine[],
-  change: 'update' | 'rollback',
+  change: Change,
 ): boolean {
   const { order, release, replicas } = combination;
   if (!fillsNode(combination)) return false;
   if (isGlobal(combination)) return order === 'start-first';
+  // Old tasks may lie anyhow, and each counts against the limit of its node.
+  if (change === 'new settings' && combination.placement === 'one per node') return true;
   const spare = roomOn(combination, nodes) - replicas;
-  if (change === 'update' && release !== 'none') {
+  if (change !== 'rollback' && release !== 'none') {
     return spare < (release === 'blue-green' ? replicas : Math.ceil(replicas / 2));
   }
   return spare < 0 || (order === 'start-first' && (spare === 0 || isTied(combination)));

@@ -2,10 +2,10 @@
  * What users do with a service. Each combination lives through all of it, so each triple of two
  * settings and an action occurs, too. The services of one swarm take each step together.
  */
-import { allowedNodes, isTied, roomOn, sharesVolume } from './room.ts';
+import { allowedNodes, type Change, isTied, roomOn, sharesVolume } from './room.ts';
 import { allOf, type Expectation, isUpdating, listed, runningOf, type Subject } from './subject.ts';
 import { type Availability, broken, type Seen, type Swarm } from './swarm.ts';
-import { baseOf, isGlobal, isJob } from './table.ts';
+import { baseOf, defaults, isGlobal, isJob } from './table.ts';
 
 type Action = (subjects: readonly Subject[], swarm: Swarm) => Promise<void>;
 
@@ -30,24 +30,43 @@ async function scale(subject: Subject): Promise<void> {
   }
 }
 
-/** A migration runs before the update. `count` replicas must outlast a wait for room. */
-async function update(subject: Subject, count?: number): Promise<void> {
+/** A migration runs before the update. */
+async function update(subject: Subject, change: Change = 'update'): Promise<void> {
   subject.version = subject.nextVersion();
   if (subject.combination.dependency === 'completed') await subject.deployBase();
-  if (!(await subject.begin(subject.version))) await subject.makeRoom();
-  await subject.finish('update', count);
+  if (!(await subject.begin(subject.version, change))) await subject.makeRoom();
+  await subject.finish(change);
 }
 
-/** Only a dependency with `restart` makes the tasks follow. */
+/** Like an update, the restarts wait for a replica that fits nowhere, so the user scales down. */
 async function updateBase(subject: Subject): Promise<void> {
-  if (subject.combination.dependency !== 'restart') return;
-  const old = new Set(runningOf(await subject.swarm.see(subject.name)).map(({ id }) => id));
-  subject.nextVersion();
+  const { combination, swarm, name, setting, version } = subject;
+  if (combination.dependency !== 'restart') return;
+  const old = new Set(runningOf(await swarm.see(name)).map(({ id }) => id));
+  const next = subject.nextVersion();
   await subject.deployBase();
+  await swarm.until(`the dependency of ${name} is updated`, async () => {
+    const base = await swarm.see(baseOf(setting));
+    const isUpdated = base.update === 'completed' && runningOf(base)[0]?.version === next;
+    return isUpdated ? undefined : `its update is ${base.update}`;
+  });
+  await subject.deploy(subject.specOf(version, {}, subject.fitting()));
   await subject.expect('the tasks restart', (seen) =>
     runningOf(seen).some(({ id }) => old.has(id)) ? 'an old task runs' : undefined,
   );
-  await subject.settle('the restart ends');
+  await subject.settle('the restart ends', subject.fitting());
+  await subject.deploy(subject.specOf(version));
+  await subject.settle('the replicas return');
+}
+
+/** One update takes all settings away, except those of updates. The next one brings them back. */
+async function changeSettings(subject: Subject): Promise<void> {
+  const { combination } = subject;
+  const { mode, replicas, order, parallelism, failure } = combination;
+  subject.combination = { ...defaults, mode, replicas, order, parallelism, failure };
+  await update(subject);
+  subject.combination = combination;
+  await update(subject, 'new settings');
 }
 
 function failureOf(subject: Subject): Expectation {
@@ -70,9 +89,9 @@ function failureOf(subject: Subject): Expectation {
 /** The failure action applies, and the next good version repairs the service. */
 async function failUpdate(subject: Subject): Promise<void> {
   if (await subject.begin(broken)) {
-    await subject.expect('a bad update ends', subject.orWaits('update', failureOf(subject), 0));
+    await subject.expect('a bad update ends', subject.orWaits('repair', failureOf(subject)));
   }
-  await update(subject, 0);
+  await update(subject, 'repair');
 }
 
 /** An update that waits for room is rolled back in its middle. */
@@ -89,12 +108,22 @@ async function rollBack(subject: Subject): Promise<void> {
   await subject.finish('rollback');
 }
 
+function hasLeft(node: string): Expectation {
+  return (seen) =>
+    runningOf(seen).some((it) => it.node === node) ? `a task runs on ${node}` : undefined;
+}
+
+/** A node of each service. */
+async function nodesOf(subjects: readonly Subject[], swarm: Swarm): Promise<Set<string>> {
+  const all = await Promise.all(subjects.map(({ name }) => swarm.see(name)));
+  return new Set(all.flatMap(({ tasks }) => tasks.find((it) => it.node && it.isWanted)?.node ?? []));
+}
+
 /** What must hold while the node is drained. `before` is the service before the drain. */
 function drained(subject: Subject, node: string, isCareful: boolean, before: Seen): Expectation {
   const { combination, swarm } = subject;
   const others = swarm.nodes.filter(({ name }) => name !== node);
-  const isEmpty: Expectation = (seen) =>
-    runningOf(seen).some((it) => it.node === node) ? `a task runs on ${node}` : undefined;
+  const isEmpty = hasLeft(node);
   if (isJob(combination)) {
     return allowedNodes(combination, others).length === 0 || isTied(combination)
       ? isEmpty
@@ -118,12 +147,8 @@ function drained(subject: Subject, node: string, isCareful: boolean, before: See
 function drain(availability: Availability): Action {
   const isCareful = availability === 'careful drain';
   return async (subjects, swarm) => {
-    const seeAll = (): Promise<Seen[]> => Promise.all(subjects.map(({ name }) => swarm.see(name)));
-    const nodes = (await seeAll()).flatMap(
-      ({ tasks }) => tasks.find((it) => it.node && it.isWanted)?.node ?? [],
-    );
-    for (const node of new Set(nodes)) {
-      const before = await seeAll();
+    for (const node of await nodesOf(subjects, swarm)) {
+      const before = await Promise.all(subjects.map(({ name }) => swarm.see(name)));
       await swarm.setAvailability(node, availability);
       await forEach(async (subject) => {
         if (isJob(subject.combination)) {
@@ -143,6 +168,25 @@ function drain(availability: Availability): Action {
   };
 }
 
+/** The drain begins while the first new task starts, and ends before the update has to. */
+async function drainInUpdate(subjects: readonly Subject[], swarm: Swarm): Promise<void> {
+  const [node = ''] = await nodesOf(subjects, swarm);
+  const isBegun = new Map<Subject, boolean>();
+  await forEach(async (subject) => {
+    subject.version = subject.nextVersion();
+    isBegun.set(subject, await subject.begin(subject.version));
+  })(subjects, swarm);
+  await swarm.setAvailability(node, 'drain');
+  await forEach(async (subject) => {
+    await subject.expect(`the drain of ${node} ends`, hasLeft(node));
+  })(subjects, swarm);
+  await swarm.setAvailability(node, 'active');
+  await forEach(async (subject) => {
+    if (!isBegun.get(subject)) await subject.makeRoom();
+    await subject.finish('repair');
+  })(subjects, swarm);
+}
+
 async function remove(subject: Subject): Promise<void> {
   const { swarm, name, setting, combination } = subject;
   await swarm.remove(name);
@@ -156,11 +200,13 @@ export const actions = {
   create: forEach(create),
   scale: forEach(scale),
   update: forEach((subject) => update(subject)),
+  'change the settings': forEach(changeSettings),
   'update a dependency': forEach(updateBase),
   'fail an update': forEach(failUpdate),
   'roll back': forEach(rollBack),
   drain: drain('drain'),
   'drain carefully': drain('careful drain'),
+  'drain in an update': drainInUpdate,
   remove: forEach(remove),
 } as const satisfies Record<string, Action>;
 

@@ -1,7 +1,7 @@
 /** A service with one combination of settings, and what its user may expect after each command. */
 
 import type { ServiceSpec } from '#proto/gen/swarm';
-import { allowedNodes, isTied, type Machine, mayLackRoom, roomOn } from './room.ts';
+import { allowedNodes, type Change, isTied, type Machine, mayLackRoom, roomOn } from './room.ts';
 import { broken, type Seen, type SeenTask, type Swarm } from './swarm.ts';
 import {
   baseOf,
@@ -16,7 +16,6 @@ import {
 
 /** Says why the service is not yet as expected; undefined if it is. */
 export type Expectation = (seen: Seen) => string | undefined;
-type Change = 'update' | 'rollback';
 
 export function runningOf({ tasks }: Seen): SeenTask[] {
   return tasks.filter(({ state }) => state === 'running');
@@ -41,7 +40,7 @@ function summaryOf({ version, update, tasks }: Seen): string {
 }
 
 export class Subject {
-  readonly combination: Combination;
+  combination: Combination;
   readonly setting: Setting;
   readonly swarm: Swarm;
   /** The last good version that the user has deployed. */
@@ -118,7 +117,8 @@ export class Subject {
       if (running.some((it) => it.version !== this.version || !it.isWanted))
         return 'an old task runs';
       if (running.length !== count) return `${running.length} tasks run instead of ${count}`;
-      const stray = running.find(({ slot, node }) => (this.homes.get(slot) ?? node) !== node);
+      const homes = isTied(this.combination) ? this.homes : undefined;
+      const stray = running.find(({ slot, node }) => (homes?.get(slot) ?? node) !== node);
       if (stray !== undefined) return `replica ${stray.slot} runs without its data`;
       return count < wanted ? listed(seen) : undefined;
     };
@@ -155,8 +155,9 @@ export class Subject {
   }
 
   /** Without room, an update may wait instead. It must then say so, and stop no replica for good. */
-  orWaits(change: Change, expectation: Expectation, count = this.fitting()): Expectation {
+  orWaits(change: Change, expectation: Expectation): Expectation {
     if (!this.mayLackRoom(change)) return expectation;
+    const count = change === 'repair' ? 0 : this.fitting();
     return (seen) => {
       const isExplained = (it: SeenTask): boolean =>
         it.isWanted && it.state === 'pending' && it.error !== '';
@@ -166,9 +167,9 @@ export class Subject {
   }
 
   /** Deploys the version. Returns false if the leader has refused a release for its lack of room. */
-  async begin(version: string): Promise<boolean> {
+  async begin(version: string, change: Change = 'update'): Promise<boolean> {
     const spec = this.specOf(version);
-    if (this.mayLackRoom('update')) return (await this.swarm.deploy(spec)) === undefined;
+    if (this.mayLackRoom(change)) return (await this.swarm.deploy(spec)) === undefined;
     await this.deploy(spec);
     return true;
   }
@@ -182,10 +183,10 @@ export class Subject {
   }
 
   /** Waits for the end of a change to `version`, and makes room if it may lack that. */
-  async finish(change: Change, count?: number): Promise<void> {
+  async finish(change: Change): Promise<void> {
     const what = `the ${change} ends`;
     if (this.mayLackRoom(change)) {
-      const seen = await this.expect(what, this.orWaits(change, this.runs(), count));
+      const seen = await this.expect(what, this.orWaits(change, this.runs()));
       if (isUpdating(seen)) await this.makeRoom();
     }
     await this.settle(what);
