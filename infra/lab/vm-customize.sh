@@ -41,6 +41,13 @@ services() {
   ln -s /dev/null "$root/etc/systemd/system-generators/systemd-ssh-generator"
 }
 
+# cloud-init is off until a test removes the first file. It then reads only a seed on the guest's
+# disk, asks no metadata service, and leaves the network to the lab.
+cloud_init() {
+  write /etc/cloud/cloud-init.disabled
+  write /etc/cloud/cloud.cfg.d/99_lab.cfg 'datasource_list: [NoCloud]' 'network: {config: disabled}'
+}
+
 # Debian has a hundred AppArmor profiles for desktop programs, which an emulated guest would compile
 # for a minute. Those of installed programs stay, because runc's affects containers.
 fewer_profiles() {
@@ -56,5 +63,6 @@ case $1 in
   after)
     system
     services
+    cloud_init
     fewer_profiles ;;
 esac

@@ -10,7 +10,7 @@ IMAGE_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/shoal/vm
 # Prints the packages of a guest. A takeover needs Docker.
 image_packages() {
   printf '%s\n' linux-image-amd64 initramfs-tools e2fsprogs systemd-sysv udev dbus kmod apparmor \
-    ufw openssh-server sudo curl nfs-kernel-server netbase docker.io docker-cli
+    ufw openssh-server sudo curl nfs-kernel-server netbase docker.io docker-cli cloud-init
   packages_of_control
 }
 

@@ -1,11 +1,13 @@
 /**
- * `npm run e2e:vm [-- fresh|upgrade|takeover]`: tests on two virtual machines what namespaces cannot
- * show. Each suite boots its own guests, and its tests build on one another. Needs root.
+ * `npm run e2e:vm [-- fresh|cloud-init|upgrade|takeover]`: tests on two virtual machines what
+ * namespaces cannot show. Each suite boots its own guests, and its tests build on one another. Needs
+ * root.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { after, before, describe } from 'node:test';
 import { removeLeftovers } from '../e2e/runner/leftovers.ts';
 import { environmentOf, logFolder } from '../e2e/support/daemon-logs.ts';
+import { cloudInit } from './cloud-init.ts';
 import { containers } from './containers.ts';
 import { install } from './install.ts';
 import { VmLab } from './lab.ts';
@@ -22,6 +24,10 @@ const suites: Readonly<Record<string, (lab: VmLab) => void>> = {
     describe('network', () => network(lab));
     describe('containers', () => containers(lab));
     describe('restarts', () => restarts(lab));
+  },
+  'cloud-init'(lab: VmLab): void {
+    before(() => lab.up('--package', 'none'));
+    cloudInit(lab);
   },
   upgrade(lab: VmLab): void {
     before(async () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Host, root } from './lab.ts';
+import { addresses, type Host, root } from './lab.ts';
 import { repositoryUrl } from './repository.ts';
 
 export interface Step {
@@ -28,6 +28,16 @@ export function enableUfw(): string {
   const rules = /^\| ufw \| `(.+)` \|$/m.exec(installGuide())?.[1];
   assert.ok(rules !== undefined, 'the install guide has rules for ufw');
   return `ufw allow 22/tcp; ${rules}; ufw --force enable`;
+}
+
+/** The install guide's file for cloud-init, with the lab's values in its variables. */
+export function cloudConfig(token: string): string {
+  const file = /^```yaml\n(#cloud-config\n[^`]+)```$/m.exec(installGuide())?.[1];
+  assert.ok(file !== undefined, 'the install guide has a file for cloud-init');
+  return file
+    .replace(/repository=\S+/, `repository=${repositoryUrl}`)
+    .replace(/managers='.+'/, `managers='${addresses.m1}:2377'`)
+    .replace(/token=\S+/, `token=${token}`);
 }
 
 /** The install guide's commands that add the apt repository and install from it, with the lab's URL. */
