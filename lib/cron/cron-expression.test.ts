@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { runs } from '#test/support/runs';
-import { CronExpression } from './cron-expression.ts';
+import { CronExpression, cronExpression, expressionsMax } from './cron-expression.ts';
 import { plainCronForm } from './plain-form.ts';
 
 function timesFrom(text: string, timezone: string, start: string, count: number): string[] {
@@ -125,4 +125,26 @@ test('cron: any start before a due time, also when clocks change → the same du
     ),
     { numRuns: runs(300) },
   );
+});
+
+test('cron: many different expressions → the oldest shared one is dropped', () => {
+  const first = cronExpression('0 3 * * *', 'Europe/Berlin');
+  assert.equal(cronExpression('0 3 * * *', 'Europe/Berlin'), first);
+  assert.notEqual(cronExpression('0 3 * * *', 'UTC').next(0), first.next(0));
+  for (let n = 0; n < expressionsMax; n++) {
+    cronExpression(`${n % 60} ${Math.floor(n / 60) % 24} ${1 + Math.floor(n / 1_440)} * *`, 'UTC');
+  }
+  assert.notEqual(cronExpression('0 3 * * *', 'Europe/Berlin'), first);
+});
+
+test('cron: a shared expression, asked in any order → the answers of a new one', () => {
+  const startMs = Date.parse('2026-10-20T00:00:00Z');
+  const minutes = fc.array(fc.nat(12 * 1_440), { maxLength: 20 });
+  const property = fc.property(minutes, (all) => {
+    for (const ms of all.map((minute) => startMs + minute * 60_000)) {
+      const expected = new CronExpression('30 2 * * *', 'Europe/Berlin').next(ms);
+      assert.equal(cronExpression('30 2 * * *', 'Europe/Berlin').next(ms), expected);
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: 20 });
 });

@@ -1,22 +1,32 @@
 /** The times that a cron expression means in a time zone. */
 import { Cron } from 'croner';
+import { RecentMap } from '../collections.ts';
+import { memoize } from '../memoize.ts';
 import { plainCronForm } from './plain-form.ts';
 
 /** Far more than a useful expression has; parsing takes time in proportion. */
 const lengthMax = 200;
+/** Each takes about 1 KB. */
+export const expressionsMax = 4_096;
+/** The jobs that share an expression wait for the same few times. */
+const answersMax = 8;
+/** More than there are zones. */
+const timezonesMax = 1_024;
 
 export class CronExpression {
-  readonly #cron: Cron;
-  /** The last answer: `nextMs` follows every time from `fromMs` on that is before it. */
-  #known: { readonly fromMs: number; readonly nextMs: number } | undefined;
+  /** The library's object takes 85 KB, so it is made again for each new answer. */
+  readonly #open: () => Cron;
+  /** The last answers, each with the earliest time that it is known to follow. */
+  readonly #answers = new RecentMap<number, number>(answersMax);
 
   /** Throws an `Error` that says what is wrong with the expression or the name of the time zone. */
   constructor(text: string, timezone: string) {
     const plain = plainCronForm(text);
     checkForm(plain);
     checkTimezone(timezone);
+    this.#open = () => new Cron(plain, { mode: '5-part', timezone });
     try {
-      this.#cron = new Cron(plain, { mode: '5-part', timezone });
+      this.#open();
     } catch (error) {
       const reason = error instanceof Error ? error.message.replace(/^CronPattern: /, '') : '';
       throw new Error(`"${text}" is not a cron expression: ${reason}`);
@@ -25,12 +35,24 @@ export class CronExpression {
 
   /** The first time after `ms`; undefined if there is none, as for February 30. */
   next(ms: number): number | undefined {
-    const known = this.#known;
-    if (known !== undefined && known.fromMs <= ms && ms < known.nextMs) return known.nextMs;
-    const nextMs = this.#cron.nextRun(new Date(ms))?.getTime();
-    if (nextMs !== undefined) this.#known = { fromMs: ms, nextMs };
+    for (const [knownMs, fromMs] of this.#answers) {
+      if (fromMs <= ms && ms < knownMs) return knownMs;
+    }
+    const nextMs = this.#open().nextRun(new Date(ms))?.getTime();
+    if (nextMs !== undefined) this.#answers.set(nextMs, ms);
     return nextMs;
   }
+}
+
+const parse: (key: string) => CronExpression = /* @__PURE__ */ memoize(expressionsMax, (key) => {
+  const [text, timezone]: [string, string] = JSON.parse(key);
+  return new CronExpression(text, timezone);
+});
+
+/** Like the constructor, but returns a shared object: each list of services reads all schedules. */
+export function cronExpression(text: string, timezone: string): CronExpression {
+  // The spaces around an expression have no limit, and must not stay in the cache.
+  return parse(JSON.stringify([text.trim(), timezone]));
 }
 
 /** The library also takes seconds, years and dates, which other programs read differently. */
@@ -44,15 +66,16 @@ function checkForm(text: string): void {
   );
 }
 
-function checkTimezone(name: string): void {
+/** Remembers valid names, because a `DateTimeFormat` is slow and holds memory outside the heap. */
+const checkTimezone: (name: string) => string = /* @__PURE__ */ memoize(timezonesMax, (name) => {
   try {
     // Offsets such as +01:00 are known to newer releases of Node.js only.
     if (/^[A-Z]/i.test(name)) {
       new Intl.DateTimeFormat('en', { timeZone: name });
-      return;
+      return name;
     }
   } catch {
     // Falls through to the same error.
   }
   throw new Error(`"${name}" is not a time zone: write a name such as Europe/Berlin or UTC`);
-}
+});

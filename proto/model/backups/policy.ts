@@ -1,5 +1,5 @@
 /** When, where and how a volume is backed up: the `shoal.backup.*` labels in a service's mount. */
-import { CronExpression } from '#lib/cron/cron-expression';
+import { type CronExpression, cronExpression } from '#lib/cron/cron-expression';
 import type { Mount } from '#proto/gen/swarm';
 import { forStored, parseLabel, read } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
@@ -24,7 +24,7 @@ export interface BackupPolicy {
 
 /** Throws an `Error` that says what is wrong. */
 export function parseBackupTimes(text: string, timezone: string): CronExpression {
-  const times = new CronExpression(text, timezone);
+  const times = cronExpression(text, timezone);
   // Expressions have no years, so any start will do.
   if (times.next(0) === undefined) throw new Error(`"${text}" is never due`);
   return times;
@@ -38,7 +38,7 @@ export function parseBackupPolicy(mount: Mount): BackupPolicy | undefined {
   const schedule = read(labels, backupSchedule);
   const timezone = read(labels, backupTimezone);
   // Check the time zone on its own, so that the error names the right label.
-  parseLabel(backupTimezone.name, () => new CronExpression('@daily', timezone), 'mount');
+  parseLabel(backupTimezone.name, () => cronExpression('@daily', timezone), 'mount');
   const times =
     schedule === undefined
       ? undefined

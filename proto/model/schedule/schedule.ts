@@ -1,5 +1,5 @@
 /** When a job runs by itself. */
-import { CronExpression } from '#lib/cron/cron-expression';
+import { type CronExpression, cronExpression } from '#lib/cron/cron-expression';
 import type { ServiceSpec } from '#proto/gen/swarm';
 import { isJob } from '../revision/iteration.ts';
 import { forStoredWith, invalidLabel, parseLabel, read } from '../settings/read.ts';
@@ -31,8 +31,8 @@ export function parseSchedule(spec: ServiceSpec): Schedule | undefined {
   }
   const timezone = read(labels, settings.timezone);
   // Check the time zone on its own, so that the error names the right label.
-  parseLabel(settings.timezone.name, () => new CronExpression('@daily', timezone));
-  const times = parseLabel(label, () => new CronExpression(text, timezone));
+  parseLabel(settings.timezone.name, () => cronExpression('@daily', timezone));
+  const times = parseLabel(label, () => cronExpression(text, timezone));
   // Expressions have no years, so any start will do.
   if (times.next(0) === undefined) throw invalidLabel(label, `"${text}" is never due`);
   const overlap = read(labels, settings.overlap);
