@@ -33,15 +33,19 @@ function problemOf(config: unknown): string | undefined {
 /** A missing or empty file has no settings. */
 export async function readDockerConfig(folder: string): Promise<DockerConfig> {
   const file = configFile(folder);
-  const text = (await unlessMissing(readTextFile(file))) ?? '';
+  return parseDockerConfig((await unlessMissing(readTextFile(file))) ?? '', file);
+}
+
+/** `source` names the text in errors. */
+export function parseDockerConfig(text: string, source: string): DockerConfig {
   let config: unknown;
   try {
     config = text.trim() === '' ? {} : JSON.parse(text);
   } catch (error) {
-    throw new Error(`${file} is not valid JSON: ${jsonProblem(error as SyntaxError)}`);
+    throw new Error(`${source} is not valid JSON: ${jsonProblem(error as SyntaxError)}`);
   }
   const problem = problemOf(config);
-  if (problem !== undefined) throw new Error(`${file} is not valid: ${problem}`);
+  if (problem !== undefined) throw new Error(`${source} is not valid: ${problem}`);
   return config as DockerConfig;
 }
 

@@ -20,6 +20,7 @@ const ana = { username: 'ana', password: 'a: b', serveraddress: 'reg.test' };
 const loginLine = 'login -u ana --password-stdin https://reg.test/v2/';
 
 let folder = '';
+let variable = '';
 const configFile = (): string => join(folder, 'config.json');
 const config = (): unknown => JSON.parse(fs.readFileSync(configFile(), 'utf8'));
 const configure = (value: object): void => fs.writeFileSync(configFile(), JSON.stringify(value));
@@ -35,7 +36,8 @@ function run(line: string, more: Answers = {}, input = 'a: b\r\n'): Promise<Outc
     'POST /build': { body: { aux: { ID: 'sha256:1' } } },
     ...more,
   };
-  return shoal(line.split(' '), { answers, input, env: { DOCKER_CONFIG: folder, PATH: folder } });
+  const env = { DOCKER_CONFIG: folder, DOCKER_AUTH_CONFIG: variable, PATH: folder };
+  return shoal(line.split(' '), { answers, input, env });
 }
 
 function sentIn({ seen }: Outcome, header: string): unknown {
@@ -50,6 +52,7 @@ async function sentFor(image: string): Promise<unknown> {
 describe('registry logins', () => {
   beforeEach(() => {
     folder = fs.mkdtempSync(join(tmpdir(), 'shoal-login-'));
+    variable = '';
     addHelper('test', helperScript);
   });
   afterEach(() => fs.rmSync(folder, { recursive: true }));
@@ -130,6 +133,52 @@ describe('registry logins', () => {
       fs.writeFileSync(configFile(), text);
       assert.match((await run(loginLine)).err, /config.json is not valid(?!.*hunter2)/);
       assert.equal(fs.readFileSync(configFile(), 'utf8'), text);
+    }
+  });
+});
+
+describe('other sources of logins', () => {
+  const auth = Buffer.from('ana:a: b').toString('base64');
+  const bob = { username: 'bob', password: 'pw' };
+  beforeEach(() => {
+    folder = fs.mkdtempSync(join(tmpdir(), 'shoal-login-'));
+    variable = '';
+  });
+  afterEach(() => fs.rmSync(folder, { recursive: true }));
+
+  test('DOCKER_AUTH_CONFIG → comes before the file and helpers, and is never saved', async () => {
+    variable = JSON.stringify({ auths: { 'https://reg.test': { auth } } });
+    configure({ auths: { 'other.test': bob } });
+    assert.deepEqual(sentIn(await run('build -', {}, 'FROM scratch'), 'x-registry-config'), {
+      'reg.test': ana,
+      'other.test': { ...bob, serveraddress: 'other.test' },
+    });
+    configure({ credsStore: 'missing', auths: { 'reg.test': bob } });
+    assert.deepEqual(await sentFor('reg.test/app'), ana);
+    configure({});
+    assert.doesNotMatch((await run('login -u ana --password-stdin x.test')).err, /AUTH_CONFIG/);
+    assert.deepEqual(config(), { auths: { 'x.test': { auth } } });
+    for (const line of [loginLine, 'logout reg.test']) {
+      assert.match((await run(line)).err, /use the login in DOCKER_AUTH_CONFIG until/);
+    }
+  });
+
+  test('DOCKER_AUTH_CONFIG is invalid → a warning without its text, and the file counts', async () => {
+    configure({ auths: { 'reg.test': { auth } } });
+    for (variable of ['{"auths": hunter2', '[]', '{"auths": {"reg.test": "hunter2"}}']) {
+      const pulled = await run('image pull reg.test/app');
+      assert.match(pulled.err, /^WARNING: DOCKER_AUTH_CONFIG is not valid(?!.*hunter2)/);
+      assert.deepEqual(sentIn(pulled, 'x-registry-auth'), ana);
+    }
+  });
+
+  test('"auth" is not USER:PASSWORD in base64 → a warning without its text, and no login', async () => {
+    for (const text of ['ann:hunter2', 'hunter2', `${auth}:hunter2`]) {
+      configure({ auths: { 'reg.test': { auth: text } } });
+      const pulled = await run('image pull reg.test/app');
+      assert.match(pulled.err, /"auth" for reg.test in .*config.json is ignored: .* in base64\n$/);
+      assert.doesNotMatch(pulled.err, /hunter2/);
+      assert.equal(sentIn(pulled, 'x-registry-auth'), undefined);
     }
   });
 });

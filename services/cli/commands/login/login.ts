@@ -8,7 +8,7 @@ import { ShoalCommand } from '../../command.ts';
 import { configFile } from '../../connection/docker-config.ts';
 import type { Context } from '../../context.ts';
 import { isTyped, readSecret } from '../unlock.ts';
-import { type Login, Logins, serverOf } from './logins.ts';
+import { type Login, Logins, loginsVariable, serverOf } from './logins.ts';
 
 interface LoginFlags {
   readonly username?: string;
@@ -59,6 +59,11 @@ async function readLogin(context: Context, server: string, flags: LoginFlags): P
   return { username, password, serveraddress: server };
 }
 
+function warnOfVariable(context: Context, logins: Logins, server: string): void {
+  if (logins.inVariable(server) === undefined) return;
+  context.note(`WARNING: commands use the login in ${loginsVariable} until you unset it\n`);
+}
+
 async function login(context: Context, server: string, flags: LoginFlags): Promise<void> {
   const logins = await Logins.read(context);
   const body = await readLogin(context, server, flags);
@@ -68,11 +73,14 @@ async function login(context: Context, server: string, flags: LoginFlags): Promi
     const advice = '"credsStore" in that file can name a credential helper';
     context.note(`The login is stored unencrypted in ${configFile(logins.folder)}; ${advice}.\n`);
   }
+  warnOfVariable(context, logins, server);
   context.print('Login Succeeded\n');
 }
 
 async function logout(context: Context, server: string): Promise<void> {
-  await (await Logins.read(context)).remove(server);
+  const logins = await Logins.read(context);
+  await logins.remove(server);
+  warnOfVariable(context, logins, server);
   context.print(`Removed the login for ${server}\n`);
 }
 

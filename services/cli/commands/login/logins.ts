@@ -1,4 +1,7 @@
-/** The user's registry logins, which are in Docker's `config.json` or in its credential helpers. */
+/**
+ * The user's registry logins, which are in `DOCKER_AUTH_CONFIG`, in Docker's credential helpers or in
+ * its `config.json`. The first of these that has a server's login counts.
+ */
 import {
   askCredentialHelper,
   credentialHelperProgram,
@@ -8,15 +11,23 @@ import {
   type RunHelper,
   storeInCredentialHelper,
 } from '#lib/credential-helper';
+import { messageOf } from '#lib/errors';
 import { type Fields, isObject } from '#lib/objects';
 import { configFolder } from '../../connection/contexts.ts';
 import {
   changeDockerConfig,
+  configFile,
   type DockerConfig,
+  parseDockerConfig,
   readDockerConfig,
 } from '../../connection/docker-config.ts';
 import type { Context } from '../../context.ts';
 import { helperRunner } from './run-helper.ts';
+
+export const loginsVariable = 'DOCKER_AUTH_CONFIG';
+
+type Auths = DockerConfig['auths'];
+type LoginsContext = Pick<Context, 'variable' | 'note'>;
 
 /** A login as the API takes it. */
 export interface Login {
@@ -45,9 +56,13 @@ function keysFor(table: object | null | undefined, server: string): string[] {
   return keys.sort((a, b) => Number(b === server) - Number(a === server));
 }
 
-function loginIn(entry: Fields, serveraddress: string): Login | undefined {
+function loginIn(entry: Fields, serveraddress: string, onBadAuth: () => void): Login | undefined {
   const text = (key: string): string => (typeof entry[key] === 'string' ? entry[key] : '');
-  const [user, ...rest] = Buffer.from(text('auth'), 'base64').toString().split(':');
+  const pair = Buffer.from(text('auth'), 'base64').toString();
+  // Node.js skips the characters that are not base64.
+  const isPair = /^[\w+/=\s-]*$/.test(text('auth')) && pair.includes(':');
+  if (!isPair && text('auth') !== '') onBadAuth();
+  const [user, ...rest] = isPair ? pair.split(':') : [];
   const username = user || text('username');
   const password = rest.join(':') || text('password');
   const identitytoken = text('identitytoken');
@@ -55,22 +70,36 @@ function loginIn(entry: Fields, serveraddress: string): Login | undefined {
   return username === '' ? undefined : { username, password, serveraddress };
 }
 
+/** Like Docker's client, it only warns of an invalid value. */
+function authsOfVariable(context: LoginsContext): Auths {
+  try {
+    return parseDockerConfig(context.variable(loginsVariable) ?? '', loginsVariable).auths;
+  } catch (error) {
+    context.note(`WARNING: ${messageOf(error)}; its logins are ignored\n`);
+    return undefined;
+  }
+}
+
 export class Logins {
   readonly folder: string;
   readonly #config: DockerConfig;
+  readonly #ofVariable: Auths;
+  readonly #context: LoginsContext;
   readonly #run: RunHelper;
   /** A helper may ask the user each time, so it is asked once for each server. */
   readonly #found = new Map<string, Promise<Login | undefined>>();
 
-  private constructor(folder: string, config: DockerConfig, run: RunHelper) {
+  private constructor(folder: string, config: DockerConfig, context: LoginsContext) {
     this.folder = folder;
     this.#config = config;
-    this.#run = run;
+    this.#ofVariable = authsOfVariable(context);
+    this.#context = context;
+    this.#run = helperRunner(context);
   }
 
-  static async read(context: Pick<Context, 'variable'>): Promise<Logins> {
+  static async read(context: LoginsContext): Promise<Logins> {
     const folder = configFolder(context.variable);
-    return new Logins(folder, await readDockerConfig(folder), helperRunner(context));
+    return new Logins(folder, await readDockerConfig(folder), context);
   }
 
   /** Undefined if the file itself holds the server's login. */
@@ -83,8 +112,14 @@ export class Logins {
   /** The servers that may have a login. */
   async servers(): Promise<string[]> {
     const { auths, credHelpers } = this.#config;
-    const keys = Object.keys({ ...auths, ...credHelpers, ...(await this.#listStore()) });
+    const stored = await this.#listStore();
+    const keys = Object.keys({ ...this.#ofVariable, ...auths, ...credHelpers, ...stored });
     return [...new Set(keys.filter(isLoginKey).map(serverOf))];
+  }
+
+  /** The login of `DOCKER_AUTH_CONFIG`, which `save` and `remove` do not change. */
+  inVariable(server: string): Login | undefined {
+    return this.#findIn(this.#ofVariable, loginsVariable, server);
   }
 
   /** Throws if the helper fails. */
@@ -120,14 +155,21 @@ export class Logins {
     if (helper !== undefined) await eraseFromCredentialHelper(this.#run, helper, server);
   }
 
+  #findIn(auths: Auths, source: string, server: string): Login | undefined {
+    const warn = (): void =>
+      this.#context.note(
+        `WARNING: "auth" for ${server} in ${source} is ignored: it must be USER:PASSWORD in base64\n`,
+      );
+    const logins = keysFor(auths, server).map((key) => loginIn(auths?.[key] ?? {}, server, warn));
+    return logins.find((login) => login !== undefined);
+  }
+
   async #ask(server: string): Promise<Login | undefined> {
+    const given = this.inVariable(server);
+    if (given !== undefined) return given;
     const helper = this.helperOf(server);
     const held = helper && (await askCredentialHelper(this.#run, helper, server));
-    if (!held) {
-      const { auths } = this.#config;
-      const logins = keysFor(auths, server).map((key) => loginIn(auths?.[key] ?? {}, server));
-      return logins.find((login) => login !== undefined);
-    }
+    if (!held) return this.#findIn(this.#config.auths, configFile(this.folder), server);
     return held.username === identityTokenUser
       ? { username: '', password: '', serveraddress: server, identitytoken: held.secret }
       : { username: held.username, password: held.secret, serveraddress: server };
