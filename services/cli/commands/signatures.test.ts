@@ -26,3 +26,12 @@ test('key file: private, cut off or of another kind → refused', () => {
     assert.throws(() => publicKeysOf(Buffer.from(content), 'f'), error);
   }
 });
+
+test('key file: an RSA key as PKCS #1, also beside another key → read', () => {
+  const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey;
+  const text = String(rsa.export({ format: 'pem', type: 'pkcs1' }));
+  const key = rsa.export({ format: 'der', type: 'spki' }).toString('base64');
+  assert.deepEqual(publicKeysOf(Buffer.from(text), 'f'), [key]);
+  assert.deepEqual(publicKeysOf(Buffer.from(pem + text), 'f'), [der.toString('base64'), key]);
+  assert.throws(() => publicKeysOf(Buffer.from(pem + text.slice(0, 60)), 'f'), /cut off/);
+});

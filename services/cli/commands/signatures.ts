@@ -18,30 +18,30 @@ export interface SignatureFlags {
   readonly requireSignatureRm?: readonly string[];
 }
 
-const pemBlocks = /-----BEGIN PUBLIC KEY-----([^-]*)-----END PUBLIC KEY-----/g;
+const pemBlocks = /-----BEGIN (RSA |)PUBLIC KEY-----([^-]*)-----END \1PUBLIC KEY-----/g;
 
 /** Returns the public keys of a PEM or DER file, as DER in base64. */
 export function publicKeysOf(bytes: Buffer, file: string): string[] {
   const text = decodeLoosely(bytes);
   const advice = 'give the public key, such as cosign.pub';
   if (text.includes('PRIVATE KEY-----')) throw new Error(`${file} has a private key: ${advice}`);
-  const blocks = [...text.matchAll(pemBlocks)].map(([, body = '']) => Buffer.from(body, 'base64'));
-  if (blocks.length < text.split('-----BEGIN PUBLIC KEY').length - 1) {
+  const keys = [...text.matchAll(pemBlocks)].map(([, rsa, body = '']) =>
+    plainKey(Buffer.from(body, 'base64'), rsa ? 'pkcs1' : 'spki'),
+  );
+  if (keys.length < text.split(/-----BEGIN (?:RSA )?PUBLIC KEY/).length - 1) {
     throw new Error(`a key in ${file} is cut off or damaged`);
   }
-  return (blocks.length === 0 ? [bytes] : blocks).map((der) => {
-    const key = plainKey(der);
+  return (keys.length === 0 ? [plainKey(bytes, 'spki')] : keys).map((key) => {
     if (key === undefined) throw new Error(`${file} has no readable public key: ${advice}`);
     if (isSupportedKey(key)) return key;
     throw new Error(`the key in ${file} is neither ECDSA P-256 nor RSA of 2048, 3072 or 4096 bits`);
   });
 }
 
-function plainKey(der: Buffer): string | undefined {
-  const encoding = { format: 'der', type: 'spki' } as const;
+function plainKey(der: Buffer, type: 'spki' | 'pkcs1'): string | undefined {
   try {
-    return createPublicKey({ ...encoding, key: der })
-      .export(encoding)
+    return createPublicKey({ format: 'der', type, key: der })
+      .export({ format: 'der', type: 'spki' })
       .toString('base64');
   } catch {
     return undefined;
