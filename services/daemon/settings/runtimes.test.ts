@@ -48,6 +48,16 @@ test('runtimes: a bad entry in the file → ignored with its cause, and the othe
   assert.match(configOf({ runtimes: ['a'] }, '').ignored.runtimes ?? '', /must be like/);
 });
 
+test('runtimes: an unknown key of an entry → named, and the runtime counts', () => {
+  const file = { runtimes: { a: { Path: 'a', runtime_args: ['-x'] } } };
+  assert.deepEqual(configOf(file, '').ignored, {
+    'runtimes.a.runtime_args': 'a runtime takes only "path" and "runtimeArgs"',
+  });
+  const { configured } = flagsFrom({ text: JSON.stringify(file) }).defaults.runtimes;
+  assert.deepEqual(configured, [{ name: 'a', path: 'a', args: [] }]);
+  assert.deepEqual(configOf(json, '').ignored, {});
+});
+
 test('runtimes: a bad flag, or a default that cannot run → refused', () => {
   assert.throws(() => flagsFrom({ args: ['--add-runtime', 'a=bin/a'] }), /a needs a path/);
   const cases: readonly [object, RegExp][] = [

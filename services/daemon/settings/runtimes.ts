@@ -28,7 +28,10 @@ export function runtimeItems(
     try {
       if (!isObject(entry)) throw unusable(`"runtimes" must be like ${example}`);
       if (items.length === runtimesMax) throw unusable(tooMany);
-      runtimeOf(name, entry);
+      const { shim } = runtimeOf(name, entry);
+      for (const key of shim === undefined ? unknownKeys(entry) : []) {
+        ignore(`runtimes.${name}.${key}`, 'a runtime takes only "path" and "runtimeArgs"');
+      }
       items.push(`${name}=${JSON.stringify(entry)}`);
     } catch (error) {
       if (!isShoalError(error)) throw error;
@@ -36,6 +39,13 @@ export function runtimeItems(
     }
   }
   return items;
+}
+
+/** Leaves out those without a value, such as the `"args": []` that NVIDIA's installer writes. */
+function unknownKeys(entry: object): string[] {
+  return Object.entries(entry)
+    .filter(([key]) => !['path', 'runtimeargs'].includes(key.toLowerCase()))
+    .flatMap(([key, value]) => (/^(\[]|{}|""|null)$/.test(JSON.stringify(value)) ? [] : key));
 }
 
 /** The reverse of `runtimeItems`, for one item. */
