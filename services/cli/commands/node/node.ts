@@ -20,6 +20,7 @@ import { addDrain } from './drain.ts';
 import { warnOfWaits } from './plain-drain.ts';
 import { announceRole } from './role-change.ts';
 import { addUpkeep } from './upkeep/commands.ts';
+import { healthLabelWarning } from './upkeep/plan.ts';
 
 /** Replaces `self` by the id of this node, because the API does not know the name. */
 async function resolveNode(client: Client, name: string): Promise<string> {
@@ -118,6 +119,8 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
   };
   const change = (): Promise<void> => send(context, node, spec);
   await (flags.availability === 'drain' ? warnOfWaits(context, node, change) : change());
+  const warning = healthLabelWarning({ ...node, Spec: spec });
+  if (warning !== undefined) context.note(`WARNING: ${warning}\n`);
   context.print(`${name}\n`);
 }
 

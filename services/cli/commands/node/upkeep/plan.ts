@@ -2,6 +2,8 @@
 import { sha256Hex } from '#lib/sha256';
 import { isDockerVersion } from '#proto/model/engine-version';
 import { type RebootMark, rebootMarkOf } from '#proto/model/node/reboot';
+import { readStored } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { isJob } from '../../../output/convergence.ts';
 import { versionOf } from '../../../output/engine-version.ts';
@@ -169,6 +171,15 @@ function isDue({ node, facts }: Member, { ifRequired, batch, nowMs }: RebootRequ
 /** Versions before 0.4.0 stop tasks first in a drain, and never fail the health check. */
 export function predatesReboots(node: NodeJson): boolean {
   return /^0\.[1-3]\./.test(versionOf(node));
+}
+
+export function healthLabelWarning(node: NodeJson): string | undefined {
+  const isAsked = readStored(node.Spec.Labels, settings.edgeHealth) === 'fail';
+  if (!isAsked || !predatesReboots(node)) return undefined;
+  return (
+    `node ${nameOf(node)} runs ${versionOf(node)}, which ignores ${settings.edgeHealth.name}=fail: ` +
+    'upgrade it, or take it out of the balancer by hand'
+  );
 }
 
 export function olderManagerProblem(nodes: readonly NodeJson[]): string | undefined {
