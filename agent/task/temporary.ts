@@ -4,6 +4,7 @@
  */
 import type { ErrorCode } from '#lib/errors';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { isRateLimit } from '#machine/images/registry-client/rate-limits';
 import { FencedError } from '#machine/volumes/gate';
 
 /** The service behind the operation is away, slow, full or busy. */
@@ -14,6 +15,11 @@ const temporaryCodes: ReadonlySet<ErrorCode> = new Set([
   'aborted',
   'cancelled',
 ]);
+
+/** Longer than a restart of the runtime, short enough to give another node its chance. */
+const temporaryFailuresMs = 60_000;
+/** Other nodes often share a registry's rate limit, and a failed task pauses its update. */
+const rateLimitMs = 60 * 60_000;
 
 /**
  * The task needs something that a manager has to send. It waits without a time limit, because it
@@ -28,4 +34,12 @@ export function isAwaited(error: unknown): boolean {
 
 export function isTemporary(error: unknown): boolean {
   return isShoalError(error) && temporaryCodes.has(error.code);
+}
+
+/**
+ * How long a task that does not run yet may keep failing with a temporary error. There is no limit
+ * while no manager can choose another node.
+ */
+export function patienceMs(error: unknown): number {
+  return isRateLimit(error) ? rateLimitMs : temporaryFailuresMs;
 }

@@ -27,19 +27,13 @@ import type { NodeTables } from '../tables/tables.ts';
 import { Monitor } from '../task/monitor.ts';
 import type { ContainerView, HealthView, Step, StepKind, TaskFailure } from '../task/next-step.ts';
 import { nextStep } from '../task/next-step.ts';
-import { isAwaited, isTemporary } from '../task/temporary.ts';
+import { isAwaited, isTemporary, patienceMs } from '../task/temporary.ts';
 import type { StartObserver, TaskExecutor, WatchOutcome } from '../task/types.ts';
 
 /** The first retry comes quickly, because the usual cause is a daemon that restarts. */
 const retryFirstMs = 200;
 /** Limits how long it takes to notice that a problem was repaired. */
 const retryCapMs = 10_000;
-/**
- * How long a task that does not run yet may keep failing for temporary reasons. Longer than a
- * restart of the runtime, short enough to give another node its chance. There is no limit while
- * no manager can choose another node.
- */
-const temporaryFailuresMs = 60_000;
 
 /** How often a task that waits for the disk looks at its state, which is in memory. */
 const diskWaitMs = 1_000;
@@ -418,8 +412,7 @@ export class Runner {
     if (this.#failing?.kind !== kind || isAwaited(error)) {
       this.#failing = { kind, sinceMs: now };
     }
-    const isOver =
-      !this.#deps.awaitsManagers() && now - this.#failing.sinceMs >= temporaryFailuresMs;
+    const isOver = !this.#deps.awaitsManagers() && now - this.#failing.sinceMs >= patienceMs(error);
     // The message may quote several lines of a program's output, but a status is a single line.
     const err = printable(messageOf(error));
     if (mayGiveUp && (isOver || !isTemporary(error))) {

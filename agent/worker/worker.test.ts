@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { settle } from '#lib/testing/fake-clock';
+import { resolveEndpoint } from '#machine/images/registry-client/endpoint';
+import { rateLimitError } from '#machine/images/registry-client/rate-limits';
 import { createDuration } from '#proto/gen/google';
 import type { Task } from '#proto/gen/swarm';
 import {
@@ -104,6 +106,21 @@ test('worker: a temporary failure that does not end → REJECTED, so that anothe
     await node.complete([taskOf('a')]);
     await node.until('rejected', () => node.stateOf('a') === TaskState.REJECTED);
     assert.equal(node.worker.tasks()[0]?.status.err, 'the block is full');
+  }));
+
+test("worker: a registry's rate limit → the task waits for an hour, and says why", () =>
+  onNode(async (node) => {
+    const account = { endpoint: resolveEndpoint('docker.io', []), auth: undefined };
+    node.network.refusal = rateLimitError('web:1', account, { answer: 'HTTP 429', askedMs: 0 });
+    await node.complete([taskOf('a')]);
+    const errorOf = (): string => node.worker.tasks()[0]?.status.err ?? '';
+    await node.until('explained', () => /rate limit/.test(errorOf()));
+    const sinceMs = node.clock.monotonic();
+    await node.until('rejected', () => {
+      node.clock.advance(10_000);
+      return node.stateOf('a') === TaskState.REJECTED;
+    });
+    assert.ok(node.clock.monotonic() - sinceMs >= 59 * 60_000);
   }));
 
 test('worker: a failure with several lines → one line in the status', () =>

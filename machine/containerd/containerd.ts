@@ -27,6 +27,7 @@ import { LayerFiles } from '../images/layer-files.ts';
 import { NodeLogins } from '../images/registry-client/node-logins.ts';
 import { nodePlatform, type Platform } from '../images/registry-client/platform.ts';
 import { RegistryQueries } from '../images/registry-client/queries.ts';
+import { RateLimits } from '../images/registry-client/rate-limits.ts';
 import { helperRunner } from '../images/registry-client/run-helper.ts';
 import { type RegistrySettings, registrySettings } from '../images/registry-client/settings.ts';
 import { RegistryCircuitBreaker } from '../images/registry-client/transport/circuit-breaker.ts';
@@ -165,7 +166,7 @@ export class ContainerdRuntime implements Runtime {
     const { clock } = deps;
     const logins = new NodeLogins(registries.credentialHelpers, { clock, run: helperRunner() });
     const breaker = new RegistryCircuitBreaker(fetch, clock);
-    const registryAccess = { clock, fetch, breaker, logins };
+    const registryAccess = { clock, fetch, breaker, logins, limits: new RateLimits(clock) };
     this.registries = new RegistryQueries(registries, registryAccess);
     this.pluginHost = {
       ...{ info, cgroups: deps.cgroups, cgroupParent, signal },

@@ -16,6 +16,7 @@ import type { RegistryAuth } from './registry-client/credentials.ts';
 import { openRepository } from './registry-client/mirrors.ts';
 import type { NodeLogins } from './registry-client/node-logins.ts';
 import { type Platform, parsePlatform } from './registry-client/platform.ts';
+import type { RateLimits } from './registry-client/rate-limits.ts';
 import { type ImageReference, parseReference, referenceName } from './registry-client/reference.ts';
 import type { ImageSource } from './registry-client/registry.ts';
 import type { RegistrySettings } from './registry-client/settings.ts';
@@ -42,6 +43,7 @@ export interface ContainerdImagesDeps extends LeaseDeps {
   readonly logger: Logger;
   readonly fetch: Fetch;
   readonly breaker: RegistryCircuitBreaker;
+  readonly limits: RateLimits;
   readonly logins: Pick<NodeLogins, 'attempt'>;
   readonly views: ImageViews;
   readonly layerFiles: LayerFiles;
@@ -173,10 +175,11 @@ export class ContainerdImages implements Images {
     const platform = options.platform ? parsePlatform(options.platform) : undefined;
     const { breaker, clock } = this.#deps;
     const fetch = options.isRefresh ? breaker.createFetch() : withRetries(this.#deps.fetch, clock);
+    const access = { fetch, limits: options.stack === undefined ? undefined : this.#deps.limits };
     const copied = options.from?.isImported ? 'import' : 'registry';
     const origin = options.from === undefined ? 'pull' : copied;
     const repository =
-      options.from?.source ?? openRepository(reference, auth, this.#options.registries, { fetch });
+      options.from?.source ?? openRepository(reference, auth, this.#options.registries, access);
     const current = options.isRefresh && (await this.#findCurrent(reference, repository, signal));
     if (current) return current;
     await pullImage(

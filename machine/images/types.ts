@@ -43,6 +43,8 @@ export interface RemoteImage {
   readonly digest: string;
   readonly sizeBytes: number;
   readonly platforms: readonly { readonly architecture: string; readonly os: string }[];
+  /** Set if a rate limit has left only the digest to be had. */
+  readonly warning?: string;
 }
 
 /** Registry requests that do not pull an image. */
@@ -94,7 +96,10 @@ export interface PullOptions {
    * and uses a short timeout.
    */
   readonly isRefresh?: boolean;
-  /** For a service: its stack, or ''. It decides whether a credential helper may be asked. */
+  /**
+   * For a service: its stack, or ''. It decides whether a credential helper may be asked. Only the
+   * pulls of services pause after a rate limit.
+   */
   readonly stack?: string;
   /** Replaces the registry. `isImported` says that no registry is known to have the image. */
   readonly from?: { readonly source: ImageSource; readonly isImported: boolean };

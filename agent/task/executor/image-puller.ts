@@ -131,7 +131,8 @@ function isTag(reference: string, found: ImageInfo): boolean {
 
 function withDoubts(cause: unknown, { doubts }: Pull): unknown {
   if (doubts.size === 0 || !isShoalError(cause)) return cause;
-  return new ShoalError(cause.code, [cause.message, ...doubts].join('; '), { cause });
+  const { code, message, details } = cause;
+  return new ShoalError(code, [message, ...doubts].join('; '), { cause, details });
 }
 
 function explainPull(reference: string, cause: unknown): unknown {

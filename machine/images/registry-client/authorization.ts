@@ -6,11 +6,11 @@
 
 import { ShoalError } from '#lib/errors';
 import { type Challenge, parseChallenges } from './challenge.ts';
-import type { RegistryAuth } from './credentials.ts';
+import { hasCredentials, type RegistryAuth } from './credentials.ts';
 import { parseJson } from './manifest.ts';
 import { readMessage } from './message.ts';
 import { accessDenied } from './transport/failure.ts';
-import { type Fetch, type HttpRequest, readAll } from './transport/http.ts';
+import { type Fetch, type HttpRequest, type HttpResponse, readAll } from './transport/http.ts';
 
 /** Generous, because some registries list all permissions of the user in the token. */
 const tokenBytesMax = 1024 * 1024;
@@ -33,6 +33,8 @@ export interface AuthorizationInput {
   readonly registry: string;
   /** Whether to request an identity token, which replaces the password in later logins. */
   readonly wantsIdentity?: boolean;
+  /** Returns the error for status 429 of the token server. */
+  readonly onLimit?: (answer: string, response: HttpResponse) => ShoalError;
 }
 
 export interface Authorization {
@@ -97,9 +99,8 @@ export interface Refusal {
 }
 
 function whyDenied(auth: RegistryAuth | undefined, refusal: Refusal | undefined): string {
-  const hasCredentials = auth?.username || auth?.identityToken || auth?.registryToken;
   const reason = refusal?.text ? `the registry says: ${refusal.text}` : '';
-  if (!hasCredentials) return `no credentials were given${reason && `; ${reason}`}`;
+  if (!hasCredentials(auth)) return `no credentials were given${reason && `; ${reason}`}`;
   // A quota or a policy refuses a valid login with 403.
   if (refusal?.status === 403) return reason || 'the registry forbids it for the given credentials';
   return `the registry does not accept the given credentials${reason && `; ${reason}`}`;
@@ -128,6 +129,7 @@ async function fetchToken(
     const text = await readMessage(response);
     if (status === 401 || status === 403) throw accessDeniedError(input, { status, text });
     const answer = `the token server answered with HTTP status ${status}${text && `: ${text}`}`;
+    if (status === 429 && input.onLimit !== undefined) throw input.onLimit(answer, response);
     throw new ShoalError('unavailable', `${input.subject}: ${answer}`);
   }
   const body = await readAll(response, tokenBytesMax);

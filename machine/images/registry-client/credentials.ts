@@ -53,3 +53,7 @@ export function decodeCredentials(encoded: string, advice: string): RegistryAuth
   }
   throw new ShoalError('invalid_argument', advice);
 }
+
+export function hasCredentials(auth: RegistryAuth | undefined): boolean {
+  return Boolean(auth?.username || auth?.identityToken || auth?.registryToken);
+}

@@ -8,8 +8,8 @@ import type { RegistryAuth } from './credentials.ts';
 import { hubDomain, mirrorEndpoint, resolveEndpoint } from './endpoint.ts';
 import type { ImageReference } from './reference.ts';
 import { type BlobPart, type FetchedManifest, Repository, type TaggedSource } from './registry.ts';
+import type { RegistryDeps } from './session.ts';
 import type { RegistrySettings } from './settings.ts';
-import type { Fetch } from './transport/http.ts';
 
 class MirroredRepository implements TaggedSource {
   readonly #registry: TaggedSource;
@@ -67,7 +67,7 @@ export function openRepository(
   reference: ImageReference,
   auth: RegistryAuth | undefined,
   settings: Pick<RegistrySettings, 'insecure' | 'mirrors'>,
-  deps: { readonly fetch: Fetch },
+  deps: RegistryDeps,
 ): TaggedSource {
   const { insecure, mirrors } = settings;
   const endpoint = resolveEndpoint(reference.domain, insecure);

@@ -6,6 +6,7 @@ import { instantClock } from '../../runtime/testing/defaults.ts';
 import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
 import { NodeLogins } from './node-logins.ts';
 import { RegistryQueries, registryDomain } from './queries.ts';
+import { RateLimits } from './rate-limits.ts';
 import { sha256Digest } from './registry.ts';
 import { RegistryCircuitBreaker } from './transport/circuit-breaker.ts';
 import { HttpFailure } from './transport/failure.ts';
@@ -31,7 +32,10 @@ function queriesTo(respond: (request: HttpRequest) => HttpResponse): RegistryQue
     clock,
     run: async () => ({ code: 0, stdout: '{"Username":"ann","Secret":"pw"}', stderr: '' }),
   });
-  return new RegistryQueries({ insecure: [], mirrors: [] }, { fetch, breaker, clock, logins });
+  return new RegistryQueries(
+    { insecure: [], mirrors: [] },
+    { fetch, breaker, clock, logins, limits: new RateLimits(clock) },
+  );
 }
 
 const platform = { os: 'linux', architecture: 'arm64' };

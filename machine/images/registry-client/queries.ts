@@ -9,11 +9,12 @@ import { type Authorization, accessDeniedError, authorize } from './authorizatio
 import { decodeCredentials, type RegistryAuth } from './credentials.ts';
 import { hubDomain, type RegistryEndpoint, resolveEndpoint } from './endpoint.ts';
 import { parseImageConfig } from './image-config.ts';
-import { parseManifest } from './manifest.ts';
+import { mediaTypes, parseManifest } from './manifest.ts';
 import { readMessage } from './message.ts';
 import { openRepository } from './mirrors.ts';
 import type { NodeLogins } from './node-logins.ts';
 import type { Platform } from './platform.ts';
+import { isRateLimit, type RateLimits } from './rate-limits.ts';
 import { type ImageReference, parseReference } from './reference.ts';
 import type { ImageSource, TaggedSource } from './registry.ts';
 import type { RegistrySettings } from './settings.ts';
@@ -31,6 +32,7 @@ export interface RegistryQueriesDeps {
   readonly clock: Clock;
   readonly fetch: Fetch;
   readonly breaker: RegistryCircuitBreaker;
+  readonly limits: RateLimits;
   readonly logins: Pick<NodeLogins, 'attempt'>;
 }
 
@@ -57,11 +59,13 @@ export class RegistryQueries implements Registries, TagDigests {
     stack?: string,
   ): Promise<RemoteImage> {
     const reference = parseReference(text);
-    const { breaker, clock, logins } = this.#deps;
+    const { breaker, clock, limits, logins } = this.#deps;
     const fetch = withRetries(isOptional ? breaker.createFetch() : this.#deps.fetch, clock);
     return logins.attempt({ domain: reference.domain, stack, auth }, signal, (login) => {
-      const repository = openRepository(reference, login, this.#options, { fetch });
-      return remoteImage(repository, reference, text, signal);
+      const repository = openRepository(reference, login, this.#options, { fetch, limits });
+      return remoteImage(repository, reference, text, signal).catch((error: unknown) =>
+        digestAtLimit(repository, reference, error, signal),
+      );
     });
   }
 
@@ -198,6 +202,20 @@ async function remoteImage(
       ? document.manifests.map(({ platform }) => platform)
       : [await configPlatform(repository, document.config.digest, signal)];
   return { mediaType, digest, sizeBytes: bytes.length, platforms: platforms.filter(isReal) };
+}
+
+/** Asks with HEAD after a rate limit, because that is no pull. Throws any other `error`. */
+async function digestAtLimit(
+  repository: ImageSource,
+  reference: ImageReference,
+  error: unknown,
+  signal: AbortSignal,
+): Promise<RemoteImage> {
+  if (!isRateLimit(error)) throw error;
+  const digest = await repository.digestOf(reference.digest || reference.tag, signal);
+  if (digest === undefined) throw error;
+  const warning = `${error.message}. The digest is pinned, but the image's platforms are unknown.`;
+  return { mediaType: mediaTypes.ociIndex, digest, sizeBytes: 0, platforms: [], warning };
 }
 
 async function configPlatform(

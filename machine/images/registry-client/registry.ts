@@ -67,6 +67,8 @@ export class Repository implements TaggedSource {
   }
 
   async manifest(target: string, signal: AbortSignal): Promise<FetchedManifest> {
+    // Each pull begins here. Layers of pulls that are under way, and HEAD requests, do not pause.
+    this.#session.requireNoPause();
     const wanted = { path: `manifests/${target}`, headers: { accept: manifestTypes } };
     const response = await this.#session.send(wanted, signal);
     const bytes = await this.#session.readDocument(response, `manifest ${target}`);

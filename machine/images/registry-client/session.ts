@@ -8,6 +8,7 @@ import type { RegistryAuth } from './credentials.ts';
 import type { RegistryEndpoint, Scheme } from './endpoint.ts';
 import { documentBytesMax } from './manifest.ts';
 import { readMessage } from './message.ts';
+import { type Account, type RateLimits, rateLimitError } from './rate-limits.ts';
 import { familiarName, type ImageReference, referenceName } from './reference.ts';
 import { HttpFailure } from './transport/failure.ts';
 import {
@@ -30,6 +31,8 @@ export interface RepositoryRequest extends Pick<HttpRequest, 'headers' | 'method
 
 export interface RegistryDeps {
   readonly fetch: Fetch;
+  /** Without it, requests neither begin a pause nor wait for one. */
+  readonly limits?: RateLimits | undefined;
   /** Tokens are also requested for the scope `repository(CLASS):…`. */
   readonly repositoryClass?: string;
 }
@@ -69,6 +72,22 @@ export class RepositorySession {
     return familiarName(referenceName(this.#reference));
   }
 
+  get #account(): Account {
+    return { endpoint: this.#endpoint, auth: this.#auth };
+  }
+
+  /** Throws while the node pauses its pulls from this registry. */
+  requireNoPause(): void {
+    const limit = this.#deps.limits?.current(this.#account);
+    if (limit !== undefined) throw rateLimitError(this.subject, this.#account, limit);
+  }
+
+  readonly #onLimit = (answer: string, response: HttpResponse): ShoalError => {
+    const refused = { answer, askedMs: askedPauseMs(response) };
+    const limit = this.#deps.limits?.pause(this.#account, refused) ?? refused;
+    return rateLimitError(this.subject, this.#account, limit);
+  };
+
   async send(wanted: RepositoryRequest, signal: AbortSignal): Promise<HttpResponse> {
     const { source = '' } = wanted;
     // A registry may answer a mount without access to its source with 202 instead of a challenge.
@@ -95,8 +114,9 @@ export class RepositorySession {
     const scope = source === '' ? own : `${own} repository:${source}:pull`;
     const { subject } = this;
     const input = { challengeHeader, auth: this.#auth, scope, subject, action, insecure, registry };
+    const hooks = action === 'pull' ? { onLimit: this.#onLimit } : {};
     const { header } = await this.#translateErrors(() =>
-      authorize(input, this.#deps.fetch, signal),
+      authorize({ ...input, ...hooks }, this.#deps.fetch, signal),
     );
     this.#authorizations.set(source, header);
   }
@@ -174,6 +194,9 @@ export class RepositorySession {
     if (status === 401 || status === 403) {
       const refusal = { status, text };
       return accessDeniedError({ auth: this.#auth, subject: this.subject, action }, refusal);
+    }
+    if (status === 429 && action === 'pull') {
+      return this.#onLimit(`HTTP 429${text && `: ${text}`}`, response);
     }
     // A registry that refuses what it is sent will do so again.
     const isFinal = action === 'push' && status < 500 && status !== 408;

@@ -2,21 +2,24 @@
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, before, type TestContext, test } from 'node:test';
 import { type CommandResult, mustRun, run } from '../support/command.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 
 const open = '10.77.0.254:5000';
 const locked = '10.77.0.254:5001';
+const limited = '127.0.0.1:5055';
+const root = join(import.meta.dirname, '..', '..', '..');
 
-/** Runs `shoal` on m1 for a user who has logged in to the locked registry with this password. */
+/** Runs `shoal` on m1 for a user who has logged in to the registries with this password. */
 function shoalWith(password: string, ...args: readonly string[]): Promise<CommandResult> {
   const folder = join(lab.directory, 'logins');
   mkdirSync(folder, { recursive: true });
-  const auths = { [locked]: { auth: btoa(`shoal:${password}`) } };
+  const login = { auth: btoa(`shoal:${password}`) };
+  const auths = { [locked]: login, [limited]: login };
   writeFileSync(join(folder, 'config.json'), JSON.stringify({ auths }));
-  const main = join(import.meta.dirname, '..', '..', '..', 'dist', 'services', 'cli', 'main.js');
+  const main = join(root, 'dist', 'services', 'cli', 'main.js');
   const env = { DOCKER_CONFIG: folder };
   return run('node', [main, '-H', `unix://${lab.socket('m1')}`, ...args], { env });
 }
@@ -24,6 +27,50 @@ function shoalWith(password: string, ...args: readonly string[]): Promise<Comman
 async function imageOfPulled(): Promise<string> {
   const format = '{{.Spec.TaskTemplate.ContainerSpec.Image}}';
   return (await lab.mustDocker('m1', 'service', 'inspect', '-f', format, 'pulled')).trim();
+}
+
+async function updateAtRateLimit(t: TestContext): Promise<void> {
+  const program = join(import.meta.dirname, 'limited-registry.ts');
+  const node = ['env', '-C', root, 'node', '--conditions=source', '--import', 'tsx'];
+  const pid = await lab.spawn(
+    'm1',
+    'limited',
+    ...node,
+    program,
+    '5055',
+    `http://${open}/v2/whoami`,
+  );
+  t.after(() => lab.exec('m1', 'kill', pid));
+  const output = (): string => readFileSync(lab.logOf('limited'), 'utf8');
+  await waitFor('the registry listens', 60_000, async () => output().includes('listening'));
+  const create = 'service create -d --name limited --replicas 2 --constraint node.hostname==m1';
+  await lab.mustShoal('m1', `${create} --stop-grace-period 0s ${limited}/web:free`);
+  const runningIds = async (): Promise<string[]> =>
+    (await lab.tasks('m1', 'limited'))
+      .flatMap(({ ID, Status }) => (Status.State === 'running' ? ID : []))
+      .sort();
+  await lab.awaitRunning('m1', 'limited', 2);
+  const before = await runningIds();
+
+  const update = ['service', 'update', '-d', '--update-parallelism', '0', 'limited'];
+  const { stderr } = await lab.shoal('m1', ...update, '--image', `${limited}/web:limited`);
+  assert.match(stderr, /rate limit of 127.0.0.1:5055 .* log in .* The digest is pinned/);
+  await waitFor('both new tasks wait, with the digest', 60_000, async () => {
+    const waiting = (await lab.tasks('m1', 'limited')).filter(
+      ({ Spec, Status }) =>
+        /rate limit .* waits until/.test(Status.Err ?? '') &&
+        Spec.ContainerSpec?.Image?.includes(':limited@sha256:'),
+    );
+    return waiting.length === 2;
+  });
+  assert.deepEqual(await runningIds(), before);
+  assert.equal(output(), 'listening\nrefused\n');
+
+  await shoalWith('shoal', 'service', 'update', '-d', '--with-registry-auth', 'limited');
+  await waitFor('the new tasks run', 60_000, async () => {
+    const ids = await runningIds();
+    return ids.length === 2 && !ids.some((id) => before.includes(id));
+  });
 }
 
 export function imagesFromRegistry(): void {
@@ -96,6 +143,9 @@ export function imagesFromRegistry(): void {
     assert.match(stderr, /neither its registry nor a node has the image/);
     assert.equal(code, 1);
   });
+
+  test('an update meets a rate limit → pinned, old tasks stay, and a login ends the wait', (t) =>
+    updateAtRateLimit(t));
 
   test('service update: tag moved, manager has the old image → new image deployed', async () => {
     const image = `${open}/whoami:1`;

@@ -209,7 +209,7 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   if (hasDigest && reference.digest !== undefined) return localJson(local);
   try {
     const remote = await resolveDigest(deps, request, name, local !== undefined);
-    deps.pinWarnings.set(remote.digest, []);
+    deps.pinWarnings.set(remote.digest, remote.warning === undefined ? [] : [remote.warning]);
     const platforms = remote.platforms.map(({ architecture, os }) => ({ architecture, os }));
     return json(descriptorJson(remote.mediaType, remote.digest, remote.sizeBytes, platforms));
   } catch (error) {
