@@ -109,6 +109,19 @@ scenario(
   },
 );
 
+scenario(
+  'explain: the node keeps trying to prepare a task → needs action after a while',
+  async () => {
+    cluster.behave = () => 'stuck';
+    await create({ replicas: 1 });
+    await report(TaskState.PREPARING, '');
+    assert.match(await explain(180_000), /\nstarting 1: the node is preparing/);
+    await report(TaskState.PREPARING, 'the rate limit is reached');
+    assert.match(await explain(), /\nstarting 1: .*rate limit/);
+    assert.match(await explain(180_000), /\nstarting! 1: .*rate limit/);
+  },
+);
+
 scenario('explain: the restart policy has given up → says so', async () => {
   const restart = RestartPolicy.create({
     condition: RestartPolicyRestartCondition.ANY,

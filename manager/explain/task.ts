@@ -17,6 +17,8 @@ export const recoveredAfterMs = 60_000;
 const loopCrashesMin = 2;
 /** A crash after a longer run than this does not continue a loop. */
 const loopRunMsMax = 10 * 60_000;
+/** A node rejects a task after a minute of most errors. At a rate limit, it tries for an hour. */
+const retriesMsMax = 2 * 60_000;
 
 /** Undefined if the task does what it should. */
 export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | undefined {
@@ -37,7 +39,9 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | und
     return { ...explainFailure(scope, failed), isLoop };
   }
   const step = mustGo ? 'waiting to be replaced' : stepOf(task);
-  return { kind: 'starting', needsAction: false, reason: err === '' ? step : `${step}: ${err}` };
+  const isHeldUp = !mustGo && state === TaskState.PREPARING && err !== '';
+  const needsAction = isHeldUp && scope.nowMs - createdAtMs(task, scope.nowMs) > retriesMsMax;
+  return { kind: 'starting', needsAction, reason: err === '' ? step : `${step}: ${err}` };
 }
 
 /** Leaders up to version 0.2.0 reject such a task, which says nothing about its successor. */
