@@ -70,6 +70,7 @@ export class NodeInfo {
   readonly #tasks = new Map<string, Task>();
   /** Ids of active tasks that `activeCount` and `activeOf` leave out. */
   readonly #outgoing = new Set<string>();
+  readonly #replicasByService = new Map<string, number>();
   readonly #activeByService = new Map<string, number>();
   readonly #hostPorts = new Map<string, number>();
   /** Failure times by service revision, newest last. */
@@ -83,6 +84,11 @@ export class NodeInfo {
 
   activeOf(serviceId: string): number {
     return this.#activeByService.get(serviceId) ?? 0;
+  }
+
+  /** Like `activeOf`, but with the outgoing tasks. */
+  replicasOf(serviceId: string): number {
+    return this.#replicasByService.get(serviceId) ?? 0;
   }
 
   usesHostPort(port: string): boolean {
@@ -114,6 +120,7 @@ export class NodeInfo {
   }
 
   #count(task: Task, sign: 1 | -1): void {
+    if (isActive(task)) addCount(this.#replicasByService, task.serviceId, sign);
     if (isActive(task) && !this.#outgoing.has(task.id)) {
       this.activeCount += sign;
       addCount(this.#activeByService, task.serviceId, sign);

@@ -60,3 +60,16 @@ test('start-first: the old task has a volume → the new one starts beside it', 
   const init = { volume: 'data-n2' };
   assert.equal(await placeOf(2, [old(2, init)], init), 'n2');
 });
+
+test('start-first: an update removes a limit → an older task that waits still keeps to it', () => {
+  const limited = { placement: { maxReplicas: 1 } };
+  const set = makeSet(nodes.slice(0, 1), [old(1, limited)]);
+  const waiting = { ...makeTask('waiting', limited), slot: 2 };
+  const next = { ...makeTask('new'), slot: 1, specVersion: { index: 2 } };
+  const outgoing = (task: Task): string[] => (task === next ? ['old1'] : []);
+  const decisions = planSchedule([waiting, next], set, 0, undefined, [], undefined, outgoing);
+  assert.deepEqual(
+    decisions.map(({ task, kind }) => `${task.id} ${kind}`),
+    ['waiting explain', 'new assign'],
+  );
+});

@@ -33,7 +33,6 @@ export function withoutOutgoing<T>(
   plan: () => T,
 ): T {
   const olds = tasks
-    .filter(({ spec }) => (spec?.placement?.maxReplicas ?? 0) === 0)
     .flatMap((task) => outgoing(task).flatMap((id) => nodes.task(id) ?? []))
     .filter(isActive);
   for (const old of olds) nodes.setTask(old, true);

@@ -26,8 +26,8 @@ export function planReplacements(
     const spec = old.spec && { ...old.spec, resources: undefined };
     nodes.setTask({ ...stopping, spec, endpoint: undefined, assignedGenericResources: [] });
     decisions.push(...planOne(task));
-    // The next tasks are spread as if the old one were gone, unless they could then exceed a limit.
-    nodes.setTask((task.spec?.placement?.maxReplicas ?? 0) > 0 ? old : stopping);
+    // The next tasks are spread as if the old one were gone.
+    nodes.setTask(old, true);
     replaced.push(old);
   }
   for (const old of replaced) nodes.setTask(old);

@@ -7,7 +7,7 @@ export function maxReplicasFilter(task: Task): Filter | undefined {
   const max = task.spec?.placement?.maxReplicas ?? 0;
   if (max === 0) return undefined;
   return {
-    lacks: (info) => (info.activeOf(task.serviceId) < max ? undefined : ''),
+    lacks: (info) => (info.replicasOf(task.serviceId) < max ? undefined : ''),
     // Swarm's exact wording, because scripts look for it.
     explain: () => 'max replicas per node limit exceed',
     awaited: (_, info, { slot }) => {
