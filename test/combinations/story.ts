@@ -5,7 +5,7 @@
 import { allowedNodes, type Change, isTied, roomOn, sharesVolume } from './room.ts';
 import { allOf, type Expectation, isUpdating, listed, runningOf, type Subject } from './subject.ts';
 import { type Availability, broken, type Seen, type Swarm } from './swarm.ts';
-import { baseOf, defaults, isGlobal, isJob } from './table.ts';
+import { baseOf, defaults, isGlobal, isJob, table } from './table.ts';
 
 type Action = (subjects: readonly Subject[], swarm: Swarm) => Promise<void>;
 
@@ -59,14 +59,21 @@ async function updateBase(subject: Subject): Promise<void> {
   await subject.settle('the replicas return');
 }
 
-/** One update takes all settings away, except those of updates. The next one brings them back. */
+/**
+ * One update takes all settings away, except those of updates. The next one brings them back. A
+ * replica that has fitted nowhere is left out: it could take the only room beside another one's data.
+ */
 async function changeSettings(subject: Subject): Promise<void> {
   const { combination } = subject;
-  const { mode, replicas, order, parallelism, failure } = combination;
+  const { mode, order, parallelism, failure } = combination;
+  const replicas = table.replicas.findLast((count) => count <= subject.fitting()) ?? 1;
   subject.combination = { ...defaults, mode, replicas, order, parallelism, failure };
   await update(subject);
-  subject.combination = combination;
+  subject.combination = { ...combination, replicas };
   await update(subject, 'new settings');
+  subject.combination = combination;
+  await subject.deploy(subject.specOf(subject.version));
+  await subject.settle('the replicas return');
 }
 
 function failureOf(subject: Subject): Expectation {
@@ -116,7 +123,9 @@ function hasLeft(node: string): Expectation {
 /** A node of each service. */
 async function nodesOf(subjects: readonly Subject[], swarm: Swarm): Promise<Set<string>> {
   const all = await Promise.all(subjects.map(({ name }) => swarm.see(name)));
-  return new Set(all.flatMap(({ tasks }) => tasks.find((it) => it.node && it.isWanted)?.node ?? []));
+  return new Set(
+    all.flatMap(({ tasks }) => tasks.find((it) => it.node && it.isWanted)?.node ?? []),
+  );
 }
 
 /** What must hold while the node is drained. `before` is the service before the drain. */
