@@ -27,6 +27,7 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { composeNamesOf } from '#proto/model/compose-names';
 import { specInForce } from '#proto/model/depends-on';
 import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
 import { drainMsOf, isRouted, servedRoutesOf } from '#proto/model/edge/routes';
@@ -274,7 +275,8 @@ export function serviceOf(
     .map((alias) => alias.toLowerCase());
   const release = tableReleaseOf(service);
   const shares = release && { ...release, previewToken: '' };
-  return TableService.create({ ...commonPart(service), virtualIps, aliases, release: shares });
+  const names = { aliases, compose: composeNamesOf(specInForce(service)?.annotations) };
+  return TableService.create({ ...commonPart(service), ...names, virtualIps, release: shares });
 }
 
 function commonPart({ id, spec }: Service): Partial<TableService> {

@@ -1269,11 +1269,35 @@ export interface TableService {
   readonly routeOptions: RouteOptions | undefined;
   /** On the gateway network, while a promoted release replaces the stable tasks: the share that the canary had in its last step. */
   readonly promotedPercent: number;
+  /** Absent if the service has no such names. Older managers do not set this. */
+  readonly compose: TableComposeNames | undefined;
 }
 export declare const TableService: MessageType<TableService>;
 export declare function createTableService(init?: Partial<TableService>): TableService;
 export declare function readTableService(reader: Reader, end: number): TableService;
 export declare function writeTableService(message: TableService, writer: Writer): Writer;
+
+/** The names of `container_name` and `links` in a Compose file, in lower case. */
+export interface TableComposeNames {
+  readonly stack: string;
+  /** Leads to the service. Containers of other stacks get it only if nothing else has the name. */
+  readonly containerName: string;
+  /** Only the containers of the service know these. */
+  readonly links: readonly TableLink[];
+}
+export declare const TableComposeNames: MessageType<TableComposeNames>;
+export declare function createTableComposeNames(init?: Partial<TableComposeNames>): TableComposeNames;
+export declare function readTableComposeNames(reader: Reader, end: number): TableComposeNames;
+export declare function writeTableComposeNames(message: TableComposeNames, writer: Writer): Writer;
+
+export interface TableLink {
+  readonly alias: string;
+  readonly name: string;
+}
+export declare const TableLink: MessageType<TableLink>;
+export declare function createTableLink(init?: Partial<TableLink>): TableLink;
+export declare function readTableLink(reader: Reader, end: number): TableLink;
+export declare function writeTableLink(message: TableLink, writer: Writer): Writer;
 
 /** See the labels `shoal.route.*`. */
 export interface RouteOptions {

@@ -3751,7 +3751,7 @@ export function readTableEndpoint(r, end) {
 export const TableEndpoint = messageType('shoal.v1.TableEndpoint', createTableEndpoint, writeTableEndpoint, readTableEndpoint);
 
 export function createTableService(init) {
-  return { serviceId: '', name: '', virtualIps: emptyList, aliases: emptyList, affinity: false, ports: emptyList, routes: emptyList, release: undefined, drainMs: 0, routeOptions: undefined, promotedPercent: 0, ...init };
+  return { serviceId: '', name: '', virtualIps: emptyList, aliases: emptyList, affinity: false, ports: emptyList, routes: emptyList, release: undefined, drainMs: 0, routeOptions: undefined, promotedPercent: 0, compose: undefined, ...init };
 }
 export function writeTableService(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -3765,6 +3765,7 @@ export function writeTableService(m, w) {
   if (m.drainMs !== 0) w.uint32(72).uint32(m.drainMs);
   if (m.routeOptions !== undefined) writeRouteOptions(m.routeOptions, w.uint32(82).fork()).ldelim();
   if (m.promotedPercent !== 0) w.uint32(88).uint32(m.promotedPercent);
+  if (m.compose !== undefined) writeTableComposeNames(m.compose, w.uint32(98).fork()).ldelim();
   return w;
 }
 export function readTableService(r, end) {
@@ -3816,6 +3817,10 @@ export function readTableService(r, end) {
         m.promotedPercent = r.uint32();
         break;
       }
+      case 12: {
+        m.compose = readTableComposeNames(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -3823,6 +3828,69 @@ export function readTableService(r, end) {
   return m;
 }
 export const TableService = messageType('shoal.v1.TableService', createTableService, writeTableService, readTableService);
+
+export function createTableComposeNames(init) {
+  return { stack: '', containerName: '', links: emptyList, ...init };
+}
+export function writeTableComposeNames(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.containerName !== '') w.uint32(18).string(m.containerName);
+  if (m.links !== emptyList) for (const v of m.links) writeTableLink(v, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readTableComposeNames(r, end) {
+  const m = createTableComposeNames();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.containerName = r.string();
+        break;
+      }
+      case 3: {
+        m.links = withElement(m.links, readTableLink(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TableComposeNames = messageType('shoal.v1.TableComposeNames', createTableComposeNames, writeTableComposeNames, readTableComposeNames);
+
+export function createTableLink(init) {
+  return { alias: '', name: '', ...init };
+}
+export function writeTableLink(m, w) {
+  if (m.alias !== '') w.uint32(10).string(m.alias);
+  if (m.name !== '') w.uint32(18).string(m.name);
+  return w;
+}
+export function readTableLink(r, end) {
+  const m = createTableLink();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.alias = r.string();
+        break;
+      }
+      case 2: {
+        m.name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TableLink = messageType('shoal.v1.TableLink', createTableLink, writeTableLink, readTableLink);
 
 export function createRouteOptions(init) {
   return { isClosed: false, allow: emptyList, denyPaths: emptyList, users: emptyList, authHost: '', authPath: '', authHeaders: emptyList, limit: 0, isLimitPerMinute: false, headers: emptyMap, compress: false, strip: false, canonical: '', isTls: false, log: false, ...init };

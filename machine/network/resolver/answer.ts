@@ -5,7 +5,7 @@
 import { isIP } from 'node:net';
 import { parseSubnet } from '#lib/ip/ip-address';
 import type { Random } from '#lib/random';
-import type { NetworkTable, TableEndpoint } from '#proto/gen/shoal';
+import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
 import { serviceTtlSeconds, taskTtlSeconds } from './limits.ts';
 import { isReady, type NameEntry, type NetworkNames, namesOf } from './network-names.ts';
 import { addressOfReverseName } from './reverse-name.ts';
@@ -46,11 +46,30 @@ export function resolve(
       ? outside
       : answer(isType(question, 'SRV') ? portRecords(service[1] ?? '', found, random) : []);
   }
-  const linked = client.links?.findLast(({ alias }) => alias === name)?.name;
-  const found =
-    (linked === undefined ? undefined : findName(linked, client, networks)) ??
-    findName(name, client, networks);
-  return found === undefined ? outside : answer(addressRecords(question, found.entry, random));
+  const found = findName(name, client, networks);
+  if (found === undefined) return outside;
+  const entry = selfInPlaceOf(found, name, client) ?? found.entry;
+  return answer(addressRecords(question, entry, random));
+}
+
+/**
+ * Returns the task's own addresses if it asks for its own service, and either its health check dials
+ * that name or no task is healthy yet. A check must test its own task, whatever the others do. Other
+ * questions lead to the healthy tasks, because a new member of a clustered program joins them so.
+ */
+function selfInPlaceOf(
+  { entry, network }: Found,
+  name: string,
+  { taskId, service }: DnsClient,
+): NameEntry | undefined {
+  if (!entry.services?.some(({ serviceId }) => serviceId === service?.id)) return undefined;
+  const own = network?.names.endpointOf(taskId);
+  const isFirst =
+    own?.serviceId === service?.id &&
+    own?.state === EndpointState.ENDPOINT_STARTING &&
+    entry.tasks.length === 0;
+  if (!isFirst && !service?.checkedNames.includes(name)) return undefined;
+  return { addresses: own?.addresses ?? [], ttl: taskTtlSeconds, tasks: [] };
 }
 
 /**
@@ -80,16 +99,45 @@ interface Found {
   readonly network: NamedNetwork | undefined;
 }
 
-/** The first network that has an address for the name, else the first that knows it. */
+/** Finds the target of a link with this alias, or else the name itself. */
 function findName(
+  name: string,
+  client: DnsClient,
+  networks: readonly NamedNetwork[],
+): Found | undefined {
+  const ofService = networks[0]?.names.serviceOf(client.service?.id ?? '')?.compose?.links;
+  const linked = (client.links ?? ofService)?.findLast(({ alias }) => alias === name)?.name;
+  const target = linked === undefined ? undefined : findUnlinked(linked, client, networks);
+  return target ?? findUnlinked(name, client, networks);
+}
+
+/** The `container_name` of another stack comes last, so that it takes no name from anybody. */
+function findUnlinked(
   name: string,
   client: DnsClient,
   networks: readonly NamedNetwork[],
 ): Found | undefined {
   const own = findSelf(name, client, networks);
   if (own !== undefined) return { entry: own, network: undefined };
+  const first = (find: Finder): Found | undefined => firstFound(name, networks, find);
+  const stack = client.service?.stack ?? '';
+  return (
+    first((names, plain) => names.findContainerName(plain, stack)) ??
+    first(findPlain) ??
+    first((names, plain) => names.findContainerName(plain))
+  );
+}
+
+type Finder = (names: NetworkNames, name: string) => NameEntry | undefined;
+
+/** The first network that has an address for the name, else the first that knows it. */
+function firstFound(
+  name: string,
+  networks: readonly NamedNetwork[],
+  find: Finder,
+): Found | undefined {
   const found = networks.flatMap((network) => {
-    const entry = findOn(network, name);
+    const entry = findOn(network, name, find);
     return entry === undefined ? [] : [{ entry, network }];
   });
   return found.find(({ entry }) => entry.addresses.length > 0) ?? found[0];
@@ -114,14 +162,15 @@ function isOwnName({ names, taskId }: TableEndpoint, name: string): boolean {
   return name.endsWith(`.${taskId.toLowerCase()}`) && names.includes(name);
 }
 
-/** Finds `NAME` and `tasks.NAME`, and both followed by the network's name. */
-function findOn({ table, names }: NamedNetwork, name: string): NameEntry | undefined {
-  const plain = findPlain(names, name);
+/** Finds a name, also if the network's name follows it. */
+function findOn({ table, names }: NamedNetwork, name: string, find: Finder): NameEntry | undefined {
+  const plain = find(names, name);
   if (plain !== undefined) return plain;
   const suffix = `.${table.name.toLowerCase()}`;
-  return name.endsWith(suffix) ? findPlain(names, name.slice(0, -suffix.length)) : undefined;
+  return name.endsWith(suffix) ? find(names, name.slice(0, -suffix.length)) : undefined;
 }
 
+/** Finds `NAME` and `tasks.NAME`. */
 function findPlain(names: NetworkNames, name: string): NameEntry | undefined {
   const entry = names.find(name);
   if (entry !== undefined || !name.startsWith(tasksPrefix)) return entry;

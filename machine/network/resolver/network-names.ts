@@ -23,6 +23,8 @@ export interface NameEntry {
   readonly tasks: readonly TableEndpoint[];
   /** Set if the addresses are those of tasks, and a release splits the traffic between them. */
   readonly canaryPercent?: number | undefined;
+  /** The services that have the name. Absent for `tasks.NAME`. */
+  readonly services?: readonly TableService[];
 }
 
 export interface NetworkNames {
@@ -33,6 +35,9 @@ export interface NetworkNames {
    * healthy yet. Members of a clustered program find each other by it before they become healthy.
    */
   findTasks(name: string): NameEntry | undefined;
+  /** Finds a `container_name` of a Compose file: in one stack, or without `stack` in all. */
+  findContainerName(name: string, stack?: string): NameEntry | undefined;
+  serviceOf(serviceId: string): TableService | undefined;
   /** The best name of an address, without the network's name. */
   nameOf(address: string): string | undefined;
   /** The task's own endpoint, in any state. */
@@ -95,8 +100,14 @@ function canaryPercentOf(services: readonly TableService[]): number | undefined 
   return services.find(({ release }) => release !== undefined)?.release?.canaryPercent;
 }
 
+function containerNames({ compose }: TableService): string[] {
+  return compose?.containerName ? [compose.containerName] : [];
+}
+
 class NameIndex implements NetworkNames {
   readonly #services = new Groups(serviceKey, (row) => [row.name.toLowerCase(), ...row.aliases]);
+  readonly #byContainerName = new Groups(serviceKey, containerNames);
+  readonly #byId = new Groups(serviceKey, (row) => [row.serviceId]);
   readonly #byVirtualIp = new Groups(serviceKey, (row) => row.virtualIps.map(addressKey));
   readonly #containers = new Groups(endpointKey, shortNames);
   readonly #byAddress = new Groups(endpointKey, (row) => row.addresses.map(addressKey));
@@ -104,14 +115,28 @@ class NameIndex implements NetworkNames {
   readonly #byTask = new Groups(endpointKey, (row) => [row.taskId]);
 
   apply({ endpoints, services }: RowReplacements): void {
-    for (const index of [this.#services, this.#byVirtualIp]) index.apply(services);
+    for (const index of [this.#services, this.#byContainerName, this.#byId, this.#byVirtualIp])
+      index.apply(services);
     for (const index of [this.#containers, this.#byAddress, this.#byService, this.#byTask])
       index.apply(endpoints);
   }
 
   find(name: string): NameEntry | undefined {
-    const services = inKeyOrder(this.#services.rows(name), serviceKey);
-    const containers = this.#containers.rows(name);
+    return this.#entryOf(this.#services.rows(name), this.#containers.rows(name));
+  }
+
+  findContainerName(name: string, stack?: string): NameEntry | undefined {
+    const all = this.#byContainerName.rows(name);
+    const services = all.filter(({ compose }) => stack === undefined || compose?.stack === stack);
+    return this.#entryOf(services, []);
+  }
+
+  serviceOf(serviceId: string): TableService | undefined {
+    return this.#byId.rows(serviceId)[0];
+  }
+
+  #entryOf(rows: TableService[], containers: TableEndpoint[]): NameEntry | undefined {
+    const services = inKeyOrder(rows, serviceKey);
     if (services.length + containers.length === 0) return undefined;
     // A task whose hostname equals its service's name is in both.
     const ready = (): TableEndpoint[] =>
@@ -122,6 +147,7 @@ class NameIndex implements NetworkNames {
       return {
         addresses,
         ttl: serviceTtlSeconds,
+        services,
         get tasks() {
           return ready();
         },
@@ -133,7 +159,7 @@ class NameIndex implements NetworkNames {
     const isTaken = tasks.length + services.length > 0;
     const isNext = containers.some(isStarting) ? isStarting : isStopping;
     const entry = entryOfTasks(isTaken ? tasks : containers.filter(isNext));
-    return { ...entry, canaryPercent: canaryPercentOf(services) };
+    return { ...entry, services, canaryPercent: canaryPercentOf(services) };
   }
 
   findTasks(name: string): NameEntry | undefined {

@@ -12,6 +12,16 @@ export interface DnsClient {
   readonly upstreams: readonly string[];
   /** Only for standalone containers. */
   readonly links?: readonly NameLink[];
+  /** Only for tasks. An older daemon does not send it. */
+  readonly service?: ClientService;
+}
+
+/** The service whose settings a task has. */
+export interface ClientService {
+  readonly id: string;
+  readonly stack: string;
+  /** Words of the task's health check that may be host names, in lower case. */
+  readonly checkedNames: readonly string[];
 }
 
 /** The alias of a link and the name that it stands for, in lower case. */

@@ -4,6 +4,7 @@ import {
   ContainerSpec,
   ContainerSpecDNSConfig,
   Driver,
+  HealthConfig,
   Network,
   NetworkAttachment,
   NetworkAttachmentSpec,
@@ -12,6 +13,7 @@ import {
   TaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
+import { stackLabel } from '#proto/model/access/roles';
 import type { DnsClient } from '../types.ts';
 import { type ClientAttachment, clientsOf } from './clients.ts';
 
@@ -47,7 +49,14 @@ test('clients: a task → its networks without the gateway network and predefine
     networkIds: ['n2', 'n1'],
     aliases: ['box'],
     upstreams: [],
+    service: { id: '', stack: '', checkedNames: [] },
   });
+});
+
+test('clients: a task of a stack → its service, and the names in its health check', () => {
+  const healthcheck = HealthConfig.create({ test: ['CMD', 'ping', 'db'] });
+  const task = { ...taskOf({ healthcheck, labels: { [stackLabel]: 'shop' } }), serviceId: 's1' };
+  assert.deepEqual(clientOf([task])?.service, { id: 's1', stack: 'shop', checkedNames: ['db'] });
 });
 
 test('clients: servers in the spec → used; hostname with placeholders → no alias', () => {

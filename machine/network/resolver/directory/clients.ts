@@ -1,11 +1,14 @@
 /** Describes the node's containers as clients of the resolver: their networks and servers. Pure. */
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
+import { stackLabel } from '#proto/model/access/roles';
 import { isNodeLocal } from '#proto/model/network';
+import { sourceServiceId } from '#proto/model/one-off';
 import { isActive } from '#proto/model/task-state';
 import type { ContainerNetworking } from '../../attachment/container-networking.ts';
 import { shortId } from '../../names.ts';
 import type { DnsClient } from '../types.ts';
+import { checkedNamesOf } from './checked-names.ts';
 
 /** A container on the gateway network. */
 export interface ClientAttachment {
@@ -104,6 +107,11 @@ function clientOfTask(task: Task, nameservers: readonly string[]): DnsClient {
     // Hostnames with placeholders are in the network tables, expanded.
     aliases: hostname === '' || hostname.includes('{{') ? [] : [hostname],
     upstreams: own.length > 0 ? own : nameservers,
+    service: {
+      id: sourceServiceId(task),
+      stack: container?.labels[stackLabel] ?? '',
+      checkedNames: checkedNamesOf(container),
+    },
   };
 }
 
