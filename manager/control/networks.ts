@@ -10,6 +10,7 @@ import { Network, type NetworkSpec, type Task } from '#proto/gen/swarm';
 import { isPredefined, networkName, normalizeOptions } from '#proto/model/network';
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
+import { aboutField } from '#proto/model/validate/common';
 import { validateNetworkSpec } from '#proto/model/validate/network';
 import { matchesAnnotations } from './filters.ts';
 import { requireObject } from './request.ts';
@@ -56,7 +57,8 @@ function createNetwork(deps: ControlDeps, spec: NetworkSpec): Promise<Network> {
   const id = newId(deps.random);
   return deps.store.update((tx) => {
     refuseDuplicate(tx, spec);
-    return tx.create('network', deps.allocateNetwork(tx, Network.create({ id, spec })));
+    const allocate = (): Network => deps.allocateNetwork(tx, Network.create({ id, spec }));
+    return tx.create('network', aboutField('IPAM.Config', allocate));
   });
 }
 

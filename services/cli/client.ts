@@ -14,10 +14,13 @@ import { connectionError, dialerOf } from './connection/dial.ts';
 export class ApiError extends Error {
   override readonly name = 'ApiError';
   readonly status: number;
+  /** The path of the refused field in the request, if the daemon names it. */
+  readonly field: string | undefined;
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, field?: string) {
     super(message);
     this.status = status;
+    this.field = field;
   }
 
   /** Goes by the name, because the bundle of a takeover has its own copy of this class. */
@@ -186,7 +189,8 @@ export class Client {
     const note = answer.headers[staleHeader];
     if (note !== undefined) this.#onStale?.(String(note));
     if (status < 300) return answer;
-    throw apiError(path, status, await textOf(answer));
+    const field = new URLSearchParams(String(answer.headers['shoal-refused'])).get('field');
+    throw apiError(path, status, await textOf(answer), field ?? undefined);
   }
 
   async #json<T>(method: string, path: string, options: CallOptions): Promise<T> {
@@ -235,7 +239,7 @@ export class Client {
   }
 }
 
-function apiError(path: string, status: number, text: string): ApiError {
+function apiError(path: string, status: number, text: string, field?: string): ApiError {
   let message = text;
   try {
     const json: { message?: unknown } = JSON.parse(text);
@@ -247,5 +251,5 @@ function apiError(path: string, status: number, text: string): ApiError {
     message += ': this daemon is too old for the command, or is not Shoal; ';
     message += 'upgrade it, or choose another node with -H';
   }
-  return new ApiError(status, message.trim() || `the daemon answered ${status}`);
+  return new ApiError(status, message.trim() || `the daemon answered ${status}`, field);
 }

@@ -9,6 +9,8 @@ import type { ReadTx } from '#manager/store/types';
 import type { Service, ServiceSpec } from '#proto/gen/swarm';
 import { addedNeeds, requireOfManagers } from '#proto/model/manager-abilities';
 import { openRelease } from '#proto/model/release/release';
+import { settings } from '#proto/model/settings/table';
+import { withField } from '#proto/model/validate/common';
 import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
 import { refuseBadUsers } from '../data/users-checks.ts';
 import { refuseAgainstPolicy } from '../policy.ts';
@@ -40,6 +42,8 @@ export interface Change extends RouteChange {
 }
 
 type Rule = {
+  /** The field of the spec that its refusals are about, unless they name one themselves. */
+  readonly field: string;
   /** True, a condition, or the reason why the rule does not apply. */
   readonly on: Readonly<Record<Cause, true | ((change: Change) => boolean) | string>>;
 } & (
@@ -62,14 +66,18 @@ const held = 'a held service does not use it, and it can be set up before the mo
 const unreported = 'the nodes that still run Docker have not reported this to Shoal';
 const byAdmin = 'only admins take a swarm over';
 const noneOlder = 'a takeover admits no such manager';
+const container = 'TaskTemplate.ContainerSpec';
+const route = `Labels.${settings.route.name}`;
 
 /** In the order in which they run. The rules after `networks` get a spec with the ids of networks. */
 const rules = {
   supported: {
+    field: 'TaskTemplate',
     check: ({ spec, stored }) => refuseUnsupported(spec, stored?.spec),
     on: { create, update, restore, rollback: wayBack, importing: true, sync: imported },
   },
   data: {
+    field: `${container}.Secrets or Configs`,
     check: ({ view, spec }) => refuseMissingData(view, spec),
     on: {
       create,
@@ -81,38 +89,47 @@ const rules = {
     },
   },
   logDriver: {
+    field: 'TaskTemplate.LogDriver.Name',
     check: ({ view, spec, stored }) => refuseMissingLogDriver(view, spec, stored?.spec),
     on: { create, update, restore, rollback: wayBack, importing: unreported, sync: unreported },
   },
   tunnelPorts: {
+    field: 'EndpointSpec.Ports',
     check: ({ view, spec }) => refuseTunnelPorts(view, spec),
     on: { create, update, restore, rollback: wayBack, importing: true, sync: true },
   },
   ports: {
+    field: 'EndpointSpec.Ports',
     check: ({ view, spec, stored }) => refusePortConflicts(view, stored?.id, spec),
     on: { create, update, restore, rollback, importing: alone, sync: 'it checks ports itself' },
   },
   volumeOptions: {
+    field: `${container}.Mounts`,
     check: ({ view, spec, stored }) => refuseChangedVolumeOptions(view, spec, stored?.spec),
     on: { create, update, restore, rollback, importing: unreported, sync: unreported },
   },
   backupTarget: {
+    field: `${container}.Mounts`,
     check: ({ view, spec, stored }) => refuseMissingTarget(view, spec, stored?.spec),
     on: { create, update, restore: repairable, rollback: repairable, importing: held, sync: held },
   },
   signatures: {
+    field: `${container}.Image`,
     check: ({ view, spec, stored }) => refuseUnsigned(view, spec, stored),
     on: { create, update, restore, rollback: unlessAbort, importing: true, sync: imported },
   },
   networks: {
+    field: 'TaskTemplate.Networks',
     rewrite: ({ view, spec }) => withNetworkIds(view, spec),
     on: { create, update, restore, rollback, importing: true, sync: imported },
   },
   policy: {
+    field: `${container}.Labels`,
     check: ({ view, spec, stored }) => refuseAgainstPolicy(view, spec, stored?.spec),
     on: { create, update, restore, rollback, importing: true, sync: imported },
   },
   managers: {
+    field: 'Spec',
     check: ({ view, spec, stored }) => {
       for (const { ability, feature } of addedNeeds(spec, stored?.spec)) {
         requireOfManagers(
@@ -125,26 +142,32 @@ const rules = {
     on: { create, update, restore, rollback: unlessAbort, importing: noneOlder, sync: noneOlder },
   },
   routes: {
+    field: route,
     check: (change) => refuseBadRoutes(change.view, change),
     on: { create, update, restore, rollback: unlessAbort, importing: alone, sync: true },
   },
   proxy: {
+    field: route,
     check: ({ view, spec, stored }) => refuseWithoutProxy(view, spec, stored?.spec),
     on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
   },
   olderEdges: {
+    field: route,
     check: ({ view, spec, stored }) => refuseOlderEdges(view, spec, stored?.spec),
     on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
   },
   logins: {
+    field: route,
     check: (change) => refuseForeignLogins(change.view, change),
     on: { create, update, restore, rollback: unlessAbort, importing: byAdmin, sync: byAdmin },
   },
   routeUsers: {
+    field: route,
     check: ({ view, spec, stored }) => refuseBadUsers(view, spec, stored?.spec),
     on: { create, update, restore, rollback: unlessAbort, importing: held, sync: held },
   },
   routeCertificate: {
+    field: route,
     check: ({ view, spec, stored, deps }) =>
       refuseBadRouteCertificate(
         view,
@@ -155,6 +178,7 @@ const rules = {
     on: { create, update, restore: repairable, rollback: repairable, importing: held, sync: held },
   },
   capacity: {
+    field: 'Mode.Replicated',
     check: ({ view, spec, stored, deps }) => refuseOverCapacity(view, deps, spec, stored),
     on: { create, update, restore, rollback, importing: true, sync: imported },
   },
@@ -178,7 +202,8 @@ export function admit(
       if ('check' in rule) rule.check(change);
       else change = { ...change, spec: rule.rewrite(change) };
     } catch (error) {
-      if (collect === undefined || !isShoalError(error)) throw error;
+      if (!isShoalError(error)) throw error;
+      if (collect === undefined) throw withField(rule.field, error);
       collect(error, name as RuleName);
     }
   }

@@ -73,6 +73,7 @@ function refuseMuchData(view: ReadTx, spec: ServiceSpec, before: ServiceSpec | u
     'failed_precondition',
     `service ${spec.annotations?.name}: its secrets and configs have ${bytes} bytes, ` +
       `${serviceDataBytesMax} are allowed: put large files into an image or a volume`,
+    { details: { field: 'TaskTemplate.ContainerSpec.Secrets or Configs' } },
   );
 }
 

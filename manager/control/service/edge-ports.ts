@@ -17,6 +17,7 @@ import { hasFallback } from '#proto/model/edge/named-routes';
 import { hasRoutes, httpPort, httpsPort, isRoutedService } from '#proto/model/edge/routes';
 import { isMesh } from '#proto/model/network';
 import { refuseNew } from '#proto/model/validate/common';
+import { fieldOfPort } from './ports.ts';
 
 type WithSpec = Pick<Cluster, 'spec'> | undefined;
 
@@ -78,6 +79,7 @@ export function* edgePortRefusals(
       'failed_precondition',
       `service ${name} cannot publish port ${port.publishedPort}: routes need ${edgePorts} of ` +
         `the nodes; ${ownRemedy(port, spec, stored)}`,
+      { details: { field: fieldOfPort(spec, port) } },
     );
   }
   if (!hasRoutes(spec)) return;

@@ -13,6 +13,7 @@ import {
 } from '#proto/gen/swarm';
 import { portsOf } from '#proto/model/mesh/service-ports';
 import { tunnelPortsOf } from '#proto/model/mesh/tunnel-ports';
+import { withField } from '#proto/model/validate/common';
 
 /** Throws `failed_precondition` with the port and the service that uses it. */
 export function refusePortConflicts(
@@ -29,7 +30,8 @@ export function refusePortConflicts(
     for (const taken of portsOf(service)) {
       if (!numbers.has(taken.publishedPort)) continue;
       const port = requested.find((candidate) => areInConflict(candidate, taken));
-      if (port !== undefined) throw conflict(port, taken, service);
+      if (port !== undefined)
+        throw withField(fieldOfPort(spec, port), conflict(port, taken, service));
     }
   }
 }
@@ -50,7 +52,12 @@ export function refuseTunnelPorts(view: ReadTx, spec: ServiceSpec): void {
     'invalid_argument',
     `port '${port.publishedPort}/udp' cannot be published: nodes use it for their containers' ` +
       'packets; publish another one',
+    { details: { field: fieldOfPort(spec, port) } },
   );
+}
+
+export function fieldOfPort({ endpoint }: ServiceSpec, port: PortConfig): string {
+  return `EndpointSpec.Ports[${endpoint?.ports.indexOf(port)}]`;
 }
 
 export function areInConflict(left: PortConfig, right: PortConfig): boolean {

@@ -34,6 +34,7 @@ import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { settings } from '#proto/model/settings/table';
 import { isTakingOver } from '#proto/model/takeover';
 import { isActive } from '#proto/model/task-state';
+import { withField } from '#proto/model/validate/common';
 import { requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { withFollowedImage } from './followed-image.ts';
@@ -124,7 +125,9 @@ export async function withSignedImages(
   const spec = stored && mayFollow ? withFollowedImage(sent, stored) : sent;
   const pins = new Map<string, string>();
   for (const image of coveredImagesOf(rules, spec.task)) {
-    const digest = await admitImage(deps, image, spec, stored?.spec);
+    const digest = await admitImage(deps, image, spec, stored?.spec).catch((error: unknown) => {
+      throw isShoalError(error) ? withField('TaskTemplate.ContainerSpec.Image', error) : error;
+    });
     if (image.digest === undefined && digest) pins.set(image.name, `${image.name}@${digest}`);
   }
   const { task } = spec;

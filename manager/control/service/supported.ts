@@ -16,7 +16,7 @@ import { obstacleOf } from '#proto/model/release/obstacles';
 import { releasePolicyOf } from '#proto/model/release/release';
 import { invalidLabel } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
-import { refuseNew } from '#proto/model/validate/common';
+import { refuseNew, withField } from '#proto/model/validate/common';
 import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
 
 /** Throws for the first unsupported option, unless the service had it `before`. */
@@ -55,13 +55,15 @@ function* taskRefusals({ attachment, generic, logDriver }: TaskSpec): Generator<
     logSettingsOf(logDriver);
   } catch (error) {
     if (!isShoalError(error)) throw error;
-    yield error;
+    yield withField('TaskTemplate.LogDriver', error);
   }
 }
 
 function* containerRefusals(container: ContainerSpec): Generator<ShoalError> {
   const { mounts, privileges } = container;
-  for (const mount of mounts) yield* mountRefusals(mount);
+  for (const [at, mount] of mounts.entries()) {
+    yield* mountRefusals(`TaskTemplate.ContainerSpec.Mounts[${at}]`, mount);
+  }
   const { user = '', role = '', type = '', level = '' } = privileges?.selinuxContext ?? {};
   if (`${user}${role}${type}${level}` !== '') {
     yield unsupported('SELinux labels', 'containers are confined by seccomp and AppArmor');
@@ -71,15 +73,17 @@ function* containerRefusals(container: ContainerSpec): Generator<ShoalError> {
   }
 }
 
-function* mountRefusals(mount: Mount): Generator<ShoalError> {
+function* mountRefusals(field: string, mount: Mount): Generator<ShoalError> {
   const { type, source, volumeOptions } = mount;
   if (type === MountType.CLUSTER) {
-    yield unsupported(`cluster volume ${source}`, 'use a volume of the node or a bind mount');
+    const instead = 'use a volume of the node or a bind mount';
+    yield withField(field, unsupported(`cluster volume ${source}`, instead));
   }
   const { name = '', options = {} } = volumeOptions?.driverConfig ?? {};
   // Options of other drivers are for their plugins.
   const problem = ['', 'local'].includes(name) ? volumeOptionsProblem(options) : undefined;
   if (problem === undefined) return;
   const volume = source === '' ? 'a volume without a name' : `volume ${source}`;
-  yield new ShoalError('invalid_argument', `options of ${volume}: ${problem}`);
+  const details = { field: `${field}.VolumeOptions.DriverConfig` };
+  yield new ShoalError('invalid_argument', `options of ${volume}: ${problem}`, { details });
 }

@@ -223,7 +223,10 @@ function refuseIdentityChange(service: Service, spec: ServiceSpec): void {
   const newMode = serviceModeOf(spec);
   if (oldMode === newMode) return;
   const reason = `'${oldName}' is ${oldMode}, not ${newMode}: remove it and create it again`;
-  throw new ShoalError('unimplemented', `service mode change is not allowed (${reason})`);
+  const details = { field: 'Mode' };
+  throw new ShoalError('unimplemented', `service mode change is not allowed (${reason})`, {
+    details,
+  });
 }
 
 /** Keeps the stored registry credentials if the new spec has none. */

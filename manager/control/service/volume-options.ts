@@ -46,11 +46,14 @@ export function refuseChangedVolumeOptions(
   const conflict = findConflict(view, spec, before);
   if (conflict === undefined) return;
   const { name, node } = conflict;
+  const at = spec.task?.container?.mounts.findIndex(({ source }) => source === name) ?? -1;
+  const field = `TaskTemplate.ContainerSpec.Mounts[${at}].VolumeOptions.DriverConfig`;
   throw new ShoalError(
     'already_exists',
     `service ${spec.annotations?.name}: volume ${name} exists on node ` +
       `${node.description?.hostname || node.id} with other driver options, which cannot change: ` +
       'give the volume a new name, or remove its services and then the volume on each node',
+    at < 0 ? {} : { details: { field } },
   );
 }
 

@@ -104,6 +104,22 @@ export function within<T>(path: string, parse: () => T): T {
   }
 }
 
+/** Names the field in the details of the refusals of `check` that name none. Their text stays. */
+export function aboutField<T>(field: string, check: () => T): T {
+  try {
+    return check();
+  } catch (error) {
+    throw isShoalError(error) ? withField(field, error) : error;
+  }
+}
+
+export function withField(
+  field: string,
+  { code, message, details, cause }: ShoalError,
+): ShoalError {
+  return new ShoalError(code, message, { cause, details: { field, ...details } });
+}
+
 /**
  * Throws the first refusal that the object did not have `before`. An earlier version may have
  * accepted an invalid object, and that must not block other changes to it.

@@ -32,7 +32,8 @@ export function* unsupportedSettings(path: string, spec: ContainerSpec): Generat
   }
   for (const name of [...spec.capabilityAdd, ...spec.capabilityDrop]) {
     if (capabilityName(name) !== undefined) continue;
-    yield invalid(`${path}.CapabilityAdd`, `invalid capability '${name}'`);
+    const field = spec.capabilityAdd.includes(name) ? 'CapabilityAdd' : 'CapabilityDrop';
+    yield invalid(`${path}.${field}`, `invalid capability '${name}'`);
   }
   for (const { name } of spec.ulimits) {
     if (ulimitNames.includes(name)) continue;

@@ -2,19 +2,29 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
-import { messageOf } from '#lib/errors';
+import { isShoalError, messageOf } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
 import { errorCharsMax } from '../limits.ts';
 import { type Answer, jsonType } from './answer.ts';
 import { HttpError } from './http-error.ts';
 import type { Chunk } from './raw-connection.ts';
 
+/** The path may end with a name from the request, and clients limit the size of headers. */
+const fieldCharsMax = 400;
+
 export function errorBody(message: string): string {
   return `${JSON.stringify({ message: shortened(message, errorCharsMax) })}\n`;
 }
 
+/** Names the refused field of the request in a header, so that the body stays that of Docker. */
+function fieldHeader(error: unknown): Record<string, string> {
+  const field = isShoalError(error) ? error.details.field : undefined;
+  if (field === undefined) return {};
+  return { 'shoal-refused': String(new URLSearchParams({ field: field.slice(0, fieldCharsMax) })) };
+}
+
 export function writeError(response: ServerResponse, status: number, error: unknown): void {
-  const headers = error instanceof HttpError ? error.headers : {};
+  const headers = error instanceof HttpError ? error.headers : fieldHeader(error);
   const body = errorBody(messageOf(error));
   response.writeHead(status, {
     ...headers,

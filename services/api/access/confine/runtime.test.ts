@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { NodeDescription } from '#proto/gen/swarm';
 import { Site, serviceOf } from '../testing/site.ts';
@@ -20,4 +21,14 @@ test("operator: a runtime, or a change of a service with an admin's runtime → 
   const changed = serviceOf('shop', 'a', { Labels, Env: ['NVIDIA_VISIBLE_DEVICES=all'] });
   const update = `POST /services/${ID}/update?version=${index}`;
   await olga.refused(403, /a runtime of its own/, update, changed);
+});
+
+test('operator: a refused setting → the answer names its field', async (t) => {
+  const site = await Site.start();
+  t.after(() => site.stop());
+  const olga = await site.user('olga', 'operator', ['shop']);
+  const Mounts = [{ Type: 'bind', Source: '/srv', Target: '/srv' }];
+  const answer = await olga.open('POST /services/create', serviceOf('shop', 'a', { Mounts }));
+  answer.resume();
+  assert.equal(answer.headers['shoal-refused'], 'field=TaskTemplate.ContainerSpec.Mounts');
 });

@@ -19,12 +19,20 @@ import {
 import { coversStack, sharedNames, stackLabel, stackOf } from '#proto/model/access/roles';
 import { isPredefined, predefinedLabel } from '#proto/model/network';
 import { isOneOff, sourceServiceId } from '#proto/model/one-off';
+import { aboutField } from '#proto/model/validate/common';
 import type { Swarm } from '../../backend.ts';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { fallbackObjections, routeSecretObjections } from './routes.ts';
 import { labelObjections } from './service-labels.ts';
-import { mayUse, nodeObjections, onlyScalesOrRestarts, taskObjections } from './service-spec.ts';
+import {
+  type Facts,
+  mayUse,
+  nodeObjections,
+  objectedField,
+  onlyScalesOrRestarts,
+  taskObjections,
+} from './service-spec.ts';
 import { taskCountObjections } from './task-count.ts';
 import { unverifiedVolumes } from './volumes.ts';
 
@@ -50,6 +58,8 @@ function entryAction(task: Task): string {
   const name = task.serviceAnnotations?.name;
   return isOneOff(task) ? `start this container for ${name}` : `enter the tasks of ${name}`;
 }
+
+type TaskPart = Pick<ServiceSpec, 'task' | 'annotations' | 'networks'>;
 
 export class Scope {
   readonly user: UserSpec;
@@ -136,11 +146,12 @@ export class Scope {
     throw refusal(this.user, action, `its name must begin with ${prefix}`);
   }
 
+  async objections(spec: TaskPart, options?: CallOptions): Promise<readonly string[]> {
+    return taskObjections(spec.task, await this.#factsOf(spec, options));
+  }
+
   /** Asks the leader for the objects, because a deployment has created them a moment ago. */
-  async objections(
-    { task, annotations, networks }: Pick<ServiceSpec, 'task' | 'annotations' | 'networks'>,
-    options?: CallOptions,
-  ): Promise<readonly string[]> {
+  async #factsOf({ task, annotations, networks }: TaskPart, options?: CallOptions): Promise<Facts> {
     const { control } = this;
     const { secrets = [], configs = [] } = task?.container ?? {};
     const attached = await Promise.all(
@@ -152,14 +163,14 @@ export class Scope {
       (await control.getSecret({ secretId }, options)).secret;
     const config = async ({ configId }: GetConfigRequest): Promise<Labelled | undefined> =>
       (await control.getConfig({ configId }, options)).config;
-    return taskObjections(task, {
+    return {
       user: this.user,
       service: annotations,
       networks: attached.flatMap(({ network }) => network ?? []),
       secrets: await annotationsOf(secrets, secret),
       configs: await annotationsOf(configs, config),
       view: this.view,
-    });
+    };
   }
 
   /**
@@ -177,15 +188,19 @@ export class Scope {
     if (before === undefined) this.requireCreatable('service', spec.annotations);
     else if (onlyScalesOrRestarts(spec, before)) return { shared, keepsSpec: true };
     else this.requireOwn('update service', spec.annotations);
-    this.refuseUse(action, [
-      ...(await this.objections(spec, options)),
+    const facts = await this.#factsOf(spec, options);
+    const objections = [
+      ...taskObjections(spec.task, facts),
       ...nodeObjections(spec, before, this.#nodePorts),
       ...labelObjections({ user: this.user, spec, before, view: this.view }),
       ...(await routeSecretObjections(
         { user: this.user, spec, before, control: this.control, view: this.view },
         options,
       )),
-    ]);
+    ];
+    if (objections.length > 0) {
+      aboutField(objectedField(spec.task, facts), () => this.refuseUse(action, objections));
+    }
     return { shared, keepsSpec: false };
   }
 

@@ -127,6 +127,16 @@ export function taskObjections(task: TaskSpec | undefined, facts: Facts): readon
   ];
 }
 
+/** The field of the first of `taskObjections`, in the spelling of the API; else the whole spec. */
+export function objectedField(task: TaskSpec | undefined, facts: Facts): string {
+  const container = task?.container;
+  const [name] =
+    Object.entries(containerChecks).find(([, check]) => container && check(container, facts)[0]) ??
+    [];
+  if (name) return `TaskTemplate.ContainerSpec.${name.replace(/^./, (one) => one.toUpperCase())}`;
+  return taskObjections(task, facts).length > 0 ? 'TaskTemplate.Networks' : 'Spec';
+}
+
 /**
  * Settings on which the nodes themselves act. An operator can keep those that an admin has made.
  * A published port would take the connections of the `nodePorts`.

@@ -122,7 +122,8 @@ function driverOf(body: Reader, spec: NetworkSpec): string {
   const driver = named || (isOfSwarm ? overlayDriver : bridgeDriver);
   if (driver === bridgeDriver && !isOfSwarm) return driver;
   if (driver === overlayDriver || driver === macvlanDriver) return driver;
-  throw unsupportedDriver(body.text('Name'), driver);
+  const { code, message } = unsupportedDriver(body.text('Name'), driver);
+  throw new ShoalError(code, message, { details: { field: 'Driver' } });
 }
 
 /** In Docker, macvlan networks are local unless requested otherwise; here they are the swarm's. */

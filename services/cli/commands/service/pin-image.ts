@@ -3,6 +3,7 @@
  * As with docker, the client does this, because it knows which command named the image.
  */
 
+import { ShoalError } from '#lib/errors';
 import { stackLabel } from '#proto/model/access/roles';
 import { settings } from '#proto/model/settings/table';
 import type { DistributionJson } from '#services/api-types/node';
@@ -84,7 +85,9 @@ export async function pinImage(
   } catch (cause) {
     if (!(cause instanceof ApiError)) throw cause;
     if (cause.status === provenStatus && mayBeMissing !== true && !idPattern.test(Image)) {
-      throw new Error(`${cause.message}. To skip this check, use ${skipFlag}`, { cause });
+      const message = `${cause.message}. To skip this check, use ${skipFlag}`;
+      const details = { field: 'TaskTemplate.ContainerSpec.Image' };
+      throw new ShoalError('not_found', message, { cause, details });
     }
     const result =
       keptDigest === undefined

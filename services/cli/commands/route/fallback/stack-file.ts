@@ -1,4 +1,5 @@
 /** What the stack file of a fallback needs, and the refusal of a file that lacks it. Pure. */
+import { ShoalError } from '#lib/errors';
 import { settings } from '#proto/model/settings/table';
 import type { PortJson, ServiceSpecJson } from '#services/api-types/specs';
 import { proxyProtocolOf } from './traefik.ts';
@@ -37,8 +38,10 @@ export function refuseFileWithoutFallback(before: ServiceSpecJson, next: Service
     ? next.EndpointSpec?.Ports?.some(isEdgePort) || (hasProtocol(before) && !hasProtocol(next))
     : next.Labels?.[fallbackLabel] === undefined;
   if (!isLacking) return;
-  throw new Error(
+  throw new ShoalError(
+    'failed_precondition',
     'it is the fallback of the routes, and the file lacks the settings for that.\n' +
       `${stackFileAdvice(before)}\nTo end the fallback instead, set that label to "false".`,
+    { details: { field: `Labels.${fallbackLabel}` } },
   );
 }
