@@ -128,7 +128,7 @@ scenario('explain: the restart policy has given up → says so', async () => {
     maxAttempts: 1,
   });
   await create({ replicas: 1, image: 'bad', task: { restart } }, 7_000);
-  assert.match(await explain(), /ended! 1: .*--restart-max-attempts 1 is used up.*--force web/);
+  assert.match(await explain(), /ended! 1: .*all restart attempts \(1\) are used up.*--force web/);
 });
 
 scenario('explain: a dependency is missing, then slow → points to it', async () => {

@@ -64,7 +64,7 @@ function exitHints(scope: Scope, { spec, status }: Task, err: string): Hint[] {
   const limit = spec?.resources?.limits?.memoryBytes ?? 0;
   if (err.includes('unhealthy container')) {
     const what = httpCheckOf(spec?.container) ? 'port and path of the check' : 'health command';
-    hints.push(hint(`Check the ${what}; a slow start needs a longer --health-start-period`));
+    hints.push(hint(`Check the ${what}; a slow start needs a longer start period`));
   } else if (limit > 0 && status?.container?.exitCode === killedExitCode) {
     const text = `If it was killed at its limit of ${humanMemory(limit)} of memory, raise that`;
     hints.push(updateHint(scope, text, '--limit-memory', `${Math.ceil((2 * limit) / 2 ** 20)}M`));
@@ -84,7 +84,7 @@ export function explainEnd(scope: Scope, task: Task): Finding {
   const why =
     condition === RestartPolicyRestartCondition.NONE
       ? 'the restart condition is none'
-      : `--restart-max-attempts ${maxAttempts} is used up`;
+      : `all restart attempts (${maxAttempts}) are used up`;
   const failure = ownEnds.includes(state) ? explainFailure(scope, task) : undefined;
   return {
     kind: 'ended',

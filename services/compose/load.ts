@@ -11,6 +11,7 @@ import { withoutConflicts } from './model/conflicts.ts';
 import { effectiveDependencies } from './model/depends-on.ts';
 import { environmentOf, type WrittenValue, writtenValues } from './model/env-files.ts';
 import type { Environment } from './model/environment.ts';
+import { checkDottedKeys, effectiveNames } from './model/name-checks.ts';
 import {
   type Network,
   readData,
@@ -54,6 +55,8 @@ export interface Project {
 
 export interface Loaded {
   readonly project: Project;
+  /** The merged files, in which each value has its place. */
+  readonly document: Node;
   readonly warnings: readonly string[];
   /** Variables that the files use without a default, and that have no value. */
   readonly unset: readonly string[];
@@ -104,7 +107,7 @@ function readServices(
     read[name] = service;
     interpreted.set(name, lines);
   });
-  return { services: effectiveDependencies(read, warnings), interpreted };
+  return { services: effectiveNames(effectiveDependencies(read, warnings), services), interpreted };
 }
 
 function readSection<T>(document: Node, section: string, read: Reader<T>): Record<string, T> {
@@ -145,11 +148,14 @@ export function loadCompose(
   projectName = projectNameOf(documents, stack);
   const document = assemble(documents);
   const services = objectsOf(document, 'services');
-  if (services.size === 0) throw new Error(`${files[0]?.name}: there are no services`);
+  if (services.size === 0) {
+    throw errorAt(documents[0] ?? document, 'there are no services');
+  }
   if (services.size > servicesMax) {
     const problem = `has ${services.size} entries, ${servicesMax} are allowed: split the stack`;
     throw errorAt(entryOf(document, 'services') ?? document, problem);
   }
+  for (const section of ['services', 'networks']) checkDottedKeys(objectsOf(document, section));
   const read = readServices(services, profiles, shared.warnings);
   const project = {
     services: read.services,
@@ -160,6 +166,7 @@ export function loadCompose(
   };
   return {
     project,
+    document,
     interpreted: read.interpreted,
     warnings: warningsOf(shared),
     unset: [...shared.unset].sort(),

@@ -36,6 +36,6 @@ export function judgeOldTasks({ service, allTasks, nodes }: Observation): OldTas
   const killed = [...byError].flatMap(([err, tasks]) =>
     wasKilled(err) ? warning(err, tasks) : [],
   );
-  const open = `still stopping; "shoal service ps ${Name}" will show a kill at the end of --stop-grace-period`;
+  const open = `still stopping; "shoal service ps ${Name}" will show a kill at the end of its grace period`;
   return { isStopping: stopping.length > 0, warnings: [...killed, ...warning(open, stopping)] };
 }

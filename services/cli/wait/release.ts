@@ -124,7 +124,7 @@ export class ReleaseWatch {
       reason: release.Message ?? release.Verdict?.Message ?? '',
       advice:
         `The managers keep holding it: ${choicesOf(service)}. ` +
-        '--release-requests and --release-check set what a step needs',
+        'The labels shoal.release.requests and shoal.release.check set what a step needs',
     };
     return { kind: 'waiting', line, problem, moves };
   }

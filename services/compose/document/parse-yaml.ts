@@ -183,6 +183,7 @@ function isPlain({ type, tag }: Scalar): boolean {
 }
 
 function scalarValue(scalar: Scalar): string | null {
-  const text = String(scalar.value ?? '');
+  // The parser turns `!!merge <<`, `!!binary` and `!!timestamp` into other values than text.
+  const text = typeof scalar.value === 'string' ? scalar.value : (scalar.source ?? '');
   return isPlain(scalar) && nullPattern.test(text) ? null : text;
 }

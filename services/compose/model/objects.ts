@@ -40,22 +40,30 @@ const ipam = shape({
   options: table(text),
 });
 
-export const readNetwork = named(
-  shape(
-    {
-      name: text,
-      external,
-      driver: text,
-      driver_opts: table(text),
-      internal: flag,
-      attachable: flag,
-      enable_ipv6: flag,
-      labels: pairs(''),
-      ipam,
-    },
-    { ignored: ['enable_ipv4'] },
-  ),
+const networkShape = shape(
+  {
+    name: text,
+    external,
+    driver: text,
+    driver_opts: table(text),
+    internal: flag,
+    attachable: flag,
+    enable_ipv6: flag,
+    labels: pairs(''),
+    ipam,
+  },
+  { ignored: ['enable_ipv4'] },
 );
+
+/** A bridge is the default of Compose, and files name it when they mean an ordinary network. */
+export const readNetwork = named((node) => {
+  const read = networkShape(node);
+  if (read.driver !== 'bridge' || (read.external ?? false) !== false) return read;
+  const { driver: _, driver_opts, ...overlay } = read;
+  ignore(entryOf(node, 'driver') ?? node, 'a bridge is on one node, so the network is an overlay');
+  if (driver_opts) ignore(entryOf(node, 'driver_opts') ?? node, 'they are for a bridge');
+  return overlay as typeof read;
+});
 
 export const readVolume = named(
   shape({ name: text, external, driver: text, driver_opts: table(text), labels }),

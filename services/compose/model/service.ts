@@ -25,6 +25,7 @@ import { environment } from './environment.ts';
 import { hostAccessKeys } from './host-access.ts';
 import { hosts } from './hosts.ts';
 import { labels } from './labels.ts';
+import { containerName, links } from './names.ts';
 import { ports } from './ports.ts';
 import { bytes, cpus, duration, memoryLimit, pidsLimit } from './quantities.ts';
 import { references } from './references.ts';
@@ -101,6 +102,9 @@ export const readService = shape(
     labels,
     label_file: labelFiles,
     hostname: text,
+    container_name: containerName,
+    links,
+    external_links: links,
     user: text,
     working_dir: text,
     group_add: texts,
@@ -153,9 +157,8 @@ export const readService = shape(
   },
   {
     ignored: [
-      ...['annotations', 'attach', 'cgroup_parent', 'container_name'],
-      ...['develop', 'domainname', 'expose', 'external_links'],
-      ...['isolation', 'links', 'mac_address', 'pull_refresh_after', 'userns_mode'],
+      ...['annotations', 'attach', 'cgroup_parent', 'develop', 'domainname', 'expose'],
+      ...['isolation', 'mac_address', 'pull_refresh_after', 'userns_mode'],
     ],
     refused: {
       blkio_config: 'remove it',

@@ -3,19 +3,11 @@ import { definedFields, own } from '#lib/objects';
 import type { NetworkAttachmentJson } from '#services/api-types/specs';
 import { modeDefault, type Reference } from '#services/parse/reference';
 import type { ProjectService } from '../load.ts';
+import { defaultNetwork, networkKeysOf } from '../model/name-checks.ts';
 import { declared, type Scope } from './scope.ts';
-
-const defaultNetwork = 'default';
 
 /** Networks of the node itself; containers there have no aliases. */
 export const nodeNetworks: readonly string[] = ['host', 'none', 'bridge', 'default'];
-
-/** Returns no key for a service with `network_mode`, whose network is not in the files. */
-export function networkKeysOf({ networks = {}, network_mode }: ProjectService): string[] {
-  if (network_mode !== undefined) return [];
-  const keys = Object.keys(networks);
-  return keys.length === 0 ? [defaultNetwork] : keys;
-}
 
 export function attachmentsOf(
   name: string,

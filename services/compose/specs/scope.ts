@@ -3,17 +3,21 @@
 import { own } from '#lib/objects';
 import type { Permission } from '#proto/model/settings/table';
 import type { Project } from '../load.ts';
+import { withoutDots } from '../model/names.ts';
 
 export interface Scope {
   readonly stack: string;
   readonly project: Project;
   /** The swarm's policy. */
   readonly allowed: readonly Permission[];
-  /** Prefixes a name with that of the stack. */
-  readonly nameOf: (name: string) => string;
   readonly labels: (own?: Readonly<Record<string, string>>) => Record<string, string>;
   /** Builds an error that names the place of an option of the current service. */
   readonly errorIn: (key: string, problem: string) => Error;
+}
+
+/** The name in the swarm of an object that has no `name` in the files. */
+export function fullName(stack: string, section: keyof Project, key: string): string {
+  return `${stack}_${section === 'services' || section === 'networks' ? withoutDots(key) : key}`;
 }
 
 type Section = Exclude<keyof Project, 'services'>;
@@ -27,7 +31,8 @@ export function declared<S extends Section>(
 ): Project[S][string] & { readonly name: string } {
   const objects = scope.project[section] as Readonly<Record<string, Project[S][string]>>;
   const object = own(objects, key) ?? implicit;
-  if (object !== undefined) return { ...object, name: object.name ?? scope.nameOf(key) };
+  const name = fullName(scope.stack, section, key);
+  if (object !== undefined) return { ...object, name: object.name ?? name };
   const problem = `has the undefined ${section.slice(0, -1)} "${key}"`;
   throw scope.errorIn(section, `${problem}: add it under the top-level key ${section}`);
 }

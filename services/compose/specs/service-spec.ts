@@ -4,6 +4,7 @@
  */
 
 import { definedFields } from '#lib/objects';
+import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import type { ResourcesJson, ServiceSpecJson, UpdateConfigJson } from '#services/api-types/specs';
@@ -13,11 +14,12 @@ import type { ProjectService } from '../load.ts';
 import { imageNameOf } from '../model/build.ts';
 import { memoryOf } from '../model/conflicts.ts';
 import type { Deploy, Rollout } from '../model/deploy.ts';
+import { linkOf } from '../model/names.ts';
 import { noNewPrivileges } from '../model/security-options.ts';
 import { hostAccessLabels } from './host-access.ts';
 import { mountsOf } from './mounts.ts';
 import { attachmentsOf, referencesOf } from './references.ts';
-import type { Scope } from './scope.ts';
+import { fullName, type Scope } from './scope.ts';
 import { dependencyLabels, restartOfAwaited } from './start-order.ts';
 
 /** The short name with a tag, as `docker service ls` shows it. */
@@ -58,6 +60,19 @@ function settingLabels(
     ...(variables.length > 0 && { [secretEnv.name]: entries.join(',') }),
     ...(runtime && { [settings.runtime.name]: runtime }),
     ...(healthcheck?.http && { [healthHttp.name]: healthcheck.http }),
+  };
+}
+
+function nameLabels(service: ProjectService, { stack }: Scope): Record<string, string> {
+  const { container_name, links = [], external_links = [] } = service;
+  const entries = [
+    // The full name is that of this stack, also on a network that other stacks share.
+    ...links.map(linkOf).map(({ alias, name }) => `${alias}=${fullName(stack, 'services', name)}`),
+    ...external_links.map(linkOf).map(({ alias, name }) => `${alias}=${name}`),
+  ];
+  return {
+    ...(container_name !== undefined && { [containerNameLabel]: container_name }),
+    ...(entries.length > 0 && { [linksLabel]: entries.join(',') }),
   };
 }
 
@@ -219,11 +234,12 @@ export function serviceSpec(name: string, service: ProjectService, scope: Scope)
   if (image === undefined) throw scope.errorIn('image', 'has no image: give it image or build');
   const driver = logging && { Name: logging.driver ?? '', Options: logging.options ?? {} };
   return {
-    Name: scope.nameOf(name),
+    Name: fullName(scope.stack, 'services', name),
     Labels: {
       ...scope.labels(deploy.labels),
       [imageLabel]: image,
       ...dependencyLabels(service, scope),
+      ...nameLabels(service, scope),
     },
     TaskTemplate: {
       ...containerOf({ ...service, image }, scope),

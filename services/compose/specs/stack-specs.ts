@@ -5,9 +5,9 @@ import type { Permission } from '#proto/model/settings/table';
 import type { DataSpecJson, NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import type { Loaded, Project } from '../load.ts';
-import type { Network, StackData } from '../model/objects.ts';
-import { networkKeysOf } from './references.ts';
-import type { Scope } from './scope.ts';
+import { networkKeysOf } from '../model/name-checks.ts';
+import type { Network } from '../model/objects.ts';
+import { fullName, type Scope } from './scope.ts';
 import { serviceSpec } from './service-spec.ts';
 import { startOrder } from './start-order.ts';
 
@@ -24,13 +24,13 @@ export interface StackSpecs {
 
 type Names = Omit<Scope, 'errorIn'>;
 
-function networkSpec(key: string, network: Network, { nameOf, labels }: Names): NetworkSpecJson {
+function networkSpec(key: string, network: Network, { stack, labels }: Names): NetworkSpecJson {
   const { ipam } = network;
   const pools = ipam?.config?.map(({ subnet, gateway, ip_range }) =>
     definedFields({ Subnet: subnet, Gateway: gateway, IPRange: ip_range }),
   );
   return {
-    Name: network.name ?? nameOf(key),
+    Name: network.name ?? fullName(stack, 'networks', key),
     Driver: network.driver ?? 'overlay',
     Labels: labels(network.labels),
     ...definedFields({
@@ -43,11 +43,11 @@ function networkSpec(key: string, network: Network, { nameOf, labels }: Names): 
   };
 }
 
-function dataSpecs(section: Readonly<Record<string, StackData>>, names: Names): DataSpecJson[] {
-  return Object.entries(section)
+function dataSpecs(section: 'secrets' | 'configs', names: Names): DataSpecJson[] {
+  return Object.entries(names.project[section])
     .filter(([, { external }]) => external !== true)
     .map(([key, { name, labels, data, driver, driver_opts, template_driver }]) => ({
-      Name: name ?? names.nameOf(key),
+      Name: name ?? fullName(names.stack, section, key),
       Labels: names.labels(labels),
       ...definedFields({
         Data: data?.(),
@@ -81,7 +81,6 @@ export function stackSpecs(
     stack,
     project,
     allowed,
-    nameOf: (name) => `${stack}_${name}`,
     labels: (own = {}) => ({ ...own, [stackLabel]: stack }),
   };
   const services = startOrder(loaded).map(([name, service]) =>
@@ -100,8 +99,8 @@ export function stackSpecs(
       .map(([key, network]) => networkSpec(key, network, names))
       .sort(byName),
     externalNetworks: [...new Set([...external, ...modes])],
-    secrets: dataSpecs(project.secrets, names),
-    configs: dataSpecs(project.configs, names),
+    secrets: dataSpecs('secrets', names),
+    configs: dataSpecs('configs', names),
     services,
   };
 }

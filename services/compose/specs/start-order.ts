@@ -4,15 +4,15 @@ import { type Dependency, formatDependencies } from '#proto/model/settings/depen
 import { settings } from '#proto/model/settings/table';
 import type { Loaded, ProjectService } from '../load.ts';
 import { conditionOf } from '../model/depends-on.ts';
-import type { Scope } from './scope.ts';
+import { fullName, type Scope } from './scope.ts';
 
 export function dependencyLabels(
   { depends_on = {} }: ProjectService,
-  { nameOf }: Scope,
+  { stack }: Scope,
 ): Record<string, string> {
   const dependencies = Object.entries(depends_on).map(
     ([name, { condition = 'service_started', required = true, restart = false }]): Dependency => ({
-      service: nameOf(name),
+      service: fullName(stack, 'services', name),
       condition: conditionOf[condition],
       isOptional: !required,
       restarts: restart,

@@ -55,6 +55,33 @@ export function composeKeys(): void {
     }
   });
 
+  test('a health check dials its service; a client uses container_name and a link → all resolve', async () => {
+    const pages = ['shop-store', 'files', 'my.store'].map((host) => `http://${host}:5000/hostname`);
+    const { code, stderr } = await deploy({
+      'my.store': {
+        init: true,
+        container_name: 'shop-store',
+        command: ['exec httpd -f -p 5000 -h /etc'],
+        healthcheck: {
+          test: 'wget -qO- http://my.store:5000/hostname',
+          interval: '200ms',
+          start_period: '1m',
+        },
+      },
+      client: {
+        links: ['my.store:files'],
+        depends_on: { 'my.store': { condition: 'service_healthy' } },
+        // The node may learn of the healthy task a moment after it has got the client.
+        command: [`until wget -qO- ${pages.join(' ')}; do sleep 0.1; done`],
+      },
+      last: {
+        depends_on: { client: { condition: 'service_completed_successfully' } },
+        command: ['true'],
+      },
+    });
+    assert.equal(code, 0, stderr);
+  });
+
   test('restart: "no" and the command fails → deploy exits with 1 and says why', long, async () => {
     const { code, stderr } = await deploy({ seed: { command: ['exit 3'] } });
     assert.equal(code, 1);

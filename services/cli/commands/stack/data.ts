@@ -2,6 +2,7 @@
  * Secrets and configs of a stack. Other data in the file replaces the object under the same name, as
  * with `shoal config update`, unless it belongs to another stack.
  */
+import { ShoalError } from '#lib/errors';
 import { stackLabel } from '#proto/model/access/roles';
 import type { DataJson } from '#services/api-types/cluster';
 import type { DataSpecJson } from '#services/api-types/specs';
@@ -11,8 +12,8 @@ import { ApiError, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { humanSize } from '../../output/human.ts';
 import { announce, type Change } from './announce.ts';
-import { attempt } from './attempt.ts';
 import { otherStackOf } from './objects.ts';
+import { attemptOn, type Refuse } from './refusals.ts';
 
 /** What the daemon answers to other data. */
 const otherData = 'only updates to Labels are allowed';
@@ -67,7 +68,8 @@ async function update(
   if (owner !== undefined) {
     const advice = 'give it another name, or declare it as external';
     if (!(await updateLabels(context, kind, stored, { ...spec, Labels }))) {
-      throw new Error(`it belongs to stack ${owner} and has other data: ${advice}`);
+      const message = `it belongs to stack ${owner} and has other data: ${advice}`;
+      throw new ShoalError('already_exists', message);
     }
     context.note(`${kind} ${spec.Name} belongs to stack ${owner} and stays there: ${advice}\n`);
     return undefined;
@@ -86,31 +88,42 @@ async function update(
 
 export async function deployData(
   context: Context,
-  kind: ReferenceKind,
-  spec: DataSpecJson,
+  refuse: Refuse,
+  subject: { readonly kind: ReferenceKind; readonly spec: DataSpecJson },
   showsChanges: boolean,
 ): Promise<void> {
+  const { kind, spec } = subject;
   const client = context.client();
   const found = await client.list<DataJson>(`/${kind}s`, [`name=${spec.Name}`]);
   const stored = found.find(({ Spec }) => Spec.Name === spec.Name);
-  const object = `${kind} ${spec.Name}`;
   if (stored === undefined) {
-    await attempt(`create ${object}`, () => client.post(`/${kind}s/create`, { body: spec }));
+    await attemptOn(refuse, 'create', subject, () =>
+      client.post(`/${kind}s/create`, { body: spec }),
+    );
     announce(context, { Action: 'create', Kind: kind, Name: spec.Name });
     return;
   }
-  const changes = await attempt(`update ${object}`, () => update(context, kind, stored, spec));
+  const changes = await attemptOn(refuse, 'update', subject, () =>
+    update(context, kind, stored, spec),
+  );
   if (changes === undefined) return;
   const Changes = showsChanges ? changes : [];
   announce(context, { Action: 'update', Kind: kind, Name: spec.Name, Changes });
 }
 
 /** Two keys with one name would replace each other's data in every deployment. */
-export function refuseAmbiguousNames(kind: ReferenceKind, specs: readonly DataSpecJson[]): void {
+export function refuseAmbiguousNames(
+  refuse: Refuse,
+  kind: ReferenceKind,
+  specs: readonly DataSpecJson[],
+): void {
   const byName = new Map<string, DataSpecJson>();
   for (const spec of specs) {
     if (valueChanges({ ...(byName.get(spec.Name) ?? spec) }, { ...spec }).length > 0) {
-      throw new Error(`the files define ${kind} ${spec.Name} in two ways: rename one of them`);
+      throw refuse(
+        { kind, spec },
+        `the files define ${kind} ${spec.Name} in two ways: rename one of them`,
+      );
     }
     byName.set(spec.Name, spec);
   }

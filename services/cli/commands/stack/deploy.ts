@@ -20,6 +20,7 @@ import { checkStackName } from './objects.ts';
 import { type ImageWork, planImages } from './own-images.ts';
 import { markingNext } from './past.ts';
 import { idsUsedBy, pruneOthers } from './prune.ts';
+import { refuserOf } from './refusals.ts';
 import { warnOfReinterpreted } from './reinterpreted.ts';
 import type { DeployFlags } from './service-deployer.ts';
 import { type Applied, applyStack, type Deployment } from './steps.ts';
@@ -121,13 +122,15 @@ export async function deployStack(
   if (warning !== undefined) context.note(`${warning}\n`);
   const project = withoutBuildSecrets(loaded.project, flags.build === true);
   const specs = stackSpecs(stack, { ...loaded, project }, allowed);
-  refuseAmbiguousNames('secret', specs.secrets);
-  refuseAmbiguousNames('config', specs.configs);
+  const refuse = refuserOf(stack, loaded);
+  refuseAmbiguousNames(refuse, 'secret', specs.secrets);
+  refuseAmbiguousNames(refuse, 'config', specs.configs);
   await warnOfReinterpreted(context, stack, loaded);
   const work = planImages(context, stack, loaded, flags);
   const deployment: Deployment = {
     stack,
     specs,
+    refuse,
     flags,
     images: new Map(),
     ownImages: work.pending,

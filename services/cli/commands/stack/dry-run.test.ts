@@ -34,12 +34,12 @@ describe('stack deploy against the checks of the daemon', () => {
     await deploy('services: {old: {image: a}}', '-d', 's');
     const before = version();
     const files: readonly (readonly [string, RegExp])[] = [
-      ['z: {image: a, networks: [b]}}\nnetworks: {b: {driver: bridge}', /belongs to one node/],
+      ['z: {image: a, networks: [b]}}\nnetworks: {b: {driver: ipvlan}', /ipvlan networks are not/],
       ['y: {image: a, ports: ["80:80"]}, z: {image: a, ports: ["80:81"]}', /in use by .*'s_y'/],
       ['z: {image: a, deploy: {mode: replicated-job, labels: {shoal.schedule: x}}}', /schedule/],
       ['z: {image: a, logging: {options: {max-size: lots}}}', /max-size/],
-      ['y.y: {image: a}, z.z: {image: a}', /service s_y\.y: .*\n.*service s_z\.z: /],
-      ['z: {image: a, networks: [b.c]}}\nnetworks: {b.c: {}', /create network s_b\.c: [^\n]*\n$/],
+      ['y_: {image: a}, z_: {image: a}', /service s_y_: .*\n.*service s_z_: /],
+      ['z: {image: a, networks: [b_]}}\nnetworks: {b_: {}', /create network s_b_: [^\n]*\n$/],
     ];
     for (const [services, reason] of files) {
       const file = `services: {a: {image: a}, ${services}}`;
@@ -50,6 +50,15 @@ describe('stack deploy against the checks of the daemon', () => {
       const withoutIds = (text: string): string => text.replace(/\(\w{25}\)/, '');
       assert.equal(withoutIds(real.err), withoutIds(dry.err));
     }
+  });
+
+  test('a job gets only a container_name, as after an upgrade → it does not run again', async () => {
+    const file = (more: string): string =>
+      `services: {a: {image: a, deploy: {mode: replicated-job}, ${more}}}`;
+    await deploy(file(''), '-d', 's');
+    const before = version();
+    const { code, out } = await deploy(file('container_name: seed'), '-d', 's');
+    assert.deepEqual([code, out, version()], [0, '', before]);
   });
 
   test('a port moves to a service that comes first → accepted in the order that works', async () => {

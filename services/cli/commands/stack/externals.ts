@@ -7,10 +7,12 @@ import type { Client } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { dataReferences } from '../secret/references.ts';
 import { findNetworks } from './networks.ts';
+import type { Refuse } from './refusals.ts';
 
 /** Returns an error for each secret or config that services use and the files do not define. */
 async function missingData(
   client: Client,
+  refuse: Refuse,
   kind: ReferenceKind,
   { services, secrets, configs }: StackSpecs,
 ): Promise<Error[]> {
@@ -23,22 +25,26 @@ async function missingData(
   const missing = names.filter((name) => !known.has(name));
   return missing.map((name) => {
     const advice = `create it with "shoal ${kind} create ${name} FILE"`;
-    return new Error(`${kind} not found: ${name} is declared as external: ${advice}`);
+    const reason = `${kind} not found: ${name} is declared as external: ${advice}`;
+    return refuse({ kind, spec: { Name: name } }, reason);
   });
 }
 
 /** Throws all that is missing at once. */
-export async function requireExternals(context: Context, specs: StackSpecs): Promise<void> {
+export async function requireExternals(
+  context: Context,
+  refuse: Refuse,
+  specs: StackSpecs,
+): Promise<void> {
   const networks = await findNetworks(context);
   const isMissing = (name: string): boolean => !nodeNetworks.includes(name) && !networks.has(name);
   const missing = specs.externalNetworks.filter(isMissing).map((name) => {
     const advice = `Create it with "shoal network create ${name}"`;
-    return new Error(
-      `network "${name}" is declared as external, but could not be found. ${advice}`,
-    );
+    const reason = `network "${name}" is declared as external, but could not be found. ${advice}`;
+    return refuse({ kind: 'network', spec: { Name: name } }, reason);
   });
   const client = context.client();
-  missing.push(...(await missingData(client, 'secret', specs)));
-  missing.push(...(await missingData(client, 'config', specs)));
+  missing.push(...(await missingData(client, refuse, 'secret', specs)));
+  missing.push(...(await missingData(client, refuse, 'config', specs)));
   if (missing.length > 0) throw new AggregateError(missing, 'external objects are missing');
 }

@@ -8,8 +8,8 @@ import { ApiError, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { networkIdOrName } from '../network/service-networks.ts';
 import { announce } from './announce.ts';
-import { attempt } from './attempt.ts';
 import { otherStackOf } from './objects.ts';
+import { attemptOn, type Refuse } from './refusals.ts';
 
 const removalPollMs = 200;
 /** Far longer than most tasks take to stop. After it, the deployment fails with the reason. */
@@ -87,18 +87,18 @@ function noteDifferences(context: Context, network: NetworkJson, spec: NetworkSp
 /** Creates the network unless it exists, and adds its id to `ids`. */
 export async function deployNetwork(
   context: Context,
+  refuse: Refuse,
   body: NetworkSpecJson,
   { found, ids }: KnownNetworks,
 ): Promise<void> {
   const network = found.get(body.Name);
   if (network !== undefined) noteDifferences(context, network, body);
   if (ids.has(body.Name)) return;
-  // With the scope, the daemon refuses a bridge network, which no service could join.
-  const scope = body.Driver === 'bridge' ? { Scope: 'swarm' } : {};
-  const { Id } = await attempt(`create network ${body.Name}`, () =>
-    context.client().post<{ Id: string }>('/networks/create', { body: { ...body, ...scope } }),
+  const { Id, Warning } = await attemptOn(refuse, 'create', { kind: 'network', spec: body }, () =>
+    context.client().post<{ Id: string; Warning?: string }>('/networks/create', { body }),
   );
   announce(context, { Action: 'create', Kind: 'network', Name: body.Name });
+  if (Warning) context.note(`${body.Name}: ${Warning}\n`);
   ids.set(body.Name, Id);
 }
 

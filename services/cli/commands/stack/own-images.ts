@@ -48,6 +48,11 @@ function titleOf({ services, tags }: PlannedBuild): string {
   return `image ${tags.map(normalImageName).join(', ')} of ${owners}`;
 }
 
+function attemptBuild<T>(loaded: Loaded, build: PlannedBuild, act: () => Promise<T>): Promise<T> {
+  const { message: place } = loaded.errorIn(build.services[0] ?? '', 'build', '');
+  return attempt(`build ${titleOf(build)}: ${place.trimEnd()}`, act);
+}
+
 /** Returns the id of the image. `ids` are those of the services that were built before. */
 async function runBuild(
   context: Context,
@@ -80,6 +85,7 @@ async function digestOfBuild(context: Context, id: string): Promise<Distribution
 
 async function buildAll(
   context: Context,
+  loaded: Loaded,
   builds: readonly PlannedBuild[],
   isQuiet: boolean,
 ): Promise<OwnImages> {
@@ -87,7 +93,7 @@ async function buildAll(
   const ids = new Map<string, string>();
   for (const build of builds) {
     context.print(`Building ${titleOf(build)}\n`);
-    await attempt(`build ${titleOf(build)}`, async () => {
+    await attemptBuild(loaded, build, async () => {
       const id = await runBuild(context, build, ids, isQuiet);
       const found = await digestOfBuild(context, id);
       for (const service of build.services) ids.set(service, id);
@@ -108,11 +114,15 @@ async function refuseOperator(context: Context): Promise<void> {
 }
 
 /** Checks that the user may build, and that each context and its Dockerfile can be read. */
-async function showBuilds(context: Context, builds: readonly PlannedBuild[]): Promise<void> {
+async function showBuilds(
+  context: Context,
+  loaded: Loaded,
+  builds: readonly PlannedBuild[],
+): Promise<void> {
   await refuseOperator(context);
   for (const build of builds) {
     const { path, file, instructions } = build.settings;
-    await attempt(`build ${titleOf(build)}`, () => buildSource(context, path, file, instructions));
+    await attemptBuild(loaded, build, () => buildSource(context, path, file, instructions));
     const Name = normalImageName(build.tags[0] ?? '');
     announce(context, { Action: 'build', Kind: 'image', Name }, titleOf(build));
   }
@@ -128,8 +138,8 @@ function building(context: Context, stack: string, loaded: Loaded, flags: BuildF
   return {
     pending,
     finish: async () => {
-      if (flags.dryRun !== true) return buildAll(context, builds, flags.quiet === true);
-      if (builds.length > 0) await showBuilds(context, builds);
+      if (flags.dryRun !== true) return buildAll(context, loaded, builds, flags.quiet === true);
+      if (builds.length > 0) await showBuilds(context, loaded, builds);
       return pending;
     },
   };

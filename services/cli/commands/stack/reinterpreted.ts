@@ -7,6 +7,7 @@
 import type { ServiceJson } from '#services/api-types/cluster';
 import { noFindings, remark, warningsOf } from '#services/compose/document/findings';
 import type { Loaded } from '#services/compose/load';
+import { fullName } from '#services/compose/specs/scope';
 import type { Context } from '../../context.ts';
 import { stackFilter } from './objects.ts';
 
@@ -26,9 +27,12 @@ export async function warnOfReinterpreted(
   if ([...interpreted.values()].every((lines) => lines.length === 0)) return;
   const services = await context.client().list<ServiceJson>('/services', [stackFilter(stack)]);
   const findings = noFindings();
-  for (const { Spec } of services) {
+  for (const [key, lines] of interpreted) {
+    const { Spec } =
+      services.find((one) => one.Spec.Name === fullName(stack, 'services', key)) ?? {};
+    if (Spec === undefined) continue;
     const running = new Set(Spec.TaskTemplate.ContainerSpec?.Env);
-    for (const { place, value } of interpreted.get(Spec.Name.slice(stack.length + 1)) ?? []) {
+    for (const { place, value } of lines) {
       if (running.has(`${place.key}=${value}`)) remark(findings, place, warningFor(Spec.Name));
     }
   }

@@ -1,6 +1,8 @@
 /** Creates or updates one service of a stack. */
 
+import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
 import { normalImageName } from '#proto/model/revision/lists';
+import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { isDataVersion, serviceChanges } from '#services/service-spec/changes';
@@ -22,6 +24,7 @@ import type { ComposeFlags } from './compose-files.ts';
 import { DryRunClient } from './dry-run.ts';
 import { withNetworkIds } from './networks.ts';
 import type { OwnImages } from './own-images.ts';
+import { inFileTerms } from './refusals.ts';
 import { registryHeaders } from './registry-auth.ts';
 
 export interface DeployFlags extends ComposeFlags, WaitFlags {
@@ -49,6 +52,13 @@ function withImageOf(spec: ServiceSpecJson, before: ServiceSpecJson): ServiceSpe
   const Platforms = before.TaskTemplate.Placement?.Platforms;
   if (Platforms) copy.TaskTemplate.Placement = { ...copy.TaskTemplate.Placement, Platforms };
   return copy;
+}
+
+/** Each update of a job without a schedule runs it again, which a mere name must not cause. */
+function withoutJobNames(spec: ServiceSpecJson): ServiceSpecJson {
+  const { [containerNameLabel]: _name, [linksLabel]: _links, ...Labels } = spec.Labels ?? {};
+  const isJob = (spec.Mode?.ReplicatedJob ?? spec.Mode?.GlobalJob) !== undefined;
+  return isJob && Labels[settings.schedule.name] === undefined ? { ...spec, Labels } : spec;
 }
 
 interface DeployerOptions {
@@ -93,7 +103,8 @@ export async function deployService(
 ): Promise<Deployed> {
   const { withRegistryAuth, dryRun } = deployment.flags;
   const client = context.client();
-  const named: Context = { ...context, note: (text) => context.note(`${spec.Name}: ${text}`) };
+  const note = (text: string): void => context.note(`${spec.Name}: ${inFileTerms(text)}`);
+  const named: Context = { ...context, note };
   const { Image } = spec.TaskTemplate.ContainerSpec;
   const headers = withRegistryAuth === true ? await registryHeaders(context, Image) : {};
   const complete = await withReferenceIds(client, withNetworkIds(spec, networkIds));
@@ -113,7 +124,7 @@ export async function deployService(
     body.Labels = ports.labels;
     showWarnings(named, { Warnings: ports.warnings });
   }
-  if (isSameService(body, before.Spec)) {
+  if (isSameService(withoutJobNames(body), withoutJobNames(before.Spec))) {
     const isReal = dryRun !== true && !(client instanceof DryRunClient);
     if (isReal && Object.keys(headers).length > 0 && (await renewLogin(context, before, headers))) {
       context.print(`Renewing the registry login of service ${spec.Name}\n`);

@@ -5,7 +5,6 @@ import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { Context } from '../../context.ts';
 import { routesText } from '../route/addresses.ts';
 import type { KnownImages } from '../service/pin-image.ts';
-import { attempt } from './attempt.ts';
 import { deployData } from './data.ts';
 import { planVolumes } from './dry-run.ts';
 import { requireExternals } from './externals.ts';
@@ -13,12 +12,14 @@ import { deployNetwork, type KnownNetworks, knownNetworks } from './networks.ts'
 import { findStack, type StackObject } from './objects.ts';
 import type { OwnImages } from './own-images.ts';
 import { leftoversOf, objectsUsedBy, pruneServices } from './prune.ts';
+import { attemptOn, type Refuse } from './refusals.ts';
 import type { DeployFlags } from './service-deployer.ts';
 import { type Deployed, deployService } from './service-deployer.ts';
 
 export interface Deployment {
   readonly stack: string;
   readonly specs: StackSpecs;
+  readonly refuse: Refuse;
   readonly flags: DeployFlags;
   readonly images: KnownImages;
   readonly ownImages: OwnImages;
@@ -37,7 +38,7 @@ export interface Applied {
 /** Returns the errors about networks, secrets and configs, by `KIND NAME`. */
 async function deployObjects(
   context: Context,
-  { specs, flags, isChecked }: Deployment,
+  { specs, refuse, flags, isChecked }: Deployment,
   networks: KnownNetworks,
 ): Promise<Map<string, unknown>> {
   const refused = new Map<string, unknown>();
@@ -47,11 +48,12 @@ async function deployObjects(
       refused.set(object, error);
     });
   for (const spec of specs.networks) {
-    await step(`network ${spec.Name}`, deployNetwork(context, spec, networks));
+    await step(`network ${spec.Name}`, deployNetwork(context, refuse, spec, networks));
   }
   for (const kind of ['secret', 'config'] as const) {
     for (const spec of specs[`${kind}s`]) {
-      await step(`${kind} ${spec.Name}`, deployData(context, kind, spec, flags.dryRun === true));
+      const done = deployData(context, refuse, { kind, spec }, flags.dryRun === true);
+      await step(`${kind} ${spec.Name}`, done);
     }
   }
   return refused;
@@ -89,8 +91,8 @@ export async function deployServices(
 
 /** Throws the errors of all refused objects, except those of services that use a refused object. */
 export async function applyStack(context: Context, deployment: Deployment): Promise<Applied> {
-  const { stack, specs, flags, isChecked } = deployment;
-  await requireExternals(context, specs);
+  const { stack, specs, refuse, flags, isChecked } = deployment;
+  await requireExternals(context, refuse, specs);
   const found = await findStack(context.client(), stack);
   const leftovers = leftoversOf(found, specs);
   if (flags.prune === true) await pruneServices(context, leftovers);
@@ -100,7 +102,7 @@ export async function applyStack(context: Context, deployment: Deployment): Prom
   const deploy = (spec: ServiceSpecJson): Promise<Deployed> => {
     const before = found.services.find((service) => service.Spec.Name === spec.Name);
     const verb = before === undefined ? 'create' : 'update';
-    return attempt(`${verb} service ${spec.Name}`, () =>
+    return attemptOn(refuse, verb, { kind: 'service', spec }, () =>
       deployService(context, deployment, networks.ids, spec, before),
     );
   };
