@@ -111,9 +111,11 @@ describe('published stack files', { skip }, () => {
         path: string;
         body: Json;
       }[];
-      // The stock client drops `tmpfs`.
+      // The stock client drops these keys.
       const services = Object.keys(load(stack).project.services);
-      const resets = services.map((name) => `${name}: {tmpfs: !reset []}`);
+      const dropped = ['tmpfs', 'container_name', 'links', 'external_links'];
+      const keys = dropped.map((key) => `${key}: !reset null`).join(', ');
+      const resets = services.map((name) => `${name}: {${keys}}`);
       const made = stackSpecs(stack, load(stack, `services: {${resets.join(', ')}}`));
       const specs = { ...made, services: made.services.map(withoutDependencies).sort(byName) };
       for (const kind of ['networks', 'secrets', 'configs', 'services'] as const) {
