@@ -208,6 +208,7 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
     'manager/orchestrator',
     'manager/scheduler',
     'manager/takeover',
+    'manager/volumes',
   ],
   'manager/releases': ['manager/autoscale'],
   'manager/volumes': ['manager/orchestrator', 'manager/scheduler'],
