@@ -108,6 +108,7 @@ export class Agent {
       pluginVolumes: deps.machine.pluginVolumes,
       prepare: () => this.edge.lookForProgram(),
       runtimes: deps.runtime.ociRuntimes,
+      hostNetworks: deps.machine.networks.hostNetworks,
       describe: () => this.#describe(),
       onChange: (description) => this.#session.describe(description),
     });

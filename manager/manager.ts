@@ -15,6 +15,7 @@ import {
   AgentService,
   type CallNotice,
   ImagesService,
+  JoinsService,
   NetworkTablesService,
   type NotifyRequest,
   RaftPeerService,
@@ -36,8 +37,10 @@ import {
   ResourceAllocatorService,
 } from '#proto/gen/swarm';
 import { systemActor } from '#proto/model/events/actor';
+import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
 import { newUnlockKey } from '#proto/model/unlock-key';
 import { allocateNetwork } from './allocator/network/allocate.ts';
+import { addDefaultNetworks, setGatewayRange } from './allocator/network/default-networks.ts';
 import { Releases } from './allocator/releases.ts';
 import { CaService } from './ca/ca-service.ts';
 import { rotateJoinTokens } from './ca/join-token.ts';
@@ -45,6 +48,7 @@ import { updatedRootCa } from './ca/rotation/next-root.ts';
 import { standingOf } from './ca/standing.ts';
 import { type Membership as ControlMembership, createControl } from './control/control.ts';
 import { type ClusterCopy, copyCluster } from './control/dry-run.ts';
+import { joinsHandlers } from './control/node/withdrawal.ts';
 import { taskMemoryBytes } from './control/service/capacity.ts';
 import { updateService } from './control/service/update.ts';
 import type { ControlDeps } from './control/types.ts';
@@ -99,6 +103,7 @@ export class Manager {
   readonly #deps: ManagerDeps;
   readonly #ca: CaService;
   readonly #membership: Membership;
+  readonly #joins: Handlers<typeof JoinsService>;
   readonly #releases: Releases;
   readonly #nodeCalls: NodeCalls;
   readonly #updateServiceIn: LeaderDeps['updateServiceIn'];
@@ -150,6 +155,7 @@ export class Manager {
       updateRootCa: (rootCa, stored, requested) =>
         updatedRootCa(rootCa, stored, requested, clock.now(), random),
     };
+    this.#joins = joinsHandlers({ ...controlDeps, store: caStore });
     const control = createControl(controlDeps);
     this.#updateServiceIn = (store, request) => updateService({ ...controlDeps, store }, request);
     this.copyCluster = (charge) => copyCluster(controlDeps, options.nodeId, charge);
@@ -255,6 +261,7 @@ export class Manager {
       delegate(ControlService, () => leading(this.control), refuseControl),
     );
     offerUnlessClone(RaftMembershipService, () => leading(this.#membership.handlers));
+    offerUnlessClone(JoinsService, () => leading(this.#joins));
     offer(DispatcherService, () => this.#serving?.dispatcher.handlers);
     server.handle(
       sharedTablesService,
@@ -302,10 +309,12 @@ export class Manager {
     return standingOf(nodeId, this.store.view, this.#leader !== undefined);
   }
 
-  /** Writes the first objects of a new cluster: the cluster itself and its first node. */
-  async createCluster(cluster: Cluster, node: Node): Promise<void> {
+  /** Writes the first objects of a new cluster: the cluster, its networks and its first node. */
+  async createCluster(cluster: Cluster, node: Node, range = defaultGatewayRange): Promise<void> {
     await this.store.update((tx) => {
       tx.create('cluster', cluster);
+      addDefaultNetworks(tx, this.#deps.random, this.#releases);
+      setGatewayRange(tx, range);
       tx.create('node', node);
     }, systemActor('init'));
   }

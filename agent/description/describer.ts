@@ -6,6 +6,7 @@
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
+import type { HostNetworks } from '#machine/network/addresses/host-networks';
 import type { OciRuntimes } from '#machine/runtime/oci-runtimes';
 import type { VolumeWork } from '#machine/volumes/work/volume-work';
 import { createVolumeSupport, type NodeDescription } from '#proto/gen/swarm';
@@ -19,6 +20,7 @@ export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
   readonly random: Random;
   readonly volumeWork: Pick<VolumeWork, 'operationIds' | 'watch' | 'versions' | 'lookForPrograms'>;
   readonly runtimes?: OciRuntimes;
+  readonly hostNetworks?: Pick<HostNetworks, 'known' | 'refresh'>;
   readonly conditions?: Pick<NodeConditions, 'all' | 'watch'>;
   /** Reads what `describe` cannot read synchronously. Never rejects. */
   prepare?(): Promise<void>;
@@ -45,9 +47,16 @@ export class Describer {
     return this.#current;
   }
 
-  /** Reads the volumes. Call this before the managers get the first description. */
+  /** Reads the volumes and networks. Call this before the managers get the first description. */
   async readVolumes(): Promise<void> {
-    await Promise.all([this.#volumes.start(), this.#deps.volumeWork.lookForPrograms()]);
+    await Promise.all([this.#volumes.start(), this.#readMachine()]);
+  }
+
+  async #readMachine(): Promise<void> {
+    await Promise.all([
+      this.#deps.volumeWork.lookForPrograms(),
+      this.#deps.hostNetworks?.refresh(),
+    ]);
   }
 
   /** Describes the node again, and returns the description without passing it on. */
@@ -89,6 +98,7 @@ export class Describer {
       lacks,
       volumeSupport,
       runtimes,
+      hostNetworks: this.#deps.hostNetworks?.known ?? [],
       ...this.#volumes.reported,
     };
   }
@@ -103,7 +113,7 @@ export class Describer {
 
   async #round(): Promise<number> {
     void this.#lookForRuntimes();
-    await Promise.all([this.#deps.prepare?.(), this.#deps.volumeWork.lookForPrograms()]);
+    await Promise.all([this.#deps.prepare?.(), this.#readMachine()]);
     const volumesDueAtMs = await this.#volumes.refresh();
     const before = this.#current;
     const description = this.#describe();

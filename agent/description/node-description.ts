@@ -89,6 +89,7 @@ export function describeNode(
     oneOffTasks: true,
     secretEnv: true,
     httpChecks: true,
+    knowsGatewayRange: true,
     hostname: machine.hostname,
     platform: createPlatform({ architecture: machine.machine, os: machine.os }),
     resources: createResources({

@@ -66,6 +66,8 @@ export interface SessionState {
   readonly isRefused?: boolean;
   /** This version of shoald and the managers' do not understand each other. */
   readonly isIncompatible?: boolean;
+  /** The leader refuses the node's description. */
+  readonly isInvalid?: boolean;
   /** There has been no session for long enough to tell the user. */
   readonly isLasting?: boolean;
 }
@@ -330,7 +332,12 @@ export class Session {
     if (isRefused || isSuspectRefusal(error)) this.#wasRefused = true;
     if (isCloneRefusal(error)) this.#deps.clone?.set(error.message);
     const isIncompatible = isProtocolRefusal(error);
-    this.#disconnected(`manager ${address}: ${explain(error)}`, { isRefused, isIncompatible });
+    const causes = {
+      isRefused,
+      isIncompatible,
+      isInvalid: isShoalError(error, 'invalid_argument'),
+    };
+    this.#disconnected(`manager ${address}: ${explain(error)}`, causes);
     if (redirectOf(error, address) !== undefined) throw error;
     this.#warnIfLasting();
     if (wasRegistered)
@@ -341,7 +348,7 @@ export class Session {
 
   #disconnected(
     reason: string,
-    causes: Pick<SessionState, 'isRefused' | 'isIncompatible'> = {},
+    causes: Pick<SessionState, 'isRefused' | 'isIncompatible' | 'isInvalid'> = {},
   ): undefined {
     if (this.#state.reason !== reason) {
       if (causes.isIncompatible === true) this.#deps.log.error('no session', { reason });

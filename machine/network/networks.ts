@@ -16,6 +16,7 @@ import { Limiter } from '#lib/limiter';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { loadClusterBlock, saveClusterBlock } from './addresses/cluster-block.ts';
+import { HostNetworks } from './addresses/host-networks.ts';
 import { KeptAddresses } from './addresses/kept-addresses.ts';
 import {
   ensureLocalBlock,
@@ -75,6 +76,7 @@ interface Running {
 
 export class Networks {
   readonly keptAddresses: KeptAddresses;
+  readonly hostNetworks: HostNetworks;
   readonly #options: NetworksOptions;
   readonly #deps: NetworksDeps & SavedBlockDeps & { readonly repairs: RepairSchedule };
   /** Serializes the starts and stops of the reconcilers. */
@@ -105,13 +107,17 @@ export class Networks {
       ...deps,
       repairs: new RepairSchedule(deps),
       bridgeSubnets: () => this.#bridges.list().flatMap(({ pools }) => pools.map((p) => p.subnet)),
-      keptAddresses: () => this.keptAddresses.all,
+      keptAddresses: () => [
+        ...this.keptAddresses.all,
+        ...(this.gatewayRange ? [this.gatewayRange] : []),
+      ],
       onBlockConflict: (problem) => {
         if (problem !== '' && problem !== this.#blockConflict) deps.log.warn(problem);
         this.#blockConflict = problem;
       },
     };
     this.keptAddresses = new KeptAddresses(options.dataRoot, this.#deps);
+    this.hostNetworks = new HostNetworks(options.dataRoot, this.#deps);
   }
 
   /** Restores the bridge networks, which need no tables. All others wait for `join` or `leave`. */
@@ -242,6 +248,11 @@ export class Networks {
   /** The source of tables; undefined if there is none or it is unknown. */
   get swarm(): SwarmSource | undefined {
     return typeof this.#source === 'string' ? undefined : this.#source;
+  }
+
+  /** Undefined outside a swarm, and until its tables have come. */
+  get gatewayRange(): string | undefined {
+    return this.swarm?.tables.tables().find(({ gateway }) => gateway)?.subnets[0];
   }
 
   /** The networks that users have created on this machine alone. */

@@ -79,7 +79,7 @@ export interface GatewayMesh {
   readonly wireguardLink?: string | undefined;
   /** The node's tunnel address, also the source of its own connections to containers. */
   readonly nodeAddress: string;
-  /** Subnets that contain the address blocks of all nodes. */
+  /** Subnets that consist of the address blocks of all nodes. */
   readonly subnets: readonly string[];
   readonly ports: readonly MeshPort[];
   /** Addresses of the nodes that may send tunnel packets to this one. */

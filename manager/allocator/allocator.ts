@@ -11,19 +11,14 @@ import type { Random } from '#lib/random';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 import { TaskState } from '#proto/gen/swarm';
+import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
+import { addressesOfNodes } from '#proto/model/node/addresses';
 import { isTakingOver } from '#proto/model/takeover';
 import { AddressAllocator } from './address/address-allocator.ts';
 import { AddressIndex } from './address/address-index.ts';
-import { addressesOfNodes } from './address/node-addresses.ts';
 import { allocateEndpoint, hasSurplus, isAllocated } from './endpoint.ts';
 import { Gateways } from './gateway.ts';
-import { gatewayPoolOf } from './gateway-blocks.ts';
-import {
-  gatewayBlockPrefix,
-  gatewayPool,
-  gatewayQuarantineMs,
-  gatewayUnknownBlocks,
-} from './limits.ts';
+import { gatewayQuarantineMs, gatewayUnknownBlocks } from './limits.ts';
 import { reconcileNetworks } from './network/reconcile.ts';
 import { numberNodes } from './node-numbers.ts';
 import type { Releases } from './releases.ts';
@@ -40,7 +35,7 @@ export interface AllocatorDeps {
 }
 
 export interface AllocatorOptions {
-  /** Address pool of the nodes' gateway networks, in CIDR notation. */
+  /** Replaces the swarm's gateway range. */
   readonly gatewayPool?: string;
 }
 
@@ -63,7 +58,7 @@ export class Allocator implements Planner {
     this.#loop = new LeaderLoop(this, deps);
     this.#gateways = new Gateways(
       {
-        pool: gatewayPoolOf(options.gatewayPool ?? gatewayPool, gatewayBlockPrefix),
+        rangeOf: (view) => options.gatewayPool ?? gatewayRangeOf(view),
         quarantineMs: gatewayQuarantineMs,
         unknownReleasesMax: gatewayUnknownBlocks,
       },

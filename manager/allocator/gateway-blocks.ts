@@ -3,7 +3,7 @@
  * block in use and wraps around, so that freed blocks are reused as late as possible.
  */
 import { assert, must } from '#lib/assert';
-import { type IpBlock, ipBlockSize, ipBlocksOverlap, parseIpv4Block } from '#lib/ip/ip-block';
+import { type IpBlock, ipBlockSize, parseIpv4Block } from '#lib/ip/ip-block';
 
 export interface GatewayPool {
   readonly pool: IpBlock;
@@ -49,17 +49,12 @@ export function chooseBlock(
     : { kind: 'quarantined', untilMs };
 }
 
-/** The position of a block in the pool, or undefined if it is outside. */
-export function positionOf(pool: GatewayPool, block: IpBlock): number | undefined {
-  return ipBlocksOverlap(pool.pool, block) ? positionAt(pool, block.first) : undefined;
-}
-
 /** The position of the block around an address. Negative for addresses below the pool. */
 function positionAt({ pool, blockPrefix }: GatewayPool, address: bigint): number {
   return Math.floor(Number(address - pool.first) / 2 ** (32 - blockPrefix));
 }
 
-function blockAt({ pool, blockPrefix }: GatewayPool, position: number): IpBlock {
+export function blockAt({ pool, blockPrefix }: GatewayPool, position: number): IpBlock {
   const block: IpBlock = { ...pool, prefix: blockPrefix };
   return { ...block, first: pool.first + BigInt(position) * ipBlockSize(block) };
 }

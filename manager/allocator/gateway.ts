@@ -2,21 +2,25 @@
  * Assigns a gateway block to every node. The node objects are the source of truth: a block belongs
  * to the node that lists it. If the blocks of two nodes overlap, the older node keeps its block.
  */
+
 import { formatIpBlock, type IpBlock, ipBlocksOverlap, parseIpv4Block } from '#lib/ip/ip-block';
 import type { Logger } from '#lib/log';
-import type { Commit, WriteTx } from '#manager/store/types';
+import type { Commit, ReadTx, WriteTx } from '#manager/store/types';
 import { type Node, NodeStatus } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
+import { gatewayBlockPrefix, networksWithin } from '#proto/model/mesh/gateway-range';
+import { networksOfNodes } from '#proto/model/node/addresses';
 import {
+  blockAt,
   type Choice,
   chooseBlock,
   type GatewayPool,
-  positionOf,
+  gatewayPoolOf,
   usedPositions,
 } from './gateway-blocks.ts';
 
 export interface GatewayOptions {
-  readonly pool: GatewayPool;
+  readonly rangeOf: (view: ReadTx) => string;
   readonly quarantineMs: number;
   /** How many blocks above the highest in use a new leader keeps in quarantine. */
   readonly unknownReleasesMax: number;
@@ -38,8 +42,8 @@ const exhaustedMessage =
 export class Gateways {
   readonly #options: GatewayOptions;
   readonly #log: Logger;
-  /** When blocks were released, by position in the pool. */
-  readonly #freedAtMs = new Map<number, number>();
+  /** When blocks were released, by their first address. */
+  readonly #freedAtMs = new Map<bigint, number>();
   /** Until this time, blocks may be in quarantine that this leader does not know of. */
   #knowsAllAtMs = 0;
 
@@ -71,13 +75,15 @@ export class Gateways {
 
   /** Assigns blocks to nodes that have none. Writes at most `writesMax` nodes. */
   assign(tx: WriteTx, writesMax: number, nowMs: number): Assignment {
+    const pool = gatewayPoolOf(this.#options.rangeOf(tx), gatewayBlockPrefix);
     const { taken, without } = this.#splitByBlock(tx.node.all());
-    const used = usedPositions(this.#options.pool, taken);
+    const used = usedPositions(pool, taken);
+    const avoided = usedPositions(pool, networksWithin(pool.pool, networksOfNodes(tx.node.all())));
     let written = 0;
     let wakeAtMs = Number.POSITIVE_INFINITY;
     for (const node of without) {
       if (written >= writesMax) return { written, hasMore: true, wakeAtMs };
-      const choice = this.#choose(used, nowMs);
+      const choice = this.#choose(pool, used, avoided, nowMs);
       if (choice.kind === 'quarantined') wakeAtMs = Math.min(wakeAtMs, choice.untilMs);
       if (choice.kind === 'block') used.add(choice.position);
       if (this.#write(tx, node, choice)) written++;
@@ -87,8 +93,7 @@ export class Gateways {
 
   #noteFreed(subnet: string, nowMs: number): void {
     const block = parseIpv4Block(subnet);
-    const position = block && positionOf(this.#options.pool, block);
-    if (position !== undefined) this.#freedAtMs.set(position, nowMs);
+    if (block !== undefined) this.#freedAtMs.set(block.first, nowMs);
   }
 
   /** Goes through the nodes by age, so that the oldest owner keeps a disputed block. */
@@ -111,10 +116,17 @@ export class Gateways {
     return { taken, without };
   }
 
-  #choose(used: ReadonlySet<number>, nowMs: number): Choice {
-    const { pool, quarantineMs, unknownReleasesMax } = this.#options;
+  /** `avoided` has the positions of the blocks that would hide a network of a machine. */
+  #choose(
+    pool: GatewayPool,
+    used: ReadonlySet<number>,
+    avoided: ReadonlySet<number>,
+    nowMs: number,
+  ): Choice {
+    const { quarantineMs, unknownReleasesMax } = this.#options;
     return chooseBlock(pool, used, nowMs, (position, ahead) => {
-      const freedAtMs = this.#freedAtMs.get(position);
+      if (avoided.has(position)) return Number.POSITIVE_INFINITY;
+      const freedAtMs = this.#freedAtMs.get(blockAt(pool, position).first);
       const quarantinedUntilMs = freedAtMs === undefined ? 0 : freedAtMs + quarantineMs;
       return ahead < unknownReleasesMax
         ? Math.max(quarantinedUntilMs, this.#knowsAllAtMs)

@@ -1,12 +1,4 @@
-/** The allocator's limits and address ranges. */
-
-/**
- * The address pool of the nodes' gateway networks: 2,048 blocks of 512 addresses. Each container
- * has one address there, and a node runs a few hundred containers at most. The upper end of 10/8 is
- * rarely used, and Swarm allocates subnets from the lower end.
- */
-export const gatewayPool = '10.240.0.0/12';
-export const gatewayBlockPrefix = 23;
+/** The allocator's limits. */
 
 /**
  * How long a freed block is quarantined before another node gets it. By then, packets, routes and

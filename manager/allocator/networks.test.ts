@@ -12,8 +12,9 @@ import {
   NodeStatus,
   TaskState,
 } from '#proto/gen/swarm';
+import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
 import { networkName, vniOf, vniOption } from '#proto/model/network';
-import { gatewayPool, gatewayQuarantineMs, networkQuarantineMs } from './limits.ts';
+import { gatewayQuarantineMs, networkQuarantineMs } from './limits.ts';
 import { type AllocatorBench, withBench } from './testing/allocator-bench.ts';
 
 function failsWith(message: string): (error: unknown) => boolean {
@@ -37,7 +38,7 @@ describe('default networks', () => {
       const ingress = networks.find(({ spec }) => spec?.ingress);
       assert.ok(ingress !== undefined);
       assert.equal(vniOf(ingress), 4096);
-      assert.deepEqual(subnetsOf(ingress), [gatewayPool]);
+      assert.deepEqual(subnetsOf(ingress), [defaultGatewayRange]);
     });
   });
 });
@@ -98,7 +99,7 @@ describe('networks: VNIs and subnets', () => {
       await bench.store.update((tx) =>
         tx.create('node', Node.create({ id: 'n', description, status })),
       );
-      assert.deepEqual(subnetsOf(await bench.addNetwork('a')), ['10.0.1.0/24']);
+      assert.deepEqual(subnetsOf(await bench.addNetwork('a')), ['10.1.0.0/24']);
       const pools = [IPAMConfig.create({ subnet: '10.0.0.0/24' })];
       await assert.rejects(
         bench.addNetwork('b', { pools }),
@@ -120,14 +121,14 @@ describe('networks: VNIs and subnets', () => {
         made.ipam?.configs.map(({ subnet: text, gateway }) => [text, gateway]),
         [[subnet, '10.0.0.1']],
       );
-      assert.deepEqual(subnetsOf(await bench.addNetwork('a')), ['10.0.2.0/24']);
+      assert.deepEqual(subnetsOf(await bench.addNetwork('a')), ['10.1.0.0/24']);
       await assert.rejects(
         bench.addNetwork('b', { pools: [IPAMConfig.create({ subnet: '10.0.1.0/24' })] }),
         failsWith('it overlaps 10.0.0.0/23 of network lan'),
       );
       await assert.rejects(
-        bench.addNetwork('c', { ...lan, pools: [IPAMConfig.create({ subnet: '10.0.2.0/24' })] }),
-        failsWith('it overlaps 10.0.2.0/24 of network a'),
+        bench.addNetwork('c', { ...lan, pools: [IPAMConfig.create({ subnet: '10.1.0.0/24' })] }),
+        failsWith('it overlaps 10.1.0.0/24 of network a'),
       );
     });
   });

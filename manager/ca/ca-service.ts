@@ -3,6 +3,7 @@
  * object and a signed certificate in one transaction. A node that presents its certificate gets a
  * new one for the role in its object. Only the leader can write; followers name the leader.
  */
+
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
@@ -26,9 +27,12 @@ import {
   NodeRole,
   NodeSpec,
   NodeSpecMembership,
+  NodeStatus,
 } from '#proto/gen/swarm';
 import { unlockKeyOf } from '#proto/model/unlock-key';
+import { validateHostNetworks } from '#proto/model/validate/node-description';
 import { isBlocked, nodeCertificateExpiryMs, signerOf, textOf } from './cluster-signer.ts';
+import { checkJoin } from './join-checks.ts';
 import { JoinLimit } from './join-limit.ts';
 import { roleOfToken } from './join-token.ts';
 import { issueNodeCertificate } from './node-certificate.ts';
@@ -91,8 +95,10 @@ export class CaService {
     const isJoin = peer.role === 'anonymous';
     if (isJoin) this.#joinLimit.admit(peer.address, this.#isValid(request.token));
     try {
-      const node = await this.#deps.store.update((tx) =>
-        isJoin ? this.#join(tx, request) : this.#renew(tx, request, peer),
+      const { node, warnings } = await this.#deps.store.update((tx) =>
+        isJoin
+          ? this.#join(tx, request, peer)
+          : { node: this.#renew(tx, request, peer), warnings: [] },
       );
       this.#deps.log.info(isJoin ? 'node joined' : 'node certificate renewed', {
         nodeId: node.id,
@@ -102,6 +108,7 @@ export class CaService {
       return IssueNodeCertificateResponse.create({
         nodeId: node.id,
         nodeMembership: node.spec?.membership ?? NodeSpecMembership.ACCEPTED,
+        warnings,
       });
     } catch (error) {
       throw this.#withLeader(error);
@@ -119,7 +126,11 @@ export class CaService {
     }
   }
 
-  #join(tx: WriteTx, request: IssueNodeCertificateRequest): Node {
+  #join(
+    tx: WriteTx,
+    request: IssueNodeCertificateRequest,
+    peer: Peer,
+  ): { node: Node; warnings: string[] } {
     const cluster = clusterOf(tx.cluster.all());
     const tokens = cluster.rootCa?.joinTokens;
     if (tokens === undefined) {
@@ -127,20 +138,22 @@ export class CaService {
     }
     const role = roleOfToken(request.token, tokens);
     checkCapacity(tx.node.all());
+    validateHostNetworks('HostNetworks', request.hostNetworks);
     const id = newId(this.#deps.random);
-    return tx.create(
-      'node',
-      Node.create({
-        id,
-        role,
-        spec: NodeSpec.create({
-          desiredRole: role,
-          membership: NodeSpecMembership.ACCEPTED,
-          availability: request.availability,
-        }),
-        certificate: this.#sign(cluster, id, role, request.csr),
+    const node = Node.create({
+      id,
+      role,
+      spec: NodeSpec.create({
+        desiredRole: role,
+        membership: NodeSpecMembership.ACCEPTED,
+        availability: request.availability,
       }),
-    );
+      status: NodeStatus.create({ addr: peer.address }),
+      joinNetworks: request.hostNetworks,
+    });
+    const warnings = checkJoin(tx, node, request.abilities);
+    const certificate = this.#sign(cluster, id, role, request.csr);
+    return { node: tx.create('node', { ...node, certificate }), warnings };
   }
 
   /** Takes the role from the node's object, because a node must not promote itself. */

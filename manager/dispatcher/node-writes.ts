@@ -74,7 +74,8 @@ export function registerNode(
   validateNodeDescription(description, node.description);
   refuseReplacedEngine(node, description);
   const status = NodeStatus.create({ state: NodeStatusState.READY, addr });
-  tx.update('node', { ...node, description: description ?? node.description, status });
+  const described = description === undefined ? {} : { description, joinNetworks: [] };
+  tx.update('node', { ...node, ...described, status });
 }
 
 /**

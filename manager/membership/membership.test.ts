@@ -37,6 +37,7 @@ function viewOf(nodes: readonly Node[], allowed = '', phase = ''): ReadTx {
     node: { get },
     resource: { get: () => (phase === '' ? undefined : takeover), where: () => [] },
     service: { all: () => [] },
+    network: { all: () => [] },
     cluster: { all: () => [cluster] },
   } as unknown as ReadTx;
 }
@@ -110,7 +111,7 @@ describe('membership', () => {
     const ask = async (phase: string, knowsHolds: boolean) => {
       const store = { view: viewOf([node('a', MANAGER, MANAGER)], '', phase) };
       const { join } = new Membership({ raft, store, log: nullLogger }).handlers;
-      const request = { addr: ':2377', hostAccess: true, knowsHolds, knowsSecretEnv: false };
+      const request = JoinRequest.create({ addr: ':2377', hostAccess: true, knowsHolds });
       return join?.(request, { peer, signal: new AbortController().signal });
     };
     await assert.rejects(ask('moving', false), /during a takeover.*upgrade it first/);

@@ -58,7 +58,8 @@ export class Membership {
   async #join(request: JoinRequest, { peer }: CallContext): Promise<JoinResponse> {
     const address = reachableAddress(request.addr, peer.address);
     this.#requireManagerRole(peer.nodeId);
-    refuseUnfitManager(this.#deps.store.view, peer.nodeId, (ability) => !request[ability]);
+    const advice = 'upgrade it first. It has joined, and works as a worker until then';
+    refuseUnfitManager(this.#deps.store.view, peer.nodeId, (one) => !request[one], advice);
     const joined = await this.#deps.raft.addMember({ nodeId: peer.nodeId, address });
     try {
       // Adding the member may have taken long enough for the node to be demoted or removed.

@@ -15,6 +15,8 @@ import {
   noCosign,
   rulesIn,
 } from '#proto/model/images/signatures';
+import { nodeClashes, otherClaims } from '#proto/model/node/claims';
+import { clashKind } from '#proto/model/node/clashes';
 import { isJob } from '#proto/model/revision/iteration';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
@@ -108,11 +110,19 @@ function aboutAlerts(view: ReadTx): Problem[] {
   ];
 }
 
+function aboutClashes(view: ReadTx): Problem[] {
+  return nodeClashes(view, otherClaims(view)).map(({ node, claim, cause, remedy }) => ({
+    ...advice(clashKind, ofNode(node), cause, hint(remedy)),
+    id: `${clashKind}/${claim.kind}/${claim.subnet}`,
+  }));
+}
+
 export function adviceOf(view: ReadTx, voters: readonly Voter[]): Problem[] {
   return [
     ...aboutManagers(voters),
     ...aboutAlerts(view),
     ...view.node.all().flatMap(aboutNode),
+    ...aboutClashes(view),
     ...aboutVolumes(view),
     ...aboutResults(view),
     ...aboutSignatures(view),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
+import { gatewayIpam } from '#manager/allocator/network/allocate';
 import {
   registerNode,
   setDaemonGone,
@@ -11,8 +12,12 @@ import type { Store } from '#manager/store/types';
 import { putOrigin } from '#manager/takeover/origins';
 import {
   Certificate,
+  Network,
+  NetworkSpec,
   NodeCondition,
   NodeDescription,
+  NodeRole,
+  NodeSpec,
   NodeStatusState,
   Placement,
 } from '#proto/gen/swarm';
@@ -133,4 +138,38 @@ test('node problems: a certificate of a year has 30 days left → listed until i
   assert.deepEqual(await listWith(lasting(30)), ['warning node-certificate n1']);
   assert.deepEqual(await listWith(lasting(365)), []);
   assert.deepEqual(await listWith('no certificate'), []);
+});
+
+test('node problems: a manager that is too old has no vote → listed with the reason, until it votes', async (t) => {
+  const [cluster, { list, voters }] = await started(t);
+  const { store } = cluster;
+  const spec = NetworkSpec.create({
+    annotations: { name: 'in', labels: {}, indices: [] },
+    ingress: true,
+  });
+  const ingress = Network.create({ id: 'in', spec, ipam: gatewayIpam('10.224.0.0/12') });
+  await store.update((tx) => tx.create('network', ingress));
+  voters.push({ nodeId: 'n1', reachable: true });
+  await changeNode(store, 'n2', { spec: NodeSpec.create({ desiredRole: NodeRole.MANAGER }) });
+  await pass(cluster, 10);
+  assert.deepEqual(list(), ['warning promotion-waits n2']);
+  assert.match(openProblems(store.view)[0]?.cause ?? '', /has the gateway range 10.224.0.0\/12/);
+  voters.push({ nodeId: 'n2', reachable: true });
+  await pass(cluster, 120);
+  assert.deepEqual(list(), []);
+});
+
+test('node problems: a node gets a route into the block of another → listed; to all of 10/8 → not', async (t) => {
+  const [cluster, { list }] = await started(t);
+  const route = (network: string): Promise<void> =>
+    changeNode(cluster.store, 'n2', {
+      description: NodeDescription.create({ hostname: 'n2', hostNetworks: [network] }),
+    });
+  await changeNode(cluster.store, 'n1', { gatewaySubnet: '10.240.0.0/23' });
+  await route('10.0.0.0/8');
+  await pass(cluster, 30);
+  assert.deepEqual(list(), []);
+  await route('10.240.1.0/24');
+  await pass(cluster, 30);
+  assert.deepEqual(list(), ['warning address-clash n2']);
 });

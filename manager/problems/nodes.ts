@@ -1,4 +1,5 @@
 /** Judges the nodes and the majority of managers. Pure. */
+
 import { unlessInvalid } from '#lib/errors';
 import { certificateInfo, type Validity } from '#lib/tls/certificate';
 import { restartMsOf } from '#manager/dispatcher/node-writes';
@@ -13,6 +14,9 @@ import {
   NodeStatusState,
   ProblemSeverity,
 } from '#proto/gen/swarm';
+import { lacks, obstacleFor } from '#proto/model/manager-abilities';
+import { gatewayClaims, nodeClashes } from '#proto/model/node/claims';
+import { clashKind } from '#proto/model/node/clashes';
 import { conditionsOf, silentAmong, unreadyNodes } from '#proto/model/node/conditions';
 import { usedFeatures } from '#proto/model/node/features';
 import { rebootMarkOf } from '#proto/model/node/reboot';
@@ -47,6 +51,8 @@ export const announcedStopMs = 5 * minuteMs;
  * tunnels. Until then, a report may be about an outage that is over.
  */
 const silenceMs = minuteMs;
+/** A new manager needs time to receive a large state. */
+const promotionMs = 2 * minuteMs;
 /** A node renews its certificate after at most 80% of its life. */
 const certificateLeftMin = 0.1;
 
@@ -170,6 +176,41 @@ function judgeMajority(voters: readonly Voter[]): Symptom[] {
   ];
 }
 
+/** A node that should be a manager has no vote, usually because its version is too old. */
+function judgePromotion(view: ReadTx, node: Node, voters: readonly Voter[]): Symptom[] {
+  if (node.spec?.desiredRole !== NodeRole.MANAGER || voters.length === 0) return [];
+  if (voters.some(({ nodeId }) => nodeId === node.id)) return [];
+  const id = `promotion/${node.id}`;
+  if (node.status?.state !== NodeStatusState.READY) return [undecided(id)];
+  const object = ofNode(node);
+  const why = obstacleFor(view, (ability) => lacks(node, ability));
+  const help =
+    why === undefined
+      ? hint('On that node, run', 'doctor')
+      : hint('Upgrade it, or keep it a worker', 'node', 'demote', object.objectName);
+  return [
+    symptom(id, object, {
+      kind: 'promotion-waits',
+      severity: WARNING,
+      cause: `waits to become a manager${why ?? ', and has no vote yet'}`,
+      hints: [help],
+      patienceMs: why === undefined ? promotionMs : 0,
+    }),
+  ];
+}
+
+function judgeClashes(view: ReadTx): Symptom[] {
+  return nodeClashes(view, gatewayClaims(view)).map(({ node, claim, cause, remedy }) =>
+    symptom(`${clashKind}/${claim.subnet}`, ofNode(node), {
+      kind: clashKind,
+      severity: WARNING,
+      cause,
+      hints: [hint(remedy)],
+      patienceMs: 0,
+    }),
+  );
+}
+
 export function judgeNodes(view: ReadTx, voters: readonly Voter[], nowMs: number): Symptom[] {
   const nodes = view.node.all().filter((node) => !isStillDockers(view, node));
   const unreachable = new Set(voters.flatMap((one) => (one.reachable ? [] : one.nodeId)));
@@ -181,6 +222,7 @@ export function judgeNodes(view: ReadTx, voters: readonly Voter[], nowMs: number
     .flatMap((node) => [
       ...conditionsOf(node, isUsed).flatMap((one) => judgeCondition(node, one, unready)),
       ...judgeCertificate(node, nowMs),
+      ...judgePromotion(view, node, voters),
     ]);
-  return [...presence, ...judgeMajority(voters), ...others];
+  return [...presence, ...judgeMajority(voters), ...others, ...judgeClashes(view)];
 }

@@ -1101,6 +1101,20 @@ export declare function createDownloadVolumeRequest(init?: Partial<DownloadVolum
 export declare function readDownloadVolumeRequest(reader: Reader, end: number): DownloadVolumeRequest;
 export declare function writeDownloadVolumeRequest(message: DownloadVolumeRequest, writer: Writer): Writer;
 
+export interface WithdrawRequest {
+}
+export declare const WithdrawRequest: MessageType<WithdrawRequest>;
+export declare function createWithdrawRequest(init?: Partial<WithdrawRequest>): WithdrawRequest;
+export declare function readWithdrawRequest(reader: Reader, end: number): WithdrawRequest;
+export declare function writeWithdrawRequest(message: WithdrawRequest, writer: Writer): Writer;
+
+export interface WithdrawResponse {
+}
+export declare const WithdrawResponse: MessageType<WithdrawResponse>;
+export declare function createWithdrawResponse(init?: Partial<WithdrawResponse>): WithdrawResponse;
+export declare function readWithdrawResponse(reader: Reader, end: number): WithdrawResponse;
+export declare function writeWithdrawResponse(message: WithdrawResponse, writer: Writer): Writer;
+
 export interface WatchTablesRequest {
   /** Public WireGuard key of the node, base64; empty if the node cannot encrypt. */
   readonly wireguardKey: string;
@@ -1763,6 +1777,13 @@ export declare const VolumesService: {
   readonly name: 'shoal.v1.Volumes';
   readonly methods: {
     readonly findNeeded: Method<VolumeNames, VolumeNames, false, false>;
+  };
+};
+
+export declare const JoinsService: {
+  readonly name: 'shoal.v1.Joins';
+  readonly methods: {
+    readonly withdraw: Method<WithdrawRequest, WithdrawResponse, false, false>;
   };
 };
 

@@ -3294,6 +3294,44 @@ export function readDownloadVolumeRequest(r, end) {
 }
 export const DownloadVolumeRequest = messageType('shoal.v1.DownloadVolumeRequest', createDownloadVolumeRequest, writeDownloadVolumeRequest, readDownloadVolumeRequest);
 
+export function createWithdrawRequest(init) {
+  return { ...init };
+}
+export function writeWithdrawRequest(m, w) {
+  return w;
+}
+export function readWithdrawRequest(r, end) {
+  const m = createWithdrawRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const WithdrawRequest = messageType('shoal.v1.WithdrawRequest', createWithdrawRequest, writeWithdrawRequest, readWithdrawRequest);
+
+export function createWithdrawResponse(init) {
+  return { ...init };
+}
+export function writeWithdrawResponse(m, w) {
+  return w;
+}
+export function readWithdrawResponse(r, end) {
+  const m = createWithdrawResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const WithdrawResponse = messageType('shoal.v1.WithdrawResponse', createWithdrawResponse, writeWithdrawResponse, readWithdrawResponse);
+
 export function createWatchTablesRequest(init) {
   return { wireguardKey: '', underlayMtu: 0, lacks: emptyList, known: emptyList, digests: emptyMap, ...init };
 }
@@ -5464,6 +5502,20 @@ export const VolumesService = {
       path: '/shoal.v1.Volumes/FindNeeded',
       request: VolumeNames,
       response: VolumeNames,
+      requestStream: false,
+      responseStream: false,
+      roles: ["worker","manager"],
+    },
+  },
+};
+
+export const JoinsService = {
+  name: 'shoal.v1.Joins',
+  methods: {
+    withdraw: {
+      path: '/shoal.v1.Joins/Withdraw',
+      request: WithdrawRequest,
+      response: WithdrawResponse,
       requestStream: false,
       responseStream: false,
       roles: ["worker","manager"],

@@ -37,100 +37,6 @@ export declare const VolumeOperationPhase: {
 };
 export type VolumeOperationPhase = (typeof VolumeOperationPhase)[keyof typeof VolumeOperationPhase];
 
-export declare const NodeSpecMembership: {
-  readonly PENDING: 0;
-  readonly ACCEPTED: 1;
-};
-export type NodeSpecMembership = (typeof NodeSpecMembership)[keyof typeof NodeSpecMembership];
-
-export declare const NodeSpecAvailability: {
-  readonly ACTIVE: 0;
-  readonly PAUSE: 1;
-  readonly DRAIN: 2;
-};
-export type NodeSpecAvailability = (typeof NodeSpecAvailability)[keyof typeof NodeSpecAvailability];
-
-export declare const ContainerSpecIsolation: {
-  readonly ISOLATION_DEFAULT: 0;
-  readonly ISOLATION_PROCESS: 1;
-  readonly ISOLATION_HYPERV: 2;
-};
-export type ContainerSpecIsolation = (typeof ContainerSpecIsolation)[keyof typeof ContainerSpecIsolation];
-
-export declare const EndpointSpecResolutionMode: {
-  readonly VIP: 0;
-  readonly DNSRR: 1;
-};
-export type EndpointSpecResolutionMode = (typeof EndpointSpecResolutionMode)[keyof typeof EndpointSpecResolutionMode];
-
-export declare const VolumeSpecVolumeAvailability: {
-  readonly ACTIVE: 0;
-  readonly PAUSE: 1;
-  readonly DRAIN: 2;
-};
-export type VolumeSpecVolumeAvailability = (typeof VolumeSpecVolumeAvailability)[keyof typeof VolumeSpecVolumeAvailability];
-
-export declare const MountType: {
-  readonly BIND: 0;
-  readonly VOLUME: 1;
-  readonly TMPFS: 2;
-  readonly NPIPE: 3;
-  readonly CLUSTER: 4;
-  readonly IMAGE: 1000;
-};
-export type MountType = (typeof MountType)[keyof typeof MountType];
-
-export declare const MountConsistency: {
-  readonly DEFAULT: 0;
-  readonly CONSISTENT: 1;
-  readonly CACHED: 2;
-  readonly DELEGATED: 3;
-};
-export type MountConsistency = (typeof MountConsistency)[keyof typeof MountConsistency];
-
-export declare const MountBindOptionsPropagation: {
-  readonly RPRIVATE: 0;
-  readonly PRIVATE: 1;
-  readonly RSHARED: 2;
-  readonly SHARED: 3;
-  readonly RSLAVE: 4;
-  readonly SLAVE: 5;
-};
-export type MountBindOptionsPropagation = (typeof MountBindOptionsPropagation)[keyof typeof MountBindOptionsPropagation];
-
-export declare const RestartPolicyRestartCondition: {
-  readonly NONE: 0;
-  readonly ON_FAILURE: 1;
-  readonly ANY: 2;
-};
-export type RestartPolicyRestartCondition = (typeof RestartPolicyRestartCondition)[keyof typeof RestartPolicyRestartCondition];
-
-export declare const UpdateConfigFailureAction: {
-  readonly PAUSE: 0;
-  readonly CONTINUE: 1;
-  readonly ROLLBACK: 2;
-};
-export type UpdateConfigFailureAction = (typeof UpdateConfigFailureAction)[keyof typeof UpdateConfigFailureAction];
-
-export declare const UpdateConfigUpdateOrder: {
-  readonly STOP_FIRST: 0;
-  readonly START_FIRST: 1;
-};
-export type UpdateConfigUpdateOrder = (typeof UpdateConfigUpdateOrder)[keyof typeof UpdateConfigUpdateOrder];
-
-export declare const PrivilegesSeccompOptsSeccompMode: {
-  readonly DEFAULT: 0;
-  readonly UNCONFINED: 1;
-  readonly CUSTOM: 2;
-};
-export type PrivilegesSeccompOptsSeccompMode = (typeof PrivilegesSeccompOptsSeccompMode)[keyof typeof PrivilegesSeccompOptsSeccompMode];
-
-export declare const PrivilegesAppArmorOptsAppArmorMode: {
-  readonly DEFAULT: 0;
-  readonly DISABLED: 1;
-};
-export type PrivilegesAppArmorOptsAppArmorMode = (typeof PrivilegesAppArmorOptsAppArmorMode)[keyof typeof PrivilegesAppArmorOptsAppArmorMode];
-
 export declare const LogStream: {
   readonly LOG_STREAM_UNKNOWN: 0;
   readonly LOG_STREAM_STDOUT: 1;
@@ -255,6 +161,100 @@ export declare const WatchActionKind: {
   readonly WATCH_ACTION_REMOVE: 4;
 };
 export type WatchActionKind = (typeof WatchActionKind)[keyof typeof WatchActionKind];
+
+export declare const NodeSpecMembership: {
+  readonly PENDING: 0;
+  readonly ACCEPTED: 1;
+};
+export type NodeSpecMembership = (typeof NodeSpecMembership)[keyof typeof NodeSpecMembership];
+
+export declare const NodeSpecAvailability: {
+  readonly ACTIVE: 0;
+  readonly PAUSE: 1;
+  readonly DRAIN: 2;
+};
+export type NodeSpecAvailability = (typeof NodeSpecAvailability)[keyof typeof NodeSpecAvailability];
+
+export declare const ContainerSpecIsolation: {
+  readonly ISOLATION_DEFAULT: 0;
+  readonly ISOLATION_PROCESS: 1;
+  readonly ISOLATION_HYPERV: 2;
+};
+export type ContainerSpecIsolation = (typeof ContainerSpecIsolation)[keyof typeof ContainerSpecIsolation];
+
+export declare const EndpointSpecResolutionMode: {
+  readonly VIP: 0;
+  readonly DNSRR: 1;
+};
+export type EndpointSpecResolutionMode = (typeof EndpointSpecResolutionMode)[keyof typeof EndpointSpecResolutionMode];
+
+export declare const VolumeSpecVolumeAvailability: {
+  readonly ACTIVE: 0;
+  readonly PAUSE: 1;
+  readonly DRAIN: 2;
+};
+export type VolumeSpecVolumeAvailability = (typeof VolumeSpecVolumeAvailability)[keyof typeof VolumeSpecVolumeAvailability];
+
+export declare const MountType: {
+  readonly BIND: 0;
+  readonly VOLUME: 1;
+  readonly TMPFS: 2;
+  readonly NPIPE: 3;
+  readonly CLUSTER: 4;
+  readonly IMAGE: 1000;
+};
+export type MountType = (typeof MountType)[keyof typeof MountType];
+
+export declare const MountConsistency: {
+  readonly DEFAULT: 0;
+  readonly CONSISTENT: 1;
+  readonly CACHED: 2;
+  readonly DELEGATED: 3;
+};
+export type MountConsistency = (typeof MountConsistency)[keyof typeof MountConsistency];
+
+export declare const MountBindOptionsPropagation: {
+  readonly RPRIVATE: 0;
+  readonly PRIVATE: 1;
+  readonly RSHARED: 2;
+  readonly SHARED: 3;
+  readonly RSLAVE: 4;
+  readonly SLAVE: 5;
+};
+export type MountBindOptionsPropagation = (typeof MountBindOptionsPropagation)[keyof typeof MountBindOptionsPropagation];
+
+export declare const RestartPolicyRestartCondition: {
+  readonly NONE: 0;
+  readonly ON_FAILURE: 1;
+  readonly ANY: 2;
+};
+export type RestartPolicyRestartCondition = (typeof RestartPolicyRestartCondition)[keyof typeof RestartPolicyRestartCondition];
+
+export declare const UpdateConfigFailureAction: {
+  readonly PAUSE: 0;
+  readonly CONTINUE: 1;
+  readonly ROLLBACK: 2;
+};
+export type UpdateConfigFailureAction = (typeof UpdateConfigFailureAction)[keyof typeof UpdateConfigFailureAction];
+
+export declare const UpdateConfigUpdateOrder: {
+  readonly STOP_FIRST: 0;
+  readonly START_FIRST: 1;
+};
+export type UpdateConfigUpdateOrder = (typeof UpdateConfigUpdateOrder)[keyof typeof UpdateConfigUpdateOrder];
+
+export declare const PrivilegesSeccompOptsSeccompMode: {
+  readonly DEFAULT: 0;
+  readonly UNCONFINED: 1;
+  readonly CUSTOM: 2;
+};
+export type PrivilegesSeccompOptsSeccompMode = (typeof PrivilegesSeccompOptsSeccompMode)[keyof typeof PrivilegesSeccompOptsSeccompMode];
+
+export declare const PrivilegesAppArmorOptsAppArmorMode: {
+  readonly DEFAULT: 0;
+  readonly DISABLED: 1;
+};
+export type PrivilegesAppArmorOptsAppArmorMode = (typeof PrivilegesAppArmorOptsAppArmorMode)[keyof typeof PrivilegesAppArmorOptsAppArmorMode];
 
 export declare const OneOffVolumes: {
   readonly READ_ONLY: 0;
@@ -1172,6 +1172,10 @@ export interface IssueNodeCertificateRequest {
   readonly token: string;
   /** Only for joining. */
   readonly availability: NodeSpecAvailability;
+  /** Shoal only, for joining. As `host_networks` of the node's description. */
+  readonly hostNetworks: readonly string[];
+  /** Shoal only, for joining. What the caller would send to join the Raft group, without an address. Absent before version 0.5.0. */
+  readonly abilities: JoinRequest | undefined;
 }
 export declare const IssueNodeCertificateRequest: MessageType<IssueNodeCertificateRequest>;
 export declare function createIssueNodeCertificateRequest(init?: Partial<IssueNodeCertificateRequest>): IssueNodeCertificateRequest;
@@ -1181,6 +1185,8 @@ export declare function writeIssueNodeCertificateRequest(message: IssueNodeCerti
 export interface IssueNodeCertificateResponse {
   readonly nodeId: string;
   readonly nodeMembership: NodeSpecMembership;
+  /** Shoal only. Sentences for the user who joins the node. */
+  readonly warnings: readonly string[];
 }
 export declare const IssueNodeCertificateResponse: MessageType<IssueNodeCertificateResponse>;
 export declare function createIssueNodeCertificateResponse(init?: Partial<IssueNodeCertificateResponse>): IssueNodeCertificateResponse;
@@ -1204,6 +1210,776 @@ export declare const NodeCertificateStatusResponse: MessageType<NodeCertificateS
 export declare function createNodeCertificateStatusResponse(init?: Partial<NodeCertificateStatusResponse>): NodeCertificateStatusResponse;
 export declare function readNodeCertificateStatusResponse(reader: Reader, end: number): NodeCertificateStatusResponse;
 export declare function writeNodeCertificateStatusResponse(message: NodeCertificateStatusResponse, writer: Writer): Writer;
+
+export interface ProcessRaftMessageRequest {
+  readonly message: Message | undefined;
+}
+export declare const ProcessRaftMessageRequest: MessageType<ProcessRaftMessageRequest>;
+export declare function createProcessRaftMessageRequest(init?: Partial<ProcessRaftMessageRequest>): ProcessRaftMessageRequest;
+export declare function readProcessRaftMessageRequest(reader: Reader, end: number): ProcessRaftMessageRequest;
+export declare function writeProcessRaftMessageRequest(message: ProcessRaftMessageRequest, writer: Writer): Writer;
+
+export interface ProcessRaftMessageResponse {
+}
+export declare const ProcessRaftMessageResponse: MessageType<ProcessRaftMessageResponse>;
+export declare function createProcessRaftMessageResponse(init?: Partial<ProcessRaftMessageResponse>): ProcessRaftMessageResponse;
+export declare function readProcessRaftMessageResponse(reader: Reader, end: number): ProcessRaftMessageResponse;
+export declare function writeProcessRaftMessageResponse(message: ProcessRaftMessageResponse, writer: Writer): Writer;
+
+export interface StreamRaftMessageRequest {
+  readonly message: Message | undefined;
+}
+export declare const StreamRaftMessageRequest: MessageType<StreamRaftMessageRequest>;
+export declare function createStreamRaftMessageRequest(init?: Partial<StreamRaftMessageRequest>): StreamRaftMessageRequest;
+export declare function readStreamRaftMessageRequest(reader: Reader, end: number): StreamRaftMessageRequest;
+export declare function writeStreamRaftMessageRequest(message: StreamRaftMessageRequest, writer: Writer): Writer;
+
+export interface StreamRaftMessageResponse {
+}
+export declare const StreamRaftMessageResponse: MessageType<StreamRaftMessageResponse>;
+export declare function createStreamRaftMessageResponse(init?: Partial<StreamRaftMessageResponse>): StreamRaftMessageResponse;
+export declare function readStreamRaftMessageResponse(reader: Reader, end: number): StreamRaftMessageResponse;
+export declare function writeStreamRaftMessageResponse(message: StreamRaftMessageResponse, writer: Writer): Writer;
+
+export interface ResolveAddressRequest {
+  readonly raftId: number;
+}
+export declare const ResolveAddressRequest: MessageType<ResolveAddressRequest>;
+export declare function createResolveAddressRequest(init?: Partial<ResolveAddressRequest>): ResolveAddressRequest;
+export declare function readResolveAddressRequest(reader: Reader, end: number): ResolveAddressRequest;
+export declare function writeResolveAddressRequest(message: ResolveAddressRequest, writer: Writer): Writer;
+
+export interface ResolveAddressResponse {
+  /** host:port */
+  readonly addr: string;
+}
+export declare const ResolveAddressResponse: MessageType<ResolveAddressResponse>;
+export declare function createResolveAddressResponse(init?: Partial<ResolveAddressResponse>): ResolveAddressResponse;
+export declare function readResolveAddressResponse(reader: Reader, end: number): ResolveAddressResponse;
+export declare function writeResolveAddressResponse(message: ResolveAddressResponse, writer: Writer): Writer;
+
+export interface JoinRequest {
+  /** host:port at which other members reach the caller. An unspecified IP address (0.0.0.0, ::) is replaced by the one that the connection comes from. */
+  readonly addr: string;
+  /** Shoal only. Whether the caller enforces the cluster's policy for host access when it leads. */
+  readonly hostAccess: boolean;
+  /** Shoal only. Whether the caller leaves the held services of a takeover stopped when it leads. */
+  readonly knowsHolds: boolean;
+  /** Shoal only. Whether the caller heeds `secret_env`, `http_checks` and `runtimes` of nodes when it leads. */
+  readonly knowsSecretEnv: boolean;
+  /** Shoal only. Whether the caller takes the nodes' blocks from the subnet of the ingress network when it leads. */
+  readonly knowsGatewayRange: boolean;
+}
+export declare const JoinRequest: MessageType<JoinRequest>;
+export declare function createJoinRequest(init?: Partial<JoinRequest>): JoinRequest;
+export declare function readJoinRequest(reader: Reader, end: number): JoinRequest;
+export declare function writeJoinRequest(message: JoinRequest, writer: Writer): Writer;
+
+/** What the new member needs to start. */
+export interface JoinResponse {
+  /** The caller's new Raft id. */
+  readonly raftId: number;
+  /** All members, including the caller. */
+  readonly members: readonly RaftMember[];
+  /** Raft ids of former members, which are never reused. */
+  readonly removedMembers: readonly number[];
+}
+export declare const JoinResponse: MessageType<JoinResponse>;
+export declare function createJoinResponse(init?: Partial<JoinResponse>): JoinResponse;
+export declare function readJoinResponse(reader: Reader, end: number): JoinResponse;
+export declare function writeJoinResponse(message: JoinResponse, writer: Writer): Writer;
+
+export interface LeaveRequest {
+  /** The member to remove; only its Raft id is used. */
+  readonly node: RaftMember | undefined;
+}
+export declare const LeaveRequest: MessageType<LeaveRequest>;
+export declare function createLeaveRequest(init?: Partial<LeaveRequest>): LeaveRequest;
+export declare function readLeaveRequest(reader: Reader, end: number): LeaveRequest;
+export declare function writeLeaveRequest(message: LeaveRequest, writer: Writer): Writer;
+
+export interface LeaveResponse {
+}
+export declare const LeaveResponse: MessageType<LeaveResponse>;
+export declare function createLeaveResponse(init?: Partial<LeaveResponse>): LeaveResponse;
+export declare function readLeaveResponse(reader: Reader, end: number): LeaveResponse;
+export declare function writeLeaveResponse(message: LeaveResponse, writer: Writer): Writer;
+
+/** The source of a log message. Fields that do not apply are empty. */
+export interface LogContext {
+  readonly serviceId: string;
+  readonly nodeId: string;
+  readonly taskId: string;
+}
+export declare const LogContext: MessageType<LogContext>;
+export declare function createLogContext(init?: Partial<LogContext>): LogContext;
+export declare function readLogContext(reader: Reader, end: number): LogContext;
+export declare function writeLogContext(message: LogContext, writer: Writer): Writer;
+
+/** One detail of a log message, as the log driver recorded it. */
+export interface LogAttr {
+  readonly key: string;
+  readonly value: string;
+}
+export declare const LogAttr: MessageType<LogAttr>;
+export declare function createLogAttr(init?: Partial<LogAttr>): LogAttr;
+export declare function readLogAttr(reader: Reader, end: number): LogAttr;
+export declare function writeLogAttr(message: LogAttr, writer: Writer): Writer;
+
+/** A manager as a member of the Raft group. */
+export interface RaftMember {
+  /** Its number in the group. Numbers are never reused, not even for the same node. */
+  readonly raftId: number;
+  readonly nodeId: string;
+  /** HOST:PORT of its manager port. */
+  readonly addr: string;
+  readonly status: RaftMemberStatus | undefined;
+}
+export declare const RaftMember: MessageType<RaftMember>;
+export declare function createRaftMember(init?: Partial<RaftMember>): RaftMember;
+export declare function readRaftMember(reader: Reader, end: number): RaftMember;
+export declare function writeRaftMember(message: RaftMember, writer: Writer): Writer;
+
+/** The version of an object, which increases with each change of the object. */
+export interface Version {
+  readonly index: number;
+}
+export declare const Version: MessageType<Version>;
+export declare function createVersion(init?: Partial<Version>): Version;
+export declare function readVersion(reader: Reader, end: number): Version;
+export declare function writeVersion(message: Version, writer: Writer): Writer;
+
+/** An additional key for finding an object. */
+export interface IndexEntry {
+  readonly key: string;
+  readonly val: string;
+}
+export declare const IndexEntry: MessageType<IndexEntry>;
+export declare function createIndexEntry(init?: Partial<IndexEntry>): IndexEntry;
+export declare function readIndexEntry(reader: Reader, end: number): IndexEntry;
+export declare function writeIndexEntry(message: IndexEntry, writer: Writer): Writer;
+
+/** The name and labels that a user gives to an object. */
+export interface Annotations {
+  /** Unique among the objects of the same kind, ignoring case. */
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly indices: readonly IndexEntry[];
+}
+export declare const Annotations: MessageType<Annotations>;
+export declare function createAnnotations(init?: Partial<Annotations>): Annotations;
+export declare function readAnnotations(reader: Reader, end: number): Annotations;
+export declare function writeAnnotations(message: Annotations, writer: Writer): Writer;
+
+/** A resource that is counted by name, such as a GPU by its UUID. */
+export interface NamedGenericResource {
+  readonly kind: string;
+  readonly value: string;
+}
+export declare const NamedGenericResource: MessageType<NamedGenericResource>;
+export declare function createNamedGenericResource(init?: Partial<NamedGenericResource>): NamedGenericResource;
+export declare function readNamedGenericResource(reader: Reader, end: number): NamedGenericResource;
+export declare function writeNamedGenericResource(message: NamedGenericResource, writer: Writer): Writer;
+
+/** An amount of a resource without names. */
+export interface DiscreteGenericResource {
+  readonly kind: string;
+  readonly value: number;
+}
+export declare const DiscreteGenericResource: MessageType<DiscreteGenericResource>;
+export declare function createDiscreteGenericResource(init?: Partial<DiscreteGenericResource>): DiscreteGenericResource;
+export declare function readDiscreteGenericResource(reader: Reader, end: number): DiscreteGenericResource;
+export declare function writeDiscreteGenericResource(message: DiscreteGenericResource, writer: Writer): Writer;
+
+/** A resource of a node besides CPU and memory, which tasks can reserve. */
+export interface GenericResource {
+  readonly namedResourceSpec: NamedGenericResource | undefined;
+  readonly discreteResourceSpec: DiscreteGenericResource | undefined;
+}
+export declare const GenericResource: MessageType<GenericResource>;
+export declare function createGenericResource(init?: Partial<GenericResource>): GenericResource;
+export declare function readGenericResource(reader: Reader, end: number): GenericResource;
+export declare function writeGenericResource(message: GenericResource, writer: Writer): Writer;
+
+/** An amount of resources that a node has, or that a task reserves or may use. */
+export interface Resources {
+  /** Billionths of a CPU. */
+  readonly nanoCpus: number;
+  readonly memoryBytes: number;
+  readonly generic: readonly GenericResource[];
+}
+export declare const Resources: MessageType<Resources>;
+export declare function createResources(init?: Partial<Resources>): Resources;
+export declare function readResources(reader: Reader, end: number): Resources;
+export declare function writeResources(message: Resources, writer: Writer): Writer;
+
+/** Architecture and operating system, as the node's kernel or an image names them. */
+export interface Platform {
+  readonly architecture: string;
+  readonly os: string;
+}
+export declare const Platform: MessageType<Platform>;
+export declare function createPlatform(init?: Partial<Platform>): Platform;
+export declare function readPlatform(reader: Reader, end: number): Platform;
+export declare function writePlatform(message: Platform, writer: Writer): Writer;
+
+/** A driver that a node supports. */
+export interface PluginDescription {
+  /** The kind of driver: Volume, Network, Log, or CSI's name for cluster volumes. */
+  readonly type: string;
+  readonly name: string;
+}
+export declare const PluginDescription: MessageType<PluginDescription>;
+export declare function createPluginDescription(init?: Partial<PluginDescription>): PluginDescription;
+export declare function readPluginDescription(reader: Reader, end: number): PluginDescription;
+export declare function writePluginDescription(message: PluginDescription, writer: Writer): Writer;
+
+/** The daemon that runs the node's containers. */
+export interface EngineDescription {
+  readonly engineVersion: string;
+  /** From the daemon's configuration on the node; read-only in the cluster. */
+  readonly labels: Readonly<Record<string, string>>;
+  readonly plugins: readonly PluginDescription[];
+}
+export declare const EngineDescription: MessageType<EngineDescription>;
+export declare function createEngineDescription(init?: Partial<EngineDescription>): EngineDescription;
+export declare function readEngineDescription(reader: Reader, end: number): EngineDescription;
+export declare function writeEngineDescription(message: EngineDescription, writer: Writer): Writer;
+
+/** The data that a node sends about itself when it begins a session. */
+export interface NodeDescription {
+  readonly hostname: string;
+  readonly platform: Platform | undefined;
+  readonly resources: Resources | undefined;
+  readonly engine: EngineDescription | undefined;
+  readonly tlsInfo: NodeTLSInfo | undefined;
+  /** Whether the node only allows algorithms of FIPS 140. */
+  readonly fips: boolean;
+  /** The node in the view of its CSI plugins. */
+  readonly csiInfo: readonly NodeCSIInfo[];
+  /** Features for containers that the node's kernel or machine lacks, as readable sentences. */
+  readonly lacks: readonly string[];
+  /** The address where the node's tunnels end; empty for the address in its status. */
+  readonly dataPathAddress: string;
+  /** Whether its containers also have IPv6 addresses on the gateway network. */
+  readonly gatewayIpv6: boolean;
+  /** Whether the node configures its networks from the managers' tables. A Docker Engine does not: it can run tasks, but none on overlay networks. */
+  readonly networkTables: boolean;
+  /** Whether the node can mount images into containers. */
+  readonly imageMounts: boolean;
+  /** The node's named volumes, oldest first. Very many are cut off, see `reportedVolumesBytesMax`. */
+  readonly volumes: readonly NodeVolume[];
+  /** Whether the node sends its images to other nodes and copies theirs. */
+  readonly copiesImages: boolean;
+  /** Whether the node gives tasks privileges, devices and host namespaces and, as a manager, enforces the cluster's policy for them. */
+  readonly hostAccess: boolean;
+  /** The named volumes that users have removed most recently. `created_at` is the time of removal. */
+  readonly removedVolumes: readonly NodeVolume[];
+  /** Whether `volumes` is cut off, or could not be read. */
+  readonly hasUnlistedVolumes: boolean;
+  /** What is wrong on the node now. `lacks` repeats the messages for managers of version 0.2.0. */
+  readonly conditions: readonly NodeCondition[];
+  /** 1 or 2; only version 1 has a swappiness for each container. Zero for Docker Engines, and for nodes before version 0.3.0, which never set the swappiness of a task. */
+  readonly cgroupVersion: number;
+  /** Absent for Docker Engines and for nodes before version 0.3.0, which know no routes. */
+  readonly edge: EdgeSupport | undefined;
+  /** Absent for Docker Engines and for nodes before version 0.3.0, which cannot move volumes. */
+  readonly volumeSupport: VolumeSupport | undefined;
+  /** Lasts until the machine reboots, and tells it from its clones. Empty for Docker Engines and for nodes before version 0.4.0. */
+  readonly bootId: string;
+  /** Whether the node sets variables from secrets (label `shoal.secret-env`). */
+  readonly secretEnv: boolean;
+  /** Whether the node makes health checks by HTTP (label `shoal.health-http`). */
+  readonly httpChecks: boolean;
+  /** Whether the node runs the tasks of `service run` and `service debug`. */
+  readonly oneOffTasks: boolean;
+  /** Empty for Docker Engines and for nodes before version 0.4.0, which ignore `shoal.runtime`. */
+  readonly runtimes: readonly NodeRuntime[];
+  /** Whether cosign is missing, which verifies signed images. */
+  readonly lacksCosign: boolean;
+  /** The IPv4 networks (CIDR) of the machine's addresses, routes and name servers, apart from those of the swarm. See `hostNetworksMax`. */
+  readonly hostNetworks: readonly string[];
+  /** Whether the node reports `host_networks`, and routes only the nodes' blocks of the gateway range. */
+  readonly knowsGatewayRange: boolean;
+}
+export declare const NodeDescription: MessageType<NodeDescription>;
+export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
+export declare function readNodeDescription(reader: Reader, end: number): NodeDescription;
+export declare function writeNodeDescription(message: NodeDescription, writer: Writer): Writer;
+
+/** A program that runs containers on a node, such as runc. */
+export interface NodeRuntime {
+  readonly name: string;
+  /** Whether it runs the containers that name no runtime. */
+  readonly isDefault: boolean;
+  /** Why it runs no container on this node; empty if it works. */
+  readonly problem: string;
+  /** Whether it runs WebAssembly modules. */
+  readonly runsWasm: boolean;
+}
+export declare const NodeRuntime: MessageType<NodeRuntime>;
+export declare function createNodeRuntime(init?: Partial<NodeRuntime>): NodeRuntime;
+export declare function readNodeRuntime(reader: Reader, end: number): NodeRuntime;
+export declare function writeNodeRuntime(message: NodeRuntime, writer: Writer): Writer;
+
+/** Shoal only. What a node has to move and back up volumes. */
+export interface VolumeSupport {
+  /** Empty if the program is not installed, or has not worked yet. */
+  readonly rsyncVersion: string;
+  readonly resticVersion: string;
+  /** The operations for which the node has a fence or a copy. */
+  readonly operationIds: readonly string[];
+  /** Why an installed program has no version; otherwise empty. */
+  readonly rsyncError: string;
+  readonly resticError: string;
+}
+export declare const VolumeSupport: MessageType<VolumeSupport>;
+export declare function createVolumeSupport(init?: Partial<VolumeSupport>): VolumeSupport;
+export declare function readVolumeSupport(reader: Reader, end: number): VolumeSupport;
+export declare function writeVolumeSupport(message: VolumeSupport, writer: Writer): Writer;
+
+/** Shoal only. Whether a node can serve routes. */
+export interface EdgeSupport {
+  /** Empty if HAProxy is not installed. */
+  readonly haproxyVersion: string;
+}
+export declare const EdgeSupport: MessageType<EdgeSupport>;
+export declare function createEdgeSupport(init?: Partial<EdgeSupport>): EdgeSupport;
+export declare function readEdgeSupport(reader: Reader, end: number): EdgeSupport;
+export declare function writeEdgeSupport(message: EdgeSupport, writer: Writer): Writer;
+
+/** A named volume on one node, without its options, which may contain a password. */
+export interface NodeVolume {
+  readonly name: string;
+  /** Empty for `local`. */
+  readonly driver: string;
+  /** Whether the data exists only on this node. False for a network share or memory. */
+  readonly nodeBound: boolean;
+  readonly createdAt: Timestamp | undefined;
+  /** Whether it has driver options, which can name any directory or device of the node. */
+  readonly hasOptions: boolean;
+  /** A short hash of these options; empty from older nodes. */
+  readonly optionsDigest: string;
+  /** The node cannot read the volume's record, so its options are not known. */
+  readonly isDamaged: boolean;
+  /** See `TrackedVolume`. Empty for other volumes, and for copies that are set aside. */
+  readonly trackedId: string;
+  readonly generation: number;
+  /** For a copy that is set aside: `moved`, `outdated` or `replaced`. */
+  readonly setAside: string;
+  /** The milliseconds of `created_at`, which has whole seconds. 0 if they are not known. */
+  readonly createdMs: number;
+}
+export declare const NodeVolume: MessageType<NodeVolume>;
+export declare function createNodeVolume(init?: Partial<NodeVolume>): NodeVolume;
+export declare function readNodeVolume(reader: Reader, end: number): NodeVolume;
+export declare function writeNodeVolume(message: NodeVolume, writer: Writer): Writer;
+
+/** A problem of a node that an operator should know of. It ends when its cause does. */
+export interface NodeCondition {
+  /** For programs, such as `disk-full`. Readers accept types that they do not know. */
+  readonly type: string;
+  /** A few words for a table, such as `disk full: /var/lib/shoal`. */
+  readonly summary: string;
+  /** What is wrong, what follows from it and what to do. */
+  readonly message: string;
+  /** Whether the node takes no new tasks meanwhile. Its running tasks stay. */
+  readonly refusesTasks: boolean;
+}
+export declare const NodeCondition: MessageType<NodeCondition>;
+export declare function createNodeCondition(init?: Partial<NodeCondition>): NodeCondition;
+export declare function readNodeCondition(reader: Reader, end: number): NodeCondition;
+export declare function writeNodeCondition(message: NodeCondition, writer: Writer): Writer;
+
+/** The issuer of a node's certificate, which tells whether a root rotation has reached the node. */
+export interface NodeTLSInfo {
+  /** The root certificates that the node trusts, PEM. */
+  readonly trustRoot: Uint8Array;
+  /** Subject of its certificate's issuer, DER. */
+  readonly certIssuerSubject: Uint8Array;
+  /** Public key of its certificate's issuer, DER. */
+  readonly certIssuerPublicKey: Uint8Array;
+}
+export declare const NodeTLSInfo: MessageType<NodeTLSInfo>;
+export declare function createNodeTLSInfo(init?: Partial<NodeTLSInfo>): NodeTLSInfo;
+export declare function readNodeTLSInfo(reader: Reader, end: number): NodeTLSInfo;
+export declare function writeNodeTLSInfo(message: NodeTLSInfo, writer: Writer): Writer;
+
+/** A node in the view of one CSI plugin. */
+export interface NodeCSIInfo {
+  readonly pluginName: string;
+  /** The plugin's id for the node, which may differ from the id in the cluster. */
+  readonly nodeId: string;
+  /** 0 = as many as the plugin supports. */
+  readonly maxVolumesPerNode: number;
+  readonly accessibleTopology: Topology | undefined;
+}
+export declare const NodeCSIInfo: MessageType<NodeCSIInfo>;
+export declare function createNodeCSIInfo(init?: Partial<NodeCSIInfo>): NodeCSIInfo;
+export declare function readNodeCSIInfo(reader: Reader, end: number): NodeCSIInfo;
+export declare function writeNodeCSIInfo(message: NodeCSIInfo, writer: Writer): Writer;
+
+/** What the answering manager knows about a member of the Raft group. */
+export interface RaftMemberStatus {
+  readonly leader: boolean;
+  readonly reachability: RaftMemberStatusReachability;
+  /** The reason if the member is not reachable. */
+  readonly message: string;
+}
+export declare const RaftMemberStatus: MessageType<RaftMemberStatus>;
+export declare function createRaftMemberStatus(init?: Partial<RaftMemberStatus>): RaftMemberStatus;
+export declare function readRaftMemberStatus(reader: Reader, end: number): RaftMemberStatus;
+export declare function writeRaftMemberStatus(message: RaftMemberStatus, writer: Writer): Writer;
+
+/** An image by its reference. */
+export interface Image {
+  readonly reference: string;
+}
+export declare const Image: MessageType<Image>;
+export declare function createImage(init?: Partial<Image>): Image;
+export declare function readImage(reader: Reader, end: number): Image;
+export declare function writeImage(message: Image, writer: Writer): Writer;
+
+/** The container of a task, as reported by its node. */
+export interface ContainerStatus {
+  readonly containerId: string;
+  /** Process id of the container's main process on the node; 0 if it does not run. */
+  readonly pid: number;
+  readonly exitCode: number;
+  /** Shoal only. If the task was created without a digest: that of its container's image. */
+  readonly imageDigest: string;
+  /** Shoal only. Where the container has anonymous volumes, which are removed with its task. */
+  readonly anonymousPaths: readonly string[];
+  /** Shoal only. The exit code 0 may stand for any other, as after a WebAssembly module. */
+  readonly isExitCodeUnknown: boolean;
+}
+export declare const ContainerStatus: MessageType<ContainerStatus>;
+export declare function createContainerStatus(init?: Partial<ContainerStatus>): ContainerStatus;
+export declare function readContainerStatus(reader: Reader, end: number): ContainerStatus;
+export declare function writeContainerStatus(message: ContainerStatus, writer: Writer): Writer;
+
+/** Ports that are published only on the task's node. */
+export interface PortStatus {
+  /** Includes the port numbers that the node chose. */
+  readonly ports: readonly PortConfig[];
+}
+export declare const PortStatus: MessageType<PortStatus>;
+export declare function createPortStatus(init?: Partial<PortStatus>): PortStatus;
+export declare function readPortStatus(reader: Reader, end: number): PortStatus;
+export declare function writePortStatus(message: PortStatus, writer: Writer): Writer;
+
+/** The reported status of a task. */
+export interface TaskStatus {
+  /** When the task reached the state, by the reporter's clock. */
+  readonly timestamp: Timestamp | undefined;
+  readonly state: TaskState;
+  /** A short description of the state, such as "started". */
+  readonly message: string;
+  /** Why the task failed, or why it has no node yet. */
+  readonly err: string;
+  readonly container: ContainerStatus | undefined;
+  readonly portStatus: PortStatus | undefined;
+  /** The node id of the manager that stored this status. */
+  readonly appliedBy: string;
+  /** When it stored the status, by its own clock. */
+  readonly appliedAt: Timestamp | undefined;
+  /** Shoal only. For a task with a monitor period: how long it had been RUNNING at this report, or when it ended, measured on its node. Absent if the node does not measure it. */
+  readonly ranFor: Duration | undefined;
+  /** Shoal only. For a NEW task: the network in which it waits for an address because all are in use. */
+  readonly fullNetworkId: string;
+}
+export declare const TaskStatus: MessageType<TaskStatus>;
+export declare function createTaskStatus(init?: Partial<TaskStatus>): TaskStatus;
+export declare function readTaskStatus(reader: Reader, end: number): TaskStatus;
+export declare function writeTaskStatus(message: TaskStatus, writer: Writer): Writer;
+
+/** The settings for attaching tasks to a network. */
+export interface NetworkAttachmentConfig {
+  /** Id or name of the network. */
+  readonly target: string;
+  /** Additional names in the network's DNS. */
+  readonly aliases: readonly string[];
+  /** Requested addresses; only for containers that users start by hand. */
+  readonly addresses: readonly string[];
+  readonly driverAttachmentOpts: Readonly<Record<string, string>>;
+}
+export declare const NetworkAttachmentConfig: MessageType<NetworkAttachmentConfig>;
+export declare function createNetworkAttachmentConfig(init?: Partial<NetworkAttachmentConfig>): NetworkAttachmentConfig;
+export declare function readNetworkAttachmentConfig(reader: Reader, end: number): NetworkAttachmentConfig;
+export declare function writeNetworkAttachmentConfig(message: NetworkAttachmentConfig, writer: Writer): Writer;
+
+/** An address pool of a network. */
+export interface IPAMConfig {
+  readonly family: IPAMConfigAddressFamily;
+  /** In CIDR form, like the range. */
+  readonly subnet: string;
+  /** The part of the subnet from which addresses are assigned; empty = the whole subnet. */
+  readonly range: string;
+  readonly gateway: string;
+  /** Addresses that are not assigned, by name. */
+  readonly reserved: Readonly<Record<string, string>>;
+}
+export declare const IPAMConfig: MessageType<IPAMConfig>;
+export declare function createIPAMConfig(init?: Partial<IPAMConfig>): IPAMConfig;
+export declare function readIPAMConfig(reader: Reader, end: number): IPAMConfig;
+export declare function writeIPAMConfig(message: IPAMConfig, writer: Writer): Writer;
+
+/** A port of a service that is accessible from outside. */
+export interface PortConfig {
+  readonly name: string;
+  readonly protocol: PortConfigProtocol;
+  /** The port in the container. */
+  readonly targetPort: number;
+  /** The port outside; 0 = chosen by the cluster (ingress) or by the node (host). */
+  readonly publishedPort: number;
+  readonly publishMode: PortConfigPublishMode;
+  /** Accept connections to this address of a node only; empty for all addresses. */
+  readonly hostIp: string;
+}
+export declare const PortConfig: MessageType<PortConfig>;
+export declare function createPortConfig(init?: Partial<PortConfig>): PortConfig;
+export declare function readPortConfig(reader: Reader, end: number): PortConfig;
+export declare function writePortConfig(message: PortConfig, writer: Writer): Writer;
+
+/** A driver with its options. An empty name means the default driver. */
+export interface Driver {
+  readonly name: string;
+  readonly options: Readonly<Record<string, string>>;
+}
+export declare const Driver: MessageType<Driver>;
+export declare function createDriver(init?: Partial<Driver>): Driver;
+export declare function readDriver(reader: Reader, end: number): Driver;
+export declare function writeDriver(message: Driver, writer: Writer): Writer;
+
+/** How a network's addresses are managed. */
+export interface IPAMOptions {
+  readonly driver: Driver | undefined;
+  readonly configs: readonly IPAMConfig[];
+}
+export declare const IPAMOptions: MessageType<IPAMOptions>;
+export declare function createIPAMOptions(init?: Partial<IPAMOptions>): IPAMOptions;
+export declare function readIPAMOptions(reader: Reader, end: number): IPAMOptions;
+export declare function writeIPAMOptions(message: IPAMOptions, writer: Writer): Writer;
+
+/** The address of a manager. */
+export interface Peer {
+  readonly nodeId: string;
+  readonly addr: string;
+}
+export declare const Peer: MessageType<Peer>;
+export declare function createPeer(init?: Partial<Peer>): Peer;
+export declare function readPeer(reader: Reader, end: number): Peer;
+export declare function writePeer(message: Peer, writer: Writer): Writer;
+
+/** The progress of issuing a certificate. */
+export interface IssuanceStatus {
+  readonly state: IssuanceStatusState;
+  /** Why the certificate was not issued. */
+  readonly err: string;
+}
+export declare const IssuanceStatus: MessageType<IssuanceStatus>;
+export declare function createIssuanceStatus(init?: Partial<IssuanceStatus>): IssuanceStatus;
+export declare function readIssuanceStatus(reader: Reader, end: number): IssuanceStatus;
+export declare function writeIssuanceStatus(message: IssuanceStatus, writer: Writer): Writer;
+
+/** A service that signs node certificates instead of the managers. */
+export interface ExternalCA {
+  readonly protocol: ExternalCACAProtocol;
+  readonly url: string;
+  readonly options: Readonly<Record<string, string>>;
+  /** The root for which this service signs, PEM; empty = the cluster's current root. */
+  readonly caCert: Uint8Array;
+}
+export declare const ExternalCA: MessageType<ExternalCA>;
+export declare function createExternalCA(init?: Partial<ExternalCA>): ExternalCA;
+export declare function readExternalCA(reader: Reader, end: number): ExternalCA;
+export declare function writeExternalCA(message: ExternalCA, writer: Writer): Writer;
+
+/** Spreads tasks evenly over the values of a label. */
+export interface SpreadOver {
+  /** `node.labels.NAME` or `engine.labels.NAME`. */
+  readonly spreadDescriptor: string;
+}
+export declare const SpreadOver: MessageType<SpreadOver>;
+export declare function createSpreadOver(init?: Partial<SpreadOver>): SpreadOver;
+export declare function readSpreadOver(reader: Reader, end: number): SpreadOver;
+export declare function writeSpreadOver(message: SpreadOver, writer: Writer): Writer;
+
+/** How to distribute tasks over the suitable nodes. */
+export interface PlacementPreference {
+  readonly spread: SpreadOver | undefined;
+}
+export declare const PlacementPreference: MessageType<PlacementPreference>;
+export declare function createPlacementPreference(init?: Partial<PlacementPreference>): PlacementPreference;
+export declare function readPlacementPreference(reader: Reader, end: number): PlacementPreference;
+export declare function writePlacementPreference(message: PlacementPreference, writer: Writer): Writer;
+
+/** The tokens with which new nodes join, one for each role. */
+export interface JoinTokens {
+  readonly worker: string;
+  readonly manager: string;
+}
+export declare const JoinTokens: MessageType<JoinTokens>;
+export declare function createJoinTokens(init?: Partial<JoinTokens>): JoinTokens;
+export declare function readJoinTokens(reader: Reader, end: number): JoinTokens;
+export declare function writeJoinTokens(message: JoinTokens, writer: Writer): Writer;
+
+/** A node's certificate, and the request for it. */
+export interface Certificate {
+  readonly role: NodeRole;
+  /** The request, PEM. */
+  readonly csr: Uint8Array;
+  readonly status: IssuanceStatus | undefined;
+  /** The certificate with its chain, PEM; empty until issued. */
+  readonly certificate: Uint8Array;
+  /** The subject's common name: the node id. */
+  readonly cn: string;
+}
+export declare const Certificate: MessageType<Certificate>;
+export declare function createCertificate(init?: Partial<Certificate>): Certificate;
+export declare function readCertificate(reader: Reader, end: number): Certificate;
+export declare function writeCertificate(message: Certificate, writer: Writer): Writer;
+
+/** A key that the managers share. */
+export interface EncryptionKey {
+  /** The purpose: `swarm-manager` unlocks managers' disks, `networking:*` is for overlay networks. */
+  readonly subsystem: string;
+  readonly algorithm: EncryptionKeyAlgorithm;
+  readonly key: Uint8Array;
+  /** Orders the keys of a subsystem; the newest has the highest value. */
+  readonly lamportTime: number;
+}
+export declare const EncryptionKey: MessageType<EncryptionKey>;
+export declare function createEncryptionKey(init?: Partial<EncryptionKey>): EncryptionKey;
+export declare function readEncryptionKey(reader: Reader, end: number): EncryptionKey;
+export declare function writeEncryptionKey(message: EncryptionKey, writer: Writer): Writer;
+
+/** The file in a container that holds a secret or config. */
+export interface FileTarget {
+  /** A path. Relative paths start at /run/secrets for secrets, and at / for configs. */
+  readonly name: string;
+  readonly uid: string;
+  readonly gid: string;
+  /** Permission bits. */
+  readonly mode: number;
+}
+export declare const FileTarget: MessageType<FileTarget>;
+export declare function createFileTarget(init?: Partial<FileTarget>): FileTarget;
+export declare function readFileTarget(reader: Reader, end: number): FileTarget;
+export declare function writeFileTarget(message: FileTarget, writer: Writer): Writer;
+
+/** A record on a manager's disk in Swarm's format. */
+export interface MaybeEncryptedRecord {
+  readonly algorithm: MaybeEncryptedRecordAlgorithm;
+  readonly data: Uint8Array;
+  readonly nonce: Uint8Array;
+}
+export declare const MaybeEncryptedRecord: MessageType<MaybeEncryptedRecord>;
+export declare function createMaybeEncryptedRecord(init?: Partial<MaybeEncryptedRecord>): MaybeEncryptedRecord;
+export declare function readMaybeEncryptedRecord(reader: Reader, end: number): MaybeEncryptedRecord;
+export declare function writeMaybeEncryptedRecord(message: MaybeEncryptedRecord, writer: Writer): Writer;
+
+/** A replacement of the root certificate that is in progress. */
+export interface RootRotation {
+  /** The new root and its key, PEM. The key is empty if an external CA holds it. */
+  readonly caCert: Uint8Array;
+  readonly caKey: Uint8Array;
+  /** The new root, signed by the old one, for nodes that trust only the old one. */
+  readonly crossSignedCaCert: Uint8Array;
+}
+export declare const RootRotation: MessageType<RootRotation>;
+export declare function createRootRotation(init?: Partial<RootRotation>): RootRotation;
+export declare function readRootRotation(reader: Reader, end: number): RootRotation;
+export declare function writeRootRotation(message: RootRotation, writer: Writer): Writer;
+
+/** How a volume may be used, and by how many nodes and tasks. */
+export interface VolumeAccessMode {
+  readonly scope: VolumeAccessModeScope;
+  readonly sharing: VolumeAccessModeSharing;
+  readonly block: BlockVolume | undefined;
+  readonly mount: VolumeAccessModeMountVolume | undefined;
+}
+export declare const VolumeAccessMode: MessageType<VolumeAccessMode>;
+export declare function createVolumeAccessMode(init?: Partial<VolumeAccessMode>): VolumeAccessMode;
+export declare function readVolumeAccessMode(reader: Reader, end: number): VolumeAccessMode;
+export declare function writeVolumeAccessMode(message: VolumeAccessMode, writer: Writer): Writer;
+
+/** Access through a file system. */
+export interface VolumeAccessModeMountVolume {
+  readonly fsType: string;
+  readonly mountFlags: readonly string[];
+}
+export declare const VolumeAccessModeMountVolume: MessageType<VolumeAccessModeMountVolume>;
+export declare function createVolumeAccessModeMountVolume(init?: Partial<VolumeAccessModeMountVolume>): VolumeAccessModeMountVolume;
+export declare function readVolumeAccessModeMountVolume(reader: Reader, end: number): VolumeAccessModeMountVolume;
+export declare function writeVolumeAccessModeMountVolume(message: VolumeAccessModeMountVolume, writer: Writer): Writer;
+
+/** A secret that is passed to the CSI plugin. */
+export interface VolumeSecret {
+  /** The name under which the plugin expects it. */
+  readonly key: string;
+  /** Id or name of the secret. */
+  readonly secret: string;
+}
+export declare const VolumeSecret: MessageType<VolumeSecret>;
+export declare function createVolumeSecret(init?: Partial<VolumeSecret>): VolumeSecret;
+export declare function readVolumeSecret(reader: Reader, end: number): VolumeSecret;
+export declare function writeVolumeSecret(message: VolumeSecret, writer: Writer): Writer;
+
+/** A place from which storage is accessible, such as a zone. */
+export interface Topology {
+  readonly segments: Readonly<Record<string, string>>;
+}
+export declare const Topology: MessageType<Topology>;
+export declare function createTopology(init?: Partial<Topology>): Topology;
+export declare function readTopology(reader: Reader, end: number): Topology;
+export declare function writeTopology(message: Topology, writer: Writer): Writer;
+
+/** An access mode in CSI's terms. */
+export interface VolumeCapability {
+  readonly block: BlockVolume | undefined;
+  readonly mount: VolumeCapabilityMountVolume | undefined;
+  readonly accessMode: VolumeCapabilityAccessMode | undefined;
+}
+export declare const VolumeCapability: MessageType<VolumeCapability>;
+export declare function createVolumeCapability(init?: Partial<VolumeCapability>): VolumeCapability;
+export declare function readVolumeCapability(reader: Reader, end: number): VolumeCapability;
+export declare function writeVolumeCapability(message: VolumeCapability, writer: Writer): Writer;
+
+/** Access through a file system. */
+export interface VolumeCapabilityMountVolume {
+  readonly fsType: string;
+  readonly mountFlags: readonly string[];
+}
+export declare const VolumeCapabilityMountVolume: MessageType<VolumeCapabilityMountVolume>;
+export declare function createVolumeCapabilityMountVolume(init?: Partial<VolumeCapabilityMountVolume>): VolumeCapabilityMountVolume;
+export declare function readVolumeCapabilityMountVolume(reader: Reader, end: number): VolumeCapabilityMountVolume;
+export declare function writeVolumeCapabilityMountVolume(message: VolumeCapabilityMountVolume, writer: Writer): Writer;
+
+/** How many nodes may read and write. */
+export interface VolumeCapabilityAccessMode {
+  readonly mode: VolumeCapabilityAccessModeMode;
+}
+export declare const VolumeCapabilityAccessMode: MessageType<VolumeCapabilityAccessMode>;
+export declare function createVolumeCapabilityAccessMode(init?: Partial<VolumeCapabilityAccessMode>): VolumeCapabilityAccessMode;
+export declare function readVolumeCapabilityAccessMode(reader: Reader, end: number): VolumeCapabilityAccessMode;
+export declare function writeVolumeCapabilityAccessMode(message: VolumeCapabilityAccessMode, writer: Writer): Writer;
+
+/** Access as a block device. */
+export interface BlockVolume {
+}
+export declare const BlockVolume: MessageType<BlockVolume>;
+export declare function createBlockVolume(init?: Partial<BlockVolume>): BlockVolume;
+export declare function readBlockVolume(reader: Reader, end: number): BlockVolume;
+export declare function writeBlockVolume(message: BlockVolume, writer: Writer): Writer;
+
+/** A config that the runtime itself reads, without a file in the container. */
+export interface RuntimeTarget {
+}
+export declare const RuntimeTarget: MessageType<RuntimeTarget>;
+export declare function createRuntimeTarget(init?: Partial<RuntimeTarget>): RuntimeTarget;
+export declare function readRuntimeTarget(reader: Reader, end: number): RuntimeTarget;
+export declare function writeRuntimeTarget(message: RuntimeTarget, writer: Writer): Writer;
 
 /** An operator's settings for a node. */
 export interface NodeSpec {
@@ -1781,678 +2557,6 @@ export declare const GlobalService: MessageType<GlobalService>;
 export declare function createGlobalService(init?: Partial<GlobalService>): GlobalService;
 export declare function readGlobalService(reader: Reader, end: number): GlobalService;
 export declare function writeGlobalService(message: GlobalService, writer: Writer): Writer;
-
-/** The source of a log message. Fields that do not apply are empty. */
-export interface LogContext {
-  readonly serviceId: string;
-  readonly nodeId: string;
-  readonly taskId: string;
-}
-export declare const LogContext: MessageType<LogContext>;
-export declare function createLogContext(init?: Partial<LogContext>): LogContext;
-export declare function readLogContext(reader: Reader, end: number): LogContext;
-export declare function writeLogContext(message: LogContext, writer: Writer): Writer;
-
-/** One detail of a log message, as the log driver recorded it. */
-export interface LogAttr {
-  readonly key: string;
-  readonly value: string;
-}
-export declare const LogAttr: MessageType<LogAttr>;
-export declare function createLogAttr(init?: Partial<LogAttr>): LogAttr;
-export declare function readLogAttr(reader: Reader, end: number): LogAttr;
-export declare function writeLogAttr(message: LogAttr, writer: Writer): Writer;
-
-/** A manager as a member of the Raft group. */
-export interface RaftMember {
-  /** Its number in the group. Numbers are never reused, not even for the same node. */
-  readonly raftId: number;
-  readonly nodeId: string;
-  /** HOST:PORT of its manager port. */
-  readonly addr: string;
-  readonly status: RaftMemberStatus | undefined;
-}
-export declare const RaftMember: MessageType<RaftMember>;
-export declare function createRaftMember(init?: Partial<RaftMember>): RaftMember;
-export declare function readRaftMember(reader: Reader, end: number): RaftMember;
-export declare function writeRaftMember(message: RaftMember, writer: Writer): Writer;
-
-/** The version of an object, which increases with each change of the object. */
-export interface Version {
-  readonly index: number;
-}
-export declare const Version: MessageType<Version>;
-export declare function createVersion(init?: Partial<Version>): Version;
-export declare function readVersion(reader: Reader, end: number): Version;
-export declare function writeVersion(message: Version, writer: Writer): Writer;
-
-/** An additional key for finding an object. */
-export interface IndexEntry {
-  readonly key: string;
-  readonly val: string;
-}
-export declare const IndexEntry: MessageType<IndexEntry>;
-export declare function createIndexEntry(init?: Partial<IndexEntry>): IndexEntry;
-export declare function readIndexEntry(reader: Reader, end: number): IndexEntry;
-export declare function writeIndexEntry(message: IndexEntry, writer: Writer): Writer;
-
-/** The name and labels that a user gives to an object. */
-export interface Annotations {
-  /** Unique among the objects of the same kind, ignoring case. */
-  readonly name: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly indices: readonly IndexEntry[];
-}
-export declare const Annotations: MessageType<Annotations>;
-export declare function createAnnotations(init?: Partial<Annotations>): Annotations;
-export declare function readAnnotations(reader: Reader, end: number): Annotations;
-export declare function writeAnnotations(message: Annotations, writer: Writer): Writer;
-
-/** A resource that is counted by name, such as a GPU by its UUID. */
-export interface NamedGenericResource {
-  readonly kind: string;
-  readonly value: string;
-}
-export declare const NamedGenericResource: MessageType<NamedGenericResource>;
-export declare function createNamedGenericResource(init?: Partial<NamedGenericResource>): NamedGenericResource;
-export declare function readNamedGenericResource(reader: Reader, end: number): NamedGenericResource;
-export declare function writeNamedGenericResource(message: NamedGenericResource, writer: Writer): Writer;
-
-/** An amount of a resource without names. */
-export interface DiscreteGenericResource {
-  readonly kind: string;
-  readonly value: number;
-}
-export declare const DiscreteGenericResource: MessageType<DiscreteGenericResource>;
-export declare function createDiscreteGenericResource(init?: Partial<DiscreteGenericResource>): DiscreteGenericResource;
-export declare function readDiscreteGenericResource(reader: Reader, end: number): DiscreteGenericResource;
-export declare function writeDiscreteGenericResource(message: DiscreteGenericResource, writer: Writer): Writer;
-
-/** A resource of a node besides CPU and memory, which tasks can reserve. */
-export interface GenericResource {
-  readonly namedResourceSpec: NamedGenericResource | undefined;
-  readonly discreteResourceSpec: DiscreteGenericResource | undefined;
-}
-export declare const GenericResource: MessageType<GenericResource>;
-export declare function createGenericResource(init?: Partial<GenericResource>): GenericResource;
-export declare function readGenericResource(reader: Reader, end: number): GenericResource;
-export declare function writeGenericResource(message: GenericResource, writer: Writer): Writer;
-
-/** An amount of resources that a node has, or that a task reserves or may use. */
-export interface Resources {
-  /** Billionths of a CPU. */
-  readonly nanoCpus: number;
-  readonly memoryBytes: number;
-  readonly generic: readonly GenericResource[];
-}
-export declare const Resources: MessageType<Resources>;
-export declare function createResources(init?: Partial<Resources>): Resources;
-export declare function readResources(reader: Reader, end: number): Resources;
-export declare function writeResources(message: Resources, writer: Writer): Writer;
-
-/** Architecture and operating system, as the node's kernel or an image names them. */
-export interface Platform {
-  readonly architecture: string;
-  readonly os: string;
-}
-export declare const Platform: MessageType<Platform>;
-export declare function createPlatform(init?: Partial<Platform>): Platform;
-export declare function readPlatform(reader: Reader, end: number): Platform;
-export declare function writePlatform(message: Platform, writer: Writer): Writer;
-
-/** A driver that a node supports. */
-export interface PluginDescription {
-  /** The kind of driver: Volume, Network, Log, or CSI's name for cluster volumes. */
-  readonly type: string;
-  readonly name: string;
-}
-export declare const PluginDescription: MessageType<PluginDescription>;
-export declare function createPluginDescription(init?: Partial<PluginDescription>): PluginDescription;
-export declare function readPluginDescription(reader: Reader, end: number): PluginDescription;
-export declare function writePluginDescription(message: PluginDescription, writer: Writer): Writer;
-
-/** The daemon that runs the node's containers. */
-export interface EngineDescription {
-  readonly engineVersion: string;
-  /** From the daemon's configuration on the node; read-only in the cluster. */
-  readonly labels: Readonly<Record<string, string>>;
-  readonly plugins: readonly PluginDescription[];
-}
-export declare const EngineDescription: MessageType<EngineDescription>;
-export declare function createEngineDescription(init?: Partial<EngineDescription>): EngineDescription;
-export declare function readEngineDescription(reader: Reader, end: number): EngineDescription;
-export declare function writeEngineDescription(message: EngineDescription, writer: Writer): Writer;
-
-/** The data that a node sends about itself when it begins a session. */
-export interface NodeDescription {
-  readonly hostname: string;
-  readonly platform: Platform | undefined;
-  readonly resources: Resources | undefined;
-  readonly engine: EngineDescription | undefined;
-  readonly tlsInfo: NodeTLSInfo | undefined;
-  /** Whether the node only allows algorithms of FIPS 140. */
-  readonly fips: boolean;
-  /** The node in the view of its CSI plugins. */
-  readonly csiInfo: readonly NodeCSIInfo[];
-  /** Features for containers that the node's kernel or machine lacks, as readable sentences. */
-  readonly lacks: readonly string[];
-  /** The address where the node's tunnels end; empty for the address in its status. */
-  readonly dataPathAddress: string;
-  /** Whether its containers also have IPv6 addresses on the gateway network. */
-  readonly gatewayIpv6: boolean;
-  /** Whether the node configures its networks from the managers' tables. A Docker Engine does not: it can run tasks, but none on overlay networks. */
-  readonly networkTables: boolean;
-  /** Whether the node can mount images into containers. */
-  readonly imageMounts: boolean;
-  /** The node's named volumes, oldest first. Very many are cut off, see `reportedVolumesBytesMax`. */
-  readonly volumes: readonly NodeVolume[];
-  /** Whether the node sends its images to other nodes and copies theirs. */
-  readonly copiesImages: boolean;
-  /** Whether the node gives tasks privileges, devices and host namespaces and, as a manager, enforces the cluster's policy for them. */
-  readonly hostAccess: boolean;
-  /** The named volumes that users have removed most recently. `created_at` is the time of removal. */
-  readonly removedVolumes: readonly NodeVolume[];
-  /** Whether `volumes` is cut off, or could not be read. */
-  readonly hasUnlistedVolumes: boolean;
-  /** What is wrong on the node now. `lacks` repeats the messages for managers of version 0.2.0. */
-  readonly conditions: readonly NodeCondition[];
-  /** 1 or 2; only version 1 has a swappiness for each container. Zero for Docker Engines, and for nodes before version 0.3.0, which never set the swappiness of a task. */
-  readonly cgroupVersion: number;
-  /** Absent for Docker Engines and for nodes before version 0.3.0, which know no routes. */
-  readonly edge: EdgeSupport | undefined;
-  /** Absent for Docker Engines and for nodes before version 0.3.0, which cannot move volumes. */
-  readonly volumeSupport: VolumeSupport | undefined;
-  /** Lasts until the machine reboots, and tells it from its clones. Empty for Docker Engines and for nodes before version 0.4.0. */
-  readonly bootId: string;
-  /** Whether the node sets variables from secrets (label `shoal.secret-env`). */
-  readonly secretEnv: boolean;
-  /** Whether the node makes health checks by HTTP (label `shoal.health-http`). */
-  readonly httpChecks: boolean;
-  /** Whether the node runs the tasks of `service run` and `service debug`. */
-  readonly oneOffTasks: boolean;
-  /** Empty for Docker Engines and for nodes before version 0.4.0, which ignore `shoal.runtime`. */
-  readonly runtimes: readonly NodeRuntime[];
-  /** Whether cosign is missing, which verifies signed images. */
-  readonly lacksCosign: boolean;
-}
-export declare const NodeDescription: MessageType<NodeDescription>;
-export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
-export declare function readNodeDescription(reader: Reader, end: number): NodeDescription;
-export declare function writeNodeDescription(message: NodeDescription, writer: Writer): Writer;
-
-/** A program that runs containers on a node, such as runc. */
-export interface NodeRuntime {
-  readonly name: string;
-  /** Whether it runs the containers that name no runtime. */
-  readonly isDefault: boolean;
-  /** Why it runs no container on this node; empty if it works. */
-  readonly problem: string;
-  /** Whether it runs WebAssembly modules. */
-  readonly runsWasm: boolean;
-}
-export declare const NodeRuntime: MessageType<NodeRuntime>;
-export declare function createNodeRuntime(init?: Partial<NodeRuntime>): NodeRuntime;
-export declare function readNodeRuntime(reader: Reader, end: number): NodeRuntime;
-export declare function writeNodeRuntime(message: NodeRuntime, writer: Writer): Writer;
-
-/** Shoal only. What a node has to move and back up volumes. */
-export interface VolumeSupport {
-  /** Empty if the program is not installed, or has not worked yet. */
-  readonly rsyncVersion: string;
-  readonly resticVersion: string;
-  /** The operations for which the node has a fence or a copy. */
-  readonly operationIds: readonly string[];
-  /** Why an installed program has no version; otherwise empty. */
-  readonly rsyncError: string;
-  readonly resticError: string;
-}
-export declare const VolumeSupport: MessageType<VolumeSupport>;
-export declare function createVolumeSupport(init?: Partial<VolumeSupport>): VolumeSupport;
-export declare function readVolumeSupport(reader: Reader, end: number): VolumeSupport;
-export declare function writeVolumeSupport(message: VolumeSupport, writer: Writer): Writer;
-
-/** Shoal only. Whether a node can serve routes. */
-export interface EdgeSupport {
-  /** Empty if HAProxy is not installed. */
-  readonly haproxyVersion: string;
-}
-export declare const EdgeSupport: MessageType<EdgeSupport>;
-export declare function createEdgeSupport(init?: Partial<EdgeSupport>): EdgeSupport;
-export declare function readEdgeSupport(reader: Reader, end: number): EdgeSupport;
-export declare function writeEdgeSupport(message: EdgeSupport, writer: Writer): Writer;
-
-/** A named volume on one node, without its options, which may contain a password. */
-export interface NodeVolume {
-  readonly name: string;
-  /** Empty for `local`. */
-  readonly driver: string;
-  /** Whether the data exists only on this node. False for a network share or memory. */
-  readonly nodeBound: boolean;
-  readonly createdAt: Timestamp | undefined;
-  /** Whether it has driver options, which can name any directory or device of the node. */
-  readonly hasOptions: boolean;
-  /** A short hash of these options; empty from older nodes. */
-  readonly optionsDigest: string;
-  /** The node cannot read the volume's record, so its options are not known. */
-  readonly isDamaged: boolean;
-  /** See `TrackedVolume`. Empty for other volumes, and for copies that are set aside. */
-  readonly trackedId: string;
-  readonly generation: number;
-  /** For a copy that is set aside: `moved`, `outdated` or `replaced`. */
-  readonly setAside: string;
-  /** The milliseconds of `created_at`, which has whole seconds. 0 if they are not known. */
-  readonly createdMs: number;
-}
-export declare const NodeVolume: MessageType<NodeVolume>;
-export declare function createNodeVolume(init?: Partial<NodeVolume>): NodeVolume;
-export declare function readNodeVolume(reader: Reader, end: number): NodeVolume;
-export declare function writeNodeVolume(message: NodeVolume, writer: Writer): Writer;
-
-/** A problem of a node that an operator should know of. It ends when its cause does. */
-export interface NodeCondition {
-  /** For programs, such as `disk-full`. Readers accept types that they do not know. */
-  readonly type: string;
-  /** A few words for a table, such as `disk full: /var/lib/shoal`. */
-  readonly summary: string;
-  /** What is wrong, what follows from it and what to do. */
-  readonly message: string;
-  /** Whether the node takes no new tasks meanwhile. Its running tasks stay. */
-  readonly refusesTasks: boolean;
-}
-export declare const NodeCondition: MessageType<NodeCondition>;
-export declare function createNodeCondition(init?: Partial<NodeCondition>): NodeCondition;
-export declare function readNodeCondition(reader: Reader, end: number): NodeCondition;
-export declare function writeNodeCondition(message: NodeCondition, writer: Writer): Writer;
-
-/** The issuer of a node's certificate, which tells whether a root rotation has reached the node. */
-export interface NodeTLSInfo {
-  /** The root certificates that the node trusts, PEM. */
-  readonly trustRoot: Uint8Array;
-  /** Subject of its certificate's issuer, DER. */
-  readonly certIssuerSubject: Uint8Array;
-  /** Public key of its certificate's issuer, DER. */
-  readonly certIssuerPublicKey: Uint8Array;
-}
-export declare const NodeTLSInfo: MessageType<NodeTLSInfo>;
-export declare function createNodeTLSInfo(init?: Partial<NodeTLSInfo>): NodeTLSInfo;
-export declare function readNodeTLSInfo(reader: Reader, end: number): NodeTLSInfo;
-export declare function writeNodeTLSInfo(message: NodeTLSInfo, writer: Writer): Writer;
-
-/** A node in the view of one CSI plugin. */
-export interface NodeCSIInfo {
-  readonly pluginName: string;
-  /** The plugin's id for the node, which may differ from the id in the cluster. */
-  readonly nodeId: string;
-  /** 0 = as many as the plugin supports. */
-  readonly maxVolumesPerNode: number;
-  readonly accessibleTopology: Topology | undefined;
-}
-export declare const NodeCSIInfo: MessageType<NodeCSIInfo>;
-export declare function createNodeCSIInfo(init?: Partial<NodeCSIInfo>): NodeCSIInfo;
-export declare function readNodeCSIInfo(reader: Reader, end: number): NodeCSIInfo;
-export declare function writeNodeCSIInfo(message: NodeCSIInfo, writer: Writer): Writer;
-
-/** What the answering manager knows about a member of the Raft group. */
-export interface RaftMemberStatus {
-  readonly leader: boolean;
-  readonly reachability: RaftMemberStatusReachability;
-  /** The reason if the member is not reachable. */
-  readonly message: string;
-}
-export declare const RaftMemberStatus: MessageType<RaftMemberStatus>;
-export declare function createRaftMemberStatus(init?: Partial<RaftMemberStatus>): RaftMemberStatus;
-export declare function readRaftMemberStatus(reader: Reader, end: number): RaftMemberStatus;
-export declare function writeRaftMemberStatus(message: RaftMemberStatus, writer: Writer): Writer;
-
-/** An image by its reference. */
-export interface Image {
-  readonly reference: string;
-}
-export declare const Image: MessageType<Image>;
-export declare function createImage(init?: Partial<Image>): Image;
-export declare function readImage(reader: Reader, end: number): Image;
-export declare function writeImage(message: Image, writer: Writer): Writer;
-
-/** The container of a task, as reported by its node. */
-export interface ContainerStatus {
-  readonly containerId: string;
-  /** Process id of the container's main process on the node; 0 if it does not run. */
-  readonly pid: number;
-  readonly exitCode: number;
-  /** Shoal only. If the task was created without a digest: that of its container's image. */
-  readonly imageDigest: string;
-  /** Shoal only. Where the container has anonymous volumes, which are removed with its task. */
-  readonly anonymousPaths: readonly string[];
-  /** Shoal only. The exit code 0 may stand for any other, as after a WebAssembly module. */
-  readonly isExitCodeUnknown: boolean;
-}
-export declare const ContainerStatus: MessageType<ContainerStatus>;
-export declare function createContainerStatus(init?: Partial<ContainerStatus>): ContainerStatus;
-export declare function readContainerStatus(reader: Reader, end: number): ContainerStatus;
-export declare function writeContainerStatus(message: ContainerStatus, writer: Writer): Writer;
-
-/** Ports that are published only on the task's node. */
-export interface PortStatus {
-  /** Includes the port numbers that the node chose. */
-  readonly ports: readonly PortConfig[];
-}
-export declare const PortStatus: MessageType<PortStatus>;
-export declare function createPortStatus(init?: Partial<PortStatus>): PortStatus;
-export declare function readPortStatus(reader: Reader, end: number): PortStatus;
-export declare function writePortStatus(message: PortStatus, writer: Writer): Writer;
-
-/** The reported status of a task. */
-export interface TaskStatus {
-  /** When the task reached the state, by the reporter's clock. */
-  readonly timestamp: Timestamp | undefined;
-  readonly state: TaskState;
-  /** A short description of the state, such as "started". */
-  readonly message: string;
-  /** Why the task failed, or why it has no node yet. */
-  readonly err: string;
-  readonly container: ContainerStatus | undefined;
-  readonly portStatus: PortStatus | undefined;
-  /** The node id of the manager that stored this status. */
-  readonly appliedBy: string;
-  /** When it stored the status, by its own clock. */
-  readonly appliedAt: Timestamp | undefined;
-  /** Shoal only. For a task with a monitor period: how long it had been RUNNING at this report, or when it ended, measured on its node. Absent if the node does not measure it. */
-  readonly ranFor: Duration | undefined;
-  /** Shoal only. For a NEW task: the network in which it waits for an address because all are in use. */
-  readonly fullNetworkId: string;
-}
-export declare const TaskStatus: MessageType<TaskStatus>;
-export declare function createTaskStatus(init?: Partial<TaskStatus>): TaskStatus;
-export declare function readTaskStatus(reader: Reader, end: number): TaskStatus;
-export declare function writeTaskStatus(message: TaskStatus, writer: Writer): Writer;
-
-/** The settings for attaching tasks to a network. */
-export interface NetworkAttachmentConfig {
-  /** Id or name of the network. */
-  readonly target: string;
-  /** Additional names in the network's DNS. */
-  readonly aliases: readonly string[];
-  /** Requested addresses; only for containers that users start by hand. */
-  readonly addresses: readonly string[];
-  readonly driverAttachmentOpts: Readonly<Record<string, string>>;
-}
-export declare const NetworkAttachmentConfig: MessageType<NetworkAttachmentConfig>;
-export declare function createNetworkAttachmentConfig(init?: Partial<NetworkAttachmentConfig>): NetworkAttachmentConfig;
-export declare function readNetworkAttachmentConfig(reader: Reader, end: number): NetworkAttachmentConfig;
-export declare function writeNetworkAttachmentConfig(message: NetworkAttachmentConfig, writer: Writer): Writer;
-
-/** An address pool of a network. */
-export interface IPAMConfig {
-  readonly family: IPAMConfigAddressFamily;
-  /** In CIDR form, like the range. */
-  readonly subnet: string;
-  /** The part of the subnet from which addresses are assigned; empty = the whole subnet. */
-  readonly range: string;
-  readonly gateway: string;
-  /** Addresses that are not assigned, by name. */
-  readonly reserved: Readonly<Record<string, string>>;
-}
-export declare const IPAMConfig: MessageType<IPAMConfig>;
-export declare function createIPAMConfig(init?: Partial<IPAMConfig>): IPAMConfig;
-export declare function readIPAMConfig(reader: Reader, end: number): IPAMConfig;
-export declare function writeIPAMConfig(message: IPAMConfig, writer: Writer): Writer;
-
-/** A port of a service that is accessible from outside. */
-export interface PortConfig {
-  readonly name: string;
-  readonly protocol: PortConfigProtocol;
-  /** The port in the container. */
-  readonly targetPort: number;
-  /** The port outside; 0 = chosen by the cluster (ingress) or by the node (host). */
-  readonly publishedPort: number;
-  readonly publishMode: PortConfigPublishMode;
-  /** Accept connections to this address of a node only; empty for all addresses. */
-  readonly hostIp: string;
-}
-export declare const PortConfig: MessageType<PortConfig>;
-export declare function createPortConfig(init?: Partial<PortConfig>): PortConfig;
-export declare function readPortConfig(reader: Reader, end: number): PortConfig;
-export declare function writePortConfig(message: PortConfig, writer: Writer): Writer;
-
-/** A driver with its options. An empty name means the default driver. */
-export interface Driver {
-  readonly name: string;
-  readonly options: Readonly<Record<string, string>>;
-}
-export declare const Driver: MessageType<Driver>;
-export declare function createDriver(init?: Partial<Driver>): Driver;
-export declare function readDriver(reader: Reader, end: number): Driver;
-export declare function writeDriver(message: Driver, writer: Writer): Writer;
-
-/** How a network's addresses are managed. */
-export interface IPAMOptions {
-  readonly driver: Driver | undefined;
-  readonly configs: readonly IPAMConfig[];
-}
-export declare const IPAMOptions: MessageType<IPAMOptions>;
-export declare function createIPAMOptions(init?: Partial<IPAMOptions>): IPAMOptions;
-export declare function readIPAMOptions(reader: Reader, end: number): IPAMOptions;
-export declare function writeIPAMOptions(message: IPAMOptions, writer: Writer): Writer;
-
-/** The address of a manager. */
-export interface Peer {
-  readonly nodeId: string;
-  readonly addr: string;
-}
-export declare const Peer: MessageType<Peer>;
-export declare function createPeer(init?: Partial<Peer>): Peer;
-export declare function readPeer(reader: Reader, end: number): Peer;
-export declare function writePeer(message: Peer, writer: Writer): Writer;
-
-/** The progress of issuing a certificate. */
-export interface IssuanceStatus {
-  readonly state: IssuanceStatusState;
-  /** Why the certificate was not issued. */
-  readonly err: string;
-}
-export declare const IssuanceStatus: MessageType<IssuanceStatus>;
-export declare function createIssuanceStatus(init?: Partial<IssuanceStatus>): IssuanceStatus;
-export declare function readIssuanceStatus(reader: Reader, end: number): IssuanceStatus;
-export declare function writeIssuanceStatus(message: IssuanceStatus, writer: Writer): Writer;
-
-/** A service that signs node certificates instead of the managers. */
-export interface ExternalCA {
-  readonly protocol: ExternalCACAProtocol;
-  readonly url: string;
-  readonly options: Readonly<Record<string, string>>;
-  /** The root for which this service signs, PEM; empty = the cluster's current root. */
-  readonly caCert: Uint8Array;
-}
-export declare const ExternalCA: MessageType<ExternalCA>;
-export declare function createExternalCA(init?: Partial<ExternalCA>): ExternalCA;
-export declare function readExternalCA(reader: Reader, end: number): ExternalCA;
-export declare function writeExternalCA(message: ExternalCA, writer: Writer): Writer;
-
-/** Spreads tasks evenly over the values of a label. */
-export interface SpreadOver {
-  /** `node.labels.NAME` or `engine.labels.NAME`. */
-  readonly spreadDescriptor: string;
-}
-export declare const SpreadOver: MessageType<SpreadOver>;
-export declare function createSpreadOver(init?: Partial<SpreadOver>): SpreadOver;
-export declare function readSpreadOver(reader: Reader, end: number): SpreadOver;
-export declare function writeSpreadOver(message: SpreadOver, writer: Writer): Writer;
-
-/** How to distribute tasks over the suitable nodes. */
-export interface PlacementPreference {
-  readonly spread: SpreadOver | undefined;
-}
-export declare const PlacementPreference: MessageType<PlacementPreference>;
-export declare function createPlacementPreference(init?: Partial<PlacementPreference>): PlacementPreference;
-export declare function readPlacementPreference(reader: Reader, end: number): PlacementPreference;
-export declare function writePlacementPreference(message: PlacementPreference, writer: Writer): Writer;
-
-/** The tokens with which new nodes join, one for each role. */
-export interface JoinTokens {
-  readonly worker: string;
-  readonly manager: string;
-}
-export declare const JoinTokens: MessageType<JoinTokens>;
-export declare function createJoinTokens(init?: Partial<JoinTokens>): JoinTokens;
-export declare function readJoinTokens(reader: Reader, end: number): JoinTokens;
-export declare function writeJoinTokens(message: JoinTokens, writer: Writer): Writer;
-
-/** A node's certificate, and the request for it. */
-export interface Certificate {
-  readonly role: NodeRole;
-  /** The request, PEM. */
-  readonly csr: Uint8Array;
-  readonly status: IssuanceStatus | undefined;
-  /** The certificate with its chain, PEM; empty until issued. */
-  readonly certificate: Uint8Array;
-  /** The subject's common name: the node id. */
-  readonly cn: string;
-}
-export declare const Certificate: MessageType<Certificate>;
-export declare function createCertificate(init?: Partial<Certificate>): Certificate;
-export declare function readCertificate(reader: Reader, end: number): Certificate;
-export declare function writeCertificate(message: Certificate, writer: Writer): Writer;
-
-/** A key that the managers share. */
-export interface EncryptionKey {
-  /** The purpose: `swarm-manager` unlocks managers' disks, `networking:*` is for overlay networks. */
-  readonly subsystem: string;
-  readonly algorithm: EncryptionKeyAlgorithm;
-  readonly key: Uint8Array;
-  /** Orders the keys of a subsystem; the newest has the highest value. */
-  readonly lamportTime: number;
-}
-export declare const EncryptionKey: MessageType<EncryptionKey>;
-export declare function createEncryptionKey(init?: Partial<EncryptionKey>): EncryptionKey;
-export declare function readEncryptionKey(reader: Reader, end: number): EncryptionKey;
-export declare function writeEncryptionKey(message: EncryptionKey, writer: Writer): Writer;
-
-/** The file in a container that holds a secret or config. */
-export interface FileTarget {
-  /** A path. Relative paths start at /run/secrets for secrets, and at / for configs. */
-  readonly name: string;
-  readonly uid: string;
-  readonly gid: string;
-  /** Permission bits. */
-  readonly mode: number;
-}
-export declare const FileTarget: MessageType<FileTarget>;
-export declare function createFileTarget(init?: Partial<FileTarget>): FileTarget;
-export declare function readFileTarget(reader: Reader, end: number): FileTarget;
-export declare function writeFileTarget(message: FileTarget, writer: Writer): Writer;
-
-/** A record on a manager's disk in Swarm's format. */
-export interface MaybeEncryptedRecord {
-  readonly algorithm: MaybeEncryptedRecordAlgorithm;
-  readonly data: Uint8Array;
-  readonly nonce: Uint8Array;
-}
-export declare const MaybeEncryptedRecord: MessageType<MaybeEncryptedRecord>;
-export declare function createMaybeEncryptedRecord(init?: Partial<MaybeEncryptedRecord>): MaybeEncryptedRecord;
-export declare function readMaybeEncryptedRecord(reader: Reader, end: number): MaybeEncryptedRecord;
-export declare function writeMaybeEncryptedRecord(message: MaybeEncryptedRecord, writer: Writer): Writer;
-
-/** A replacement of the root certificate that is in progress. */
-export interface RootRotation {
-  /** The new root and its key, PEM. The key is empty if an external CA holds it. */
-  readonly caCert: Uint8Array;
-  readonly caKey: Uint8Array;
-  /** The new root, signed by the old one, for nodes that trust only the old one. */
-  readonly crossSignedCaCert: Uint8Array;
-}
-export declare const RootRotation: MessageType<RootRotation>;
-export declare function createRootRotation(init?: Partial<RootRotation>): RootRotation;
-export declare function readRootRotation(reader: Reader, end: number): RootRotation;
-export declare function writeRootRotation(message: RootRotation, writer: Writer): Writer;
-
-/** How a volume may be used, and by how many nodes and tasks. */
-export interface VolumeAccessMode {
-  readonly scope: VolumeAccessModeScope;
-  readonly sharing: VolumeAccessModeSharing;
-  readonly block: BlockVolume | undefined;
-  readonly mount: VolumeAccessModeMountVolume | undefined;
-}
-export declare const VolumeAccessMode: MessageType<VolumeAccessMode>;
-export declare function createVolumeAccessMode(init?: Partial<VolumeAccessMode>): VolumeAccessMode;
-export declare function readVolumeAccessMode(reader: Reader, end: number): VolumeAccessMode;
-export declare function writeVolumeAccessMode(message: VolumeAccessMode, writer: Writer): Writer;
-
-/** Access through a file system. */
-export interface VolumeAccessModeMountVolume {
-  readonly fsType: string;
-  readonly mountFlags: readonly string[];
-}
-export declare const VolumeAccessModeMountVolume: MessageType<VolumeAccessModeMountVolume>;
-export declare function createVolumeAccessModeMountVolume(init?: Partial<VolumeAccessModeMountVolume>): VolumeAccessModeMountVolume;
-export declare function readVolumeAccessModeMountVolume(reader: Reader, end: number): VolumeAccessModeMountVolume;
-export declare function writeVolumeAccessModeMountVolume(message: VolumeAccessModeMountVolume, writer: Writer): Writer;
-
-/** A secret that is passed to the CSI plugin. */
-export interface VolumeSecret {
-  /** The name under which the plugin expects it. */
-  readonly key: string;
-  /** Id or name of the secret. */
-  readonly secret: string;
-}
-export declare const VolumeSecret: MessageType<VolumeSecret>;
-export declare function createVolumeSecret(init?: Partial<VolumeSecret>): VolumeSecret;
-export declare function readVolumeSecret(reader: Reader, end: number): VolumeSecret;
-export declare function writeVolumeSecret(message: VolumeSecret, writer: Writer): Writer;
-
-/** A place from which storage is accessible, such as a zone. */
-export interface Topology {
-  readonly segments: Readonly<Record<string, string>>;
-}
-export declare const Topology: MessageType<Topology>;
-export declare function createTopology(init?: Partial<Topology>): Topology;
-export declare function readTopology(reader: Reader, end: number): Topology;
-export declare function writeTopology(message: Topology, writer: Writer): Writer;
-
-/** An access mode in CSI's terms. */
-export interface VolumeCapability {
-  readonly block: BlockVolume | undefined;
-  readonly mount: VolumeCapabilityMountVolume | undefined;
-  readonly accessMode: VolumeCapabilityAccessMode | undefined;
-}
-export declare const VolumeCapability: MessageType<VolumeCapability>;
-export declare function createVolumeCapability(init?: Partial<VolumeCapability>): VolumeCapability;
-export declare function readVolumeCapability(reader: Reader, end: number): VolumeCapability;
-export declare function writeVolumeCapability(message: VolumeCapability, writer: Writer): Writer;
-
-/** Access through a file system. */
-export interface VolumeCapabilityMountVolume {
-  readonly fsType: string;
-  readonly mountFlags: readonly string[];
-}
-export declare const VolumeCapabilityMountVolume: MessageType<VolumeCapabilityMountVolume>;
-export declare function createVolumeCapabilityMountVolume(init?: Partial<VolumeCapabilityMountVolume>): VolumeCapabilityMountVolume;
-export declare function readVolumeCapabilityMountVolume(reader: Reader, end: number): VolumeCapabilityMountVolume;
-export declare function writeVolumeCapabilityMountVolume(message: VolumeCapabilityMountVolume, writer: Writer): Writer;
-
-/** How many nodes may read and write. */
-export interface VolumeCapabilityAccessMode {
-  readonly mode: VolumeCapabilityAccessModeMode;
-}
-export declare const VolumeCapabilityAccessMode: MessageType<VolumeCapabilityAccessMode>;
-export declare function createVolumeCapabilityAccessMode(init?: Partial<VolumeCapabilityAccessMode>): VolumeCapabilityAccessMode;
-export declare function readVolumeCapabilityAccessMode(reader: Reader, end: number): VolumeCapabilityAccessMode;
-export declare function writeVolumeCapabilityAccessMode(message: VolumeCapabilityAccessMode, writer: Writer): Writer;
-
-/** Access as a block device. */
-export interface BlockVolume {
-}
-export declare const BlockVolume: MessageType<BlockVolume>;
-export declare function createBlockVolume(init?: Partial<BlockVolume>): BlockVolume;
-export declare function readBlockVolume(reader: Reader, end: number): BlockVolume;
-export declare function writeBlockVolume(message: BlockVolume, writer: Writer): Writer;
-
-/** A config that the runtime itself reads, without a file in the container. */
-export interface RuntimeTarget {
-}
-export declare const RuntimeTarget: MessageType<RuntimeTarget>;
-export declare function createRuntimeTarget(init?: Partial<RuntimeTarget>): RuntimeTarget;
-export declare function readRuntimeTarget(reader: Reader, end: number): RuntimeTarget;
-export declare function writeRuntimeTarget(message: RuntimeTarget, writer: Writer): Writer;
 
 export interface RecordAuditRequest {
   readonly records: readonly StoreRecord[];
@@ -3895,6 +3999,8 @@ export interface Node {
   readonly number: number;
   /** The addresses of other machines that have this node's certificate. The leader refuses them. */
   readonly cloneAddrs: readonly string[];
+  /** The machine's networks as it joined, which its block must avoid. Empty after its first session. */
+  readonly joinNetworks: readonly string[];
 }
 export declare const Node: MessageType<Node>;
 export declare function createNode(init?: Partial<Node>): Node;
@@ -5575,98 +5681,6 @@ export declare function createLogMessage(init?: Partial<LogMessage>): LogMessage
 export declare function readLogMessage(reader: Reader, end: number): LogMessage;
 export declare function writeLogMessage(message: LogMessage, writer: Writer): Writer;
 
-export interface ProcessRaftMessageRequest {
-  readonly message: Message | undefined;
-}
-export declare const ProcessRaftMessageRequest: MessageType<ProcessRaftMessageRequest>;
-export declare function createProcessRaftMessageRequest(init?: Partial<ProcessRaftMessageRequest>): ProcessRaftMessageRequest;
-export declare function readProcessRaftMessageRequest(reader: Reader, end: number): ProcessRaftMessageRequest;
-export declare function writeProcessRaftMessageRequest(message: ProcessRaftMessageRequest, writer: Writer): Writer;
-
-export interface ProcessRaftMessageResponse {
-}
-export declare const ProcessRaftMessageResponse: MessageType<ProcessRaftMessageResponse>;
-export declare function createProcessRaftMessageResponse(init?: Partial<ProcessRaftMessageResponse>): ProcessRaftMessageResponse;
-export declare function readProcessRaftMessageResponse(reader: Reader, end: number): ProcessRaftMessageResponse;
-export declare function writeProcessRaftMessageResponse(message: ProcessRaftMessageResponse, writer: Writer): Writer;
-
-export interface StreamRaftMessageRequest {
-  readonly message: Message | undefined;
-}
-export declare const StreamRaftMessageRequest: MessageType<StreamRaftMessageRequest>;
-export declare function createStreamRaftMessageRequest(init?: Partial<StreamRaftMessageRequest>): StreamRaftMessageRequest;
-export declare function readStreamRaftMessageRequest(reader: Reader, end: number): StreamRaftMessageRequest;
-export declare function writeStreamRaftMessageRequest(message: StreamRaftMessageRequest, writer: Writer): Writer;
-
-export interface StreamRaftMessageResponse {
-}
-export declare const StreamRaftMessageResponse: MessageType<StreamRaftMessageResponse>;
-export declare function createStreamRaftMessageResponse(init?: Partial<StreamRaftMessageResponse>): StreamRaftMessageResponse;
-export declare function readStreamRaftMessageResponse(reader: Reader, end: number): StreamRaftMessageResponse;
-export declare function writeStreamRaftMessageResponse(message: StreamRaftMessageResponse, writer: Writer): Writer;
-
-export interface ResolveAddressRequest {
-  readonly raftId: number;
-}
-export declare const ResolveAddressRequest: MessageType<ResolveAddressRequest>;
-export declare function createResolveAddressRequest(init?: Partial<ResolveAddressRequest>): ResolveAddressRequest;
-export declare function readResolveAddressRequest(reader: Reader, end: number): ResolveAddressRequest;
-export declare function writeResolveAddressRequest(message: ResolveAddressRequest, writer: Writer): Writer;
-
-export interface ResolveAddressResponse {
-  /** host:port */
-  readonly addr: string;
-}
-export declare const ResolveAddressResponse: MessageType<ResolveAddressResponse>;
-export declare function createResolveAddressResponse(init?: Partial<ResolveAddressResponse>): ResolveAddressResponse;
-export declare function readResolveAddressResponse(reader: Reader, end: number): ResolveAddressResponse;
-export declare function writeResolveAddressResponse(message: ResolveAddressResponse, writer: Writer): Writer;
-
-export interface JoinRequest {
-  /** host:port at which other members reach the caller. An unspecified IP address (0.0.0.0, ::) is replaced by the one that the connection comes from. */
-  readonly addr: string;
-  /** Shoal only. Whether the caller enforces the cluster's policy for host access when it leads. */
-  readonly hostAccess: boolean;
-  /** Shoal only. Whether the caller leaves the held services of a takeover stopped when it leads. */
-  readonly knowsHolds: boolean;
-  /** Shoal only. Whether the caller heeds `secret_env`, `http_checks` and `runtimes` of nodes when it leads. */
-  readonly knowsSecretEnv: boolean;
-}
-export declare const JoinRequest: MessageType<JoinRequest>;
-export declare function createJoinRequest(init?: Partial<JoinRequest>): JoinRequest;
-export declare function readJoinRequest(reader: Reader, end: number): JoinRequest;
-export declare function writeJoinRequest(message: JoinRequest, writer: Writer): Writer;
-
-/** What the new member needs to start. */
-export interface JoinResponse {
-  /** The caller's new Raft id. */
-  readonly raftId: number;
-  /** All members, including the caller. */
-  readonly members: readonly RaftMember[];
-  /** Raft ids of former members, which are never reused. */
-  readonly removedMembers: readonly number[];
-}
-export declare const JoinResponse: MessageType<JoinResponse>;
-export declare function createJoinResponse(init?: Partial<JoinResponse>): JoinResponse;
-export declare function readJoinResponse(reader: Reader, end: number): JoinResponse;
-export declare function writeJoinResponse(message: JoinResponse, writer: Writer): Writer;
-
-export interface LeaveRequest {
-  /** The member to remove; only its Raft id is used. */
-  readonly node: RaftMember | undefined;
-}
-export declare const LeaveRequest: MessageType<LeaveRequest>;
-export declare function createLeaveRequest(init?: Partial<LeaveRequest>): LeaveRequest;
-export declare function readLeaveRequest(reader: Reader, end: number): LeaveRequest;
-export declare function writeLeaveRequest(message: LeaveRequest, writer: Writer): Writer;
-
-export interface LeaveResponse {
-}
-export declare const LeaveResponse: MessageType<LeaveResponse>;
-export declare function createLeaveResponse(init?: Partial<LeaveResponse>): LeaveResponse;
-export declare function readLeaveResponse(reader: Reader, end: number): LeaveResponse;
-export declare function writeLeaveResponse(message: LeaveResponse, writer: Writer): Writer;
-
 export interface AttachNetworkRequest {
   readonly config: NetworkAttachmentConfig | undefined;
   readonly containerId: string;
@@ -5753,6 +5767,23 @@ export declare const NodeCAService: {
   readonly methods: {
     readonly issueNodeCertificate: Method<IssueNodeCertificateRequest, IssueNodeCertificateResponse, false, false>;
     readonly nodeCertificateStatus: Method<NodeCertificateStatusRequest, NodeCertificateStatusResponse, false, false>;
+  };
+};
+
+export declare const RaftService: {
+  readonly name: 'docker.swarmkit.v1.Raft';
+  readonly methods: {
+    readonly processRaftMessage: Method<ProcessRaftMessageRequest, ProcessRaftMessageResponse, false, false>;
+    readonly streamRaftMessage: Method<StreamRaftMessageRequest, StreamRaftMessageResponse, true, false>;
+    readonly resolveAddress: Method<ResolveAddressRequest, ResolveAddressResponse, false, false>;
+  };
+};
+
+export declare const RaftMembershipService: {
+  readonly name: 'docker.swarmkit.v1.RaftMembership';
+  readonly methods: {
+    readonly join: Method<JoinRequest, JoinResponse, false, false>;
+    readonly leave: Method<LeaveRequest, LeaveResponse, false, false>;
   };
 };
 
@@ -5882,23 +5913,6 @@ export declare const LogBrokerService: {
   readonly methods: {
     readonly listenSubscriptions: Method<ListenSubscriptionsRequest, SubscriptionMessage, false, true>;
     readonly publishLogs: Method<PublishLogsMessage, PublishLogsResponse, true, false>;
-  };
-};
-
-export declare const RaftService: {
-  readonly name: 'docker.swarmkit.v1.Raft';
-  readonly methods: {
-    readonly processRaftMessage: Method<ProcessRaftMessageRequest, ProcessRaftMessageResponse, false, false>;
-    readonly streamRaftMessage: Method<StreamRaftMessageRequest, StreamRaftMessageResponse, true, false>;
-    readonly resolveAddress: Method<ResolveAddressRequest, ResolveAddressResponse, false, false>;
-  };
-};
-
-export declare const RaftMembershipService: {
-  readonly name: 'docker.swarmkit.v1.RaftMembership';
-  readonly methods: {
-    readonly join: Method<JoinRequest, JoinResponse, false, false>;
-    readonly leave: Method<LeaveRequest, LeaveResponse, false, false>;
   };
 };
 

@@ -32,87 +32,6 @@ export const VolumeOperationPhase = globalThis.Object.freeze({
   FAILED: 6,
 });
 
-export const NodeSpecMembership = globalThis.Object.freeze({
-  PENDING: 0,
-  ACCEPTED: 1,
-});
-
-export const NodeSpecAvailability = globalThis.Object.freeze({
-  ACTIVE: 0,
-  PAUSE: 1,
-  DRAIN: 2,
-});
-
-export const ContainerSpecIsolation = globalThis.Object.freeze({
-  ISOLATION_DEFAULT: 0,
-  ISOLATION_PROCESS: 1,
-  ISOLATION_HYPERV: 2,
-});
-
-export const EndpointSpecResolutionMode = globalThis.Object.freeze({
-  VIP: 0,
-  DNSRR: 1,
-});
-
-export const VolumeSpecVolumeAvailability = globalThis.Object.freeze({
-  ACTIVE: 0,
-  PAUSE: 1,
-  DRAIN: 2,
-});
-
-export const MountType = globalThis.Object.freeze({
-  BIND: 0,
-  VOLUME: 1,
-  TMPFS: 2,
-  NPIPE: 3,
-  CLUSTER: 4,
-  IMAGE: 1000,
-});
-
-export const MountConsistency = globalThis.Object.freeze({
-  DEFAULT: 0,
-  CONSISTENT: 1,
-  CACHED: 2,
-  DELEGATED: 3,
-});
-
-export const MountBindOptionsPropagation = globalThis.Object.freeze({
-  RPRIVATE: 0,
-  PRIVATE: 1,
-  RSHARED: 2,
-  SHARED: 3,
-  RSLAVE: 4,
-  SLAVE: 5,
-});
-
-export const RestartPolicyRestartCondition = globalThis.Object.freeze({
-  NONE: 0,
-  ON_FAILURE: 1,
-  ANY: 2,
-});
-
-export const UpdateConfigFailureAction = globalThis.Object.freeze({
-  PAUSE: 0,
-  CONTINUE: 1,
-  ROLLBACK: 2,
-});
-
-export const UpdateConfigUpdateOrder = globalThis.Object.freeze({
-  STOP_FIRST: 0,
-  START_FIRST: 1,
-});
-
-export const PrivilegesSeccompOptsSeccompMode = globalThis.Object.freeze({
-  DEFAULT: 0,
-  UNCONFINED: 1,
-  CUSTOM: 2,
-});
-
-export const PrivilegesAppArmorOptsAppArmorMode = globalThis.Object.freeze({
-  DEFAULT: 0,
-  DISABLED: 1,
-});
-
 export const LogStream = globalThis.Object.freeze({
   LOG_STREAM_UNKNOWN: 0,
   LOG_STREAM_STDOUT: 1,
@@ -220,6 +139,87 @@ export const WatchActionKind = globalThis.Object.freeze({
   WATCH_ACTION_CREATE: 1,
   WATCH_ACTION_UPDATE: 2,
   WATCH_ACTION_REMOVE: 4,
+});
+
+export const NodeSpecMembership = globalThis.Object.freeze({
+  PENDING: 0,
+  ACCEPTED: 1,
+});
+
+export const NodeSpecAvailability = globalThis.Object.freeze({
+  ACTIVE: 0,
+  PAUSE: 1,
+  DRAIN: 2,
+});
+
+export const ContainerSpecIsolation = globalThis.Object.freeze({
+  ISOLATION_DEFAULT: 0,
+  ISOLATION_PROCESS: 1,
+  ISOLATION_HYPERV: 2,
+});
+
+export const EndpointSpecResolutionMode = globalThis.Object.freeze({
+  VIP: 0,
+  DNSRR: 1,
+});
+
+export const VolumeSpecVolumeAvailability = globalThis.Object.freeze({
+  ACTIVE: 0,
+  PAUSE: 1,
+  DRAIN: 2,
+});
+
+export const MountType = globalThis.Object.freeze({
+  BIND: 0,
+  VOLUME: 1,
+  TMPFS: 2,
+  NPIPE: 3,
+  CLUSTER: 4,
+  IMAGE: 1000,
+});
+
+export const MountConsistency = globalThis.Object.freeze({
+  DEFAULT: 0,
+  CONSISTENT: 1,
+  CACHED: 2,
+  DELEGATED: 3,
+});
+
+export const MountBindOptionsPropagation = globalThis.Object.freeze({
+  RPRIVATE: 0,
+  PRIVATE: 1,
+  RSHARED: 2,
+  SHARED: 3,
+  RSLAVE: 4,
+  SLAVE: 5,
+});
+
+export const RestartPolicyRestartCondition = globalThis.Object.freeze({
+  NONE: 0,
+  ON_FAILURE: 1,
+  ANY: 2,
+});
+
+export const UpdateConfigFailureAction = globalThis.Object.freeze({
+  PAUSE: 0,
+  CONTINUE: 1,
+  ROLLBACK: 2,
+});
+
+export const UpdateConfigUpdateOrder = globalThis.Object.freeze({
+  STOP_FIRST: 0,
+  START_FIRST: 1,
+});
+
+export const PrivilegesSeccompOptsSeccompMode = globalThis.Object.freeze({
+  DEFAULT: 0,
+  UNCONFINED: 1,
+  CUSTOM: 2,
+});
+
+export const PrivilegesAppArmorOptsAppArmorMode = globalThis.Object.freeze({
+  DEFAULT: 0,
+  DISABLED: 1,
 });
 
 export const OneOffVolumes = globalThis.Object.freeze({
@@ -2578,13 +2578,15 @@ export function readGetUnlockKeyResponse(r, end) {
 export const GetUnlockKeyResponse = messageType('docker.swarmkit.v1.GetUnlockKeyResponse', createGetUnlockKeyResponse, writeGetUnlockKeyResponse, readGetUnlockKeyResponse);
 
 export function createIssueNodeCertificateRequest(init) {
-  return { role: 0, csr: emptyBytes, token: '', availability: 0, ...init };
+  return { role: 0, csr: emptyBytes, token: '', availability: 0, hostNetworks: emptyList, abilities: undefined, ...init };
 }
 export function writeIssueNodeCertificateRequest(m, w) {
   if (m.role !== 0) w.uint32(8).int32(m.role);
   if (m.csr.length > 0) w.uint32(18).bytes(m.csr);
   if (m.token !== '') w.uint32(26).string(m.token);
   if (m.availability !== 0) w.uint32(32).int32(m.availability);
+  if (m.hostNetworks !== emptyList) for (const v of m.hostNetworks) w.uint32(8002).string(v);
+  if (m.abilities !== undefined) writeJoinRequest(m.abilities, w.uint32(8010).fork()).ldelim();
   return w;
 }
 export function readIssueNodeCertificateRequest(r, end) {
@@ -2608,6 +2610,14 @@ export function readIssueNodeCertificateRequest(r, end) {
         m.availability = r.int32();
         break;
       }
+      case 1000: {
+        m.hostNetworks = withElement(m.hostNetworks, r.string());
+        break;
+      }
+      case 1001: {
+        m.abilities = readJoinRequest(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2617,11 +2627,12 @@ export function readIssueNodeCertificateRequest(r, end) {
 export const IssueNodeCertificateRequest = messageType('docker.swarmkit.v1.IssueNodeCertificateRequest', createIssueNodeCertificateRequest, writeIssueNodeCertificateRequest, readIssueNodeCertificateRequest);
 
 export function createIssueNodeCertificateResponse(init) {
-  return { nodeId: '', nodeMembership: 0, ...init };
+  return { nodeId: '', nodeMembership: 0, warnings: emptyList, ...init };
 }
 export function writeIssueNodeCertificateResponse(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
   if (m.nodeMembership !== 0) w.uint32(16).int32(m.nodeMembership);
+  if (m.warnings !== emptyList) for (const v of m.warnings) w.uint32(8002).string(v);
   return w;
 }
 export function readIssueNodeCertificateResponse(r, end) {
@@ -2635,6 +2646,10 @@ export function readIssueNodeCertificateResponse(r, end) {
       }
       case 2: {
         m.nodeMembership = r.int32();
+        break;
+      }
+      case 1000: {
+        m.warnings = withElement(m.warnings, r.string());
         break;
       }
       default:
@@ -2697,6 +2712,2218 @@ export function readNodeCertificateStatusResponse(r, end) {
   return m;
 }
 export const NodeCertificateStatusResponse = messageType('docker.swarmkit.v1.NodeCertificateStatusResponse', createNodeCertificateStatusResponse, writeNodeCertificateStatusResponse, readNodeCertificateStatusResponse);
+
+export function createProcessRaftMessageRequest(init) {
+  return { message: undefined, ...init };
+}
+export function writeProcessRaftMessageRequest(m, w) {
+  if (m.message !== undefined) writeMessage(m.message, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readProcessRaftMessageRequest(r, end) {
+  const m = createProcessRaftMessageRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.message = readMessage(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ProcessRaftMessageRequest = messageType('docker.swarmkit.v1.ProcessRaftMessageRequest', createProcessRaftMessageRequest, writeProcessRaftMessageRequest, readProcessRaftMessageRequest);
+
+export function createProcessRaftMessageResponse(init) {
+  return { ...init };
+}
+export function writeProcessRaftMessageResponse(m, w) {
+  return w;
+}
+export function readProcessRaftMessageResponse(r, end) {
+  const m = createProcessRaftMessageResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ProcessRaftMessageResponse = messageType('docker.swarmkit.v1.ProcessRaftMessageResponse', createProcessRaftMessageResponse, writeProcessRaftMessageResponse, readProcessRaftMessageResponse);
+
+export function createStreamRaftMessageRequest(init) {
+  return { message: undefined, ...init };
+}
+export function writeStreamRaftMessageRequest(m, w) {
+  if (m.message !== undefined) writeMessage(m.message, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readStreamRaftMessageRequest(r, end) {
+  const m = createStreamRaftMessageRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.message = readMessage(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StreamRaftMessageRequest = messageType('docker.swarmkit.v1.StreamRaftMessageRequest', createStreamRaftMessageRequest, writeStreamRaftMessageRequest, readStreamRaftMessageRequest);
+
+export function createStreamRaftMessageResponse(init) {
+  return { ...init };
+}
+export function writeStreamRaftMessageResponse(m, w) {
+  return w;
+}
+export function readStreamRaftMessageResponse(r, end) {
+  const m = createStreamRaftMessageResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StreamRaftMessageResponse = messageType('docker.swarmkit.v1.StreamRaftMessageResponse', createStreamRaftMessageResponse, writeStreamRaftMessageResponse, readStreamRaftMessageResponse);
+
+export function createResolveAddressRequest(init) {
+  return { raftId: 0, ...init };
+}
+export function writeResolveAddressRequest(m, w) {
+  if (m.raftId !== 0) writeUint64(w.uint32(8), m.raftId);
+  return w;
+}
+export function readResolveAddressRequest(r, end) {
+  const m = createResolveAddressRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.raftId = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ResolveAddressRequest = messageType('docker.swarmkit.v1.ResolveAddressRequest', createResolveAddressRequest, writeResolveAddressRequest, readResolveAddressRequest);
+
+export function createResolveAddressResponse(init) {
+  return { addr: '', ...init };
+}
+export function writeResolveAddressResponse(m, w) {
+  if (m.addr !== '') w.uint32(10).string(m.addr);
+  return w;
+}
+export function readResolveAddressResponse(r, end) {
+  const m = createResolveAddressResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.addr = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ResolveAddressResponse = messageType('docker.swarmkit.v1.ResolveAddressResponse', createResolveAddressResponse, writeResolveAddressResponse, readResolveAddressResponse);
+
+export function createJoinRequest(init) {
+  return { addr: '', hostAccess: false, knowsHolds: false, knowsSecretEnv: false, knowsGatewayRange: false, ...init };
+}
+export function writeJoinRequest(m, w) {
+  if (m.addr !== '') w.uint32(10).string(m.addr);
+  if (m.hostAccess !== false) w.uint32(8000).bool(m.hostAccess);
+  if (m.knowsHolds !== false) w.uint32(8008).bool(m.knowsHolds);
+  if (m.knowsSecretEnv !== false) w.uint32(8016).bool(m.knowsSecretEnv);
+  if (m.knowsGatewayRange !== false) w.uint32(8024).bool(m.knowsGatewayRange);
+  return w;
+}
+export function readJoinRequest(r, end) {
+  const m = createJoinRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.addr = r.string();
+        break;
+      }
+      case 1000: {
+        m.hostAccess = r.bool();
+        break;
+      }
+      case 1001: {
+        m.knowsHolds = r.bool();
+        break;
+      }
+      case 1002: {
+        m.knowsSecretEnv = r.bool();
+        break;
+      }
+      case 1003: {
+        m.knowsGatewayRange = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const JoinRequest = messageType('docker.swarmkit.v1.JoinRequest', createJoinRequest, writeJoinRequest, readJoinRequest);
+
+export function createJoinResponse(init) {
+  return { raftId: 0, members: emptyList, removedMembers: emptyList, ...init };
+}
+export function writeJoinResponse(m, w) {
+  if (m.raftId !== 0) writeUint64(w.uint32(8), m.raftId);
+  if (m.members !== emptyList) for (const v of m.members) writeRaftMember(v, w.uint32(18).fork()).ldelim();
+  if (m.removedMembers.length > 0) {
+    w.uint32(26).fork();
+    for (const v of m.removedMembers) writeUint64(w, v);
+    w.ldelim();
+  }
+  return w;
+}
+export function readJoinResponse(r, end) {
+  const m = createJoinResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.raftId = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.members = withElement(m.members, readRaftMember(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.removedMembers = withElement(m.removedMembers, readUint64(r));
+        } else m.removedMembers = withElement(m.removedMembers, readUint64(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const JoinResponse = messageType('docker.swarmkit.v1.JoinResponse', createJoinResponse, writeJoinResponse, readJoinResponse);
+
+export function createLeaveRequest(init) {
+  return { node: undefined, ...init };
+}
+export function writeLeaveRequest(m, w) {
+  if (m.node !== undefined) writeRaftMember(m.node, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readLeaveRequest(r, end) {
+  const m = createLeaveRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.node = readRaftMember(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LeaveRequest = messageType('docker.swarmkit.v1.LeaveRequest', createLeaveRequest, writeLeaveRequest, readLeaveRequest);
+
+export function createLeaveResponse(init) {
+  return { ...init };
+}
+export function writeLeaveResponse(m, w) {
+  return w;
+}
+export function readLeaveResponse(r, end) {
+  const m = createLeaveResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LeaveResponse = messageType('docker.swarmkit.v1.LeaveResponse', createLeaveResponse, writeLeaveResponse, readLeaveResponse);
+
+export function createLogContext(init) {
+  return { serviceId: '', nodeId: '', taskId: '', ...init };
+}
+export function writeLogContext(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
+  if (m.taskId !== '') w.uint32(26).string(m.taskId);
+  return w;
+}
+export function readLogContext(r, end) {
+  const m = createLogContext();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 3: {
+        m.taskId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LogContext = messageType('docker.swarmkit.v1.LogContext', createLogContext, writeLogContext, readLogContext);
+
+export function createLogAttr(init) {
+  return { key: '', value: '', ...init };
+}
+export function writeLogAttr(m, w) {
+  if (m.key !== '') w.uint32(10).string(m.key);
+  if (m.value !== '') w.uint32(18).string(m.value);
+  return w;
+}
+export function readLogAttr(r, end) {
+  const m = createLogAttr();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.key = r.string();
+        break;
+      }
+      case 2: {
+        m.value = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LogAttr = messageType('docker.swarmkit.v1.LogAttr', createLogAttr, writeLogAttr, readLogAttr);
+
+export function createRaftMember(init) {
+  return { raftId: 0, nodeId: '', addr: '', status: undefined, ...init };
+}
+export function writeRaftMember(m, w) {
+  if (m.raftId !== 0) writeUint64(w.uint32(8), m.raftId);
+  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
+  if (m.addr !== '') w.uint32(26).string(m.addr);
+  if (m.status !== undefined) writeRaftMemberStatus(m.status, w.uint32(34).fork()).ldelim();
+  return w;
+}
+export function readRaftMember(r, end) {
+  const m = createRaftMember();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.raftId = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 3: {
+        m.addr = r.string();
+        break;
+      }
+      case 4: {
+        m.status = readRaftMemberStatus(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RaftMember = messageType('docker.swarmkit.v1.RaftMember', createRaftMember, writeRaftMember, readRaftMember);
+
+export function createVersion(init) {
+  return { index: 0, ...init };
+}
+export function writeVersion(m, w) {
+  if (m.index !== 0) writeUint64(w.uint32(8), m.index);
+  return w;
+}
+export function readVersion(r, end) {
+  const m = createVersion();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.index = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Version = messageType('docker.swarmkit.v1.Version', createVersion, writeVersion, readVersion);
+
+export function createIndexEntry(init) {
+  return { key: '', val: '', ...init };
+}
+export function writeIndexEntry(m, w) {
+  if (m.key !== '') w.uint32(10).string(m.key);
+  if (m.val !== '') w.uint32(18).string(m.val);
+  return w;
+}
+export function readIndexEntry(r, end) {
+  const m = createIndexEntry();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.key = r.string();
+        break;
+      }
+      case 2: {
+        m.val = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const IndexEntry = messageType('docker.swarmkit.v1.IndexEntry', createIndexEntry, writeIndexEntry, readIndexEntry);
+
+export function createAnnotations(init) {
+  return { name: '', labels: emptyMap, indices: emptyList, ...init };
+}
+export function writeAnnotations(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    w.uint32(18).string(m.labels[k]);
+    w.ldelim();
+  }
+  if (m.indices !== emptyList) for (const v of m.indices) writeIndexEntry(v, w.uint32(34).fork()).ldelim();
+  return w;
+}
+export function readAnnotations(r, end) {
+  const m = createAnnotations();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.labels = withEntry(m.labels, key, value);
+        break;
+      }
+      case 4: {
+        m.indices = withElement(m.indices, readIndexEntry(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Annotations = messageType('docker.swarmkit.v1.Annotations', createAnnotations, writeAnnotations, readAnnotations);
+
+export function createNamedGenericResource(init) {
+  return { kind: '', value: '', ...init };
+}
+export function writeNamedGenericResource(m, w) {
+  if (m.kind !== '') w.uint32(10).string(m.kind);
+  if (m.value !== '') w.uint32(18).string(m.value);
+  return w;
+}
+export function readNamedGenericResource(r, end) {
+  const m = createNamedGenericResource();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.kind = r.string();
+        break;
+      }
+      case 2: {
+        m.value = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NamedGenericResource = messageType('docker.swarmkit.v1.NamedGenericResource', createNamedGenericResource, writeNamedGenericResource, readNamedGenericResource);
+
+export function createDiscreteGenericResource(init) {
+  return { kind: '', value: 0, ...init };
+}
+export function writeDiscreteGenericResource(m, w) {
+  if (m.kind !== '') w.uint32(10).string(m.kind);
+  if (m.value !== 0) writeInt64(w.uint32(16), m.value);
+  return w;
+}
+export function readDiscreteGenericResource(r, end) {
+  const m = createDiscreteGenericResource();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.kind = r.string();
+        break;
+      }
+      case 2: {
+        m.value = readInt64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const DiscreteGenericResource = messageType('docker.swarmkit.v1.DiscreteGenericResource', createDiscreteGenericResource, writeDiscreteGenericResource, readDiscreteGenericResource);
+
+export function createGenericResource(init) {
+  return { namedResourceSpec: undefined, discreteResourceSpec: undefined, ...init };
+}
+export function writeGenericResource(m, w) {
+  if (m.namedResourceSpec !== undefined) writeNamedGenericResource(m.namedResourceSpec, w.uint32(10).fork()).ldelim();
+  if (m.discreteResourceSpec !== undefined) writeDiscreteGenericResource(m.discreteResourceSpec, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readGenericResource(r, end) {
+  const m = createGenericResource();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.namedResourceSpec = readNamedGenericResource(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.discreteResourceSpec = readDiscreteGenericResource(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GenericResource = messageType('docker.swarmkit.v1.GenericResource', createGenericResource, writeGenericResource, readGenericResource);
+
+export function createResources(init) {
+  return { nanoCpus: 0, memoryBytes: 0, generic: emptyList, ...init };
+}
+export function writeResources(m, w) {
+  if (m.nanoCpus !== 0) writeInt64(w.uint32(8), m.nanoCpus);
+  if (m.memoryBytes !== 0) writeInt64(w.uint32(16), m.memoryBytes);
+  if (m.generic !== emptyList) for (const v of m.generic) writeGenericResource(v, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readResources(r, end) {
+  const m = createResources();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nanoCpus = readInt64(r);
+        break;
+      }
+      case 2: {
+        m.memoryBytes = readInt64(r);
+        break;
+      }
+      case 3: {
+        m.generic = withElement(m.generic, readGenericResource(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Resources = messageType('docker.swarmkit.v1.Resources', createResources, writeResources, readResources);
+
+export function createPlatform(init) {
+  return { architecture: '', os: '', ...init };
+}
+export function writePlatform(m, w) {
+  if (m.architecture !== '') w.uint32(10).string(m.architecture);
+  if (m.os !== '') w.uint32(18).string(m.os);
+  return w;
+}
+export function readPlatform(r, end) {
+  const m = createPlatform();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.architecture = r.string();
+        break;
+      }
+      case 2: {
+        m.os = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Platform = messageType('docker.swarmkit.v1.Platform', createPlatform, writePlatform, readPlatform);
+
+export function createPluginDescription(init) {
+  return { type: '', name: '', ...init };
+}
+export function writePluginDescription(m, w) {
+  if (m.type !== '') w.uint32(10).string(m.type);
+  if (m.name !== '') w.uint32(18).string(m.name);
+  return w;
+}
+export function readPluginDescription(r, end) {
+  const m = createPluginDescription();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.type = r.string();
+        break;
+      }
+      case 2: {
+        m.name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PluginDescription = messageType('docker.swarmkit.v1.PluginDescription', createPluginDescription, writePluginDescription, readPluginDescription);
+
+export function createEngineDescription(init) {
+  return { engineVersion: '', labels: emptyMap, plugins: emptyList, ...init };
+}
+export function writeEngineDescription(m, w) {
+  if (m.engineVersion !== '') w.uint32(10).string(m.engineVersion);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    w.uint32(18).string(m.labels[k]);
+    w.ldelim();
+  }
+  if (m.plugins !== emptyList) for (const v of m.plugins) writePluginDescription(v, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readEngineDescription(r, end) {
+  const m = createEngineDescription();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.engineVersion = r.string();
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.labels = withEntry(m.labels, key, value);
+        break;
+      }
+      case 3: {
+        m.plugins = withElement(m.plugins, readPluginDescription(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
+
+export function createNodeDescription(init) {
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, runtimes: emptyList, lacksCosign: false, hostNetworks: emptyList, knowsGatewayRange: false, ...init };
+}
+export function writeNodeDescription(m, w) {
+  if (m.hostname !== '') w.uint32(10).string(m.hostname);
+  if (m.platform !== undefined) writePlatform(m.platform, w.uint32(18).fork()).ldelim();
+  if (m.resources !== undefined) writeResources(m.resources, w.uint32(26).fork()).ldelim();
+  if (m.engine !== undefined) writeEngineDescription(m.engine, w.uint32(34).fork()).ldelim();
+  if (m.tlsInfo !== undefined) writeNodeTLSInfo(m.tlsInfo, w.uint32(42).fork()).ldelim();
+  if (m.fips !== false) w.uint32(48).bool(m.fips);
+  if (m.csiInfo !== emptyList) for (const v of m.csiInfo) writeNodeCSIInfo(v, w.uint32(58).fork()).ldelim();
+  if (m.lacks !== emptyList) for (const v of m.lacks) w.uint32(8002).string(v);
+  if (m.dataPathAddress !== '') w.uint32(8010).string(m.dataPathAddress);
+  if (m.gatewayIpv6 !== false) w.uint32(8016).bool(m.gatewayIpv6);
+  if (m.networkTables !== false) w.uint32(8024).bool(m.networkTables);
+  if (m.imageMounts !== false) w.uint32(8032).bool(m.imageMounts);
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeNodeVolume(v, w.uint32(8042).fork()).ldelim();
+  if (m.copiesImages !== false) w.uint32(8048).bool(m.copiesImages);
+  if (m.hostAccess !== false) w.uint32(8080).bool(m.hostAccess);
+  if (m.removedVolumes !== emptyList) for (const v of m.removedVolumes) writeNodeVolume(v, w.uint32(8162).fork()).ldelim();
+  if (m.hasUnlistedVolumes !== false) w.uint32(8168).bool(m.hasUnlistedVolumes);
+  if (m.conditions !== emptyList) for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
+  if (m.cgroupVersion !== 0) w.uint32(8800).uint32(m.cgroupVersion);
+  if (m.edge !== undefined) writeEdgeSupport(m.edge, w.uint32(8882).fork()).ldelim();
+  if (m.volumeSupport !== undefined) writeVolumeSupport(m.volumeSupport, w.uint32(8962).fork()).ldelim();
+  if (m.bootId !== '') w.uint32(9122).string(m.bootId);
+  if (m.secretEnv !== false) w.uint32(9200).bool(m.secretEnv);
+  if (m.httpChecks !== false) w.uint32(9208).bool(m.httpChecks);
+  if (m.oneOffTasks !== false) w.uint32(9280).bool(m.oneOffTasks);
+  if (m.runtimes !== emptyList) for (const v of m.runtimes) writeNodeRuntime(v, w.uint32(12162).fork()).ldelim();
+  if (m.lacksCosign !== false) w.uint32(12168).bool(m.lacksCosign);
+  if (m.hostNetworks !== emptyList) for (const v of m.hostNetworks) w.uint32(12802).string(v);
+  if (m.knowsGatewayRange !== false) w.uint32(12808).bool(m.knowsGatewayRange);
+  return w;
+}
+export function readNodeDescription(r, end) {
+  const m = createNodeDescription();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.hostname = r.string();
+        break;
+      }
+      case 2: {
+        m.platform = readPlatform(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.resources = readResources(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.engine = readEngineDescription(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.tlsInfo = readNodeTLSInfo(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.fips = r.bool();
+        break;
+      }
+      case 7: {
+        m.csiInfo = withElement(m.csiInfo, readNodeCSIInfo(r, readEnd(r)));
+        break;
+      }
+      case 1000: {
+        m.lacks = withElement(m.lacks, r.string());
+        break;
+      }
+      case 1001: {
+        m.dataPathAddress = r.string();
+        break;
+      }
+      case 1002: {
+        m.gatewayIpv6 = r.bool();
+        break;
+      }
+      case 1003: {
+        m.networkTables = r.bool();
+        break;
+      }
+      case 1004: {
+        m.imageMounts = r.bool();
+        break;
+      }
+      case 1005: {
+        m.volumes = withElement(m.volumes, readNodeVolume(r, readEnd(r)));
+        break;
+      }
+      case 1006: {
+        m.copiesImages = r.bool();
+        break;
+      }
+      case 1010: {
+        m.hostAccess = r.bool();
+        break;
+      }
+      case 1020: {
+        m.removedVolumes = withElement(m.removedVolumes, readNodeVolume(r, readEnd(r)));
+        break;
+      }
+      case 1021: {
+        m.hasUnlistedVolumes = r.bool();
+        break;
+      }
+      case 1030: {
+        m.conditions = withElement(m.conditions, readNodeCondition(r, readEnd(r)));
+        break;
+      }
+      case 1100: {
+        m.cgroupVersion = r.uint32();
+        break;
+      }
+      case 1110: {
+        m.edge = readEdgeSupport(r, readEnd(r));
+        break;
+      }
+      case 1120: {
+        m.volumeSupport = readVolumeSupport(r, readEnd(r));
+        break;
+      }
+      case 1140: {
+        m.bootId = r.string();
+        break;
+      }
+      case 1150: {
+        m.secretEnv = r.bool();
+        break;
+      }
+      case 1151: {
+        m.httpChecks = r.bool();
+        break;
+      }
+      case 1160: {
+        m.oneOffTasks = r.bool();
+        break;
+      }
+      case 1520: {
+        m.runtimes = withElement(m.runtimes, readNodeRuntime(r, readEnd(r)));
+        break;
+      }
+      case 1521: {
+        m.lacksCosign = r.bool();
+        break;
+      }
+      case 1600: {
+        m.hostNetworks = withElement(m.hostNetworks, r.string());
+        break;
+      }
+      case 1601: {
+        m.knowsGatewayRange = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeDescription = messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
+
+export function createNodeRuntime(init) {
+  return { name: '', isDefault: false, problem: '', runsWasm: false, ...init };
+}
+export function writeNodeRuntime(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.isDefault !== false) w.uint32(16).bool(m.isDefault);
+  if (m.problem !== '') w.uint32(26).string(m.problem);
+  if (m.runsWasm !== false) w.uint32(32).bool(m.runsWasm);
+  return w;
+}
+export function readNodeRuntime(r, end) {
+  const m = createNodeRuntime();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.isDefault = r.bool();
+        break;
+      }
+      case 3: {
+        m.problem = r.string();
+        break;
+      }
+      case 4: {
+        m.runsWasm = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeRuntime = messageType('docker.swarmkit.v1.NodeRuntime', createNodeRuntime, writeNodeRuntime, readNodeRuntime);
+
+export function createVolumeSupport(init) {
+  return { rsyncVersion: '', resticVersion: '', operationIds: emptyList, rsyncError: '', resticError: '', ...init };
+}
+export function writeVolumeSupport(m, w) {
+  if (m.rsyncVersion !== '') w.uint32(10).string(m.rsyncVersion);
+  if (m.resticVersion !== '') w.uint32(18).string(m.resticVersion);
+  if (m.operationIds !== emptyList) for (const v of m.operationIds) w.uint32(26).string(v);
+  if (m.rsyncError !== '') w.uint32(34).string(m.rsyncError);
+  if (m.resticError !== '') w.uint32(42).string(m.resticError);
+  return w;
+}
+export function readVolumeSupport(r, end) {
+  const m = createVolumeSupport();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.rsyncVersion = r.string();
+        break;
+      }
+      case 2: {
+        m.resticVersion = r.string();
+        break;
+      }
+      case 3: {
+        m.operationIds = withElement(m.operationIds, r.string());
+        break;
+      }
+      case 4: {
+        m.rsyncError = r.string();
+        break;
+      }
+      case 5: {
+        m.resticError = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeSupport = messageType('docker.swarmkit.v1.VolumeSupport', createVolumeSupport, writeVolumeSupport, readVolumeSupport);
+
+export function createEdgeSupport(init) {
+  return { haproxyVersion: '', ...init };
+}
+export function writeEdgeSupport(m, w) {
+  if (m.haproxyVersion !== '') w.uint32(10).string(m.haproxyVersion);
+  return w;
+}
+export function readEdgeSupport(r, end) {
+  const m = createEdgeSupport();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.haproxyVersion = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeSupport = messageType('docker.swarmkit.v1.EdgeSupport', createEdgeSupport, writeEdgeSupport, readEdgeSupport);
+
+export function createNodeVolume(init) {
+  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, ...init };
+}
+export function writeNodeVolume(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.driver !== '') w.uint32(18).string(m.driver);
+  if (m.nodeBound !== false) w.uint32(24).bool(m.nodeBound);
+  if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(34).fork()).ldelim();
+  if (m.hasOptions !== false) w.uint32(40).bool(m.hasOptions);
+  if (m.optionsDigest !== '') w.uint32(50).string(m.optionsDigest);
+  if (m.isDamaged !== false) w.uint32(56).bool(m.isDamaged);
+  if (m.trackedId !== '') w.uint32(66).string(m.trackedId);
+  if (m.generation !== 0) writeUint64(w.uint32(72), m.generation);
+  if (m.setAside !== '') w.uint32(82).string(m.setAside);
+  if (m.createdMs !== 0) w.uint32(8800).uint32(m.createdMs);
+  return w;
+}
+export function readNodeVolume(r, end) {
+  const m = createNodeVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.driver = r.string();
+        break;
+      }
+      case 3: {
+        m.nodeBound = r.bool();
+        break;
+      }
+      case 4: {
+        m.createdAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.hasOptions = r.bool();
+        break;
+      }
+      case 6: {
+        m.optionsDigest = r.string();
+        break;
+      }
+      case 7: {
+        m.isDamaged = r.bool();
+        break;
+      }
+      case 8: {
+        m.trackedId = r.string();
+        break;
+      }
+      case 9: {
+        m.generation = readUint64(r);
+        break;
+      }
+      case 10: {
+        m.setAside = r.string();
+        break;
+      }
+      case 1100: {
+        m.createdMs = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeVolume = messageType('docker.swarmkit.v1.NodeVolume', createNodeVolume, writeNodeVolume, readNodeVolume);
+
+export function createNodeCondition(init) {
+  return { type: '', summary: '', message: '', refusesTasks: false, ...init };
+}
+export function writeNodeCondition(m, w) {
+  if (m.type !== '') w.uint32(10).string(m.type);
+  if (m.summary !== '') w.uint32(18).string(m.summary);
+  if (m.message !== '') w.uint32(26).string(m.message);
+  if (m.refusesTasks !== false) w.uint32(32).bool(m.refusesTasks);
+  return w;
+}
+export function readNodeCondition(r, end) {
+  const m = createNodeCondition();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.type = r.string();
+        break;
+      }
+      case 2: {
+        m.summary = r.string();
+        break;
+      }
+      case 3: {
+        m.message = r.string();
+        break;
+      }
+      case 4: {
+        m.refusesTasks = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeCondition = messageType('docker.swarmkit.v1.NodeCondition', createNodeCondition, writeNodeCondition, readNodeCondition);
+
+export function createNodeTLSInfo(init) {
+  return { trustRoot: emptyBytes, certIssuerSubject: emptyBytes, certIssuerPublicKey: emptyBytes, ...init };
+}
+export function writeNodeTLSInfo(m, w) {
+  if (m.trustRoot.length > 0) w.uint32(10).bytes(m.trustRoot);
+  if (m.certIssuerSubject.length > 0) w.uint32(18).bytes(m.certIssuerSubject);
+  if (m.certIssuerPublicKey.length > 0) w.uint32(26).bytes(m.certIssuerPublicKey);
+  return w;
+}
+export function readNodeTLSInfo(r, end) {
+  const m = createNodeTLSInfo();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.trustRoot = readBytes(r);
+        break;
+      }
+      case 2: {
+        m.certIssuerSubject = readBytes(r);
+        break;
+      }
+      case 3: {
+        m.certIssuerPublicKey = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeTLSInfo = messageType('docker.swarmkit.v1.NodeTLSInfo', createNodeTLSInfo, writeNodeTLSInfo, readNodeTLSInfo);
+
+export function createNodeCSIInfo(init) {
+  return { pluginName: '', nodeId: '', maxVolumesPerNode: 0, accessibleTopology: undefined, ...init };
+}
+export function writeNodeCSIInfo(m, w) {
+  if (m.pluginName !== '') w.uint32(10).string(m.pluginName);
+  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
+  if (m.maxVolumesPerNode !== 0) writeInt64(w.uint32(24), m.maxVolumesPerNode);
+  if (m.accessibleTopology !== undefined) writeTopology(m.accessibleTopology, w.uint32(34).fork()).ldelim();
+  return w;
+}
+export function readNodeCSIInfo(r, end) {
+  const m = createNodeCSIInfo();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.pluginName = r.string();
+        break;
+      }
+      case 2: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 3: {
+        m.maxVolumesPerNode = readInt64(r);
+        break;
+      }
+      case 4: {
+        m.accessibleTopology = readTopology(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeCSIInfo = messageType('docker.swarmkit.v1.NodeCSIInfo', createNodeCSIInfo, writeNodeCSIInfo, readNodeCSIInfo);
+
+export function createRaftMemberStatus(init) {
+  return { leader: false, reachability: 0, message: '', ...init };
+}
+export function writeRaftMemberStatus(m, w) {
+  if (m.leader !== false) w.uint32(8).bool(m.leader);
+  if (m.reachability !== 0) w.uint32(16).int32(m.reachability);
+  if (m.message !== '') w.uint32(26).string(m.message);
+  return w;
+}
+export function readRaftMemberStatus(r, end) {
+  const m = createRaftMemberStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.leader = r.bool();
+        break;
+      }
+      case 2: {
+        m.reachability = r.int32();
+        break;
+      }
+      case 3: {
+        m.message = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RaftMemberStatus = messageType('docker.swarmkit.v1.RaftMemberStatus', createRaftMemberStatus, writeRaftMemberStatus, readRaftMemberStatus);
+
+export function createImage(init) {
+  return { reference: '', ...init };
+}
+export function writeImage(m, w) {
+  if (m.reference !== '') w.uint32(10).string(m.reference);
+  return w;
+}
+export function readImage(r, end) {
+  const m = createImage();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.reference = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Image = messageType('docker.swarmkit.v1.Image', createImage, writeImage, readImage);
+
+export function createContainerStatus(init) {
+  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, isExitCodeUnknown: false, ...init };
+}
+export function writeContainerStatus(m, w) {
+  if (m.containerId !== '') w.uint32(10).string(m.containerId);
+  if (m.pid !== 0) w.uint32(16).int32(m.pid);
+  if (m.exitCode !== 0) w.uint32(24).int32(m.exitCode);
+  if (m.imageDigest !== '') w.uint32(9362).string(m.imageDigest);
+  if (m.anonymousPaths !== emptyList) for (const v of m.anonymousPaths) w.uint32(9522).string(v);
+  if (m.isExitCodeUnknown !== false) w.uint32(12160).bool(m.isExitCodeUnknown);
+  return w;
+}
+export function readContainerStatus(r, end) {
+  const m = createContainerStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.containerId = r.string();
+        break;
+      }
+      case 2: {
+        m.pid = r.int32();
+        break;
+      }
+      case 3: {
+        m.exitCode = r.int32();
+        break;
+      }
+      case 1170: {
+        m.imageDigest = r.string();
+        break;
+      }
+      case 1190: {
+        m.anonymousPaths = withElement(m.anonymousPaths, r.string());
+        break;
+      }
+      case 1520: {
+        m.isExitCodeUnknown = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ContainerStatus = messageType('docker.swarmkit.v1.ContainerStatus', createContainerStatus, writeContainerStatus, readContainerStatus);
+
+export function createPortStatus(init) {
+  return { ports: emptyList, ...init };
+}
+export function writePortStatus(m, w) {
+  if (m.ports !== emptyList) for (const v of m.ports) writePortConfig(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readPortStatus(r, end) {
+  const m = createPortStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.ports = withElement(m.ports, readPortConfig(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PortStatus = messageType('docker.swarmkit.v1.PortStatus', createPortStatus, writePortStatus, readPortStatus);
+
+export function createTaskStatus(init) {
+  return { timestamp: undefined, state: 0, message: '', err: '', container: undefined, portStatus: undefined, appliedBy: '', appliedAt: undefined, ranFor: undefined, fullNetworkId: '', ...init };
+}
+export function writeTaskStatus(m, w) {
+  if (m.timestamp !== undefined) writeTimestamp(m.timestamp, w.uint32(10).fork()).ldelim();
+  if (m.state !== 0) w.uint32(16).int32(m.state);
+  if (m.message !== '') w.uint32(26).string(m.message);
+  if (m.err !== '') w.uint32(34).string(m.err);
+  if (m.container !== undefined) writeContainerStatus(m.container, w.uint32(42).fork()).ldelim();
+  if (m.portStatus !== undefined) writePortStatus(m.portStatus, w.uint32(50).fork()).ldelim();
+  if (m.appliedBy !== '') w.uint32(58).string(m.appliedBy);
+  if (m.appliedAt !== undefined) writeTimestamp(m.appliedAt, w.uint32(66).fork()).ldelim();
+  if (m.ranFor !== undefined) writeDuration(m.ranFor, w.uint32(8642).fork()).ldelim();
+  if (m.fullNetworkId !== '') w.uint32(9282).string(m.fullNetworkId);
+  return w;
+}
+export function readTaskStatus(r, end) {
+  const m = createTaskStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.timestamp = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.state = r.int32();
+        break;
+      }
+      case 3: {
+        m.message = r.string();
+        break;
+      }
+      case 4: {
+        m.err = r.string();
+        break;
+      }
+      case 5: {
+        m.container = readContainerStatus(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.portStatus = readPortStatus(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.appliedBy = r.string();
+        break;
+      }
+      case 8: {
+        m.appliedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 1080: {
+        m.ranFor = readDuration(r, readEnd(r));
+        break;
+      }
+      case 1160: {
+        m.fullNetworkId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TaskStatus = messageType('docker.swarmkit.v1.TaskStatus', createTaskStatus, writeTaskStatus, readTaskStatus);
+
+export function createNetworkAttachmentConfig(init) {
+  return { target: '', aliases: emptyList, addresses: emptyList, driverAttachmentOpts: emptyMap, ...init };
+}
+export function writeNetworkAttachmentConfig(m, w) {
+  if (m.target !== '') w.uint32(10).string(m.target);
+  if (m.aliases !== emptyList) for (const v of m.aliases) w.uint32(18).string(v);
+  if (m.addresses !== emptyList) for (const v of m.addresses) w.uint32(26).string(v);
+  if (m.driverAttachmentOpts !== emptyMap) for (const k of globalThis.Object.keys(m.driverAttachmentOpts)) {
+    w.uint32(34).fork().uint32(10).string(k);
+    w.uint32(18).string(m.driverAttachmentOpts[k]);
+    w.ldelim();
+  }
+  return w;
+}
+export function readNetworkAttachmentConfig(r, end) {
+  const m = createNetworkAttachmentConfig();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.target = r.string();
+        break;
+      }
+      case 2: {
+        m.aliases = withElement(m.aliases, r.string());
+        break;
+      }
+      case 3: {
+        m.addresses = withElement(m.addresses, r.string());
+        break;
+      }
+      case 4: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.driverAttachmentOpts = withEntry(m.driverAttachmentOpts, key, value);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NetworkAttachmentConfig = messageType('docker.swarmkit.v1.NetworkAttachmentConfig', createNetworkAttachmentConfig, writeNetworkAttachmentConfig, readNetworkAttachmentConfig);
+
+export function createIPAMConfig(init) {
+  return { family: 0, subnet: '', range: '', gateway: '', reserved: emptyMap, ...init };
+}
+export function writeIPAMConfig(m, w) {
+  if (m.family !== 0) w.uint32(8).int32(m.family);
+  if (m.subnet !== '') w.uint32(18).string(m.subnet);
+  if (m.range !== '') w.uint32(26).string(m.range);
+  if (m.gateway !== '') w.uint32(34).string(m.gateway);
+  if (m.reserved !== emptyMap) for (const k of globalThis.Object.keys(m.reserved)) {
+    w.uint32(42).fork().uint32(10).string(k);
+    w.uint32(18).string(m.reserved[k]);
+    w.ldelim();
+  }
+  return w;
+}
+export function readIPAMConfig(r, end) {
+  const m = createIPAMConfig();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.family = r.int32();
+        break;
+      }
+      case 2: {
+        m.subnet = r.string();
+        break;
+      }
+      case 3: {
+        m.range = r.string();
+        break;
+      }
+      case 4: {
+        m.gateway = r.string();
+        break;
+      }
+      case 5: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.reserved = withEntry(m.reserved, key, value);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const IPAMConfig = messageType('docker.swarmkit.v1.IPAMConfig', createIPAMConfig, writeIPAMConfig, readIPAMConfig);
+
+export function createPortConfig(init) {
+  return { name: '', protocol: 0, targetPort: 0, publishedPort: 0, publishMode: 0, hostIp: '', ...init };
+}
+export function writePortConfig(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.protocol !== 0) w.uint32(16).int32(m.protocol);
+  if (m.targetPort !== 0) w.uint32(24).uint32(m.targetPort);
+  if (m.publishedPort !== 0) w.uint32(32).uint32(m.publishedPort);
+  if (m.publishMode !== 0) w.uint32(40).int32(m.publishMode);
+  if (m.hostIp !== '') w.uint32(8002).string(m.hostIp);
+  return w;
+}
+export function readPortConfig(r, end) {
+  const m = createPortConfig();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.protocol = r.int32();
+        break;
+      }
+      case 3: {
+        m.targetPort = r.uint32();
+        break;
+      }
+      case 4: {
+        m.publishedPort = r.uint32();
+        break;
+      }
+      case 5: {
+        m.publishMode = r.int32();
+        break;
+      }
+      case 1000: {
+        m.hostIp = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PortConfig = messageType('docker.swarmkit.v1.PortConfig', createPortConfig, writePortConfig, readPortConfig);
+
+export function createDriver(init) {
+  return { name: '', options: emptyMap, ...init };
+}
+export function writeDriver(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.options !== emptyMap) for (const k of globalThis.Object.keys(m.options)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    w.uint32(18).string(m.options[k]);
+    w.ldelim();
+  }
+  return w;
+}
+export function readDriver(r, end) {
+  const m = createDriver();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.options = withEntry(m.options, key, value);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Driver = messageType('docker.swarmkit.v1.Driver', createDriver, writeDriver, readDriver);
+
+export function createIPAMOptions(init) {
+  return { driver: undefined, configs: emptyList, ...init };
+}
+export function writeIPAMOptions(m, w) {
+  if (m.driver !== undefined) writeDriver(m.driver, w.uint32(10).fork()).ldelim();
+  if (m.configs !== emptyList) for (const v of m.configs) writeIPAMConfig(v, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readIPAMOptions(r, end) {
+  const m = createIPAMOptions();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.driver = readDriver(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.configs = withElement(m.configs, readIPAMConfig(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const IPAMOptions = messageType('docker.swarmkit.v1.IPAMOptions', createIPAMOptions, writeIPAMOptions, readIPAMOptions);
+
+export function createPeer(init) {
+  return { nodeId: '', addr: '', ...init };
+}
+export function writePeer(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.addr !== '') w.uint32(18).string(m.addr);
+  return w;
+}
+export function readPeer(r, end) {
+  const m = createPeer();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.addr = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Peer = messageType('docker.swarmkit.v1.Peer', createPeer, writePeer, readPeer);
+
+export function createIssuanceStatus(init) {
+  return { state: 0, err: '', ...init };
+}
+export function writeIssuanceStatus(m, w) {
+  if (m.state !== 0) w.uint32(8).int32(m.state);
+  if (m.err !== '') w.uint32(18).string(m.err);
+  return w;
+}
+export function readIssuanceStatus(r, end) {
+  const m = createIssuanceStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.state = r.int32();
+        break;
+      }
+      case 2: {
+        m.err = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const IssuanceStatus = messageType('docker.swarmkit.v1.IssuanceStatus', createIssuanceStatus, writeIssuanceStatus, readIssuanceStatus);
+
+export function createExternalCA(init) {
+  return { protocol: 0, url: '', options: emptyMap, caCert: emptyBytes, ...init };
+}
+export function writeExternalCA(m, w) {
+  if (m.protocol !== 0) w.uint32(8).int32(m.protocol);
+  if (m.url !== '') w.uint32(18).string(m.url);
+  if (m.options !== emptyMap) for (const k of globalThis.Object.keys(m.options)) {
+    w.uint32(26).fork().uint32(10).string(k);
+    w.uint32(18).string(m.options[k]);
+    w.ldelim();
+  }
+  if (m.caCert.length > 0) w.uint32(34).bytes(m.caCert);
+  return w;
+}
+export function readExternalCA(r, end) {
+  const m = createExternalCA();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.protocol = r.int32();
+        break;
+      }
+      case 2: {
+        m.url = r.string();
+        break;
+      }
+      case 3: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.options = withEntry(m.options, key, value);
+        break;
+      }
+      case 4: {
+        m.caCert = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ExternalCA = messageType('docker.swarmkit.v1.ExternalCA', createExternalCA, writeExternalCA, readExternalCA);
+
+export function createSpreadOver(init) {
+  return { spreadDescriptor: '', ...init };
+}
+export function writeSpreadOver(m, w) {
+  if (m.spreadDescriptor !== '') w.uint32(10).string(m.spreadDescriptor);
+  return w;
+}
+export function readSpreadOver(r, end) {
+  const m = createSpreadOver();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spreadDescriptor = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SpreadOver = messageType('docker.swarmkit.v1.SpreadOver', createSpreadOver, writeSpreadOver, readSpreadOver);
+
+export function createPlacementPreference(init) {
+  return { spread: undefined, ...init };
+}
+export function writePlacementPreference(m, w) {
+  if (m.spread !== undefined) writeSpreadOver(m.spread, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readPlacementPreference(r, end) {
+  const m = createPlacementPreference();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spread = readSpreadOver(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PlacementPreference = messageType('docker.swarmkit.v1.PlacementPreference', createPlacementPreference, writePlacementPreference, readPlacementPreference);
+
+export function createJoinTokens(init) {
+  return { worker: '', manager: '', ...init };
+}
+export function writeJoinTokens(m, w) {
+  if (m.worker !== '') w.uint32(10).string(m.worker);
+  if (m.manager !== '') w.uint32(18).string(m.manager);
+  return w;
+}
+export function readJoinTokens(r, end) {
+  const m = createJoinTokens();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.worker = r.string();
+        break;
+      }
+      case 2: {
+        m.manager = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const JoinTokens = messageType('docker.swarmkit.v1.JoinTokens', createJoinTokens, writeJoinTokens, readJoinTokens);
+
+export function createCertificate(init) {
+  return { role: 0, csr: emptyBytes, status: undefined, certificate: emptyBytes, cn: '', ...init };
+}
+export function writeCertificate(m, w) {
+  if (m.role !== 0) w.uint32(8).int32(m.role);
+  if (m.csr.length > 0) w.uint32(18).bytes(m.csr);
+  if (m.status !== undefined) writeIssuanceStatus(m.status, w.uint32(26).fork()).ldelim();
+  if (m.certificate.length > 0) w.uint32(34).bytes(m.certificate);
+  if (m.cn !== '') w.uint32(42).string(m.cn);
+  return w;
+}
+export function readCertificate(r, end) {
+  const m = createCertificate();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.role = r.int32();
+        break;
+      }
+      case 2: {
+        m.csr = readBytes(r);
+        break;
+      }
+      case 3: {
+        m.status = readIssuanceStatus(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.certificate = readBytes(r);
+        break;
+      }
+      case 5: {
+        m.cn = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Certificate = messageType('docker.swarmkit.v1.Certificate', createCertificate, writeCertificate, readCertificate);
+
+export function createEncryptionKey(init) {
+  return { subsystem: '', algorithm: 0, key: emptyBytes, lamportTime: 0, ...init };
+}
+export function writeEncryptionKey(m, w) {
+  if (m.subsystem !== '') w.uint32(10).string(m.subsystem);
+  if (m.algorithm !== 0) w.uint32(16).int32(m.algorithm);
+  if (m.key.length > 0) w.uint32(26).bytes(m.key);
+  if (m.lamportTime !== 0) writeUint64(w.uint32(32), m.lamportTime);
+  return w;
+}
+export function readEncryptionKey(r, end) {
+  const m = createEncryptionKey();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.subsystem = r.string();
+        break;
+      }
+      case 2: {
+        m.algorithm = r.int32();
+        break;
+      }
+      case 3: {
+        m.key = readBytes(r);
+        break;
+      }
+      case 4: {
+        m.lamportTime = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EncryptionKey = messageType('docker.swarmkit.v1.EncryptionKey', createEncryptionKey, writeEncryptionKey, readEncryptionKey);
+
+export function createFileTarget(init) {
+  return { name: '', uid: '', gid: '', mode: 0, ...init };
+}
+export function writeFileTarget(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.uid !== '') w.uint32(18).string(m.uid);
+  if (m.gid !== '') w.uint32(26).string(m.gid);
+  if (m.mode !== 0) w.uint32(32).uint32(m.mode);
+  return w;
+}
+export function readFileTarget(r, end) {
+  const m = createFileTarget();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.uid = r.string();
+        break;
+      }
+      case 3: {
+        m.gid = r.string();
+        break;
+      }
+      case 4: {
+        m.mode = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FileTarget = messageType('docker.swarmkit.v1.FileTarget', createFileTarget, writeFileTarget, readFileTarget);
+
+export function createMaybeEncryptedRecord(init) {
+  return { algorithm: 0, data: emptyBytes, nonce: emptyBytes, ...init };
+}
+export function writeMaybeEncryptedRecord(m, w) {
+  if (m.algorithm !== 0) w.uint32(8).int32(m.algorithm);
+  if (m.data.length > 0) w.uint32(18).bytes(m.data);
+  if (m.nonce.length > 0) w.uint32(26).bytes(m.nonce);
+  return w;
+}
+export function readMaybeEncryptedRecord(r, end) {
+  const m = createMaybeEncryptedRecord();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.algorithm = r.int32();
+        break;
+      }
+      case 2: {
+        m.data = readBytes(r);
+        break;
+      }
+      case 3: {
+        m.nonce = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const MaybeEncryptedRecord = messageType('docker.swarmkit.v1.MaybeEncryptedRecord', createMaybeEncryptedRecord, writeMaybeEncryptedRecord, readMaybeEncryptedRecord);
+
+export function createRootRotation(init) {
+  return { caCert: emptyBytes, caKey: emptyBytes, crossSignedCaCert: emptyBytes, ...init };
+}
+export function writeRootRotation(m, w) {
+  if (m.caCert.length > 0) w.uint32(10).bytes(m.caCert);
+  if (m.caKey.length > 0) w.uint32(18).bytes(m.caKey);
+  if (m.crossSignedCaCert.length > 0) w.uint32(26).bytes(m.crossSignedCaCert);
+  return w;
+}
+export function readRootRotation(r, end) {
+  const m = createRootRotation();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.caCert = readBytes(r);
+        break;
+      }
+      case 2: {
+        m.caKey = readBytes(r);
+        break;
+      }
+      case 3: {
+        m.crossSignedCaCert = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RootRotation = messageType('docker.swarmkit.v1.RootRotation', createRootRotation, writeRootRotation, readRootRotation);
+
+export function createVolumeAccessMode(init) {
+  return { scope: 0, sharing: 0, block: undefined, mount: undefined, ...init };
+}
+export function writeVolumeAccessMode(m, w) {
+  if (m.scope !== 0) w.uint32(8).int32(m.scope);
+  if (m.sharing !== 0) w.uint32(16).int32(m.sharing);
+  if (m.block !== undefined) writeBlockVolume(m.block, w.uint32(26).fork()).ldelim();
+  if (m.mount !== undefined) writeVolumeAccessModeMountVolume(m.mount, w.uint32(34).fork()).ldelim();
+  return w;
+}
+export function readVolumeAccessMode(r, end) {
+  const m = createVolumeAccessMode();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.scope = r.int32();
+        break;
+      }
+      case 2: {
+        m.sharing = r.int32();
+        break;
+      }
+      case 3: {
+        m.block = readBlockVolume(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.mount = readVolumeAccessModeMountVolume(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeAccessMode = messageType('docker.swarmkit.v1.VolumeAccessMode', createVolumeAccessMode, writeVolumeAccessMode, readVolumeAccessMode);
+
+export function createVolumeAccessModeMountVolume(init) {
+  return { fsType: '', mountFlags: emptyList, ...init };
+}
+export function writeVolumeAccessModeMountVolume(m, w) {
+  if (m.fsType !== '') w.uint32(10).string(m.fsType);
+  if (m.mountFlags !== emptyList) for (const v of m.mountFlags) w.uint32(18).string(v);
+  return w;
+}
+export function readVolumeAccessModeMountVolume(r, end) {
+  const m = createVolumeAccessModeMountVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.fsType = r.string();
+        break;
+      }
+      case 2: {
+        m.mountFlags = withElement(m.mountFlags, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeAccessModeMountVolume = messageType('docker.swarmkit.v1.VolumeAccessMode.MountVolume', createVolumeAccessModeMountVolume, writeVolumeAccessModeMountVolume, readVolumeAccessModeMountVolume);
+
+export function createVolumeSecret(init) {
+  return { key: '', secret: '', ...init };
+}
+export function writeVolumeSecret(m, w) {
+  if (m.key !== '') w.uint32(10).string(m.key);
+  if (m.secret !== '') w.uint32(18).string(m.secret);
+  return w;
+}
+export function readVolumeSecret(r, end) {
+  const m = createVolumeSecret();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.key = r.string();
+        break;
+      }
+      case 2: {
+        m.secret = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeSecret = messageType('docker.swarmkit.v1.VolumeSecret', createVolumeSecret, writeVolumeSecret, readVolumeSecret);
+
+export function createTopology(init) {
+  return { segments: emptyMap, ...init };
+}
+export function writeTopology(m, w) {
+  if (m.segments !== emptyMap) for (const k of globalThis.Object.keys(m.segments)) {
+    w.uint32(10).fork().uint32(10).string(k);
+    w.uint32(18).string(m.segments[k]);
+    w.ldelim();
+  }
+  return w;
+}
+export function readTopology(r, end) {
+  const m = createTopology();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.segments = withEntry(m.segments, key, value);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Topology = messageType('docker.swarmkit.v1.Topology', createTopology, writeTopology, readTopology);
+
+export function createVolumeCapability(init) {
+  return { block: undefined, mount: undefined, accessMode: undefined, ...init };
+}
+export function writeVolumeCapability(m, w) {
+  if (m.block !== undefined) writeBlockVolume(m.block, w.uint32(10).fork()).ldelim();
+  if (m.mount !== undefined) writeVolumeCapabilityMountVolume(m.mount, w.uint32(18).fork()).ldelim();
+  if (m.accessMode !== undefined) writeVolumeCapabilityAccessMode(m.accessMode, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readVolumeCapability(r, end) {
+  const m = createVolumeCapability();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.block = readBlockVolume(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.mount = readVolumeCapabilityMountVolume(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.accessMode = readVolumeCapabilityAccessMode(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeCapability = messageType('docker.swarmkit.v1.VolumeCapability', createVolumeCapability, writeVolumeCapability, readVolumeCapability);
+
+export function createVolumeCapabilityMountVolume(init) {
+  return { fsType: '', mountFlags: emptyList, ...init };
+}
+export function writeVolumeCapabilityMountVolume(m, w) {
+  if (m.fsType !== '') w.uint32(10).string(m.fsType);
+  if (m.mountFlags !== emptyList) for (const v of m.mountFlags) w.uint32(18).string(v);
+  return w;
+}
+export function readVolumeCapabilityMountVolume(r, end) {
+  const m = createVolumeCapabilityMountVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.fsType = r.string();
+        break;
+      }
+      case 2: {
+        m.mountFlags = withElement(m.mountFlags, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeCapabilityMountVolume = messageType('docker.swarmkit.v1.VolumeCapability.MountVolume', createVolumeCapabilityMountVolume, writeVolumeCapabilityMountVolume, readVolumeCapabilityMountVolume);
+
+export function createVolumeCapabilityAccessMode(init) {
+  return { mode: 0, ...init };
+}
+export function writeVolumeCapabilityAccessMode(m, w) {
+  if (m.mode !== 0) w.uint32(8).int32(m.mode);
+  return w;
+}
+export function readVolumeCapabilityAccessMode(r, end) {
+  const m = createVolumeCapabilityAccessMode();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.mode = r.int32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeCapabilityAccessMode = messageType('docker.swarmkit.v1.VolumeCapability.AccessMode', createVolumeCapabilityAccessMode, writeVolumeCapabilityAccessMode, readVolumeCapabilityAccessMode);
+
+export function createBlockVolume(init) {
+  return { ...init };
+}
+export function writeBlockVolume(m, w) {
+  return w;
+}
+export function readBlockVolume(r, end) {
+  const m = createBlockVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BlockVolume = messageType('docker.swarmkit.v1.BlockVolume', createBlockVolume, writeBlockVolume, readBlockVolume);
+
+export function createRuntimeTarget(init) {
+  return { ...init };
+}
+export function writeRuntimeTarget(m, w) {
+  return w;
+}
+export function readRuntimeTarget(r, end) {
+  const m = createRuntimeTarget();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RuntimeTarget = messageType('docker.swarmkit.v1.RuntimeTarget', createRuntimeTarget, writeRuntimeTarget, readRuntimeTarget);
 
 export function createNodeSpec(init) {
   return { annotations: undefined, desiredRole: 0, membership: 0, availability: 0, ...init };
@@ -4460,1946 +6687,6 @@ export function readGlobalService(r, end) {
   return m;
 }
 export const GlobalService = messageType('docker.swarmkit.v1.GlobalService', createGlobalService, writeGlobalService, readGlobalService);
-
-export function createLogContext(init) {
-  return { serviceId: '', nodeId: '', taskId: '', ...init };
-}
-export function writeLogContext(m, w) {
-  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
-  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
-  if (m.taskId !== '') w.uint32(26).string(m.taskId);
-  return w;
-}
-export function readLogContext(r, end) {
-  const m = createLogContext();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.serviceId = r.string();
-        break;
-      }
-      case 2: {
-        m.nodeId = r.string();
-        break;
-      }
-      case 3: {
-        m.taskId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const LogContext = messageType('docker.swarmkit.v1.LogContext', createLogContext, writeLogContext, readLogContext);
-
-export function createLogAttr(init) {
-  return { key: '', value: '', ...init };
-}
-export function writeLogAttr(m, w) {
-  if (m.key !== '') w.uint32(10).string(m.key);
-  if (m.value !== '') w.uint32(18).string(m.value);
-  return w;
-}
-export function readLogAttr(r, end) {
-  const m = createLogAttr();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.key = r.string();
-        break;
-      }
-      case 2: {
-        m.value = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const LogAttr = messageType('docker.swarmkit.v1.LogAttr', createLogAttr, writeLogAttr, readLogAttr);
-
-export function createRaftMember(init) {
-  return { raftId: 0, nodeId: '', addr: '', status: undefined, ...init };
-}
-export function writeRaftMember(m, w) {
-  if (m.raftId !== 0) writeUint64(w.uint32(8), m.raftId);
-  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
-  if (m.addr !== '') w.uint32(26).string(m.addr);
-  if (m.status !== undefined) writeRaftMemberStatus(m.status, w.uint32(34).fork()).ldelim();
-  return w;
-}
-export function readRaftMember(r, end) {
-  const m = createRaftMember();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.raftId = readUint64(r);
-        break;
-      }
-      case 2: {
-        m.nodeId = r.string();
-        break;
-      }
-      case 3: {
-        m.addr = r.string();
-        break;
-      }
-      case 4: {
-        m.status = readRaftMemberStatus(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RaftMember = messageType('docker.swarmkit.v1.RaftMember', createRaftMember, writeRaftMember, readRaftMember);
-
-export function createVersion(init) {
-  return { index: 0, ...init };
-}
-export function writeVersion(m, w) {
-  if (m.index !== 0) writeUint64(w.uint32(8), m.index);
-  return w;
-}
-export function readVersion(r, end) {
-  const m = createVersion();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.index = readUint64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Version = messageType('docker.swarmkit.v1.Version', createVersion, writeVersion, readVersion);
-
-export function createIndexEntry(init) {
-  return { key: '', val: '', ...init };
-}
-export function writeIndexEntry(m, w) {
-  if (m.key !== '') w.uint32(10).string(m.key);
-  if (m.val !== '') w.uint32(18).string(m.val);
-  return w;
-}
-export function readIndexEntry(r, end) {
-  const m = createIndexEntry();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.key = r.string();
-        break;
-      }
-      case 2: {
-        m.val = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const IndexEntry = messageType('docker.swarmkit.v1.IndexEntry', createIndexEntry, writeIndexEntry, readIndexEntry);
-
-export function createAnnotations(init) {
-  return { name: '', labels: emptyMap, indices: emptyList, ...init };
-}
-export function writeAnnotations(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
-    w.uint32(18).fork().uint32(10).string(k);
-    w.uint32(18).string(m.labels[k]);
-    w.ldelim();
-  }
-  if (m.indices !== emptyList) for (const v of m.indices) writeIndexEntry(v, w.uint32(34).fork()).ldelim();
-  return w;
-}
-export function readAnnotations(r, end) {
-  const m = createAnnotations();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        m.labels = withEntry(m.labels, key, value);
-        break;
-      }
-      case 4: {
-        m.indices = withElement(m.indices, readIndexEntry(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Annotations = messageType('docker.swarmkit.v1.Annotations', createAnnotations, writeAnnotations, readAnnotations);
-
-export function createNamedGenericResource(init) {
-  return { kind: '', value: '', ...init };
-}
-export function writeNamedGenericResource(m, w) {
-  if (m.kind !== '') w.uint32(10).string(m.kind);
-  if (m.value !== '') w.uint32(18).string(m.value);
-  return w;
-}
-export function readNamedGenericResource(r, end) {
-  const m = createNamedGenericResource();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.kind = r.string();
-        break;
-      }
-      case 2: {
-        m.value = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const NamedGenericResource = messageType('docker.swarmkit.v1.NamedGenericResource', createNamedGenericResource, writeNamedGenericResource, readNamedGenericResource);
-
-export function createDiscreteGenericResource(init) {
-  return { kind: '', value: 0, ...init };
-}
-export function writeDiscreteGenericResource(m, w) {
-  if (m.kind !== '') w.uint32(10).string(m.kind);
-  if (m.value !== 0) writeInt64(w.uint32(16), m.value);
-  return w;
-}
-export function readDiscreteGenericResource(r, end) {
-  const m = createDiscreteGenericResource();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.kind = r.string();
-        break;
-      }
-      case 2: {
-        m.value = readInt64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const DiscreteGenericResource = messageType('docker.swarmkit.v1.DiscreteGenericResource', createDiscreteGenericResource, writeDiscreteGenericResource, readDiscreteGenericResource);
-
-export function createGenericResource(init) {
-  return { namedResourceSpec: undefined, discreteResourceSpec: undefined, ...init };
-}
-export function writeGenericResource(m, w) {
-  if (m.namedResourceSpec !== undefined) writeNamedGenericResource(m.namedResourceSpec, w.uint32(10).fork()).ldelim();
-  if (m.discreteResourceSpec !== undefined) writeDiscreteGenericResource(m.discreteResourceSpec, w.uint32(18).fork()).ldelim();
-  return w;
-}
-export function readGenericResource(r, end) {
-  const m = createGenericResource();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.namedResourceSpec = readNamedGenericResource(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.discreteResourceSpec = readDiscreteGenericResource(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const GenericResource = messageType('docker.swarmkit.v1.GenericResource', createGenericResource, writeGenericResource, readGenericResource);
-
-export function createResources(init) {
-  return { nanoCpus: 0, memoryBytes: 0, generic: emptyList, ...init };
-}
-export function writeResources(m, w) {
-  if (m.nanoCpus !== 0) writeInt64(w.uint32(8), m.nanoCpus);
-  if (m.memoryBytes !== 0) writeInt64(w.uint32(16), m.memoryBytes);
-  if (m.generic !== emptyList) for (const v of m.generic) writeGenericResource(v, w.uint32(26).fork()).ldelim();
-  return w;
-}
-export function readResources(r, end) {
-  const m = createResources();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.nanoCpus = readInt64(r);
-        break;
-      }
-      case 2: {
-        m.memoryBytes = readInt64(r);
-        break;
-      }
-      case 3: {
-        m.generic = withElement(m.generic, readGenericResource(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Resources = messageType('docker.swarmkit.v1.Resources', createResources, writeResources, readResources);
-
-export function createPlatform(init) {
-  return { architecture: '', os: '', ...init };
-}
-export function writePlatform(m, w) {
-  if (m.architecture !== '') w.uint32(10).string(m.architecture);
-  if (m.os !== '') w.uint32(18).string(m.os);
-  return w;
-}
-export function readPlatform(r, end) {
-  const m = createPlatform();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.architecture = r.string();
-        break;
-      }
-      case 2: {
-        m.os = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Platform = messageType('docker.swarmkit.v1.Platform', createPlatform, writePlatform, readPlatform);
-
-export function createPluginDescription(init) {
-  return { type: '', name: '', ...init };
-}
-export function writePluginDescription(m, w) {
-  if (m.type !== '') w.uint32(10).string(m.type);
-  if (m.name !== '') w.uint32(18).string(m.name);
-  return w;
-}
-export function readPluginDescription(r, end) {
-  const m = createPluginDescription();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.type = r.string();
-        break;
-      }
-      case 2: {
-        m.name = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const PluginDescription = messageType('docker.swarmkit.v1.PluginDescription', createPluginDescription, writePluginDescription, readPluginDescription);
-
-export function createEngineDescription(init) {
-  return { engineVersion: '', labels: emptyMap, plugins: emptyList, ...init };
-}
-export function writeEngineDescription(m, w) {
-  if (m.engineVersion !== '') w.uint32(10).string(m.engineVersion);
-  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
-    w.uint32(18).fork().uint32(10).string(k);
-    w.uint32(18).string(m.labels[k]);
-    w.ldelim();
-  }
-  if (m.plugins !== emptyList) for (const v of m.plugins) writePluginDescription(v, w.uint32(26).fork()).ldelim();
-  return w;
-}
-export function readEngineDescription(r, end) {
-  const m = createEngineDescription();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.engineVersion = r.string();
-        break;
-      }
-      case 2: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        m.labels = withEntry(m.labels, key, value);
-        break;
-      }
-      case 3: {
-        m.plugins = withElement(m.plugins, readPluginDescription(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
-
-export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, runtimes: emptyList, lacksCosign: false, ...init };
-}
-export function writeNodeDescription(m, w) {
-  if (m.hostname !== '') w.uint32(10).string(m.hostname);
-  if (m.platform !== undefined) writePlatform(m.platform, w.uint32(18).fork()).ldelim();
-  if (m.resources !== undefined) writeResources(m.resources, w.uint32(26).fork()).ldelim();
-  if (m.engine !== undefined) writeEngineDescription(m.engine, w.uint32(34).fork()).ldelim();
-  if (m.tlsInfo !== undefined) writeNodeTLSInfo(m.tlsInfo, w.uint32(42).fork()).ldelim();
-  if (m.fips !== false) w.uint32(48).bool(m.fips);
-  if (m.csiInfo !== emptyList) for (const v of m.csiInfo) writeNodeCSIInfo(v, w.uint32(58).fork()).ldelim();
-  if (m.lacks !== emptyList) for (const v of m.lacks) w.uint32(8002).string(v);
-  if (m.dataPathAddress !== '') w.uint32(8010).string(m.dataPathAddress);
-  if (m.gatewayIpv6 !== false) w.uint32(8016).bool(m.gatewayIpv6);
-  if (m.networkTables !== false) w.uint32(8024).bool(m.networkTables);
-  if (m.imageMounts !== false) w.uint32(8032).bool(m.imageMounts);
-  if (m.volumes !== emptyList) for (const v of m.volumes) writeNodeVolume(v, w.uint32(8042).fork()).ldelim();
-  if (m.copiesImages !== false) w.uint32(8048).bool(m.copiesImages);
-  if (m.hostAccess !== false) w.uint32(8080).bool(m.hostAccess);
-  if (m.removedVolumes !== emptyList) for (const v of m.removedVolumes) writeNodeVolume(v, w.uint32(8162).fork()).ldelim();
-  if (m.hasUnlistedVolumes !== false) w.uint32(8168).bool(m.hasUnlistedVolumes);
-  if (m.conditions !== emptyList) for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
-  if (m.cgroupVersion !== 0) w.uint32(8800).uint32(m.cgroupVersion);
-  if (m.edge !== undefined) writeEdgeSupport(m.edge, w.uint32(8882).fork()).ldelim();
-  if (m.volumeSupport !== undefined) writeVolumeSupport(m.volumeSupport, w.uint32(8962).fork()).ldelim();
-  if (m.bootId !== '') w.uint32(9122).string(m.bootId);
-  if (m.secretEnv !== false) w.uint32(9200).bool(m.secretEnv);
-  if (m.httpChecks !== false) w.uint32(9208).bool(m.httpChecks);
-  if (m.oneOffTasks !== false) w.uint32(9280).bool(m.oneOffTasks);
-  if (m.runtimes !== emptyList) for (const v of m.runtimes) writeNodeRuntime(v, w.uint32(12162).fork()).ldelim();
-  if (m.lacksCosign !== false) w.uint32(12168).bool(m.lacksCosign);
-  return w;
-}
-export function readNodeDescription(r, end) {
-  const m = createNodeDescription();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.hostname = r.string();
-        break;
-      }
-      case 2: {
-        m.platform = readPlatform(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.resources = readResources(r, readEnd(r));
-        break;
-      }
-      case 4: {
-        m.engine = readEngineDescription(r, readEnd(r));
-        break;
-      }
-      case 5: {
-        m.tlsInfo = readNodeTLSInfo(r, readEnd(r));
-        break;
-      }
-      case 6: {
-        m.fips = r.bool();
-        break;
-      }
-      case 7: {
-        m.csiInfo = withElement(m.csiInfo, readNodeCSIInfo(r, readEnd(r)));
-        break;
-      }
-      case 1000: {
-        m.lacks = withElement(m.lacks, r.string());
-        break;
-      }
-      case 1001: {
-        m.dataPathAddress = r.string();
-        break;
-      }
-      case 1002: {
-        m.gatewayIpv6 = r.bool();
-        break;
-      }
-      case 1003: {
-        m.networkTables = r.bool();
-        break;
-      }
-      case 1004: {
-        m.imageMounts = r.bool();
-        break;
-      }
-      case 1005: {
-        m.volumes = withElement(m.volumes, readNodeVolume(r, readEnd(r)));
-        break;
-      }
-      case 1006: {
-        m.copiesImages = r.bool();
-        break;
-      }
-      case 1010: {
-        m.hostAccess = r.bool();
-        break;
-      }
-      case 1020: {
-        m.removedVolumes = withElement(m.removedVolumes, readNodeVolume(r, readEnd(r)));
-        break;
-      }
-      case 1021: {
-        m.hasUnlistedVolumes = r.bool();
-        break;
-      }
-      case 1030: {
-        m.conditions = withElement(m.conditions, readNodeCondition(r, readEnd(r)));
-        break;
-      }
-      case 1100: {
-        m.cgroupVersion = r.uint32();
-        break;
-      }
-      case 1110: {
-        m.edge = readEdgeSupport(r, readEnd(r));
-        break;
-      }
-      case 1120: {
-        m.volumeSupport = readVolumeSupport(r, readEnd(r));
-        break;
-      }
-      case 1140: {
-        m.bootId = r.string();
-        break;
-      }
-      case 1150: {
-        m.secretEnv = r.bool();
-        break;
-      }
-      case 1151: {
-        m.httpChecks = r.bool();
-        break;
-      }
-      case 1160: {
-        m.oneOffTasks = r.bool();
-        break;
-      }
-      case 1520: {
-        m.runtimes = withElement(m.runtimes, readNodeRuntime(r, readEnd(r)));
-        break;
-      }
-      case 1521: {
-        m.lacksCosign = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const NodeDescription = messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
-
-export function createNodeRuntime(init) {
-  return { name: '', isDefault: false, problem: '', runsWasm: false, ...init };
-}
-export function writeNodeRuntime(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.isDefault !== false) w.uint32(16).bool(m.isDefault);
-  if (m.problem !== '') w.uint32(26).string(m.problem);
-  if (m.runsWasm !== false) w.uint32(32).bool(m.runsWasm);
-  return w;
-}
-export function readNodeRuntime(r, end) {
-  const m = createNodeRuntime();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        m.isDefault = r.bool();
-        break;
-      }
-      case 3: {
-        m.problem = r.string();
-        break;
-      }
-      case 4: {
-        m.runsWasm = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const NodeRuntime = messageType('docker.swarmkit.v1.NodeRuntime', createNodeRuntime, writeNodeRuntime, readNodeRuntime);
-
-export function createVolumeSupport(init) {
-  return { rsyncVersion: '', resticVersion: '', operationIds: emptyList, rsyncError: '', resticError: '', ...init };
-}
-export function writeVolumeSupport(m, w) {
-  if (m.rsyncVersion !== '') w.uint32(10).string(m.rsyncVersion);
-  if (m.resticVersion !== '') w.uint32(18).string(m.resticVersion);
-  if (m.operationIds !== emptyList) for (const v of m.operationIds) w.uint32(26).string(v);
-  if (m.rsyncError !== '') w.uint32(34).string(m.rsyncError);
-  if (m.resticError !== '') w.uint32(42).string(m.resticError);
-  return w;
-}
-export function readVolumeSupport(r, end) {
-  const m = createVolumeSupport();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.rsyncVersion = r.string();
-        break;
-      }
-      case 2: {
-        m.resticVersion = r.string();
-        break;
-      }
-      case 3: {
-        m.operationIds = withElement(m.operationIds, r.string());
-        break;
-      }
-      case 4: {
-        m.rsyncError = r.string();
-        break;
-      }
-      case 5: {
-        m.resticError = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const VolumeSupport = messageType('docker.swarmkit.v1.VolumeSupport', createVolumeSupport, writeVolumeSupport, readVolumeSupport);
-
-export function createEdgeSupport(init) {
-  return { haproxyVersion: '', ...init };
-}
-export function writeEdgeSupport(m, w) {
-  if (m.haproxyVersion !== '') w.uint32(10).string(m.haproxyVersion);
-  return w;
-}
-export function readEdgeSupport(r, end) {
-  const m = createEdgeSupport();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.haproxyVersion = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const EdgeSupport = messageType('docker.swarmkit.v1.EdgeSupport', createEdgeSupport, writeEdgeSupport, readEdgeSupport);
-
-export function createNodeVolume(init) {
-  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, ...init };
-}
-export function writeNodeVolume(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.driver !== '') w.uint32(18).string(m.driver);
-  if (m.nodeBound !== false) w.uint32(24).bool(m.nodeBound);
-  if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(34).fork()).ldelim();
-  if (m.hasOptions !== false) w.uint32(40).bool(m.hasOptions);
-  if (m.optionsDigest !== '') w.uint32(50).string(m.optionsDigest);
-  if (m.isDamaged !== false) w.uint32(56).bool(m.isDamaged);
-  if (m.trackedId !== '') w.uint32(66).string(m.trackedId);
-  if (m.generation !== 0) writeUint64(w.uint32(72), m.generation);
-  if (m.setAside !== '') w.uint32(82).string(m.setAside);
-  if (m.createdMs !== 0) w.uint32(8800).uint32(m.createdMs);
-  return w;
-}
-export function readNodeVolume(r, end) {
-  const m = createNodeVolume();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        m.driver = r.string();
-        break;
-      }
-      case 3: {
-        m.nodeBound = r.bool();
-        break;
-      }
-      case 4: {
-        m.createdAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 5: {
-        m.hasOptions = r.bool();
-        break;
-      }
-      case 6: {
-        m.optionsDigest = r.string();
-        break;
-      }
-      case 7: {
-        m.isDamaged = r.bool();
-        break;
-      }
-      case 8: {
-        m.trackedId = r.string();
-        break;
-      }
-      case 9: {
-        m.generation = readUint64(r);
-        break;
-      }
-      case 10: {
-        m.setAside = r.string();
-        break;
-      }
-      case 1100: {
-        m.createdMs = r.uint32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const NodeVolume = messageType('docker.swarmkit.v1.NodeVolume', createNodeVolume, writeNodeVolume, readNodeVolume);
-
-export function createNodeCondition(init) {
-  return { type: '', summary: '', message: '', refusesTasks: false, ...init };
-}
-export function writeNodeCondition(m, w) {
-  if (m.type !== '') w.uint32(10).string(m.type);
-  if (m.summary !== '') w.uint32(18).string(m.summary);
-  if (m.message !== '') w.uint32(26).string(m.message);
-  if (m.refusesTasks !== false) w.uint32(32).bool(m.refusesTasks);
-  return w;
-}
-export function readNodeCondition(r, end) {
-  const m = createNodeCondition();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.type = r.string();
-        break;
-      }
-      case 2: {
-        m.summary = r.string();
-        break;
-      }
-      case 3: {
-        m.message = r.string();
-        break;
-      }
-      case 4: {
-        m.refusesTasks = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const NodeCondition = messageType('docker.swarmkit.v1.NodeCondition', createNodeCondition, writeNodeCondition, readNodeCondition);
-
-export function createNodeTLSInfo(init) {
-  return { trustRoot: emptyBytes, certIssuerSubject: emptyBytes, certIssuerPublicKey: emptyBytes, ...init };
-}
-export function writeNodeTLSInfo(m, w) {
-  if (m.trustRoot.length > 0) w.uint32(10).bytes(m.trustRoot);
-  if (m.certIssuerSubject.length > 0) w.uint32(18).bytes(m.certIssuerSubject);
-  if (m.certIssuerPublicKey.length > 0) w.uint32(26).bytes(m.certIssuerPublicKey);
-  return w;
-}
-export function readNodeTLSInfo(r, end) {
-  const m = createNodeTLSInfo();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.trustRoot = readBytes(r);
-        break;
-      }
-      case 2: {
-        m.certIssuerSubject = readBytes(r);
-        break;
-      }
-      case 3: {
-        m.certIssuerPublicKey = readBytes(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const NodeTLSInfo = messageType('docker.swarmkit.v1.NodeTLSInfo', createNodeTLSInfo, writeNodeTLSInfo, readNodeTLSInfo);
-
-export function createNodeCSIInfo(init) {
-  return { pluginName: '', nodeId: '', maxVolumesPerNode: 0, accessibleTopology: undefined, ...init };
-}
-export function writeNodeCSIInfo(m, w) {
-  if (m.pluginName !== '') w.uint32(10).string(m.pluginName);
-  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
-  if (m.maxVolumesPerNode !== 0) writeInt64(w.uint32(24), m.maxVolumesPerNode);
-  if (m.accessibleTopology !== undefined) writeTopology(m.accessibleTopology, w.uint32(34).fork()).ldelim();
-  return w;
-}
-export function readNodeCSIInfo(r, end) {
-  const m = createNodeCSIInfo();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.pluginName = r.string();
-        break;
-      }
-      case 2: {
-        m.nodeId = r.string();
-        break;
-      }
-      case 3: {
-        m.maxVolumesPerNode = readInt64(r);
-        break;
-      }
-      case 4: {
-        m.accessibleTopology = readTopology(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const NodeCSIInfo = messageType('docker.swarmkit.v1.NodeCSIInfo', createNodeCSIInfo, writeNodeCSIInfo, readNodeCSIInfo);
-
-export function createRaftMemberStatus(init) {
-  return { leader: false, reachability: 0, message: '', ...init };
-}
-export function writeRaftMemberStatus(m, w) {
-  if (m.leader !== false) w.uint32(8).bool(m.leader);
-  if (m.reachability !== 0) w.uint32(16).int32(m.reachability);
-  if (m.message !== '') w.uint32(26).string(m.message);
-  return w;
-}
-export function readRaftMemberStatus(r, end) {
-  const m = createRaftMemberStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.leader = r.bool();
-        break;
-      }
-      case 2: {
-        m.reachability = r.int32();
-        break;
-      }
-      case 3: {
-        m.message = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RaftMemberStatus = messageType('docker.swarmkit.v1.RaftMemberStatus', createRaftMemberStatus, writeRaftMemberStatus, readRaftMemberStatus);
-
-export function createImage(init) {
-  return { reference: '', ...init };
-}
-export function writeImage(m, w) {
-  if (m.reference !== '') w.uint32(10).string(m.reference);
-  return w;
-}
-export function readImage(r, end) {
-  const m = createImage();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.reference = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Image = messageType('docker.swarmkit.v1.Image', createImage, writeImage, readImage);
-
-export function createContainerStatus(init) {
-  return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, isExitCodeUnknown: false, ...init };
-}
-export function writeContainerStatus(m, w) {
-  if (m.containerId !== '') w.uint32(10).string(m.containerId);
-  if (m.pid !== 0) w.uint32(16).int32(m.pid);
-  if (m.exitCode !== 0) w.uint32(24).int32(m.exitCode);
-  if (m.imageDigest !== '') w.uint32(9362).string(m.imageDigest);
-  if (m.anonymousPaths !== emptyList) for (const v of m.anonymousPaths) w.uint32(9522).string(v);
-  if (m.isExitCodeUnknown !== false) w.uint32(12160).bool(m.isExitCodeUnknown);
-  return w;
-}
-export function readContainerStatus(r, end) {
-  const m = createContainerStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.containerId = r.string();
-        break;
-      }
-      case 2: {
-        m.pid = r.int32();
-        break;
-      }
-      case 3: {
-        m.exitCode = r.int32();
-        break;
-      }
-      case 1170: {
-        m.imageDigest = r.string();
-        break;
-      }
-      case 1190: {
-        m.anonymousPaths = withElement(m.anonymousPaths, r.string());
-        break;
-      }
-      case 1520: {
-        m.isExitCodeUnknown = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ContainerStatus = messageType('docker.swarmkit.v1.ContainerStatus', createContainerStatus, writeContainerStatus, readContainerStatus);
-
-export function createPortStatus(init) {
-  return { ports: emptyList, ...init };
-}
-export function writePortStatus(m, w) {
-  if (m.ports !== emptyList) for (const v of m.ports) writePortConfig(v, w.uint32(10).fork()).ldelim();
-  return w;
-}
-export function readPortStatus(r, end) {
-  const m = createPortStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.ports = withElement(m.ports, readPortConfig(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const PortStatus = messageType('docker.swarmkit.v1.PortStatus', createPortStatus, writePortStatus, readPortStatus);
-
-export function createTaskStatus(init) {
-  return { timestamp: undefined, state: 0, message: '', err: '', container: undefined, portStatus: undefined, appliedBy: '', appliedAt: undefined, ranFor: undefined, fullNetworkId: '', ...init };
-}
-export function writeTaskStatus(m, w) {
-  if (m.timestamp !== undefined) writeTimestamp(m.timestamp, w.uint32(10).fork()).ldelim();
-  if (m.state !== 0) w.uint32(16).int32(m.state);
-  if (m.message !== '') w.uint32(26).string(m.message);
-  if (m.err !== '') w.uint32(34).string(m.err);
-  if (m.container !== undefined) writeContainerStatus(m.container, w.uint32(42).fork()).ldelim();
-  if (m.portStatus !== undefined) writePortStatus(m.portStatus, w.uint32(50).fork()).ldelim();
-  if (m.appliedBy !== '') w.uint32(58).string(m.appliedBy);
-  if (m.appliedAt !== undefined) writeTimestamp(m.appliedAt, w.uint32(66).fork()).ldelim();
-  if (m.ranFor !== undefined) writeDuration(m.ranFor, w.uint32(8642).fork()).ldelim();
-  if (m.fullNetworkId !== '') w.uint32(9282).string(m.fullNetworkId);
-  return w;
-}
-export function readTaskStatus(r, end) {
-  const m = createTaskStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.timestamp = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.state = r.int32();
-        break;
-      }
-      case 3: {
-        m.message = r.string();
-        break;
-      }
-      case 4: {
-        m.err = r.string();
-        break;
-      }
-      case 5: {
-        m.container = readContainerStatus(r, readEnd(r));
-        break;
-      }
-      case 6: {
-        m.portStatus = readPortStatus(r, readEnd(r));
-        break;
-      }
-      case 7: {
-        m.appliedBy = r.string();
-        break;
-      }
-      case 8: {
-        m.appliedAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 1080: {
-        m.ranFor = readDuration(r, readEnd(r));
-        break;
-      }
-      case 1160: {
-        m.fullNetworkId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const TaskStatus = messageType('docker.swarmkit.v1.TaskStatus', createTaskStatus, writeTaskStatus, readTaskStatus);
-
-export function createNetworkAttachmentConfig(init) {
-  return { target: '', aliases: emptyList, addresses: emptyList, driverAttachmentOpts: emptyMap, ...init };
-}
-export function writeNetworkAttachmentConfig(m, w) {
-  if (m.target !== '') w.uint32(10).string(m.target);
-  if (m.aliases !== emptyList) for (const v of m.aliases) w.uint32(18).string(v);
-  if (m.addresses !== emptyList) for (const v of m.addresses) w.uint32(26).string(v);
-  if (m.driverAttachmentOpts !== emptyMap) for (const k of globalThis.Object.keys(m.driverAttachmentOpts)) {
-    w.uint32(34).fork().uint32(10).string(k);
-    w.uint32(18).string(m.driverAttachmentOpts[k]);
-    w.ldelim();
-  }
-  return w;
-}
-export function readNetworkAttachmentConfig(r, end) {
-  const m = createNetworkAttachmentConfig();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.target = r.string();
-        break;
-      }
-      case 2: {
-        m.aliases = withElement(m.aliases, r.string());
-        break;
-      }
-      case 3: {
-        m.addresses = withElement(m.addresses, r.string());
-        break;
-      }
-      case 4: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        m.driverAttachmentOpts = withEntry(m.driverAttachmentOpts, key, value);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const NetworkAttachmentConfig = messageType('docker.swarmkit.v1.NetworkAttachmentConfig', createNetworkAttachmentConfig, writeNetworkAttachmentConfig, readNetworkAttachmentConfig);
-
-export function createIPAMConfig(init) {
-  return { family: 0, subnet: '', range: '', gateway: '', reserved: emptyMap, ...init };
-}
-export function writeIPAMConfig(m, w) {
-  if (m.family !== 0) w.uint32(8).int32(m.family);
-  if (m.subnet !== '') w.uint32(18).string(m.subnet);
-  if (m.range !== '') w.uint32(26).string(m.range);
-  if (m.gateway !== '') w.uint32(34).string(m.gateway);
-  if (m.reserved !== emptyMap) for (const k of globalThis.Object.keys(m.reserved)) {
-    w.uint32(42).fork().uint32(10).string(k);
-    w.uint32(18).string(m.reserved[k]);
-    w.ldelim();
-  }
-  return w;
-}
-export function readIPAMConfig(r, end) {
-  const m = createIPAMConfig();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.family = r.int32();
-        break;
-      }
-      case 2: {
-        m.subnet = r.string();
-        break;
-      }
-      case 3: {
-        m.range = r.string();
-        break;
-      }
-      case 4: {
-        m.gateway = r.string();
-        break;
-      }
-      case 5: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        m.reserved = withEntry(m.reserved, key, value);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const IPAMConfig = messageType('docker.swarmkit.v1.IPAMConfig', createIPAMConfig, writeIPAMConfig, readIPAMConfig);
-
-export function createPortConfig(init) {
-  return { name: '', protocol: 0, targetPort: 0, publishedPort: 0, publishMode: 0, hostIp: '', ...init };
-}
-export function writePortConfig(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.protocol !== 0) w.uint32(16).int32(m.protocol);
-  if (m.targetPort !== 0) w.uint32(24).uint32(m.targetPort);
-  if (m.publishedPort !== 0) w.uint32(32).uint32(m.publishedPort);
-  if (m.publishMode !== 0) w.uint32(40).int32(m.publishMode);
-  if (m.hostIp !== '') w.uint32(8002).string(m.hostIp);
-  return w;
-}
-export function readPortConfig(r, end) {
-  const m = createPortConfig();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        m.protocol = r.int32();
-        break;
-      }
-      case 3: {
-        m.targetPort = r.uint32();
-        break;
-      }
-      case 4: {
-        m.publishedPort = r.uint32();
-        break;
-      }
-      case 5: {
-        m.publishMode = r.int32();
-        break;
-      }
-      case 1000: {
-        m.hostIp = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const PortConfig = messageType('docker.swarmkit.v1.PortConfig', createPortConfig, writePortConfig, readPortConfig);
-
-export function createDriver(init) {
-  return { name: '', options: emptyMap, ...init };
-}
-export function writeDriver(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.options !== emptyMap) for (const k of globalThis.Object.keys(m.options)) {
-    w.uint32(18).fork().uint32(10).string(k);
-    w.uint32(18).string(m.options[k]);
-    w.ldelim();
-  }
-  return w;
-}
-export function readDriver(r, end) {
-  const m = createDriver();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        m.options = withEntry(m.options, key, value);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Driver = messageType('docker.swarmkit.v1.Driver', createDriver, writeDriver, readDriver);
-
-export function createIPAMOptions(init) {
-  return { driver: undefined, configs: emptyList, ...init };
-}
-export function writeIPAMOptions(m, w) {
-  if (m.driver !== undefined) writeDriver(m.driver, w.uint32(10).fork()).ldelim();
-  if (m.configs !== emptyList) for (const v of m.configs) writeIPAMConfig(v, w.uint32(26).fork()).ldelim();
-  return w;
-}
-export function readIPAMOptions(r, end) {
-  const m = createIPAMOptions();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.driver = readDriver(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.configs = withElement(m.configs, readIPAMConfig(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const IPAMOptions = messageType('docker.swarmkit.v1.IPAMOptions', createIPAMOptions, writeIPAMOptions, readIPAMOptions);
-
-export function createPeer(init) {
-  return { nodeId: '', addr: '', ...init };
-}
-export function writePeer(m, w) {
-  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
-  if (m.addr !== '') w.uint32(18).string(m.addr);
-  return w;
-}
-export function readPeer(r, end) {
-  const m = createPeer();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.nodeId = r.string();
-        break;
-      }
-      case 2: {
-        m.addr = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Peer = messageType('docker.swarmkit.v1.Peer', createPeer, writePeer, readPeer);
-
-export function createIssuanceStatus(init) {
-  return { state: 0, err: '', ...init };
-}
-export function writeIssuanceStatus(m, w) {
-  if (m.state !== 0) w.uint32(8).int32(m.state);
-  if (m.err !== '') w.uint32(18).string(m.err);
-  return w;
-}
-export function readIssuanceStatus(r, end) {
-  const m = createIssuanceStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.state = r.int32();
-        break;
-      }
-      case 2: {
-        m.err = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const IssuanceStatus = messageType('docker.swarmkit.v1.IssuanceStatus', createIssuanceStatus, writeIssuanceStatus, readIssuanceStatus);
-
-export function createExternalCA(init) {
-  return { protocol: 0, url: '', options: emptyMap, caCert: emptyBytes, ...init };
-}
-export function writeExternalCA(m, w) {
-  if (m.protocol !== 0) w.uint32(8).int32(m.protocol);
-  if (m.url !== '') w.uint32(18).string(m.url);
-  if (m.options !== emptyMap) for (const k of globalThis.Object.keys(m.options)) {
-    w.uint32(26).fork().uint32(10).string(k);
-    w.uint32(18).string(m.options[k]);
-    w.ldelim();
-  }
-  if (m.caCert.length > 0) w.uint32(34).bytes(m.caCert);
-  return w;
-}
-export function readExternalCA(r, end) {
-  const m = createExternalCA();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.protocol = r.int32();
-        break;
-      }
-      case 2: {
-        m.url = r.string();
-        break;
-      }
-      case 3: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        m.options = withEntry(m.options, key, value);
-        break;
-      }
-      case 4: {
-        m.caCert = readBytes(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ExternalCA = messageType('docker.swarmkit.v1.ExternalCA', createExternalCA, writeExternalCA, readExternalCA);
-
-export function createSpreadOver(init) {
-  return { spreadDescriptor: '', ...init };
-}
-export function writeSpreadOver(m, w) {
-  if (m.spreadDescriptor !== '') w.uint32(10).string(m.spreadDescriptor);
-  return w;
-}
-export function readSpreadOver(r, end) {
-  const m = createSpreadOver();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.spreadDescriptor = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const SpreadOver = messageType('docker.swarmkit.v1.SpreadOver', createSpreadOver, writeSpreadOver, readSpreadOver);
-
-export function createPlacementPreference(init) {
-  return { spread: undefined, ...init };
-}
-export function writePlacementPreference(m, w) {
-  if (m.spread !== undefined) writeSpreadOver(m.spread, w.uint32(10).fork()).ldelim();
-  return w;
-}
-export function readPlacementPreference(r, end) {
-  const m = createPlacementPreference();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.spread = readSpreadOver(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const PlacementPreference = messageType('docker.swarmkit.v1.PlacementPreference', createPlacementPreference, writePlacementPreference, readPlacementPreference);
-
-export function createJoinTokens(init) {
-  return { worker: '', manager: '', ...init };
-}
-export function writeJoinTokens(m, w) {
-  if (m.worker !== '') w.uint32(10).string(m.worker);
-  if (m.manager !== '') w.uint32(18).string(m.manager);
-  return w;
-}
-export function readJoinTokens(r, end) {
-  const m = createJoinTokens();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.worker = r.string();
-        break;
-      }
-      case 2: {
-        m.manager = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const JoinTokens = messageType('docker.swarmkit.v1.JoinTokens', createJoinTokens, writeJoinTokens, readJoinTokens);
-
-export function createCertificate(init) {
-  return { role: 0, csr: emptyBytes, status: undefined, certificate: emptyBytes, cn: '', ...init };
-}
-export function writeCertificate(m, w) {
-  if (m.role !== 0) w.uint32(8).int32(m.role);
-  if (m.csr.length > 0) w.uint32(18).bytes(m.csr);
-  if (m.status !== undefined) writeIssuanceStatus(m.status, w.uint32(26).fork()).ldelim();
-  if (m.certificate.length > 0) w.uint32(34).bytes(m.certificate);
-  if (m.cn !== '') w.uint32(42).string(m.cn);
-  return w;
-}
-export function readCertificate(r, end) {
-  const m = createCertificate();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.role = r.int32();
-        break;
-      }
-      case 2: {
-        m.csr = readBytes(r);
-        break;
-      }
-      case 3: {
-        m.status = readIssuanceStatus(r, readEnd(r));
-        break;
-      }
-      case 4: {
-        m.certificate = readBytes(r);
-        break;
-      }
-      case 5: {
-        m.cn = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Certificate = messageType('docker.swarmkit.v1.Certificate', createCertificate, writeCertificate, readCertificate);
-
-export function createEncryptionKey(init) {
-  return { subsystem: '', algorithm: 0, key: emptyBytes, lamportTime: 0, ...init };
-}
-export function writeEncryptionKey(m, w) {
-  if (m.subsystem !== '') w.uint32(10).string(m.subsystem);
-  if (m.algorithm !== 0) w.uint32(16).int32(m.algorithm);
-  if (m.key.length > 0) w.uint32(26).bytes(m.key);
-  if (m.lamportTime !== 0) writeUint64(w.uint32(32), m.lamportTime);
-  return w;
-}
-export function readEncryptionKey(r, end) {
-  const m = createEncryptionKey();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.subsystem = r.string();
-        break;
-      }
-      case 2: {
-        m.algorithm = r.int32();
-        break;
-      }
-      case 3: {
-        m.key = readBytes(r);
-        break;
-      }
-      case 4: {
-        m.lamportTime = readUint64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const EncryptionKey = messageType('docker.swarmkit.v1.EncryptionKey', createEncryptionKey, writeEncryptionKey, readEncryptionKey);
-
-export function createFileTarget(init) {
-  return { name: '', uid: '', gid: '', mode: 0, ...init };
-}
-export function writeFileTarget(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.uid !== '') w.uint32(18).string(m.uid);
-  if (m.gid !== '') w.uint32(26).string(m.gid);
-  if (m.mode !== 0) w.uint32(32).uint32(m.mode);
-  return w;
-}
-export function readFileTarget(r, end) {
-  const m = createFileTarget();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        m.uid = r.string();
-        break;
-      }
-      case 3: {
-        m.gid = r.string();
-        break;
-      }
-      case 4: {
-        m.mode = r.uint32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const FileTarget = messageType('docker.swarmkit.v1.FileTarget', createFileTarget, writeFileTarget, readFileTarget);
-
-export function createMaybeEncryptedRecord(init) {
-  return { algorithm: 0, data: emptyBytes, nonce: emptyBytes, ...init };
-}
-export function writeMaybeEncryptedRecord(m, w) {
-  if (m.algorithm !== 0) w.uint32(8).int32(m.algorithm);
-  if (m.data.length > 0) w.uint32(18).bytes(m.data);
-  if (m.nonce.length > 0) w.uint32(26).bytes(m.nonce);
-  return w;
-}
-export function readMaybeEncryptedRecord(r, end) {
-  const m = createMaybeEncryptedRecord();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.algorithm = r.int32();
-        break;
-      }
-      case 2: {
-        m.data = readBytes(r);
-        break;
-      }
-      case 3: {
-        m.nonce = readBytes(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const MaybeEncryptedRecord = messageType('docker.swarmkit.v1.MaybeEncryptedRecord', createMaybeEncryptedRecord, writeMaybeEncryptedRecord, readMaybeEncryptedRecord);
-
-export function createRootRotation(init) {
-  return { caCert: emptyBytes, caKey: emptyBytes, crossSignedCaCert: emptyBytes, ...init };
-}
-export function writeRootRotation(m, w) {
-  if (m.caCert.length > 0) w.uint32(10).bytes(m.caCert);
-  if (m.caKey.length > 0) w.uint32(18).bytes(m.caKey);
-  if (m.crossSignedCaCert.length > 0) w.uint32(26).bytes(m.crossSignedCaCert);
-  return w;
-}
-export function readRootRotation(r, end) {
-  const m = createRootRotation();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.caCert = readBytes(r);
-        break;
-      }
-      case 2: {
-        m.caKey = readBytes(r);
-        break;
-      }
-      case 3: {
-        m.crossSignedCaCert = readBytes(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RootRotation = messageType('docker.swarmkit.v1.RootRotation', createRootRotation, writeRootRotation, readRootRotation);
-
-export function createVolumeAccessMode(init) {
-  return { scope: 0, sharing: 0, block: undefined, mount: undefined, ...init };
-}
-export function writeVolumeAccessMode(m, w) {
-  if (m.scope !== 0) w.uint32(8).int32(m.scope);
-  if (m.sharing !== 0) w.uint32(16).int32(m.sharing);
-  if (m.block !== undefined) writeBlockVolume(m.block, w.uint32(26).fork()).ldelim();
-  if (m.mount !== undefined) writeVolumeAccessModeMountVolume(m.mount, w.uint32(34).fork()).ldelim();
-  return w;
-}
-export function readVolumeAccessMode(r, end) {
-  const m = createVolumeAccessMode();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.scope = r.int32();
-        break;
-      }
-      case 2: {
-        m.sharing = r.int32();
-        break;
-      }
-      case 3: {
-        m.block = readBlockVolume(r, readEnd(r));
-        break;
-      }
-      case 4: {
-        m.mount = readVolumeAccessModeMountVolume(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const VolumeAccessMode = messageType('docker.swarmkit.v1.VolumeAccessMode', createVolumeAccessMode, writeVolumeAccessMode, readVolumeAccessMode);
-
-export function createVolumeAccessModeMountVolume(init) {
-  return { fsType: '', mountFlags: emptyList, ...init };
-}
-export function writeVolumeAccessModeMountVolume(m, w) {
-  if (m.fsType !== '') w.uint32(10).string(m.fsType);
-  if (m.mountFlags !== emptyList) for (const v of m.mountFlags) w.uint32(18).string(v);
-  return w;
-}
-export function readVolumeAccessModeMountVolume(r, end) {
-  const m = createVolumeAccessModeMountVolume();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.fsType = r.string();
-        break;
-      }
-      case 2: {
-        m.mountFlags = withElement(m.mountFlags, r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const VolumeAccessModeMountVolume = messageType('docker.swarmkit.v1.VolumeAccessMode.MountVolume', createVolumeAccessModeMountVolume, writeVolumeAccessModeMountVolume, readVolumeAccessModeMountVolume);
-
-export function createVolumeSecret(init) {
-  return { key: '', secret: '', ...init };
-}
-export function writeVolumeSecret(m, w) {
-  if (m.key !== '') w.uint32(10).string(m.key);
-  if (m.secret !== '') w.uint32(18).string(m.secret);
-  return w;
-}
-export function readVolumeSecret(r, end) {
-  const m = createVolumeSecret();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.key = r.string();
-        break;
-      }
-      case 2: {
-        m.secret = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const VolumeSecret = messageType('docker.swarmkit.v1.VolumeSecret', createVolumeSecret, writeVolumeSecret, readVolumeSecret);
-
-export function createTopology(init) {
-  return { segments: emptyMap, ...init };
-}
-export function writeTopology(m, w) {
-  if (m.segments !== emptyMap) for (const k of globalThis.Object.keys(m.segments)) {
-    w.uint32(10).fork().uint32(10).string(k);
-    w.uint32(18).string(m.segments[k]);
-    w.ldelim();
-  }
-  return w;
-}
-export function readTopology(r, end) {
-  const m = createTopology();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        m.segments = withEntry(m.segments, key, value);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Topology = messageType('docker.swarmkit.v1.Topology', createTopology, writeTopology, readTopology);
-
-export function createVolumeCapability(init) {
-  return { block: undefined, mount: undefined, accessMode: undefined, ...init };
-}
-export function writeVolumeCapability(m, w) {
-  if (m.block !== undefined) writeBlockVolume(m.block, w.uint32(10).fork()).ldelim();
-  if (m.mount !== undefined) writeVolumeCapabilityMountVolume(m.mount, w.uint32(18).fork()).ldelim();
-  if (m.accessMode !== undefined) writeVolumeCapabilityAccessMode(m.accessMode, w.uint32(26).fork()).ldelim();
-  return w;
-}
-export function readVolumeCapability(r, end) {
-  const m = createVolumeCapability();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.block = readBlockVolume(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.mount = readVolumeCapabilityMountVolume(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.accessMode = readVolumeCapabilityAccessMode(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const VolumeCapability = messageType('docker.swarmkit.v1.VolumeCapability', createVolumeCapability, writeVolumeCapability, readVolumeCapability);
-
-export function createVolumeCapabilityMountVolume(init) {
-  return { fsType: '', mountFlags: emptyList, ...init };
-}
-export function writeVolumeCapabilityMountVolume(m, w) {
-  if (m.fsType !== '') w.uint32(10).string(m.fsType);
-  if (m.mountFlags !== emptyList) for (const v of m.mountFlags) w.uint32(18).string(v);
-  return w;
-}
-export function readVolumeCapabilityMountVolume(r, end) {
-  const m = createVolumeCapabilityMountVolume();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.fsType = r.string();
-        break;
-      }
-      case 2: {
-        m.mountFlags = withElement(m.mountFlags, r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const VolumeCapabilityMountVolume = messageType('docker.swarmkit.v1.VolumeCapability.MountVolume', createVolumeCapabilityMountVolume, writeVolumeCapabilityMountVolume, readVolumeCapabilityMountVolume);
-
-export function createVolumeCapabilityAccessMode(init) {
-  return { mode: 0, ...init };
-}
-export function writeVolumeCapabilityAccessMode(m, w) {
-  if (m.mode !== 0) w.uint32(8).int32(m.mode);
-  return w;
-}
-export function readVolumeCapabilityAccessMode(r, end) {
-  const m = createVolumeCapabilityAccessMode();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.mode = r.int32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const VolumeCapabilityAccessMode = messageType('docker.swarmkit.v1.VolumeCapability.AccessMode', createVolumeCapabilityAccessMode, writeVolumeCapabilityAccessMode, readVolumeCapabilityAccessMode);
-
-export function createBlockVolume(init) {
-  return { ...init };
-}
-export function writeBlockVolume(m, w) {
-  return w;
-}
-export function readBlockVolume(r, end) {
-  const m = createBlockVolume();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const BlockVolume = messageType('docker.swarmkit.v1.BlockVolume', createBlockVolume, writeBlockVolume, readBlockVolume);
-
-export function createRuntimeTarget(init) {
-  return { ...init };
-}
-export function writeRuntimeTarget(m, w) {
-  return w;
-}
-export function readRuntimeTarget(r, end) {
-  const m = createRuntimeTarget();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RuntimeTarget = messageType('docker.swarmkit.v1.RuntimeTarget', createRuntimeTarget, writeRuntimeTarget, readRuntimeTarget);
 
 export function createRecordAuditRequest(init) {
   return { records: emptyList, ...init };
@@ -10693,7 +10980,7 @@ export function readMeta(r, end) {
 export const Meta = messageType('docker.swarmkit.v1.Meta', createMeta, writeMeta, readMeta);
 
 export function createNode(init) {
-  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, cloneAddrs: emptyList, ...init };
+  return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, cloneAddrs: emptyList, joinNetworks: emptyList, ...init };
 }
 export function writeNode(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -10710,6 +10997,7 @@ export function writeNode(m, w) {
   if (m.gatewaySubnet !== '') w.uint32(8002).string(m.gatewaySubnet);
   if (m.number !== 0) w.uint32(8008).uint32(m.number);
   if (m.cloneAddrs !== emptyList) for (const v of m.cloneAddrs) w.uint32(9122).string(v);
+  if (m.joinNetworks !== emptyList) for (const v of m.joinNetworks) w.uint32(12802).string(v);
   return w;
 }
 export function readNode(r, end) {
@@ -10771,6 +11059,10 @@ export function readNode(r, end) {
       }
       case 1140: {
         m.cloneAddrs = withElement(m.cloneAddrs, r.string());
+        break;
+      }
+      case 1600: {
+        m.joinNetworks = withElement(m.joinNetworks, r.string());
         break;
       }
       default:
@@ -15755,263 +16047,6 @@ export function readLogMessage(r, end) {
 }
 export const LogMessage = messageType('docker.swarmkit.v1.LogMessage', createLogMessage, writeLogMessage, readLogMessage);
 
-export function createProcessRaftMessageRequest(init) {
-  return { message: undefined, ...init };
-}
-export function writeProcessRaftMessageRequest(m, w) {
-  if (m.message !== undefined) writeMessage(m.message, w.uint32(10).fork()).ldelim();
-  return w;
-}
-export function readProcessRaftMessageRequest(r, end) {
-  const m = createProcessRaftMessageRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.message = readMessage(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ProcessRaftMessageRequest = messageType('docker.swarmkit.v1.ProcessRaftMessageRequest', createProcessRaftMessageRequest, writeProcessRaftMessageRequest, readProcessRaftMessageRequest);
-
-export function createProcessRaftMessageResponse(init) {
-  return { ...init };
-}
-export function writeProcessRaftMessageResponse(m, w) {
-  return w;
-}
-export function readProcessRaftMessageResponse(r, end) {
-  const m = createProcessRaftMessageResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ProcessRaftMessageResponse = messageType('docker.swarmkit.v1.ProcessRaftMessageResponse', createProcessRaftMessageResponse, writeProcessRaftMessageResponse, readProcessRaftMessageResponse);
-
-export function createStreamRaftMessageRequest(init) {
-  return { message: undefined, ...init };
-}
-export function writeStreamRaftMessageRequest(m, w) {
-  if (m.message !== undefined) writeMessage(m.message, w.uint32(10).fork()).ldelim();
-  return w;
-}
-export function readStreamRaftMessageRequest(r, end) {
-  const m = createStreamRaftMessageRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.message = readMessage(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const StreamRaftMessageRequest = messageType('docker.swarmkit.v1.StreamRaftMessageRequest', createStreamRaftMessageRequest, writeStreamRaftMessageRequest, readStreamRaftMessageRequest);
-
-export function createStreamRaftMessageResponse(init) {
-  return { ...init };
-}
-export function writeStreamRaftMessageResponse(m, w) {
-  return w;
-}
-export function readStreamRaftMessageResponse(r, end) {
-  const m = createStreamRaftMessageResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const StreamRaftMessageResponse = messageType('docker.swarmkit.v1.StreamRaftMessageResponse', createStreamRaftMessageResponse, writeStreamRaftMessageResponse, readStreamRaftMessageResponse);
-
-export function createResolveAddressRequest(init) {
-  return { raftId: 0, ...init };
-}
-export function writeResolveAddressRequest(m, w) {
-  if (m.raftId !== 0) writeUint64(w.uint32(8), m.raftId);
-  return w;
-}
-export function readResolveAddressRequest(r, end) {
-  const m = createResolveAddressRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.raftId = readUint64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ResolveAddressRequest = messageType('docker.swarmkit.v1.ResolveAddressRequest', createResolveAddressRequest, writeResolveAddressRequest, readResolveAddressRequest);
-
-export function createResolveAddressResponse(init) {
-  return { addr: '', ...init };
-}
-export function writeResolveAddressResponse(m, w) {
-  if (m.addr !== '') w.uint32(10).string(m.addr);
-  return w;
-}
-export function readResolveAddressResponse(r, end) {
-  const m = createResolveAddressResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.addr = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ResolveAddressResponse = messageType('docker.swarmkit.v1.ResolveAddressResponse', createResolveAddressResponse, writeResolveAddressResponse, readResolveAddressResponse);
-
-export function createJoinRequest(init) {
-  return { addr: '', hostAccess: false, knowsHolds: false, knowsSecretEnv: false, ...init };
-}
-export function writeJoinRequest(m, w) {
-  if (m.addr !== '') w.uint32(10).string(m.addr);
-  if (m.hostAccess !== false) w.uint32(8000).bool(m.hostAccess);
-  if (m.knowsHolds !== false) w.uint32(8008).bool(m.knowsHolds);
-  if (m.knowsSecretEnv !== false) w.uint32(8016).bool(m.knowsSecretEnv);
-  return w;
-}
-export function readJoinRequest(r, end) {
-  const m = createJoinRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.addr = r.string();
-        break;
-      }
-      case 1000: {
-        m.hostAccess = r.bool();
-        break;
-      }
-      case 1001: {
-        m.knowsHolds = r.bool();
-        break;
-      }
-      case 1002: {
-        m.knowsSecretEnv = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const JoinRequest = messageType('docker.swarmkit.v1.JoinRequest', createJoinRequest, writeJoinRequest, readJoinRequest);
-
-export function createJoinResponse(init) {
-  return { raftId: 0, members: emptyList, removedMembers: emptyList, ...init };
-}
-export function writeJoinResponse(m, w) {
-  if (m.raftId !== 0) writeUint64(w.uint32(8), m.raftId);
-  if (m.members !== emptyList) for (const v of m.members) writeRaftMember(v, w.uint32(18).fork()).ldelim();
-  if (m.removedMembers.length > 0) {
-    w.uint32(26).fork();
-    for (const v of m.removedMembers) writeUint64(w, v);
-    w.ldelim();
-  }
-  return w;
-}
-export function readJoinResponse(r, end) {
-  const m = createJoinResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.raftId = readUint64(r);
-        break;
-      }
-      case 2: {
-        m.members = withElement(m.members, readRaftMember(r, readEnd(r)));
-        break;
-      }
-      case 3: {
-        if ((tag & 7) === 2) {
-          const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.removedMembers = withElement(m.removedMembers, readUint64(r));
-        } else m.removedMembers = withElement(m.removedMembers, readUint64(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const JoinResponse = messageType('docker.swarmkit.v1.JoinResponse', createJoinResponse, writeJoinResponse, readJoinResponse);
-
-export function createLeaveRequest(init) {
-  return { node: undefined, ...init };
-}
-export function writeLeaveRequest(m, w) {
-  if (m.node !== undefined) writeRaftMember(m.node, w.uint32(10).fork()).ldelim();
-  return w;
-}
-export function readLeaveRequest(r, end) {
-  const m = createLeaveRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.node = readRaftMember(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const LeaveRequest = messageType('docker.swarmkit.v1.LeaveRequest', createLeaveRequest, writeLeaveRequest, readLeaveRequest);
-
-export function createLeaveResponse(init) {
-  return { ...init };
-}
-export function writeLeaveResponse(m, w) {
-  return w;
-}
-export function readLeaveResponse(r, end) {
-  const m = createLeaveResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const LeaveResponse = messageType('docker.swarmkit.v1.LeaveResponse', createLeaveResponse, writeLeaveResponse, readLeaveResponse);
-
 export function createAttachNetworkRequest(init) {
   return { config: undefined, containerId: '', containerName: '', ...init };
 }
@@ -16284,6 +16319,58 @@ export const NodeCAService = {
       requestStream: false,
       responseStream: false,
       roles: ["anonymous"],
+    },
+  },
+};
+
+export const RaftService = {
+  name: 'docker.swarmkit.v1.Raft',
+  methods: {
+    processRaftMessage: {
+      path: '/docker.swarmkit.v1.Raft/ProcessRaftMessage',
+      request: ProcessRaftMessageRequest,
+      response: ProcessRaftMessageResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    streamRaftMessage: {
+      path: '/docker.swarmkit.v1.Raft/StreamRaftMessage',
+      request: StreamRaftMessageRequest,
+      response: StreamRaftMessageResponse,
+      requestStream: true,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    resolveAddress: {
+      path: '/docker.swarmkit.v1.Raft/ResolveAddress',
+      request: ResolveAddressRequest,
+      response: ResolveAddressResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+  },
+};
+
+export const RaftMembershipService = {
+  name: 'docker.swarmkit.v1.RaftMembership',
+  methods: {
+    join: {
+      path: '/docker.swarmkit.v1.RaftMembership/Join',
+      request: JoinRequest,
+      response: JoinResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    leave: {
+      path: '/docker.swarmkit.v1.RaftMembership/Leave',
+      request: LeaveRequest,
+      response: LeaveResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
     },
   },
 };
@@ -17142,58 +17229,6 @@ export const LogBrokerService = {
       requestStream: true,
       responseStream: false,
       roles: ["worker","manager"],
-    },
-  },
-};
-
-export const RaftService = {
-  name: 'docker.swarmkit.v1.Raft',
-  methods: {
-    processRaftMessage: {
-      path: '/docker.swarmkit.v1.Raft/ProcessRaftMessage',
-      request: ProcessRaftMessageRequest,
-      response: ProcessRaftMessageResponse,
-      requestStream: false,
-      responseStream: false,
-      roles: ["manager"],
-    },
-    streamRaftMessage: {
-      path: '/docker.swarmkit.v1.Raft/StreamRaftMessage',
-      request: StreamRaftMessageRequest,
-      response: StreamRaftMessageResponse,
-      requestStream: true,
-      responseStream: false,
-      roles: ["manager"],
-    },
-    resolveAddress: {
-      path: '/docker.swarmkit.v1.Raft/ResolveAddress',
-      request: ResolveAddressRequest,
-      response: ResolveAddressResponse,
-      requestStream: false,
-      responseStream: false,
-      roles: ["manager"],
-    },
-  },
-};
-
-export const RaftMembershipService = {
-  name: 'docker.swarmkit.v1.RaftMembership',
-  methods: {
-    join: {
-      path: '/docker.swarmkit.v1.RaftMembership/Join',
-      request: JoinRequest,
-      response: JoinResponse,
-      requestStream: false,
-      responseStream: false,
-      roles: ["manager"],
-    },
-    leave: {
-      path: '/docker.swarmkit.v1.RaftMembership/Leave',
-      request: LeaveRequest,
-      response: LeaveResponse,
-      requestStream: false,
-      responseStream: false,
-      roles: ["manager"],
     },
   },
 };

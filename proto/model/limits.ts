@@ -88,3 +88,6 @@ export const mtuMax = 65_535 - 50;
  * checks its certificate again.
  */
 export const heartbeatsPerStream = 16;
+
+/** The networks of its machine that a node reports. Few machines have more, except routers. */
+export const hostNetworksMax = 100;

@@ -16,6 +16,7 @@ import { hasRoutes } from './edge/routes.ts';
 import { allowedIn, needsHostAccess, type PolicyView } from './host-access/policy.ts';
 import { httpCheckOf } from './http-check.ts';
 import { rulesIn } from './images/signatures.ts';
+import { defaultGatewayRange, gatewayRangeOf, type NetworkView } from './mesh/gateway-range.ts';
 import { releasePolicyOf } from './release/release.ts';
 import { needsWasm, runtimeOf } from './runtimes.ts';
 import { hasSecretEnv } from './secret-env.ts';
@@ -27,7 +28,7 @@ import { isTakingOver } from './takeover.ts';
 import { openOperations } from './volumes/operations.ts';
 import { trackedVolumes } from './volumes/tracked.ts';
 
-type View = PolicyView & ResourceView & ClusterView;
+type View = PolicyView & ResourceView & ClusterView & NetworkView;
 
 /** Completes "node N cannot become a manager" if the swarm needs the ability now. */
 type Obstacle = (view: View) => string | false;
@@ -124,9 +125,28 @@ const abilities: { readonly [Name in Ability]: Row<Name> } = {
         ': its version does not know --acme-dns cloudflare, and would renew no certificate',
     },
   },
+  // Such a leader would give new nodes blocks of the default range, which the machines may use.
+  knowsGatewayRange: {
+    olderVersion: 'a version before 0.5.0',
+    isLackedBy: ({ description }) => description !== undefined && !description.knowsGatewayRange,
+    features: {},
+    obstacles: {
+      range: (view) =>
+        gatewayRangeOf(view) !== defaultGatewayRange &&
+        ignored(`the swarm has the gateway range ${gatewayRangeOf(view)}`),
+    },
+  },
 };
 
 const abilityNames = Object.keys(abilities) as Ability[];
+
+/** What this version says about itself when it joins. */
+export const ownAbilities: Readonly<Record<Ability, true>> = {
+  hostAccess: true,
+  knowsHolds: true,
+  knowsSecretEnv: true,
+  knowsGatewayRange: true,
+};
 
 export function lacks(node: Node, ability: Ability): boolean {
   return abilities[ability].isLackedBy(node);
@@ -173,25 +193,33 @@ export function requireOfManagers(
   );
 }
 
-/** Throws if the node lacks an ability that the swarm needs now. */
-export function refuseUnfitManager(
+/** Completes "cannot become a manager" if the node lacks an ability that the swarm needs now. */
+export function obstacleFor(
   view: View,
-  nodeId: string,
   isLacking: (ability: Ability) => boolean,
-): void {
-  const refusal = (why: string): ShoalError =>
-    new ShoalError(
-      'failed_precondition',
-      `node ${nodeId} cannot become a manager${why}; upgrade it first`,
-    );
+): string | undefined {
   for (const ability of abilityNames.filter(isLacking)) {
     for (const obstacle of Object.values(abilities[ability].obstacles)) {
       const why = obstacle(view);
-      if (why !== false) throw refusal(why);
+      if (why !== false) return why;
     }
     for (const { spec } of view.service.all()) {
       const need = addedNeeds(spec).find((one) => one.ability === ability);
-      if (need) throw refusal(ignored(`service ${spec?.annotations?.name} has ${need.feature}`));
+      if (need) return ignored(`service ${spec?.annotations?.name} has ${need.feature}`);
     }
   }
+  return undefined;
+}
+
+/** Throws if there is such an obstacle. A node that is joining has no id yet. */
+export function refuseUnfitManager(
+  view: View,
+  nodeId: string | undefined,
+  isLacking: (ability: Ability) => boolean,
+  advice = 'upgrade it first',
+): void {
+  const why = obstacleFor(view, isLacking);
+  if (why === undefined) return;
+  const who = nodeId === undefined ? 'this node' : `node ${nodeId}`;
+  throw new ShoalError('failed_precondition', `${who} cannot become a manager${why}; ${advice}`);
 }

@@ -62,6 +62,8 @@ export interface SwarmMembership {
    */
   readonly error: string;
   readonly remoteManagers: readonly RemoteManager[];
+  /** Undefined until the node has learned it. */
+  readonly gatewayRange?: string | undefined;
   /** Numbers of nodes and managers in this manager's copy of the state; zero on workers. */
   readonly nodes: number;
   readonly managers: number;
@@ -75,6 +77,8 @@ export interface InitRequest {
   readonly dataPathPort: number;
   readonly defaultAddrPool: readonly string[];
   readonly subnetSize: number;
+  /** Absent or empty for the daemon's choice. */
+  readonly gatewayRange?: string;
   readonly forceNewCluster: boolean;
   readonly autoLockManagers: boolean;
   /** `active`, `pause`, `drain` or empty. */
@@ -128,7 +132,8 @@ export interface Swarm extends TargetRestore {
   membership(): SwarmMembership;
   /** Returns the node id. Fails with `unavailable` if the node is already in a swarm. */
   init(request: InitRequest): Promise<string>;
-  join(request: JoinRequest): Promise<void>;
+  /** Returns warnings about this machine. */
+  join(request: JoinRequest): Promise<readonly string[]>;
   leave(force: boolean): Promise<void>;
   /**
    * The cluster's control service; the leader answers, on whichever node it runs. Throws

@@ -49,10 +49,6 @@ const faults: readonly (readonly [fault: Partial<Machine>, finding: string])[] =
   [{ isDockerRunning: true, isInTakeover: true }, 'advice Shoal is taking over the swarm'],
   [{ shellProxy: 'http://proxy:3128' }, 'advice this shell uses the proxy http://proxy:3128'],
   [
-    { links: [{ name: 'eth0', mtuBytes: 1_400, addresses: ['192.0.2.1'] }] },
-    'advice the MTU of eth0 is 1400 bytes',
-  ],
-  [
     { listeners: [{ protocol: 'tcp', port: 2377, isOnAllAddresses: true }] },
     'problem port 2377/tcp is in use',
   ],
@@ -211,4 +207,30 @@ test('doctor: a manager that listens → reached; after it stopped → the reaso
   await new Promise((resolve) => server.close(resolve));
   const [after] = await reachPeers([address], reach);
   assert.match(after?.problem ?? '', /ECONNREFUSED/);
+});
+
+test('doctor: a small MTU → advice only with an IPv6 network, and never a command', () => {
+  const machine = {
+    ...healthyMachine,
+    links: [{ name: 'eth0', mtuBytes: 1_400, addresses: ['192.0.2.1'] }],
+  };
+  const found = (...subnets: string[]) =>
+    findingsOf({ ...healthy, machine, overlays: [{ name: 'web', subnets }] });
+  assert.deepEqual(found('10.0.0.0/24'), []);
+  const [finding, ...others] = found('10.0.0.0/24', 'fd00:1::/64');
+  assert.match(finding?.message ?? '', /^the MTU of eth0 is 1400 bytes.* create web without IPv6/);
+  assert.deepEqual([finding?.fix, others], [undefined, []]);
+});
+
+test('doctor: the swarm hides networks of the machine → names the block and the overlay', () => {
+  const overlays = [{ name: 'web', subnets: ['10.0.1.0/24'] }];
+  const found = (...own: string[]): string =>
+    check({ addresses: { own, routed: ['169.254.200.2', '10.240.0.0/22'] } }, { overlays }).join();
+  assert.equal(found('10.240.64.0/24', '10.0.2.0/24'), '');
+  assert.match(
+    found('10.240.2.0/24'),
+    /^problem this machine uses 10.240.2.0\/24, .*gateway block/,
+  );
+  assert.match(found('10.0.0.0/16'), /^advice this machine uses 10.0.0.0\/16, .* of network web/);
+  assert.doesNotMatch(found('10.0.0.0/8'), /problem/);
 });

@@ -1,4 +1,5 @@
 /** Runs the checks and renders their findings, grouped by topic. Pure. */
+import { checkAddresses } from './checks/addresses.ts';
 import { checkDocker, checkNames, checkPeers } from './checks/connections.ts';
 import { checkFirewall, checkRouting } from './checks/firewall.ts';
 import {
@@ -19,7 +20,7 @@ import { type EntranceFacts, type Facts, type Finding, type Topic, topics } from
 const checks = [
   ...[checkKernel, checkFirewall, checkRouting, checkLinks, checkPeers, checkDocker, checkDisk],
   ...[checkTime, checkNames, checkBuilds, checkRoutes, checkStorage, checkSwarm, checkPasswords],
-  ...[checkProblems, checkBenchmark],
+  ...[checkAddresses, checkProblems, checkBenchmark],
 ];
 
 export function findingsOf(facts: Facts): readonly Finding[] {

@@ -103,6 +103,10 @@ export interface Machine extends Entrance {
   /** Undefined if the machine does not say. */
   readonly isTimeSynchronized: boolean | undefined;
   readonly resolvConf: string;
+  /** The machine's own networks, and the subnets that it routes to containers. */
+  readonly addresses?:
+    | { readonly own: readonly string[]; readonly routed: readonly string[] }
+    | undefined;
   /** `version` is what `buildah --version` prints; undefined if it is not installed. */
   readonly builder: { readonly version: string | undefined; readonly hasNetavark: boolean };
   readonly edge: Edge;
@@ -146,6 +150,11 @@ export interface Listed extends SwarmProblemJson {
   readonly text: string;
 }
 
+export interface Overlay {
+  readonly name: string;
+  readonly subnets: readonly string[];
+}
+
 export interface EntranceFacts {
   readonly machine: Entrance;
   /** Undefined if no daemon answers. */
@@ -158,6 +167,8 @@ export interface Facts extends EntranceFacts {
   readonly machine: Machine;
   readonly settings: SwarmSettings | undefined;
   readonly registries: readonly Reached[];
+  /** A worker knows only the networks of its tasks. */
+  readonly overlays?: readonly Overlay[] | undefined;
   /** Only managers know the routes. */
   readonly routes?: RoutesJson | undefined;
   /** The leader's problems and advice, or why they are unknown. Only managers know them. */

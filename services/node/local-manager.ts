@@ -25,6 +25,7 @@ import { CorruptionError, WalFailure } from '#manager/raft/wal/failure';
 import { type CallNotice, RaftPeerService, RelayService } from '#proto/gen/shoal';
 import { CAService, ControlService, RaftMember, RaftMembershipService } from '#proto/gen/swarm';
 import type { Verifier } from '#proto/model/images/signatures';
+import { ownAbilities } from '#proto/model/manager-abilities';
 import { parseHostPort } from './address.ts';
 import type { Connections } from './connections.ts';
 import { routeControl } from './control-route.ts';
@@ -249,12 +250,7 @@ export async function joinRaftGroup(
   const ask = { purpose: 'become a manager', addresses, deadlineMs: membershipDeadlineMs, signal };
   return askManagers(ask, deps, async (address, leftMs) => {
     const client = deps.connections.client(RaftMembershipService, address);
-    const request = {
-      addr: advertiseAddr,
-      hostAccess: true,
-      knowsHolds: true,
-      knowsSecretEnv: true,
-    };
+    const request = { addr: advertiseAddr, ...ownAbilities };
     const joined = await client.join(request, { deadlineMs: leftMs, signal });
     if (joined.raftId === 0) {
       throw new ShoalError('internal', `${address} gave this manager no raft id`);

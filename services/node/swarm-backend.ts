@@ -266,10 +266,16 @@ export class SwarmBackend implements Swarm {
     });
   }
 
-  join(request: JoinRequest): Promise<void> {
+  join(request: JoinRequest): Promise<readonly string[]> {
     return this.#changes.run(async () => {
       this.#refuseWhenMember();
-      await this.#entry.join(request);
+      return this.#entry.join(request, async () => {
+        if (this.#node === undefined) return;
+        await this.#node.leave(true);
+        this.#node = undefined;
+        // What has kept the node from starting may also keep it from looking for remnants.
+        await this.#finishLeave(true);
+      });
     });
   }
 

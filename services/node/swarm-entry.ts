@@ -2,12 +2,15 @@
  * The ways in which a node that is in no swarm becomes a member: init, restore, join and takeover.
  * Each obtains an identity, saves the membership and starts the node.
  */
+
 import type { networkInterfaces } from 'node:os';
-import { explain, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
+import { requireIpv4Block } from '#lib/ip/ip-block';
 import { createClusterSecurity, rootCaOf } from '#manager/ca/cluster-security';
 import { newCluster } from '#manager/control/cluster-object';
 import { type Cluster, Node, NodeRole, NodeSpec, NodeSpecMembership } from '#proto/gen/swarm';
+import { defaultGatewayRange, ipv4Blocks, networksWithin } from '#proto/model/mesh/gateway-range';
 import { newUnlockKey, unlockKeyOf } from '#proto/model/unlock-key';
 import type {
   InitRequest,
@@ -18,12 +21,13 @@ import type {
 import type { TargetRestoreRequest } from '#services/api/target-restore';
 import { formatHostPort, parseHostPort } from './address.ts';
 import { bootstrapIdentity } from './identity/bootstrap.ts';
-import { joinCluster } from './identity/join.ts';
+import { joinCluster, withdraw } from './identity/join.ts';
 import type { Material } from './identity/material.ts';
 import type { LocalManager } from './local-manager.ts';
 import type { LockSettings } from './lock/node-lock.ts';
 import { availabilityOf } from './membership/availability.ts';
 import { awaitActive, awaitLeadership } from './membership/await-active.ts';
+import { initialRanges } from './membership/initial-ranges.ts';
 import { initialSpec, withOwnRoot } from './membership/initial-spec.ts';
 import { newNodeState } from './membership/new-state.ts';
 import { removeMembership } from './membership/remove-membership.ts';
@@ -62,6 +66,8 @@ export class SwarmEntry {
     const availability = availabilityOf(request.availability);
     const state = this.#newState(request);
     const { clock, random } = this.#deps;
+    const joinNetworks = await this.#hostNetworks();
+    const { gatewayRange, pools } = initialRanges(request, joinNetworks);
     const security = createClusterSecurity(random, clock.now());
     const spec = initialSpec(request);
     const isLocked = spec.encryptionConfig?.autoLockManagers === true;
@@ -69,7 +75,7 @@ export class SwarmEntry {
       id: security.clusterId,
       ...withOwnRoot({ rootCa: rootCaOf(security), spec }, clock.now(), random),
       unlockKeys: isLocked ? [newUnlockKey(random)] : [],
-      defaultAddressPools: request.defaultAddrPool,
+      defaultAddressPools: pools,
       subnetSize: request.subnetSize,
       vxlanPort: request.dataPathPort,
     });
@@ -84,9 +90,9 @@ export class SwarmEntry {
       availability,
     });
     const role = NodeRole.MANAGER;
-    const self = Node.create({ id: nodeId, spec: nodeSpec, role, certificate });
+    const self = Node.create({ id: nodeId, spec: nodeSpec, role, certificate, joinNetworks });
     await this.#startCluster(node, cluster, {
-      create: ({ manager }) => manager.createCluster(cluster, self),
+      create: ({ manager }) => manager.createCluster(cluster, self, gatewayRange),
     });
     return nodeId;
   }
@@ -98,7 +104,14 @@ export class SwarmEntry {
   ): Promise<string> {
     const { clock, random } = this.#deps;
     const nodeId = newId(random);
-    const { material, chunks, cluster } = restoredState(state, nodeId, clock.now(), random);
+    const networks = await this.#hostNetworks();
+    const { material, chunks, cluster } = restoredState(
+      state,
+      nodeId,
+      clock.now(),
+      random,
+      networks,
+    );
     const addresses = this.#newState({ ...request, dataPathAddr: '' });
     const managers = [{ nodeId, addr: addresses.advertiseAddr }];
     const node = new SwarmNode(this.#options, { ...addresses, managers }, material, this.#deps);
@@ -107,22 +120,45 @@ export class SwarmEntry {
     return nodeId;
   }
 
-  async join(request: JoinRequest): Promise<void> {
+  /**
+   * Returns the leader's warnings. If the node cannot start as a member, `undo` removes it from this
+   * machine. A join that is only slow goes on in the background, as in Docker.
+   */
+  async join(request: JoinRequest, undo: () => Promise<void>): Promise<readonly string[]> {
     if (request.remoteAddrs.length === 0) {
       const message = 'at least one RemoteAddr is required: the address of a manager to join';
       throw new ShoalError('invalid_argument', message);
     }
     const addresses = request.remoteAddrs.map((text) => formatHostPort(parseHostPort(text)));
     const state = this.#newState(request);
+    const hostNetworks = await this.#hostNetworks();
+    const warnings: string[] = [];
     const options = {
       addresses,
+      hostNetworks,
+      onWarnings: (texts: readonly string[]) => warnings.push(...texts),
       token: request.joinToken,
       availability: availabilityOf(request.availability),
       // Joining has a deadline of its own, and its error says what happened at each address.
       signal: new AbortController().signal,
     };
-    const material = await joinCluster(options, this.#deps);
-    await this.#startMember(state, addresses, material);
+    const material = await joinCluster(options, this.#deps).catch((error: unknown) => {
+      throw withClashHint(error, state);
+    });
+    try {
+      await this.#startMember(state, addresses, material);
+    } catch (error) {
+      if (isShoalError(error, 'deadline_exceeded')) throw error;
+      await undo().catch((cause: unknown) => {
+        this.#deps.log.error('the failed join was not undone', { reason: explain(cause) });
+      });
+      throw await withdraw(error, material, addresses, this.#deps);
+    }
+    return warnings;
+  }
+
+  #hostNetworks(): Promise<readonly string[]> {
+    return this.#deps.machine.networks.hostNetworks.read();
   }
 
   async takeOver(request: TakeoverRequest): Promise<void> {
@@ -195,4 +231,17 @@ export class SwarmEntry {
       this.#deps.networkInterfaces(),
     );
   }
+}
+
+/** A manager cannot even refuse a machine whose address it routes to containers. */
+function withClashHint(error: unknown, { advertiseAddr }: NodeState): unknown {
+  const { host } = parseHostPort(advertiseAddr);
+  const within = networksWithin(requireIpv4Block(defaultGatewayRange), ipv4Blocks([`${host}/32`]));
+  if (!isShoalError(error, 'deadline_exceeded') || within.length === 0) return error;
+  return new ShoalError(
+    error.code,
+    `${error.message}. This machine's address ${host} is in ${defaultGatewayRange}. If "shoal ` +
+      'info" on a manager shows that gateway range, its answers may go to containers: give this ' +
+      'machine another address, or create the swarm again with "shoal swarm init --gateway-range"',
+  );
 }

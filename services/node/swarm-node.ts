@@ -168,6 +168,10 @@ export class SwarmNode {
     return this.#manager.local;
   }
 
+  get gatewayRange(): string | undefined {
+    return this.#deps.machine.networks.gatewayRange;
+  }
+
   /** Whether this node is a manager or is becoming one. */
   get isManager(): boolean {
     return this.material.role === NodeRole.MANAGER && !this.#roles.isDemoted && !this.#clone.isSet;

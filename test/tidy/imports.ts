@@ -118,7 +118,14 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'node',
     'npm',
   ],
-  'services/doctor': ['lib', 'machine/*', 'services/api-types', 'services/node', 'node'],
+  'services/doctor': [
+    'lib',
+    'proto/model',
+    'machine/*',
+    'services/api-types',
+    'services/node',
+    'node',
+  ],
   'services/metrics': [
     ...shared,
     'machine/*',

@@ -116,7 +116,7 @@ function isOwnAddress(address: string, pools: Addressing['pools']): boolean {
 }
 
 /** False for routes by which a VPN takes all traffic, such as 128.0.0.0/1 and 8000::/1. */
-function isPrivate({ prefix }: IpBlock): boolean {
+export function isPrivate({ prefix }: IpBlock): boolean {
   return prefix >= routePrefixMin;
 }
 

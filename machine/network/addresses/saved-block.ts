@@ -23,7 +23,7 @@ export interface SavedBlockDeps extends NetworkDefaultsDeps {
   readResolvConf(): string;
   /** The subnets of the node's bridge networks. */
   bridgeSubnets?(): readonly string[];
-  /** Addresses of the node that have no route, and that no container may get. */
+  /** Addresses without a route that standalone containers must not get, such as the swarm's. */
   keptAddresses?(): readonly string[];
   /** Called with the reason why the operator's block is not used; empty if it is used. */
   onBlockConflict?(problem: string): void;

@@ -93,7 +93,7 @@ function nodePart(desired: DesiredGateway): Part {
     routes.push({ destination: '::1', type: 'local', device: hostLink, table: localTable });
   }
   // Before the address block is known, keep all routes: containers may need them.
-  const hasBlock = desired.block !== undefined || desired.localBlock !== undefined;
+  const hasBlock = ownBlocks(desired).length > 0;
   const hasOldAddresses = oldAddressesOf(desired).length > 0;
   return {
     namespace: undefined,
@@ -142,6 +142,7 @@ function sandboxPart(desired: DesiredGateway, settings: NetworkSettings): Part {
     links,
     addresses: indexAddresses(addresses),
     routes: indexRoutes(routes),
+    ownsRoute: ({ type }) => type === 'unreachable' && ownBlocks(desired).length > 0,
   };
 }
 
@@ -159,9 +160,7 @@ const hostSysctls = {
 
 /** The addresses of earlier blocks that containers still have. */
 function oldAddressesOf(desired: DesiredGateway): string[] {
-  const blocks = [desired.block, desired.localBlock].flatMap((block) =>
-    block === undefined ? [] : [requireIpv4Block(block)],
-  );
+  const blocks = ownBlocks(desired).map(requireIpv4Block);
   return desired.endpoints
     .map(({ address }) => address.v4)
     .filter((address) => {
@@ -172,7 +171,7 @@ function oldAddressesOf(desired: DesiredGateway): string[] {
 
 /** Routes to the address blocks, and to addresses of earlier blocks. */
 function hostRoutes(desired: DesiredGateway): string[] {
-  const subnets = blocksOf(desired);
+  const subnets = [...new Set([...ownBlocks(desired), ...(desired.mesh?.subnets ?? [])])];
   const oldAddresses = oldAddressesOf(desired);
   const routes6 = desired.hasIpv6
     ? [...subnets.map(gatewaySubnet6Of), ...oldAddresses.map(gatewayAddress6Of)]
@@ -190,13 +189,11 @@ function bridgeAddresses({ localBlock, localAddress, endpoints }: DesiredGateway
   return endpoints.some(({ address }) => address.v4 === own) ? [] : [own];
 }
 
-/** The node's own blocks, and the subnets that contain the blocks of the other nodes. */
-function blocksOf({ block, localBlock, mesh }: DesiredGateway): string[] {
-  const own = [block, localBlock].flatMap((each) => each ?? []);
-  return [...new Set([...own, ...(mesh?.subnets ?? [])])];
+function ownBlocks({ block, localBlock }: DesiredGateway): string[] {
+  return [block, localBlock].flatMap((each) => each ?? []);
 }
 
 function unreachableBlocks(desired: DesiredGateway): string[] {
-  const blocks = blocksOf(desired);
+  const blocks = ownBlocks(desired);
   return desired.hasIpv6 ? [...blocks, ...blocks.map(gatewaySubnet6Of)] : blocks;
 }

@@ -2,6 +2,7 @@
  * Applies the newest table of the gateway network to the node's own namespace and the gateway
  * sandbox. A published port on which a process of the node listens is left to that process.
  */
+
 import { isIPv6 } from 'node:net';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
@@ -29,6 +30,7 @@ import type { MeshPort } from '../types.ts';
 import type { StampOf } from '../verify/kernel-watch.ts';
 import type { MeshOptions } from './desired.ts';
 import { desiredMesh, meshPorts, meshTable } from './desired.ts';
+import { joinedBlocks } from './node-blocks.ts';
 
 /** Listing the node's sockets costs more than a change of an endpoint, so not each change does it. */
 const listenersPeriodMs = 10_000;
@@ -209,7 +211,7 @@ export class NodeMesh {
     this.#writtenVnis = this.#ownVnis();
     await network.setMesh({
       nodeAddress: own.address,
-      subnets: table.subnets.filter((subnet) => !subnet.includes(':')),
+      subnets: joinedBlocks(table.nodes),
       ports: this.#freePorts(table, listeners),
       peers: [...new Set(table.nodes.map(({ address }) => address))].filter(
         (address) => address !== '',

@@ -2,6 +2,7 @@
  * Allocates a network's subnets and, for overlays, its VNI. Both are checked against all other
  * networks in the transaction that writes the network, so that no two networks share them.
  */
+
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import {
@@ -13,6 +14,7 @@ import {
   NetworkSpec,
 } from '#proto/gen/swarm';
 import { vniMax } from '#proto/model/limits';
+import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
 import {
   isLan,
   isNodeLocal,
@@ -22,7 +24,7 @@ import {
   vniOf,
   vniOption,
 } from '#proto/model/network';
-import { gatewayPool, vniMin } from '../limits.ts';
+import { vniMin } from '../limits.ts';
 import { keyOf, type Releases } from '../releases.ts';
 import { allocateSubnets } from './subnets.ts';
 
@@ -55,9 +57,9 @@ export function allocateNetwork(view: ReadTx, network: Network, releases: Releas
 }
 
 /** Each node gets a block of the gateway network and assigns addresses of it to its containers. */
-export function gatewayIpam(): IPAMOptions {
+export function gatewayIpam(subnet = defaultGatewayRange): IPAMOptions {
   const family = IPAMConfigAddressFamily.IPV4;
-  return IPAMOptions.create({ configs: [IPAMConfig.create({ family, subnet: gatewayPool })] });
+  return IPAMOptions.create({ configs: [IPAMConfig.create({ family, subnet })] });
 }
 
 function chooseVni(view: ReadTx, network: Network, spec: NetworkSpec, releases: Releases): number {

@@ -8,7 +8,7 @@ import type { ReadTx, WriteTx } from '#manager/store/types';
 import { Annotations, Driver, Network, NetworkSpec } from '#proto/gen/swarm';
 import { ingressNetworkName, overlayDriver, predefinedLabel } from '#proto/model/network';
 import type { Releases } from '../releases.ts';
-import { allocateNetwork } from './allocate.ts';
+import { allocateNetwork, gatewayIpam } from './allocate.ts';
 
 const drivers = { bridge: 'bridge', host: 'host', none: 'null' } as const;
 
@@ -45,4 +45,11 @@ export function addDefaultNetworks(tx: WriteTx, random: Random, releases: Releas
     tx.create('network', allocateNetwork(tx, network, releases));
   }
   return specs.length;
+}
+
+/** For a new swarm, before its first node. The allocator may have created `ingress` already. */
+export function setGatewayRange(tx: WriteTx, range: string): void {
+  for (const network of tx.network.all()) {
+    if (network.spec?.ingress) tx.update('network', { ...network, ipam: gatewayIpam(range) });
+  }
 }

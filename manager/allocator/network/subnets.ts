@@ -1,8 +1,9 @@
 /**
  * Chooses the subnets of a network: the requested ones if they are free, otherwise the first free
- * one of the cluster's default pools. IPv6 subnets are unique local ones derived from the network's
- * id.
+ * one of the cluster's default pools that is clear of the machines' networks. IPv6 subnets are
+ * unique local ones derived from the network's id.
  */
+
 import { createHash } from 'node:crypto';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
@@ -10,6 +11,7 @@ import {
   formatIp,
   formatIpBlock,
   type IpBlock,
+  ipBlockCovers,
   ipBlockHas,
   ipBlockSize,
   ipBlocksOverlap,
@@ -25,10 +27,11 @@ import {
 } from '#proto/gen/swarm';
 import { defaultAddressPools, defaultSubnetSize } from '#proto/model/cluster-defaults';
 import { gatewayPrefix6 } from '#proto/model/mesh/gateway-ipv6';
+import { gatewayRangeOf, ipv4Blocks, vicinityOf } from '#proto/model/mesh/gateway-range';
 import { isLan, networkName } from '#proto/model/network';
+import { addressesOfNode, networksOfNodes } from '#proto/model/node/addresses';
 import { isEmpty, wantedPrefix } from '#proto/model/validate/network';
-import { addressesOfNode } from '../address/node-addresses.ts';
-import { gatewayPool, ipv6SubnetPrefix, subnetsTriedMax } from '../limits.ts';
+import { ipv6SubnetPrefix, subnetsTriedMax } from '../limits.ts';
 import { keyOf, type Releases } from '../releases.ts';
 
 /** A block in use, and its owner as shown in errors. */
@@ -90,7 +93,7 @@ function takenBlocks(view: ReadTx, id: string): Taken[] {
     .all()
     .filter((network) => network.id !== id)
     .flatMap((network) => blocksOf(network));
-  const gateways = [gatewayPool, gatewayPrefix6].map((pool) => ({
+  const gateways = [gatewayRangeOf(view), gatewayPrefix6].map((pool) => ({
     block: must(parseIpBlock(pool), 'the pool of the gateway networks is a block'),
     owner: 'the gateway networks of the nodes',
   }));
@@ -167,10 +170,10 @@ function chooseSubnet(
   const pools = given.length === 0 ? defaultAddressPools : given;
   const prefix = wanted || cluster?.subnetSize || defaultSubnetSize;
   let isQuarantined = false;
-  for (const text of pools) {
-    const pool = parseIpBlock(text);
-    if (pool === undefined || pool.family !== 4 || (wanted > 0 && wanted < pool.prefix)) continue;
-    for (const block of subnetsOf(pool, Math.max(prefix, pool.prefix), taken)) {
+  for (const [pool, avoided] of searches(ipv4Blocks(pools), networksOfNodes(view.node.all()))) {
+    if (wanted > 0 && wanted < pool.prefix) continue;
+    const obstacles = [...taken.map(({ block }) => block), ...avoided];
+    for (const block of subnetsOf(pool, Math.max(prefix, pool.prefix), obstacles)) {
       if (nodeWithin(view, block) !== undefined) continue;
       if (releases.quarantinedUntilMs(keyOf.subnet(formatIpBlock(block))) === 0) return block;
       isQuarantined = true;
@@ -182,20 +185,34 @@ function chooseSubnet(
   throw refusal(`${where}: remove unused networks, or give this one a --subnet`);
 }
 
+/**
+ * The pools, each with what to avoid in it: first the vicinity of the machines' networks, then only
+ * those networks, then nothing. A route to a whole pool cannot be avoided.
+ */
+function searches(pools: readonly IpBlock[], networks: readonly IpBlock[]): [IpBlock, IpBlock[]][] {
+  const vicinities = ipv4Blocks(networks.map(vicinityOf).map(formatIpBlock));
+  return [[...vicinities, ...networks], networks, []].flatMap((blocks) =>
+    pools.map((pool): [IpBlock, IpBlock[]] => [
+      pool,
+      blocks.filter((block) => !ipBlockCovers(block, pool)),
+    ]),
+  );
+}
+
 /** The free subnets of a pool. Skips taken blocks as a whole. */
 function* subnetsOf(
   pool: IpBlock,
   prefix: number,
-  taken: readonly Taken[],
+  taken: readonly IpBlock[],
 ): Generator<IpBlock, void> {
   const size = ipBlockSize({ ...pool, prefix });
   const end = pool.first + ipBlockSize(pool);
   let first = pool.first;
   for (let tried = 0; first < end && tried < subnetsTriedMax; tried++) {
     const block: IpBlock = { family: pool.family, first, prefix };
-    const other = taken.find((entry) => ipBlocksOverlap(entry.block, block));
+    const other = taken.find((one) => ipBlocksOverlap(one, block));
     if (other === undefined) yield block;
-    const after = other === undefined ? 0n : other.block.first + ipBlockSize(other.block);
+    const after = other === undefined ? 0n : other.first + ipBlockSize(other);
     first = after > first + size ? ((after + size - 1n) / size) * size : first + size;
   }
 }

@@ -2,8 +2,9 @@
  * Validates what a node reports about itself. The description is stored, copied to all managers and
  * printed on terminals, so its size and characters are limited.
  */
+import { parseIpv4Block } from '#lib/ip/ip-block';
 import { NodeDescription, type NodeVolume } from '#proto/gen/swarm';
-import { reportedVolumesBytesMax } from '../limits.ts';
+import { hostNetworksMax, reportedVolumesBytesMax } from '../limits.ts';
 import { reportedRemovalsBytesMax } from '../volumes/report.ts';
 import { invalid } from './common.ts';
 
@@ -30,6 +31,7 @@ export function validateNodeDescription(
   if (control.test(hostname)) {
     throw invalid('Description.Hostname', 'the hostname has control characters');
   }
+  validateHostNetworks('Description.HostNetworks', description.hostNetworks);
   validateVolumes('Volumes', description.volumes, reportedVolumesBytesMax);
   validateVolumes('RemovedVolumes', description.removedVolumes, reportedRemovalsBytesMax);
   const length = lengthOf(description);
@@ -42,9 +44,15 @@ export function validateNodeDescription(
   );
 }
 
-/** Without the volumes, which have a limit of their own. */
+export function validateHostNetworks(field: string, networks: readonly string[]): void {
+  if (networks.length <= hostNetworksMax && networks.every((one) => parseIpv4Block(one))) return;
+  throw invalid(field, `want at most ${hostNetworksMax} IPv4 subnets`);
+}
+
+/** Without the volumes and networks, which have limits of their own. */
 function lengthOf(description: NodeDescription): number {
-  return NodeDescription.encode({ ...description, volumes: [], removedVolumes: [] }).length;
+  const without = { volumes: [], removedVolumes: [], hostNetworks: [] };
+  return NodeDescription.encode({ ...description, ...without }).length;
 }
 
 function validateVolumes(field: string, volumes: readonly NodeVolume[], bytesMax: number): void {

@@ -19,7 +19,7 @@ import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { plainLabels } from '#proto/model/settings/spelling';
 import { defaultTaskHistoryLimit } from '#proto/model/spec-defaults';
 import { expectedTlsInfo } from '#proto/model/tls-info';
-import { metaJson } from './meta.ts';
+import { ifSet, metaJson } from './meta.ts';
 import { tlsInfo } from './node.ts';
 import { readerOf } from './reader.ts';
 import { type Field, fieldsOf, record } from './record.ts';
@@ -180,10 +180,11 @@ export function clusterInfoJson(cluster: Cluster) {
 }
 
 /** The cluster with its join tokens: the answer to `GET /swarm`, for managers only. */
-export function swarmJson(cluster: Cluster) {
+export function swarmJson(cluster: Cluster, gatewayRange = '') {
   const tokens = cluster.rootCa?.joinTokens;
   return {
     ...clusterInfoJson(cluster),
+    ...ifSet('GatewayRange', gatewayRange),
     JoinTokens: { Worker: tokens?.worker ?? '', Manager: tokens?.manager ?? '' },
   };
 }

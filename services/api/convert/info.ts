@@ -40,6 +40,7 @@ export function swarmInfoJson(info: SwarmMembership, cluster: Cluster | undefine
     ControlAvailable: info.controlAvailable,
     Error: info.error,
     RemoteManagers: managers.length === 0 ? null : managers,
+    ...ifSet('GatewayRange', info.gatewayRange ?? ''),
     ...ifSet('Nodes', info.nodes),
     ...ifSet('Managers', info.managers),
     ...(cluster === undefined ? {} : { Cluster: clusterInfoJson(cluster) }),

@@ -214,6 +214,7 @@ export class FakeBackend implements Backend {
     join: async (join) => {
       this.joins.push(join);
       this.swarmRole = 'worker';
+      return [];
     },
     leave: async (force) => {
       if (!force && this.swarmRole === 'manager') {

@@ -35,7 +35,7 @@ export const info = {
   NATS: { State: 'keep', Servers: 'count' },
   Warnings: 'text',
   Swarm: {
-    ...keep('NodeID', 'NodeAddr', 'LocalNodeState', 'ControlAvailable'),
+    ...keep('NodeID', 'NodeAddr', 'LocalNodeState', 'ControlAvailable', 'GatewayRange'),
     Error: 'text',
     RemoteManagers: keep('NodeID', 'Addr'),
     Cluster: {

@@ -61,6 +61,25 @@ async function readSettings(
   }
 }
 
+/** Undefined without a daemon, and on a manager without a leader. */
+async function readOverlays(
+  client: Reader,
+  info: DaemonInfo | undefined,
+): Promise<Facts['overlays']> {
+  if (info === undefined) return undefined;
+  try {
+    return (await client.get<readonly NetworkJson[]>('/networks'))
+      .filter(({ Driver, Ingress }) => Driver === 'overlay' && Ingress !== true)
+      .map(({ Name, IPAM }) => ({
+        name: Name,
+        subnets: (IPAM.Config ?? []).map((one) => one.Subnet ?? ''),
+      }));
+  } catch (error) {
+    if (error instanceof ApiError) return undefined;
+    throw error;
+  }
+}
+
 /** Undefined on workers. */
 async function readListed(client: Reader, info: DaemonInfo | undefined): Promise<Facts['listed']> {
   if (info?.Swarm.ControlAvailable !== true) return undefined;
@@ -138,6 +157,7 @@ async function readFacts(context: Context, client: Reader, flags: DoctorFlags): 
     info,
     machine: await machine.readAll(info?.DockerRootDir ?? defaultDataRoot),
     settings: await readSettings(client, info),
+    overlays: await readOverlays(client, info),
     listed: await readListed(client, info),
     routes: await readRoutes(client, info),
     storage: await readStorage(context, client, info),

@@ -4,9 +4,12 @@ import { type Command, Option } from 'commander';
 import { parseInteger } from '#lib/text/units';
 import { allowedBy } from '#proto/model/host-access/policy';
 import { readRules } from '#proto/model/images/signature-label';
+import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
+import { clashKind } from '#proto/model/node/clashes';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
+import type { StatusJson } from '#services/api-types/status';
 import { path } from '../client.ts';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
@@ -62,6 +65,22 @@ interface InitFlags extends ClusterFlags {
   readonly availability: string;
   readonly defaultAddrPool: readonly string[];
   readonly defaultAddrPoolMaskLength: string;
+  readonly gatewayRange?: string;
+}
+
+/** Says what the daemon has made of the addresses that the user has named. */
+async function noteAddresses(context: Context, { gatewayRange }: InitFlags): Promise<void> {
+  const client = context.client();
+  const { GatewayRange = defaultGatewayRange } = await client.get<SwarmJson>('/swarm');
+  if (gatewayRange !== undefined && gatewayRange !== GatewayRange) {
+    const why = 'a swarm keeps its range, and a daemon before version 0.5.0 knows no other';
+    throw new Error(`the swarm runs, but has the gateway range ${GatewayRange}: ${why}`);
+  }
+  // The swarm exists, whether or not its daemon can give advice.
+  const status = await client.get<StatusJson>('/shoal/v1/status').catch(() => undefined);
+  for (const { Kind, Cause } of status?.Advice ?? []) {
+    if (Kind === clashKind) context.note(`WARNING: this machine ${Cause}\n`);
+  }
 }
 
 async function init(context: Context, flags: InitFlags): Promise<void> {
@@ -73,6 +92,7 @@ async function init(context: Context, flags: InitFlags): Promise<void> {
       DataPathAddr: flags.dataPathAddr ?? '',
       DefaultAddrPool: flags.defaultAddrPool,
       SubnetSize: parseInteger(flags.defaultAddrPoolMaskLength, 'mask length', 1),
+      GatewayRange: flags.gatewayRange,
       Availability: flags.availability,
       DataPathPort: parseInteger(flags.dataPathPort, 'data path port'),
       ForceNewCluster: flags.forceNewCluster === true,
@@ -84,6 +104,8 @@ async function init(context: Context, flags: InitFlags): Promise<void> {
   await printJoinCommand(context, 'worker');
   context.print('"shoal swarm join-token manager" prints the command for a manager.\n\n');
   if (flags.autolock === true) await printUnlockHelp(context);
+  const namesAddresses = flags.gatewayRange !== undefined || flags.defaultAddrPool.length > 0;
+  if (namesAddresses) await noteAddresses(context, flags);
 }
 
 interface JoinFlags {
@@ -104,7 +126,10 @@ async function join(context: Context, addresses: readonly string[], flags: JoinF
     JoinToken: flags.token ?? '',
     Availability: flags.availability,
   };
-  await joinWithWarnings(context, addresses, () => client.post('/swarm/join', { body }));
+  await joinWithWarnings(context, addresses, async () => {
+    const answer = await client.post<{ Warnings?: string[] } | undefined>('/swarm/join', { body });
+    for (const warning of answer?.Warnings ?? []) context.note(`WARNING: ${warning}\n`);
+  });
   const info = await client.get<InfoJson>('/info');
   const role = info.Swarm.ControlAvailable ? 'manager' : 'worker';
   context.print(`This node joined a swarm as a ${role}.\n`);
@@ -207,6 +232,10 @@ export function initCommand(context: Context): Command {
       'Range that overlay networks take their subnets from (10.20.0.0/16)',
     )
     .option('--default-addr-pool-mask-length <uint32>', 'Prefix length of each subnet', '24')
+    .option(
+      '--gateway-range <subnet>',
+      'Range of which each node gets a /23 for its containers; by default, one that this machine does not use',
+    )
     .optionsGroup('Swarm settings:')
     .examples('shoal swarm init', 'shoal swarm init --advertise-addr eth1 --autolock')
     .action((flags: InitFlags) => init(context, flags));

@@ -26,6 +26,7 @@ export function renderInfo(info: InfoJson): string {
             ? `  Managers: ${Swarm.Managers ?? 0}\n  Nodes: ${Swarm.Nodes ?? 0}\n`
             : '',
           allowed === '' ? '' : `  Services May Use: ${allowed}\n`,
+          Swarm.GatewayRange ? `  Gateway Range: ${Swarm.GatewayRange}\n` : '',
           `  Node Address: ${Swarm.NodeAddr}\n`,
           managers === '' ? '' : `  Manager Addresses:\n${managers}`,
         ].join('');

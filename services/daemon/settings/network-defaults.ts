@@ -16,8 +16,8 @@ import { blockOf, specialBlocks } from '#machine/network/addresses/local-block';
 import { validateOptions } from '#machine/network/bridge/options';
 import type { NetworkDefaults } from '#machine/network/defaults';
 import type { FixedBlock, SubnetPool } from '#machine/network/subnet-pools';
-import { gatewayPool } from '#manager/allocator/limits';
 import { mtuMax, mtuMinIpv6 } from '#proto/model/limits';
+import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
 import { mtuOption } from '#proto/model/network';
 import { validateMtu } from '#proto/model/validate/mtu';
 import { type OptionReader, unusable } from './option-reader.ts';
@@ -29,7 +29,7 @@ type AddressDefaults = Omit<NetworkDefaults, 'dns' | 'hostGatewayIps'>;
 const hostBitsMin = 2;
 /** No private block is wider. */
 const prefixMin = 8;
-const swarmAdvice = `the swarm gives its tasks addresses of ${gatewayPool}: choose others`;
+const swarmAdvice = `the swarm gives its tasks addresses of ${defaultGatewayRange} by default: choose others`;
 
 export function readNetworkDefaults(read: OptionReader): AddressDefaults {
   const networkOptions = networkOptionsOf(read);
@@ -39,7 +39,7 @@ export function readNetworkDefaults(read: OptionReader): AddressDefaults {
   return {
     addressing: {
       pools: read.each('default-address-pool', poolOf),
-      reserved: [gatewayPool],
+      reserved: [defaultGatewayRange],
       bridge: read.parse('fixed-cidr', (text) => withRange(bridge, text)) ?? bridge,
     },
     mtuBytes:
@@ -71,7 +71,8 @@ function bridgeBlock(text: string, example: string): IpBlock {
   if (block.family !== 4 || block.prefix < prefixMin || block.prefix > prefixMax) {
     throw unusable(`${text} must be IPv4 with a prefix length from ${prefixMin} to ${prefixMax}`);
   }
-  if (overlaps(gatewayPool, block)) throw unusable(`${text} cannot be used: ${swarmAdvice}`);
+  if (overlaps(defaultGatewayRange, block))
+    throw unusable(`${text} cannot be used: ${swarmAdvice}`);
   return block;
 }
 
@@ -110,7 +111,7 @@ function poolOf(text: string): SubnetPool {
   if (prefix > sizeMax) {
     throw unusable(`the size for ${base} is a prefix length, and must be at most ${sizeMax}`);
   }
-  if (blockOf(gatewayPool).some((swarm) => ipBlockCovers(swarm, block))) {
+  if (blockOf(defaultGatewayRange).some((swarm) => ipBlockCovers(swarm, block))) {
     throw unusable(`${base} cannot be used: ${swarmAdvice}`);
   }
   return { base: formatIpBlock(block), size: prefix };

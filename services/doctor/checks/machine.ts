@@ -137,17 +137,19 @@ export function checkTime({ machine }: Facts): Finding[] {
 /** IPv6 needs packets of 1,280 bytes inside the tunnel, whose headers take up to 150. */
 const mtuBytesMin = 1_430;
 
-export function checkLinks({ machine, info }: Facts): Finding[] {
+/** Gives no command: the path may not carry larger packets, and would then lose them. */
+export function checkLinks({ machine, info, overlays = [] }: Facts): Finding[] {
   const link = swarmLink(machine.links, info);
-  if (link === undefined || link.mtuBytes >= mtuBytesMin) return [];
+  const affected = overlays.filter(({ subnets }) => subnets.some((one) => one.includes(':')));
+  if (link === undefined || link.mtuBytes >= mtuBytesMin || affected.length === 0) return [];
   return [
     {
       topic: 'Network',
       level: 'advice',
       message:
         `the MTU of ${link.name} is ${link.mtuBytes} bytes: below ${mtuBytesMin}, networks with ` +
-        'IPv6 do not work between nodes',
-      fix: `ip link set ${link.name} mtu 1500`,
+        `IPv6 do not work between nodes; create ${affected.map(({ name }) => name).join(', ')} ` +
+        'without IPv6, or use a link that carries larger packets',
     },
   ];
 }

@@ -1,9 +1,16 @@
 /** Shows the leader's list of problems and its advice as findings. Pure. */
+
 import { groupBy } from '#lib/collections';
+import { clashKind } from '#proto/model/node/clashes';
 import type { Facts, Finding, Listed, Topic } from '../types.ts';
 
 /** More findings of one topic and level would hide the rest of the report. */
 const findingsMax = 10;
+
+const topicsByKind: Readonly<Record<string, Topic>> = {
+  'no-backup': 'Volumes and backups',
+  [clashKind]: 'Network',
+};
 
 const topicsByType: Readonly<Record<string, Topic>> = {
   route: 'Routes',
@@ -13,7 +20,7 @@ const topicsByType: Readonly<Record<string, Topic>> = {
 
 function findingOf({ Kind, Severity, Object: { Type }, text, Remedy, Command }: Listed): Finding {
   return {
-    topic: Kind === 'no-backup' ? 'Volumes and backups' : (topicsByType[Type] ?? 'Swarm'),
+    topic: topicsByKind[Kind] ?? topicsByType[Type] ?? 'Swarm',
     level: Severity === 'advice' ? 'advice' : 'problem',
     message: Remedy === '' ? text : `${text}. ${Remedy}`,
     fix: Command === '' ? undefined : Command,

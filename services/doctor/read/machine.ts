@@ -16,10 +16,12 @@ import {
 import { type ProgramName, requiredPrograms } from '#lib/process/programs';
 import { probeNode } from '#machine/containerd/probe';
 import { maskPassword } from '#machine/images/registry-client/transport/proxy';
+import { hostNetworksOf } from '#machine/network/addresses/host-networks';
 import { readFirewalls } from '#machine/network/firewall/firewall';
 import { openKernel } from '#machine/network/kernel/open';
 import { hostLink } from '#machine/network/names';
 import { describeUnanswered, probeNetwork } from '#machine/network/probe/probe';
+import { parseResolvConf } from '#machine/network/resolver/resolv-conf';
 import type { IpFamily } from '#machine/network/types';
 import { netnsDirectory } from '#services/node/paths';
 import { takeoverFilePath } from '#services/node/takeover/settings-file';
@@ -126,6 +128,8 @@ export async function readMachine(
     readEntrance(run),
   ]);
   const { HTTPS_PROXY, https_proxy } = environment;
+  const resolvConf = await textOf('/etc/resolv.conf');
+  const host = await kernel.read(undefined).catch(() => undefined);
   return {
     ...entrance,
     isInTakeover: existsSync(takeoverFilePath(dataRoot)),
@@ -137,7 +141,11 @@ export async function readMachine(
     networkLacks: [...network.lacks, ...describeUnanswered(network.unanswered)],
     disk: await readDisk(dataRoot),
     isTimeSynchronized: await isTimeSynchronized(run),
-    resolvConf: await textOf('/etc/resolv.conf'),
+    resolvConf,
+    addresses: host && {
+      own: hostNetworksOf(host, parseResolvConf(resolvConf).nameservers),
+      routed: host.routes.filter(({ device }) => device === hostLink).map((one) => one.destination),
+    },
     builder: await readBuilder(run),
     edge: await readEdge(run),
     shellProxy: maskPassword(HTTPS_PROXY || https_proxy || ''),

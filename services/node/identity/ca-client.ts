@@ -61,7 +61,8 @@ export async function fetchRoot(
   });
 }
 
-export interface CertificateRequest {
+export interface CertificateRequest
+  extends Partial<Pick<IssueNodeCertificateRequest, 'hostNetworks' | 'abilities'>> {
   readonly csrPem: string;
   /** Empty if the caller authenticates with a certificate. */
   readonly token: string;
@@ -71,6 +72,7 @@ export interface CertificateRequest {
 export interface Issued {
   readonly nodeId: string;
   readonly certPem: string;
+  readonly warnings: readonly string[];
 }
 
 /** The CA service of another manager, or of this node. */
@@ -99,19 +101,15 @@ export async function certificateFrom(
   clock: Clock,
 ): Promise<Issued> {
   const endMs = clock.monotonic() + ask.leftMs;
-  const { nodeId } = await ca.issueNodeCertificate(
-    IssueNodeCertificateRequest.create({
-      csr: Buffer.from(request.csrPem),
-      token: request.token,
-      availability: request.availability,
-    }),
+  const { nodeId, warnings } = await ca.issueNodeCertificate(
+    IssueNodeCertificateRequest.create({ ...request, csr: Buffer.from(request.csrPem) }),
     callOptions(ask),
   );
   for (;;) {
     const leftMs = endMs - clock.monotonic();
     const certificate = await statusOnce(ca, { ...ask, leftMs }, nodeId);
     const certPem = issuedPem(certificate, request.csrPem, nodeId);
-    if (certPem !== undefined) return { nodeId, certPem };
+    if (certPem !== undefined) return { nodeId, certPem, warnings };
     await sleep(clock, pollPauseMs, ask.signal);
   }
 }

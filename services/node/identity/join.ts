@@ -2,14 +2,18 @@
  * Joins a cluster: verifies the root certificate by the digest in the join token, then requests a
  * certificate for a new key. Nothing else is sent before the digest matches.
  */
-import { ShoalError } from '#lib/errors';
+
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { askManagers, type ManagersDeps } from '#lib/rpc/leader-client';
 import type { Transport } from '#lib/rpc/transport';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { parseToken } from '#manager/ca/join-token';
 import { caServerName } from '#manager/ca/node-certificate';
-import type { NodeSpecAvailability } from '#proto/gen/swarm';
+import { JoinsService } from '#proto/gen/shoal';
+import { NodeRole, type NodeSpecAvailability } from '#proto/gen/swarm';
+import { ownAbilities } from '#proto/model/manager-abilities';
+import { Connections } from '../connections.ts';
 import { type CaCall, fetchRoot, requestCertificate } from './ca-client.ts';
 import { type Material, materialOf, refuseExpired } from './material.ts';
 
@@ -20,20 +24,24 @@ export interface JoinOptions {
   readonly availability: NodeSpecAvailability;
   readonly signal: AbortSignal;
   readonly deadlineMs?: number;
+  readonly hostNetworks?: readonly string[];
+  /** Gets the leader's warnings about this machine. */
+  readonly onWarnings?: (warnings: readonly string[]) => void;
 }
+
+type JoinDeps = ManagersDeps & { readonly transport: Transport };
 
 /** As long as the docker client waits. */
 const joinDeadlineMs = 20_000;
+/** Longer than an election. */
+const withdrawDeadlineMs = 5_000;
 
 /**
  * Resolves with the identity, which the caller saves. Rejects with the manager's refusal, with
  * `invalid_argument` for a malformed token, or with `deadline_exceeded` and the error of each
  * address.
  */
-export async function joinCluster(
-  options: JoinOptions,
-  deps: ManagersDeps & { readonly transport: Transport },
-): Promise<Material> {
+export async function joinCluster(options: JoinOptions, deps: JoinDeps): Promise<Material> {
   const token = parseToken(options.token);
   if (token.isFips) {
     throw new ShoalError('failed_precondition', 'the cluster accepts only nodes in FIPS mode');
@@ -51,9 +59,11 @@ export async function joinCluster(
     const ask: CaCall = { address, leftMs, signal: options.signal };
     const rootCaPem = await fetchRoot(ask, token.rootDigest, deps.transport);
     const tls = { rootsPem: rootCaPem, serverName: caServerName };
-    const request = { csrPem, token: options.token, availability: options.availability };
+    const { availability, hostNetworks = [] } = options;
+    const abilities = { addr: '', ...ownAbilities };
+    const request = { csrPem, token: options.token, availability, hostNetworks, abilities };
     const rest = { ...ask, leftMs: endMs - deps.clock.monotonic() };
-    const { nodeId, certPem } = await requestCertificate(rest, tls, request, deps);
+    const { nodeId, certPem, warnings } = await requestCertificate(rest, tls, request, deps);
     const material = materialOf({ rootCaPem, certPem, keyPem }, `the answer of ${address}`);
     if (material.nodeId !== nodeId) {
       throw new ShoalError(
@@ -61,7 +71,42 @@ export async function joinCluster(
         `${address} made us node ${nodeId} but sent the certificate of node ${material.nodeId}`,
       );
     }
-    refuseExpired(material, address, deps.clock.now());
+    try {
+      refuseExpired(material, address, deps.clock.now());
+    } catch (error) {
+      throw await withdraw(error, material, [address], deps);
+    }
+    options.onWarnings?.(warnings);
     return material;
   });
+}
+
+/**
+ * Asks the leader to remove a node whose join has failed with `error`. Returns the error for the
+ * user, which names the node if it stays, as it does under a leader before version 0.5.0.
+ */
+export async function withdraw(
+  error: unknown,
+  material: Material,
+  addresses: readonly string[],
+  deps: JoinDeps,
+): Promise<unknown> {
+  const connections = new Connections(() => material, deps.transport);
+  const { signal } = new AbortController();
+  const ask = { purpose: 'take back the join', deadlineMs: withdrawDeadlineMs, signal };
+  try {
+    await askManagers({ ...ask, addresses: () => addresses }, deps, (address, deadlineMs) =>
+      connections.client(JoinsService, address).withdraw({}, { deadlineMs }),
+    );
+    return error;
+  } catch (cause) {
+    if (!isShoalError(cause)) throw cause;
+    const { nodeId } = material;
+    const demote = material.role === NodeRole.MANAGER ? `"shoal node demote ${nodeId}" and ` : '';
+    const rest = `The swarm may still list this node: on a manager, run ${demote}"shoal node rm --force ${nodeId}"`;
+    const code = isShoalError(error) ? error.code : 'unavailable';
+    return new ShoalError(code, `${explain(error)}. ${rest}`);
+  } finally {
+    connections.close();
+  }
 }

@@ -21,10 +21,10 @@ export async function awaitActive(node: SwarmNode, clock: Clock): Promise<void> 
   // A new manager counts toward the majority only as a voter. Until then the operator must not be
   // told that it joined, or may stop another manager too early.
   await waitUntil(clock, activeDeadlineMs, 'becoming a voter', () => isVoter(node));
-  await waitUntil(
-    clock,
-    activeDeadlineMs,
-    'the first session with the leader',
-    () => node.agent.session.manager !== undefined,
-  );
+  await waitUntil(clock, activeDeadlineMs, 'the first session with the leader', () => {
+    const { manager, isInvalid, reason } = node.agent.session;
+    if (isInvalid === true) throw new ShoalError('invalid_argument', reason);
+    if (node.problem !== '') throw new ShoalError('unavailable', node.problem);
+    return manager !== undefined;
+  });
 }

@@ -1,6 +1,8 @@
 /** Describes this node's membership for `docker info`, from local data only. */
+
 import type { Clock } from '#lib/clock';
 import { NodeRole } from '#proto/gen/swarm';
+import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
 import type { LocalNodeState, SwarmMembership } from '#services/api/backend';
 import { parseHostPort } from '../address.ts';
 import type { SwarmNode } from '../swarm-node.ts';
@@ -29,7 +31,8 @@ export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): 
   const { nodeId, clusterId } = node.material;
   const { advertiseAddr, managers } = node.state;
   const status = node.localManager?.manager.raft.status();
-  const nodes = node.localManager?.manager.store.view.node.all() ?? [];
+  const view = node.localManager?.manager.store.view;
+  const nodes = view?.node.all() ?? [];
   const lost = status !== undefined && !status.isLeader && status.leader === undefined;
   const failed = status?.condition === 'failed';
   const noLeader =
@@ -45,12 +48,13 @@ export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): 
       status !== undefined && status.members.length > 0
         ? status.members.map((member) => ({ nodeId: member.nodeId, addr: member.address }))
         : managers,
+    gatewayRange: view?.network.size ? gatewayRangeOf(view) : node.gatewayRange,
     nodes: nodes.length,
     managers: nodes.filter(({ role }) => role === NodeRole.MANAGER).length,
     warnings: [
       ...node.warnings,
       ...(status === undefined ? [] : groupWarnings(status)),
-      ...rootWarnings(node.localManager?.manager.store.view.cluster.all()[0], nodes, clock.now()),
+      ...rootWarnings(view?.cluster.all()[0], nodes, clock.now()),
     ],
   };
 }

@@ -10,6 +10,7 @@ import { newCluster } from '#manager/control/cluster-object';
 import {
   BackupTarget,
   CAConfig,
+  Node,
   NodeRole,
   Resource,
   RootCA,
@@ -89,4 +90,24 @@ describe('state of a restored cluster', () => {
       code: 'failed_precondition',
     });
   });
+});
+
+test('restore on a machine in the gateway range → only the blocks that would hide it are given up', () => {
+  const nodes = ['10.240.0.0/23', '10.240.2.0/23'].map((gatewaySubnet) =>
+    Node.create({ id: gatewaySubnet, gatewaySubnet }),
+  );
+  const networks = ['10.0.0.0/8', '10.240.0.0/24'];
+  const { chunks } = restoredState(
+    stateOf({ clusters: [cluster], nodes }),
+    'new',
+    nowMs,
+    random,
+    networks,
+  );
+  const restored = StoreSnapshot.decode(Buffer.concat(chunks)).nodes;
+  assert.deepEqual(
+    restored.map(({ gatewaySubnet }) => gatewaySubnet),
+    ['', '10.240.2.0/23', ''],
+  );
+  assert.deepEqual(restored.at(-1)?.joinNetworks, networks);
 });

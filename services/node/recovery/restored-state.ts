@@ -2,7 +2,9 @@
  * Prepares the state of a restored or taken-over cluster, and an identity for its first manager,
  * signed by the cluster's own root. Pure.
  */
+
 import { ShoalError } from '#lib/errors';
+import { ipBlocksOverlap, requireIpv4Block } from '#lib/ip/ip-block';
 import type { Random } from '#lib/random';
 import { nodeCertificateExpiryMs, signerOf, textOf } from '#manager/ca/cluster-signer';
 import {
@@ -18,6 +20,7 @@ import {
   Version,
 } from '#proto/gen/swarm';
 import { backupTargets } from '#proto/model/backups/targets';
+import { gatewayRangeOf, ipv4Blocks, networksWithin } from '#proto/model/mesh/gateway-range';
 import { timestampOfMs } from '#proto/model/time';
 import { type Bootstrapped, bootstrapIdentity } from '../identity/bootstrap.ts';
 import type { Material } from '../identity/material.ts';
@@ -60,12 +63,22 @@ function withLineage(resource: Resource, lineage: string): Resource {
   return { ...resource, payload };
 }
 
-/** The state of a backup, plus a new manager node for this machine. */
+/** Takes the blocks from the nodes that would hide this machine's networks: they get new ones. */
+function nodesClearOf({ nodes, networks }: StoreSnapshot, hostNetworks: readonly string[]): Node[] {
+  const range = requireIpv4Block(gatewayRangeOf({ network: { all: () => networks } }));
+  const own = networksWithin(range, ipv4Blocks(hostNetworks));
+  const hides = ({ gatewaySubnet }: Node): boolean =>
+    ipv4Blocks([gatewaySubnet]).some((block) => own.some((one) => ipBlocksOverlap(one, block)));
+  return nodes.map((node) => (hides(node) ? { ...node, gatewaySubnet: '' } : node));
+}
+
+/** The state of a backup, plus a new manager node for this machine, which has `joinNetworks`. */
 export function restoredState(
   state: Uint8Array,
   nodeId: string,
   nowMs: number,
   random: Random,
+  joinNetworks: readonly string[] = [],
 ): Restored {
   const snapshot = StoreSnapshot.decode(state);
   const cluster = clusterOf(snapshot);
@@ -81,13 +94,14 @@ export function restoredState(
     }),
     role: NodeRole.MANAGER,
     certificate,
+    joinNetworks,
     spec: NodeSpec.create({
       desiredRole: NodeRole.MANAGER,
       membership: NodeSpecMembership.ACCEPTED,
       availability: NodeSpecAvailability.ACTIVE,
     }),
   });
-  const nodes = [...snapshot.nodes, node];
+  const nodes = [...nodesClearOf(snapshot, joinNetworks), node];
   const resources = snapshot.resources.map((resource) => withLineage(resource, nodeId));
   return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes, resources })] };
 }

@@ -120,13 +120,12 @@ test('check: settings of the swarm that Shoal cannot carry on → each blocks', 
   assertTold({ volumes: [gen.Volume.create({ id: 'csi' })] }, /^blocks volume csi/);
 });
 
-test('check: a Windows node, an address of the gateways → named', () => {
+test('check: a Windows node → named; an address in the default gateway range → no obstacle', () => {
   const description = gen.NodeDescription.create({ platform: { os: 'windows', architecture: '' } });
   const status = gen.NodeStatus.create({ addr: '10.240.0.4' });
   assertTold(
     { nodes: [node('win', { description }), node('far', { status })] },
     /^blocks node win: It runs windows/,
-    /^blocks node far.*10.240.0.0\/12/,
   );
 });
 

@@ -4,11 +4,19 @@ import fc from 'fast-check';
 import { must } from '#lib/assert';
 import { allocateNetwork } from '#manager/allocator/network/allocate';
 import { Releases } from '#manager/allocator/releases';
-import { Driver, IPAMConfig, IPAMOptions, Network, NetworkSpec } from '#proto/gen/swarm';
+import {
+  Driver,
+  IPAMConfig,
+  IPAMOptions,
+  Network,
+  NetworkSpec,
+  NodeStatus,
+} from '#proto/gen/swarm';
+import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
 import { isEncrypted, vniOf, vniOption } from '#proto/model/network';
 import type { Inventory } from '../node/steps.ts';
 import { convertState } from './convert.ts';
-import { inventory, local, named, overlay, swarm } from './testing/docker-swarm.ts';
+import { inventory, local, named, node, overlay, swarm } from './testing/docker-swarm.ts';
 import { viewOf } from './view.ts';
 
 function convert(network: Network, inventories: readonly Inventory[] = []) {
@@ -90,7 +98,6 @@ test('ingress: with a subnet, or marked by the old label → the gateway network
 
 test('networks that Shoal cannot have → each blocks, with the reason', () => {
   const cases: readonly (readonly [Network, RegExp])[] = [
-    [overlay('net', 4097, subnets('10.250.0.0/24')), /overlaps 10.240.0.0\/12/],
     [overlay('net', 4097, subnets('192.168.1.0/24')), /node n1 has the address/],
     [local('net', 'bridge'), /not bridge/],
     [local('net', 'ipvlan'), /use macvlan/],
@@ -137,4 +144,14 @@ test('macvlan: the nodes disagree or have no settings → blocks, unless some ar
   assert.match(told(first, withSettings('n2', '192.168.1.64/28', 'eth1')), /^blocks.*options/);
   assert.match(told(inventory('n1'), inventory('n2'), inventory('n3')), /^blocks: No node/);
   assert.match(told(inventory('n1')), /^differs.*not examined/);
+});
+
+test('ingress: Docker uses the default gateway range → another range, and no finding', () => {
+  const networks = [overlay('net', 4097, subnets('10.250.0.0/24'))];
+  const nodes = [node('n1', { status: NodeStatus.create({ addr: '10.224.0.4' }) })];
+  const { store, findings } = convertState(swarm({ networks, nodes }), []);
+  assert.deepEqual(
+    [gatewayRangeOf(viewOf({ network: store.networks })), findings],
+    ['10.208.0.0/12', []],
+  );
 });

@@ -1,4 +1,5 @@
 /** Converts networks. They keep their ids and subnets, and get other VXLAN ids. */
+
 import { idLength } from '#lib/ids';
 import { parseIpBlock } from '#lib/ip/ip-block';
 import { sha256Hex } from '#lib/sha256';
@@ -16,6 +17,7 @@ import {
   NetworkSpec,
   type StoreSnapshot,
 } from '#proto/gen/swarm';
+import { chooseGatewayRange, ipv4Blocks } from '#proto/model/mesh/gateway-range';
 import { encryptedTunnelPort, wireguardPort } from '#proto/model/mesh/tunnel-ports';
 import {
   driverOf,
@@ -28,6 +30,7 @@ import {
   overlayDriver,
   vniOption,
 } from '#proto/model/network';
+import { networksOfNodes } from '#proto/model/node/addresses';
 import { validateNetworkSpec } from '#proto/model/validate/network';
 import { networkWarnings } from '#proto/model/validate/warnings';
 import type { Finding } from '../finding.ts';
@@ -76,9 +79,9 @@ function poolsOf(spec: NetworkSpec, pools: IPAMOptions | undefined): IPAMOptions
 }
 
 /** Shoal's ingress network is that of the nodes' gateways, so Docker's subnet does not apply. */
-function convertIngress(network: Network, vni: number): Converted<Network> {
+function convertIngress(network: Network, vni: number, range: string): Converted<Network> {
   const spec = { ...specOf(network), ingress: true, ipam: undefined };
-  const object = { ...network, spec, driverState: tunnelOf(spec, vni), ipam: gatewayIpam() };
+  const object = { ...network, spec, driverState: tunnelOf(spec, vni), ipam: gatewayIpam(range) };
   const remedy = 'Remove the ingress network in Docker and create it without that setting';
   const subject = subjectOf('network', network);
   const findings = refusals(subject, remedy, [() => validateNetworkSpec(spec)]);
@@ -185,9 +188,13 @@ export function convertNetworks(
   const ingress = docker.networks.find(isIngress) ?? newIngress(docker);
   const converted = docker.networks.filter((network) => network !== ingress).map(convert);
   const lans = converted.map(({ object }) => object).filter(isLan);
-  const others = viewOf({ node: docker.nodes, cluster: docker.clusters, network: lans });
+  const subnets = converted.flatMap(({ object }) => object.ipam?.configs ?? []);
+  const used = [...networksOfNodes(docker.nodes), ...ipv4Blocks(subnets.map((one) => one.subnet))];
+  const gateway = convertIngress(ingress, vnis.ingress, chooseGatewayRange(used));
+  const network = [gateway.object, ...lans];
+  const others = viewOf({ node: docker.nodes, cluster: docker.clusters, network });
   return [
-    convertIngress(ingress, vnis.ingress),
+    gateway,
     ...converted.map((one) =>
       one.findings.length > 0 || isPredefined(one.object)
         ? one

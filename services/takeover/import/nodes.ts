@@ -1,14 +1,9 @@
 /** Converts nodes. Each is down until its shoald joins, so that no task is sent to it before. */
-import { ipBlockHas, requireIpv4Block } from '#lib/ip/ip-block';
-import { addressesOfNode } from '#manager/allocator/address/node-addresses';
-import { gatewayPool } from '#manager/allocator/limits';
 import { type Node, NodeStatus, NodeStatusState } from '#proto/gen/swarm';
 import { validateNodeSpec } from '#proto/model/validate/node';
 import type { Finding } from '../finding.ts';
 import { blocks, type Converted, hostnameOf, refusals } from './findings.ts';
 import { labelFindings } from './labels.ts';
-
-const gatewayBlock = requireIpv4Block(gatewayPool);
 
 export function isDown({ status }: Node): boolean {
   return status?.state === NodeStatusState.DOWN;
@@ -24,10 +19,6 @@ function* findingsOf(node: Node): Generator<Finding> {
   if (!isLinux(node)) {
     const problem = `It runs ${description?.platform?.os}, and Shoal runs on Linux only`;
     yield blocks(subject, problem, 'Drain the node and remove it from the swarm');
-  }
-  if (addressesOfNode(node).some((ip) => ipBlockHas(gatewayBlock, ip))) {
-    const problem = `Its address is in ${gatewayPool}, which Shoal uses for containers`;
-    yield blocks(subject, problem, 'Replace it with a node that has an address outside that range');
   }
   yield* refusals(subject, 'Change it with `docker node update`', [
     () => validateNodeSpec(spec, spec),

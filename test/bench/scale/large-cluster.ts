@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { must } from '#lib/assert';
-import { gatewayPool } from '#manager/allocator/limits';
+import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
 import type { NodeJson } from '#services/api-types/cluster';
 import { Lab } from '../../e2e/support/lab.ts';
 import { labScript, recordedPid } from '../../e2e/support/lab-folder.ts';
@@ -62,7 +62,7 @@ export class LargeCluster {
       this.#addresses.set(host, address);
       await this.#lab.mustDocker(host, 'node', 'update', '--availability', 'drain', host);
       // With the second route, the kernel answers the manager's probes in place of the workers.
-      for (const block of [blockOf(address), gatewayPool]) {
+      for (const block of [blockOf(address), defaultGatewayRange]) {
         await this.#lab.exec(host, 'ip', 'route', 'add', 'local', block, 'dev', 'lo');
       }
     }

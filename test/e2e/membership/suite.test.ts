@@ -1,7 +1,9 @@
 /** All tests that start without a swarm, in one lab. */
+
 import { after, before, describe } from 'node:test';
 import { dockerCommands } from '../commands/docker-commands.ts';
 import { dataPathAddress } from '../network/data-path.ts';
+import { hostNetworks } from '../network/host-networks.ts';
 import { meshByIPv6 } from '../network/mesh6.ts';
 import { bareLab } from '../support/bare-lab.ts';
 import { registryFlags } from '../support/lab.ts';
@@ -20,6 +22,7 @@ describe('three hosts without a swarm', () => {
 
   describe('the docker command', dockerCommands);
   describe('tokens', joining);
+  describe('the networks of the machines', hostNetworks);
   describe('data path address', dataPathAddress);
   describe('mesh by IPv6', meshByIPv6);
   describe('leaving', leaving);

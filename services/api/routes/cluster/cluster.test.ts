@@ -471,6 +471,7 @@ describe('swarm membership', () => {
         dataPathAddr: '',
         dataPathPort: 0,
         defaultAddrPool: [],
+        gatewayRange: '',
         subnetSize: 24,
         forceNewCluster: false,
         autoLockManagers: true,

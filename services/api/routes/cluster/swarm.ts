@@ -36,6 +36,7 @@ async function init({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
     dataPathPort: body.number('DataPathPort'),
     defaultAddrPool: body.texts('DefaultAddrPool'),
     subnetSize: body.number('SubnetSize'),
+    gatewayRange: body.text('GatewayRange'),
     forceNewCluster: body.flag('ForceNewCluster'),
     autoLockManagers: body.flag('AutoLockManagers'),
     availability: availabilityOf(body),
@@ -46,7 +47,7 @@ async function init({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 
 async function join({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const body = await readBody(request);
-  await backend.swarm.join({
+  const warnings = await backend.swarm.join({
     listenAddr: body.text('ListenAddr'),
     advertiseAddr: body.text('AdvertiseAddr'),
     dataPathAddr: body.text('DataPathAddr'),
@@ -54,7 +55,7 @@ async function join({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
     joinToken: body.text('JoinToken'),
     availability: availabilityOf(body),
   });
-  return empty();
+  return warnings.length === 0 ? empty() : json({ Warnings: warnings });
 }
 
 async function leave({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -75,7 +76,8 @@ async function clusterOf(
 
 async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
-  return json(swarmJson(await clusterOf(deps, control, request)));
+  const cluster = await clusterOf(deps, control, request);
+  return json(swarmJson(cluster, deps.backend.swarm.membership().gatewayRange));
 }
 
 async function policy(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

@@ -10,6 +10,7 @@ import {
   RemoveNetworkRequest,
 } from '#proto/gen/swarm';
 import { macvlanDriver, networkName, overlayDriver } from '#proto/model/network';
+import { nodeClashes, overlayClaims } from '#proto/model/node/claims';
 import { wantedPrefix } from '#proto/model/validate/network';
 import { networkWarnings } from '#proto/model/validate/warnings';
 import { type Reader, readerOf } from '../../convert/reader.ts';
@@ -53,7 +54,8 @@ export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promi
   const control = backend.swarm.control();
   const query = { spec: wanted };
   const { network } = await control.createNetwork(query, callOptions(request));
-  const { id, ipam } = must(network, 'control returns the created network');
+  const created = must(network, 'control returns the created network');
+  const { id, ipam } = created;
   // A leader before version 0.3.0 takes a subnet such as 0.0.0.0/26 for real addresses.
   const unchosen = ipam?.configs.find((config) => wantedPrefix(config) !== undefined);
   if (unchosen !== undefined) {
@@ -67,7 +69,10 @@ export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promi
         `${unchosen.subnet}: upgrade all managers, or name a subnet`,
     );
   }
-  return json({ Id: id, Warning: networkWarnings(wanted).join('; ') }, 201);
+  const clashes = nodeClashes(backend.swarm.localStore().view, overlayClaims(created)).map(
+    ({ node, cause }) => `node ${node.description?.hostname || node.id} ${cause}`,
+  );
+  return json({ Id: id, Warning: [...networkWarnings(wanted), ...clashes].join('; ') }, 201);
 }
 
 /**

@@ -31,8 +31,10 @@ async function resolveNode(client: Client, name: string): Promise<string> {
   return NodeID;
 }
 
-function managerStatus({ ManagerStatus }: NodeJson): string {
-  if (ManagerStatus === undefined) return '';
+function managerStatus({ ManagerStatus, Spec, Status }: NodeJson): string {
+  // A manager that has left keeps its role, but is down.
+  const waits = Spec.Role === 'manager' && Status.State === 'ready';
+  if (ManagerStatus === undefined) return waits ? 'Pending' : '';
   return ManagerStatus.Leader === true ? 'Leader' : capitalize(ManagerStatus.Reachability);
 }
 
@@ -128,6 +130,10 @@ async function setRole(context: Context, names: readonly string[], role: string)
   const done = role === 'manager' ? 'promoted to a manager' : 'demoted';
   await forEachName(names, async (name) => {
     const node = await findNode(context, name);
+    if (role === 'manager' && node.Spec.Role === role && node.ManagerStatus === undefined) {
+      context.print(`Node ${name} waits to become a manager: "shoal status" says why.\n`);
+      return;
+    }
     if (node.Spec.Role === role) {
       context.print(`Node ${name} is already a ${role}.\n`);
       return;

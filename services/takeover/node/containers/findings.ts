@@ -11,7 +11,7 @@ import {
   isSocketPath,
   isVolumesPath,
 } from '#machine/volumes/node-paths';
-import { gatewayPool } from '#manager/allocator/limits';
+import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
 import { Reader } from '#services/api/convert/reader';
 import { createRequestOf } from '#services/api/convert/run/create';
 import { type Peer, peerNamesOf } from '#services/api/convert/run/peers';
@@ -70,7 +70,7 @@ function validateNetwork(network: Network): void {
   const spec = networkSpec.decode(networkCreationOf(network), '');
   const host = {
     links: [],
-    routes: [{ destination: gatewayPool, device: hostLink, isAutomatic: false }],
+    routes: [{ destination: defaultGatewayRange, device: hostLink, isAutomatic: false }],
   };
   const node = { networks: [], host, localBlock: '', needed: [] };
   newNetwork(spec, { id: network.Id, createdAtMs: 0 }, node);

@@ -2,10 +2,11 @@
  * The nodes' own addresses. Containers on the same LAN must not get them, and an overlay whose
  * subnet contains one would cut that node off.
  */
+
 import { withoutIpv4Mapping } from '#lib/ip/ip-address';
-import { formatIp, type Ip, parseIp } from '#lib/ip/ip-block';
-import type { ReadTx } from '#manager/store/types';
+import { formatIp, type Ip, type IpBlock, parseIp } from '#lib/ip/ip-block';
 import type { Node } from '#proto/gen/swarm';
+import { ipv4Blocks } from '../mesh/gateway-range.ts';
 
 /** The address from which managers see the node, and the one where its tunnels end. */
 export function addressesOfNode({ description, status }: Node): Ip[] {
@@ -15,6 +16,19 @@ export function addressesOfNode({ description, status }: Node): Ip[] {
 }
 
 /** The addresses of all nodes in canonical form. */
-export function addressesOfNodes(view: ReadTx): ReadonlySet<string> {
+export function addressesOfNodes(view: {
+  readonly node: { all(): readonly Node[] };
+}): ReadonlySet<string> {
   return new Set(view.node.all().flatMap(addressesOfNode).map(formatIp));
+}
+
+/** The IPv4 networks that the machines use. Of a node before version 0.5.0, only its addresses. */
+export function networksOfNodes(nodes: readonly Node[]): IpBlock[] {
+  return ipv4Blocks(
+    nodes.flatMap((node) => [
+      ...(node.description?.hostNetworks ?? []),
+      ...node.joinNetworks,
+      ...addressesOfNode(node).map((ip) => `${formatIp(ip)}/32`),
+    ]),
+  );
 }

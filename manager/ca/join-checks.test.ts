@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { must } from '#lib/assert';
+import {
+  Annotations,
+  IPAMConfig,
+  IPAMOptions,
+  IssueNodeCertificateRequest,
+  JoinRequest,
+  Network,
+  NetworkSpec,
+  Node,
+  NodeDescription,
+} from '#proto/gen/swarm';
+import { ownAbilities } from '#proto/model/manager-abilities';
+import { anonymous, csr, type Fixture, issue, setUp } from './testing/ca.ts';
+
+async function addNetwork({ store }: Fixture, name: string, subnet: string): Promise<void> {
+  const ingress = name === 'ingress';
+  const spec = NetworkSpec.create({ annotations: Annotations.create({ name }), ingress });
+  const ipam = IPAMOptions.create({ configs: [IPAMConfig.create({ subnet })] });
+  await store.update((tx) => tx.create('network', Network.create({ id: name, spec, ipam })));
+}
+
+async function swarmWith(init: Partial<NodeDescription>): Promise<Fixture> {
+  const fixture = await setUp();
+  const description = NodeDescription.create({ hostname: 'm1', networkTables: true, ...init });
+  const node = Node.create({ id: 'm1', description, gatewaySubnet: '10.240.0.0/23' });
+  await fixture.store.update((tx) => tx.create('node', node));
+  return fixture;
+}
+
+/** Joins as this version does. */
+function join(
+  { service, security }: Fixture,
+  hostNetworks: string[],
+  role: 'worker' | 'manager' = 'worker',
+  abilities: Partial<JoinRequest> = ownAbilities,
+) {
+  const request = IssueNodeCertificateRequest.create({
+    ...{ csr, token: security.joinTokens[role], hostNetworks },
+    abilities: JoinRequest.create(abilities),
+  });
+  const context = { peer: anonymous, signal: new AbortController().signal };
+  return must(service.nodeCaHandlers.issueNodeCertificate, 'it is served')(request, context);
+}
+
+test('join: a manager lacks an ability that the swarm needs → refused, and no node is stored', async () => {
+  const fixture = await setUp();
+  const { manager, worker } = fixture.security.joinTokens;
+  await issue(fixture, manager);
+  await addNetwork(fixture, 'ingress', '10.224.0.0/12');
+  const refusal = /this node cannot become a manager: the swarm has the gateway range 10.224/;
+  await assert.rejects(issue(fixture, manager), refusal);
+  await assert.rejects(join(fixture, [], 'manager', { hostAccess: true }), refusal);
+  assert.equal(fixture.store.view.node.size, 1);
+  await issue(fixture, worker);
+  await join(fixture, [], 'manager');
+});
+
+test('join: the machine uses addresses of a block → refused with another range; beside it → joined', async () => {
+  const fixture = await swarmWith({ knowsGatewayRange: true });
+  await assert.rejects(
+    join(fixture, ['10.240.1.7/32']),
+    /block of node m1.* --gateway-range 10.224.0.0\/12"/,
+  );
+  assert.equal(fixture.store.view.node.size, 1);
+  const { nodeId, warnings } = await join(fixture, ['10.240.2.0/24']);
+  assert.deepEqual(
+    [fixture.store.view.node.get(nodeId)?.joinNetworks, warnings],
+    [['10.240.2.0/24'], []],
+  );
+  await assert.rejects(
+    issue(fixture, fixture.security.joinTokens.worker),
+    /before 0.5.0 route all/,
+  );
+});
+
+test('join: the machine is in the range, and an older node routes all of it → refused', async () => {
+  await assert.rejects(join(await swarmWith({}), ['10.240.64.0/24']), /Upgrade node m1$/);
+});
+
+test('join: the machine routes all of 10/8 → joined, with a warning for the range and each overlay', async () => {
+  const fixture = await swarmWith({});
+  await addNetwork(fixture, 'web', '10.1.0.0/24');
+  const { warnings } = await join(fixture, ['10.0.0.0/8']);
+  assert.match(warnings.join('\n'), /^this machine .* the gateway range.*\n.* of network web.*$/);
+});
+
+test('join: malformed or too many networks → refused', async () => {
+  const fixture = await setUp();
+  for (const networks of [['eth0'], ['fd00::/64'], Array(101).fill('10.0.0.0/24')])
+    await assert.rejects(join(fixture, networks), { code: 'invalid_argument' });
+});
