@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -51,6 +52,25 @@ test('node add: a package → follows on standard input; another file → refuse
   const other = await add(['--package', join(folder, 'shoal.zip'), 'host']);
   assert.deepEqual([other.code, other.args], [1, []]);
   assert.match(other.err, /neither a \.deb nor a \.tgz/);
+  await rm(folder, { recursive: true });
+});
+
+test('node add: a .deb → apt reads its lists first, and waits for the lock of dpkg', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'shoal-add-'));
+  const programs = {
+    'apt-get': 'echo "$@"; [ "$1" != update ]',
+    id: 'echo 0',
+    shoal: 'echo joined',
+    systemctl: '',
+  };
+  for (const [name, script] of Object.entries(programs)) {
+    await writeFile(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  }
+  await writeFile(join(folder, 'shoal.deb'), '');
+  const { args, input } = await add(['--package', join(folder, 'shoal.deb'), 'host']);
+  const env = { PATH: `${folder}:/usr/bin:/bin` };
+  const printed = execFileSync('sh', ['-c', args.at(-1) ?? ''], { input, env, encoding: 'utf8' });
+  assert.match(printed, /^update\ninstall .*DPkg::Lock::Timeout=\d+ \S+\.deb\njoined\n$/);
   await rm(folder, { recursive: true });
 });
 
