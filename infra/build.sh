@@ -3,6 +3,7 @@
 # finished dist/ and no sources. Needs lab/common.sh and node.sh.
 
 BUILD_STAMP=$ROOT/dist/.built
+BUILD_LOCK=$ROOT/dist/.lock
 
 build_is_stale() {
   [[ -e $BUILD_STAMP ]] || return 0
@@ -15,16 +16,16 @@ build_is_stale() {
 build_if_stale() {
   [[ -e $ROOT/services ]] || return 0
   ensure_node_modules
-  local root_id
-  root_id=$(cksum <<<"$ROOT")
+  return_checkout
+  as_owner mkdir -p "$ROOT/dist"
+  as_owner touch "$BUILD_LOCK"
   (
-    lock_take "/run/lock/shoal-build-${root_id%% *}.lock" --exclusive "the build of $ROOT"
+    lock_take "$BUILD_LOCK" --exclusive "the build of $ROOT"
     build_is_stale || exit 0
     step 'building dist/'
     # Create the stamp before the build, so that files saved during the build count as newer.
-    mkdir -p "$ROOT/dist"
-    : >"$BUILD_STAMP.new"
-    (cd "$ROOT" && npm run --silent build -- "$@") ||
+    as_owner touch "$BUILD_STAMP.new"
+    (cd "$ROOT" && as_owner npm run --silent build -- "$@") ||
       die "'npm run build' failed in $ROOT, see above"
     mv "$BUILD_STAMP.new" "$BUILD_STAMP"
   )

@@ -69,8 +69,8 @@ all_ready() {
 
 prepare() {
   title '1. Preparing this machine'
-  require_node
   ensure_packages
+  ensure_node
   build_if_stale
   step 'building the demo images whoami:1 to whoami:3 from busybox'
   IMAGES=$(mktemp -d)
@@ -176,20 +176,21 @@ explain() {
   cat <<EOF
 
 The service answers at https://$NAME on every host:
-  $LAB exec w1 -- curl --cacert $ROOT_CERTIFICATE https://$NAME
-Play with it:
-  docker -H unix://$LAB_STATE/m1/docker.sock service scale web=20
-  node $ROOT/dist/services/cli/main.js -H unix://$LAB_STATE/m2/docker.sock service ps web
-  $LAB exec w1 -- sh                a shell on a host
-  $LAB kill m1; $LAB start m1       lose a daemon, get it back
-  $LAB partition m3; $LAB heal      cut a host off the network, undo it
+  sudo $LAB exec w1 -- curl --cacert $ROOT_CERTIFICATE https://$NAME
+Play with it, also with the docker client in place of shoal:
+  alias shoal='sudo $(command -v node) $ROOT/dist/services/cli/main.js'
+  shoal -H unix://$LAB_STATE/m1/docker.sock service scale web=20
+  shoal -H unix://$LAB_STATE/m2/docker.sock service ps web
+  sudo $LAB exec w1 -- sh                     a shell on a host
+  sudo $LAB kill m1; sudo $LAB start m1       lose a daemon, get it back
+  sudo $LAB partition m3; sudo $LAB heal      cut a host off the network, undo it
 Take it down:
-  $LAB down
+  sudo $LAB down
 EOF
 }
 
 main() {
-  [[ $EUID -eq 0 ]] || die "namespaces and containers need root: sudo env \"PATH=\$PATH\" $0"
+  [[ $EUID -eq 0 ]] || die "namespaces and containers need root: sudo $0"
   local began=$SECONDS
   prepare
   bring_up

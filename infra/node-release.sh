@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Runs a command with another release of Node.js first on the PATH, and fetches that release once.
 # It comes from conda-forge if micromamba is installed, and otherwise from the npm package
-# node-linux-ARCH. The release `bundled` is the program in the Debian package, which comes from npm.
+# node-linux-ARCH. The release `bundled` is the program in the Debian package. The machine needs
+# no Node.js of its own.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
-# shellcheck source=bundled-node.sh
-source "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/bundled-node.sh"
+ROOT=$(realpath "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/..")
+# shellcheck source=node.sh
+source "$ROOT/infra/node.sh"
 
 CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/shoal
 
@@ -28,11 +30,14 @@ if (($# < 2)) || [[ ! $1 =~ ^(bundled|[0-9]+(\.[0-9]+){0,2})$ ]]; then
 fi
 release=$1
 shift
+if [[ $release == bundled ]]; then
+  use_pinned_node
+  exec "$@"
+fi
+ensure_node
+use_pinned_npm
 directory=$CACHE/node-$release
 sources=(conda npm)
-if [[ $release == bundled ]]; then
-  release=$BUNDLED_NODE directory=$CACHE/node-bundled-$BUNDLED_NODE sources=(npm)
-fi
 # The mark is written last, so that an interrupted download is repeated. With the lock, a second
 # command waits for the download of the first.
 if [[ ! -e $directory/complete ]]; then

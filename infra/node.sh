@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Checks that Node.js is present and new enough, and installs the packages of package-lock.json.
+# Provides a Node.js that is new enough and an npm, and installs the packages of package-lock.json.
 
 # The first 20.x release with require() of ES modules, which the sources need.
 NODE_MAJOR_MIN=20
@@ -7,15 +7,48 @@ NODE_MINOR_MIN=19
 
 # shellcheck source=commands/settings.sh
 source "$ROOT/infra/commands/settings.sh"
+# shellcheck source=npm-settings.sh
+source "$ROOT/infra/npm-settings.sh"
+# shellcheck source=owner.sh
+source "$ROOT/infra/owner.sh"
 
+# node_is_new_enough [WRAPPER]
 node_is_new_enough() {
   local version major minor
-  version=$(node --version) || return 1
+  version=$("$@" node --version 2>/dev/null) || return 1
   IFS=. read -r major minor _ <<<"${version#v}"
   ((major > NODE_MAJOR_MIN || (major == NODE_MAJOR_MIN && minor >= NODE_MINOR_MIN)))
 }
 
-# Exits with instructions if Node.js is missing or too old.
+# Puts the pinned npm first on the PATH. The npm of a distribution runs only on its own Node.js.
+use_pinned_npm() {
+  local folder
+  folder=$(as_owner "$ROOT/infra/fetch.sh" npm) || exit
+  PATH=$folder:$PATH
+  # Node.js alone does not trust the authorities that were added to the machine.
+  [[ -z ${NODE_EXTRA_CA_CERTS:-}$(npm_setting cafile)$(npm_setting ca) ]] || return 0
+  npm_config_cafile=$(as_owner "$ROOT/infra/fetch.sh" certificates) || exit
+  export npm_config_cafile
+}
+
+use_pinned_node() {
+  local folder
+  npm_export_settings
+  folder=$(as_owner "$ROOT/infra/fetch.sh" node) || exit
+  use_pinned_npm
+  PATH=$folder/bin:$PATH
+}
+
+# Uses the machine's Node.js and npm, or else the pinned ones. Those are in the cache of the
+# checkout's owner, so that they serve that user and root.
+ensure_node() {
+  npm_export_settings
+  node_is_new_enough as_owner || use_pinned_node
+  command -v npm >/dev/null || use_pinned_npm
+}
+
+# Exits with instructions if Node.js is missing or too old. An installed daemon must not depend on a
+# cache.
 require_node() {
   local found='no node is on the PATH'
   if command -v node >/dev/null; then
@@ -37,7 +70,8 @@ ensure_node_modules() {
   local installed=$ROOT/node_modules/.package-lock.json
   [[ -e $installed && ! $installed -ot $ROOT/package-lock.json ]] && return
   printf 'installing the packages of package-lock.json\n'
-  (cd "$ROOT" && npm ci --include=dev --no-audit --no-fund) || {
+  return_checkout
+  (cd "$ROOT" && as_owner npm ci --include=dev --no-audit --no-fund --loglevel=error) || {
     printf 'npm ci failed in %s: see above; it needs the npm registry or a filled cache\n' \
       "$ROOT" >&2
     exit 1

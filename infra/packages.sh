@@ -2,6 +2,8 @@
 # The packages of Debian and Ubuntu that Shoal needs, as "COMMAND:PACKAGE". A package is installed
 # only if its command is missing, so a containerd from another source is kept.
 
+DEBIAN_KEYRING=/usr/share/keyrings/debian-archive-keyring.gpg
+
 # What a node uses; infra/debian/control names the same packages.
 packages_node() {
   printf '%s\n' \
@@ -14,7 +16,7 @@ packages_node() {
 packages_needed() {
   packages_node
   printf '%s\n' busybox:busybox-static docker-registry:docker-registry curl:curl \
-    perl:perl-base wireguard-go:wireguard-go
+    perl:perl-base wireguard-go:wireguard-go update-ca-certificates:ca-certificates
 }
 
 # Only for builds: buildx starts its container with --init. A node works without them.
@@ -35,7 +37,8 @@ packages_test() {
   printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server \
     mkfs.ext4:e2fsprogs ssh-add:openssh-client conntrack:conntrack pebble:pebble \
     sqlite3:sqlite3 fusermount3:fuse3 setfattr:attr setfacl:acl mmdebstrap:mmdebstrap \
-    faketime:faketime unpigz:pigz apt-ftparchive:apt-utils gpg:gnupg gpgv:gpgv
+    faketime:faketime unpigz:pigz apt-ftparchive:apt-utils gpg:gnupg gpgv:gpgv \
+    git:git xz:xz-utils openssl:openssl "$DEBIAN_KEYRING:debian-archive-keyring"
 }
 
 # Only for the story of a remote client.
@@ -54,11 +57,17 @@ packages_bench() {
     etcd:etcd-server h2load:nghttp2-client sshd:openssh-server
 }
 
+# Only to build a Debian system in a folder.
+packages_system() {
+  printf '%s\n' mmdebstrap:mmdebstrap "$DEBIAN_KEYRING:debian-archive-keyring"
+}
+
 # Only for the lab of virtual machines.
 packages_vm() {
   printf '%s\n' qemu-system-x86_64:qemu-system-x86 qemu-img:qemu-utils mmdebstrap:mmdebstrap \
     mkfs.ext4:e2fsprogs ssh:openssh-client ip:iproute2 nft:nftables curl:curl \
-    busybox:busybox-static apt-ftparchive:apt-utils gpg:gnupg gpgv:gpgv
+    busybox:busybox-static apt-ftparchive:apt-utils gpg:gnupg gpgv:gpgv git:git ps:procps \
+    update-ca-certificates:ca-certificates "$DEBIAN_KEYRING:debian-archive-keyring"
 }
 
 # Of each dependency of the Debian package, the first alternative without its version.
@@ -67,23 +76,14 @@ packages_of_control() {
     awk '{ print $1 }'
 }
 
-# Reads entries from stdin and prints those whose command is missing. Also searches the sbin
-# folders, which may not be on the PATH of a login shell.
+# Reads entries from stdin and prints those whose command or file is missing. Also searches the
+# sbin folders, which may not be on the PATH of a login shell.
 packages_missing() {
   local entry
   while read -r entry; do
-    PATH=$PATH:/usr/sbin:/sbin command -v "${entry%%:*}" >/dev/null || printf '%s\n' "$entry"
+    [[ $entry == /* && -e ${entry%%:*} ]] ||
+      PATH=$PATH:/usr/sbin:/sbin command -v "${entry%%:*}" >/dev/null || printf '%s\n' "$entry"
   done
-}
-
-# Exits if a command is missing, and prints what to install.
-require_commands() {
-  local missing
-  mapfile -t missing < <(packages_needed | packages_missing)
-  ((${#missing[@]} == 0)) && return
-  printf 'missing: %s\ninstall them with: apt-get install %s (or infra/install.sh)\n' \
-    "${missing[*]%%:*}" "${missing[*]##*:}" >&2
-  exit 1
 }
 
 # Installs missing packages without starting their services: Shoal runs its own containerd, and no
@@ -95,7 +95,7 @@ ensure_test_packages() { packages_test | install_missing; }
 ensure_story_packages() { packages_stories | install_missing; }
 ensure_engine_packages() { packages_engine | install_missing; }
 ensure_bench_packages() { packages_bench | install_missing; }
-ensure_system_packages() { printf '%s\n' mmdebstrap:mmdebstrap | install_missing; }
+ensure_system_packages() { packages_system | install_missing; }
 ensure_vm_packages() { packages_vm | install_missing; }
 
 install_missing() {
@@ -119,12 +119,12 @@ install_missing() {
   [[ " ${missing[*]} " != *' sshd:'* ]] || systemctl --quiet disable ssh.service ssh.socket || true
 }
 
-# Retries after `apt-get update`, because the package lists may be missing or out of date.
+# The package lists may be missing or out of date. A source that fails does no harm if the others
+# have the packages. On a new machine, automatic upgrades may hold dpkg's lock.
 apt_install() {
-  local options=(--yes --no-install-recommends -o Dpkg::Use-Pty=0)
-  export DEBIAN_FRONTEND=noninteractive
-  apt-get install "${options[@]}" "$@" && return
-  apt-get update && apt-get install "${options[@]}" "$@"
+  apt-get update || true
+  DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
+    -o Dpkg::Use-Pty=0 -o DPkg::Lock::Timeout=300 "$@"
 }
 
 # Packages ask policy-rc.d before they start a service; exit code 101 forbids it. An existing policy
@@ -146,14 +146,33 @@ policy_restore() {
   [[ ! -e $POLICY.before-shoal ]] || mv "$POLICY.before-shoal" "$POLICY"
 }
 
-# Prints the Debian mirror that this machine's apt uses.
+# Prints the Debian mirror that this machine's apt uses. Without package lists, apt does not know the
+# origin of a source, so this takes the first one of the machine's release.
+# shellcheck disable=SC2016 # a placeholder of apt
 debian_mirror() {
-  # shellcheck disable=SC2016 # a placeholder of apt
-  apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sed -n 1p
+  local list=(apt-get indextargets --format '$(REPO_URI)') ID='' VERSION_CODENAME=''
+  eval "$(grep -E '^(ID|VERSION_CODENAME)=' /etc/os-release)"
+  {
+    "${list[@]}" 'Origin: Debian' 'Label: Debian'
+    [[ $ID != debian ]] ||
+      "${list[@]}" --no-release-info "Release: $VERSION_CODENAME" 'Component: main'
+  } | sed -n 1p
 }
 
 # The settings with which this machine's apt reaches its mirror, such as a proxy.
 apt_settings() { apt-config dump | sed -n -E '/^Acquire::(https?::|Check-)/p'; }
+
+# Puts a docker client on the PATH if the machine has none, and a static busybox first. The client
+# is that of Debian 13, because Debian 12 has only an old one, in one package with the engine.
+use_test_programs() {
+  local path
+  if ! command -v docker >/dev/null; then
+    path=$("$ROOT/infra/fetch.sh" package docker-cli trixie) || exit
+    PATH=$PATH:$path/usr/bin
+  fi
+  path=$("$ROOT/infra/fetch.sh" busybox) || exit
+  [[ $path -ef $(command -v busybox) ]] || PATH=${path%/*}:$PATH
+}
 
 # The stock client is optional, because `shoal` has the same commands.
 mention_docker_client() {

@@ -3,6 +3,8 @@
 # also runs this script after `npm ci` in a checkout, which must stay fast. Only when it packs does
 # npm set npm_package_resolved.
 set -e
+# Tests write their bundles there. If a test that runs as root made it, the others could not.
+[ ! -d node_modules ] || mkdir -p node_modules/.cache
 [ -n "${npm_package_resolved:-}" ] || exit 0
 
 # `npm install --global` from git starts a second npm to install the development packages. Up to

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # infra/test.sh [--full]: installs the required packages and runs the checks and tests: types, lint,
 # style, unit tests, simulator, and end-to-end tests with real containers. Works on a fresh clone and
-# can be repeated. Only --full runs the slow unit tests, the long end-to-end tests and many seeds.
-# Each test runs once. The summary at the end names what has failed and what was skipped.
+# can be repeated. Only --full runs the slow unit tests, the long end-to-end tests, many seeds and
+# the README. Each test runs once. The summary names what has failed and what was skipped.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
@@ -110,8 +110,9 @@ end_to_end_tests() {
 conclude() {
   local status=$?
   end_parts
+  return_checkout
   [[ -n $IS_FULL ]] ||
-    say 'Only --full runs the long tests, the slow unit tests and more seeds of the simulator.'
+    say 'Only --full runs the long tests, the slow unit tests, more seeds and the README.'
   if ((status == 0 && IS_COMPLETE == 1)); then
     step "the tests passed in $SECONDS s"
   else
@@ -121,16 +122,18 @@ conclude() {
 }
 
 main() {
-  [[ $EUID -eq 0 ]] || die "namespaces and containers need root: sudo env \"PATH=\$PATH\" $0"
+  [[ $EUID -eq 0 ]] || die "namespaces and containers need root: sudo $0"
   local failed=0
   local consensus='simulator: raft, store and consensus under faults'
   local cluster='simulator: the whole cluster under faults'
+  local readme='the README on a bare Debian'
   cd "$ROOT"
-  require_node
   ensure_packages
   ensure_test_packages
   ensure_build_packages
+  ensure_node
   ensure_node_modules
+  use_test_programs
   infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
   infra/tools.sh storage true || step 'tests with rclone and SeaweedFS will be skipped'
   infra/tools.sh cosign true || step 'tests with cosign will be skipped'
@@ -146,6 +149,10 @@ main() {
   end_to_end_tests || failed=1
   finish_part "$consensus" || failed=1
   finish_part "$cluster" || failed=1
+  if [[ -n $IS_FULL ]]; then
+    start_part "$readme" test/package/readme.sh
+    follow_part "$readme" || failed=1
+  fi
   IS_COMPLETE=1
   return "$failed"
 }

@@ -7,6 +7,7 @@
 IMAGE_EPOCH=${SOURCE_DATE_EPOCH:-1767225600}
 # All files of an image belong to root. A caller that empties this list keeps their owners.
 IMAGE_OWNERS=(--owner=0 --group=0)
+IMAGE_FETCH=$(dirname "$(realpath "${BASH_SOURCE[0]}")")/../fetch.sh
 
 image_architecture() {
   case $(uname -m) in
@@ -57,10 +58,7 @@ image_pack() {
 # commands.
 busybox_rootfs() {
   local program name
-  program=$(command -v busybox) || {
-    printf 'busybox is missing: apt-get install busybox-static\n' >&2
-    return 1
-  }
+  program=$("$IMAGE_FETCH" busybox) || return
   mkdir -p "$1"/{bin,dev,etc,home,proc,root,run,sys,tmp,var/tmp}
   cp --dereference "$program" "$1/bin/busybox"
   for name in $("$program" --list); do

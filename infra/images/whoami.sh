@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the images of the demo from this machine's static busybox, without a network:
+# Builds the images of the demo from a static busybox, without a registry:
 #   whoami.sh DIR   ->  DIR/whoami-1.tar to DIR/whoami-3.tar, DIR/busybox.tar  (for `docker load`)
 # The web server of whoami answers on port 80 with its hostname, version and the client's address.
 # Version 3 is a bad release: it fails about a third of its requests.

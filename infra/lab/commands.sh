@@ -39,8 +39,8 @@ parse_up() {
 command_up() {
   local host began=$SECONDS
   parse_up "$@"
-  require_commands
-  require_node
+  ensure_packages
+  ensure_node
   require_namespaces
   lock_lab --exclusive
   state_require_ours_or_empty
@@ -107,6 +107,7 @@ command_start() {
     say "$1: shoald is running already"
     return
   fi
+  ensure_node
   daemon_start "$1"
   say "$1: shoald started"
 }
@@ -134,6 +135,7 @@ command_power_on() {
     say "$1: is on already"
     return
   fi
+  ensure_node
   require_daemon_program
   # Clean up first, because the host may be off only because its init has died.
   host_power_off "$1"

@@ -17,8 +17,7 @@ lab_command() { printf '%s' "${LAB_COMMAND:-$LAB_DIR/lab}"; }
 
 require_root() {
   [[ $EUID -eq 0 ]] && return
-  die "the lab makes namespaces, cgroups and mounts, so it needs root: run it with sudo" \
-    "(sudo env \"PATH=\$PATH\" $(lab_command) ..., so that root finds the same node)"
+  die "the lab makes namespaces, cgroups and mounts, so it needs root: sudo $(lab_command) ..."
 }
 
 # Root inside a container may not be allowed to create namespaces and mounts.

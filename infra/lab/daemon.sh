@@ -54,10 +54,10 @@ daemon_choose_flags() {
   DAEMON_FLAGS+=("${extra[@]}")
 }
 
-# Sets DAEMON_ENVIRONMENT. The caller's environment is not passed on, because it may name, for
-# example, a proxy that the lab cannot reach.
+# Sets DAEMON_ENVIRONMENT for host $1. The caller's environment is not passed on, because it may name,
+# for example, a proxy that the lab cannot reach.
 daemon_choose_environment() {
-  DAEMON_ENVIRONMENT=("PATH=$PATH" "HOME=$HOME" LANG=C.UTF-8
+  DAEMON_ENVIRONMENT=("PATH=$(host_path "$1")" "HOME=$HOME" LANG=C.UTF-8
     "UV_THREADPOOL_SIZE=$NODE_THREADS" "MALLOC_ARENA_MAX=$MALLOC_ARENAS")
   local name
   for name in NODE_OPTIONS ${!SHOAL_@}; do
@@ -95,7 +95,7 @@ daemon_start() {
   dir=$(host_dir "$1")
   daemon_choose_program
   daemon_choose_flags "$1"
-  daemon_choose_environment
+  daemon_choose_environment "$1"
   # Tests must not depend on how full the machine's own disk is.
   [[ -e $dir/disk.img ]] || DAEMON_ENVIRONMENT+=(SHOAL_DISK_FILLING=ignore)
   sockets_hold "$1"

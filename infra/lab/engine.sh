@@ -2,23 +2,15 @@
 # Runs a Docker Engine beside the shoald of each host, as on a machine before a takeover. The Engine
 # has Docker's usual socket and HOST/engine.sock, and keeps its data in HOST/docker.
 
-ENGINE_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/shoal/docker-engine
-
 engine_is_enabled() { [[ -e $(host_dir "$1")/engine.enabled ]]; }
 engine_is_running() { process_alive "$(host_dir "$1")/engine.proc"; }
 
 # Unpacks the distribution's package once. To install it would add a service and replace the client.
+engine_folder() { "$ROOT/infra/fetch.sh" package docker.io; }
+
 engine_fetch() {
-  local folder
-  [[ ! -d $ENGINE_CACHE ]] || return 0
   ensure_engine_packages
-  mkdir -p "${ENGINE_CACHE%/*}"
-  folder=$(mktemp -d "$ENGINE_CACHE-XXXXXX")
-  (cd "$folder" && apt-get -qq -o APT::Sandbox::User=root download docker.io &&
-    dpkg-deb --extract docker.io_*.deb . && rm docker.io_*.deb) >&2 ||
-    { rm -rf -- "$folder" && die 'the package docker.io could not be fetched: run apt-get update'; }
-  # Another lab may have fetched it meanwhile.
-  mv --no-target-directory "$folder" "$ENGINE_CACHE" 2>/dev/null || rm -rf -- "$folder"
+  engine_folder >/dev/null
 }
 
 # engine_enable HOST: the host starts an Engine when it boots. Each daemon gets a daemon.json.
@@ -46,9 +38,10 @@ engine_hide_directory() {
 
 # DOCKER_SERVICE_PREFER_OFFLINE_IMAGE keeps the Engine from pulling the images of tasks.
 engine_start() {
-  local dir path=$PATH
+  local dir path
   engine_is_enabled "$1" || return 0
-  system_is_enabled "$1" || path=$ENGINE_CACHE/usr/sbin:$ENGINE_CACHE/usr/bin:$PATH
+  path=$(host_path "$1")
+  system_is_enabled "$1" || path=$(engine_folder)/usr/sbin:$(engine_folder)/usr/bin:$PATH
   dir=$(host_dir "$1")
   engine_hide_directory "$1"
   host_launch "$1" "$dir/engine.proc" "$dir/engine.log" env -i "HOME=$HOME" \

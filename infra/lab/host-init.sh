@@ -27,8 +27,8 @@ own_sys() {
   rmdir /run/cgroup
 }
 
-# own_system DIR: mounts the system that system.sh has prepared. /usr/local and Node.js stay the
-# machine's.
+# own_system DIR: mounts the system that system.sh has prepared. Of the machine's programs, only
+# Node.js stays.
 own_system() {
   local folder node
   node=$(readlink "$1/node")
@@ -39,11 +39,11 @@ own_system() {
     [[ ! -d $folder ]] || mount -t overlay overlay "$folder" \
       -o "lowerdir=$1/root$folder,upperdir=$1$folder/upper,workdir=$1$folder/work"
   done
-  mount --rbind /run/usr/local /usr/local
-  if [[ $node == /usr/* && $node != /usr/local/* ]]; then
+  if [[ $node == /usr/* ]]; then
     install -D /dev/null "$node"
     mount --bind "/run$node" "$node"
   fi
+  [[ $node == /usr/local/bin/node ]] || ln -sf "$node" /usr/local/bin/node
   umount --recursive --lazy /run/usr
   rmdir /run/usr
 }

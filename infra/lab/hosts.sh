@@ -14,6 +14,12 @@ require_host_on() {
   host_is_on "$1" || die "host $1 is off: boot it with '$(lab_command) power-on $1'"
 }
 
+# Prints the PATH of a host. On one with its own system, no program of the machine hides the system's.
+host_path() {
+  [[ ! -e $(host_dir "$1")/system ]] || printf '/usr/local/bin:/usr/sbin:/usr/bin:'
+  printf '%s' "$PATH"
+}
+
 # host_create NAME ADDRESS: creates the host's disk.
 host_create() {
   local dir
@@ -109,6 +115,6 @@ host_enter() {
   cgroup_join_host "$host"
   # shellcheck disable=SC2016 # expanded by the inner shell, inside the host
   exec nsenter --target "$pid" --net --mount --pid --uts --ipc \
-    env DOCKER_HOST="unix://$(host_socket "$host")" HOSTNAME="$host" \
+    env DOCKER_HOST="unix://$(host_socket "$host")" HOSTNAME="$host" PATH="$(host_path "$host")" \
     bash -c 'cd -- "$1" 2>/dev/null || cd /; shift; exec "$@"' bash "$PWD" "$@"
 }

@@ -26,7 +26,7 @@ require_system() {
   [[ $1 == debian13 ]] || die "the lab has no root named '$1': the only one is debian13"
   [[ -L /bin && -L /lib ]] || die 'the root debian13 needs a machine whose /bin and /lib link to /usr'
   for path in "$ROOT" "$LAB_STATE"; do
-    [[ $path == /usr/local/* || ! $path =~ ^/(usr|etc)/ ]] ||
+    [[ ! $path =~ ^/(usr|etc)/ ]] ||
       die "the root debian13 would hide $path: use a folder outside of /usr and /etc"
   done
 }

@@ -43,6 +43,18 @@ describe('Debian package', () => {
     assert.ok(readFileSync(archive).equals(readFileSync(second)));
   });
 
+  test('a source archive, which has no .git → a package with the time of its files', async () => {
+    const source = mkdtempSync(join(folder, 'source-'));
+    const script = `tar --create --directory "$0" --exclude ./.git --exclude ./node_modules . |
+      tar --extract --no-same-owner --directory "$1"
+      ln -s "$0/node_modules" "$1"
+      touch --date 2026-01-02T03:04:05Z "$1/package.json"
+      echo '## Unreleased' >"$1/CHANGELOG.md"
+      exec "$1/infra/package.sh" --node system`;
+    const built = await run('sh', '-ec', script, root, source);
+    assert.match(built, /\/shoal_[\d.]+~20260102\.030405_all\.deb\n$/);
+  });
+
   test('metadata: without Node.js → for all architectures, depends on what a node runs', () => {
     const control = read('DEBIAN/control');
     assert.match(control, /^Architecture: all$/m);

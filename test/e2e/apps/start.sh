@@ -14,11 +14,14 @@ ensure_packages
 ensure_test_packages
 ensure_build_packages
 ensure_story_packages
+ensure_node
 ensure_node_modules
+use_test_programs
+trap return_checkout EXIT
 for recipe in test/e2e/apps/images/*/; do
   test/e2e/apps/images/build.sh "$(basename "$recipe")"
 done
 run=(npm run --silent e2e -- --jobs 2 "apps/stories/${1:-}")
 [[ ${1:-} != --soak ]] || run=(node --conditions=source --import tsx test/soak/main.ts "${@:2}")
 [[ ${SHOAL_LAB_RUNTIME:-} != crun ]] || run=(test/e2e/support/with-crun.sh "${run[@]}")
-exec "${run[@]}"
+"${run[@]}"

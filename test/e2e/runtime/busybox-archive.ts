@@ -1,10 +1,14 @@
 /**
- * Builds an image archive in the format of `docker save` from the machine's static busybox, for
- * machines without access to a registry.
+ * Builds an image archive in the format of `docker save` from a static busybox, for machines
+ * without access to a registry.
  */
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { pack } from 'tar-stream';
+import { mustRun } from '../support/command.ts';
+
+const fetchScript = join(import.meta.dirname, '..', '..', '..', 'infra', 'fetch.sh');
 
 export interface ArchiveFile {
   readonly name: string;
@@ -54,7 +58,7 @@ const moreApplets = [
 
 /** Two layers: busybox, and the files with users and groups. */
 export async function busyboxLayers(): Promise<readonly Buffer[]> {
-  const busybox = await readFile('/bin/busybox');
+  const busybox = await readFile((await mustRun(fetchScript, ['busybox'])).trim());
   const program = await tarOf([
     { name: 'bin', content: '', type: 'directory', mode: 0o755 },
     { name: 'bin/busybox', content: busybox, mode: 0o755 },

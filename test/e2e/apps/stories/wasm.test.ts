@@ -1,6 +1,6 @@
 /** Runtimes and WebAssembly in a swarm in which m1 lacks WasmEdge. */
 import assert from 'node:assert/strict';
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Lab, registryFlags } from '../../support/lab.ts';
@@ -57,6 +57,10 @@ async function runtimeOf(host: string, name: string): Promise<string> {
 describe('runtimes', { skip }, () => {
   before(async () => {
     Object.assign(lab.environment, { SHOAL_LAB_RUNTIME: '', SHOALD_ARGS: registryFlags });
+    // A crun of the machine must not hide that of the hosts.
+    const programs = mkdtempSync(join(lab.directory, 'bin-'));
+    symlinkSync('/bin/false', join(programs, 'crun'));
+    lab.environment.PATH = `${programs}:${process.env.PATH}`;
     await lab.up('--managers', '1', '--workers', '1');
     await lab.loadImages(['m1', 'w1']);
     await lab.mustExec('m1', 'dpkg', '--remove', '--force-depends', 'libwasmedge0');
