@@ -11,7 +11,7 @@ source "$INFRA_DIR/node.sh"
 
 usage() {
   cat <<EOF
-Usage: ${0##*/} [--key KEY] [--url URL] [--source-url URL] DIR
+Usage: ${0##*/} [--key KEY] [--url URL] [--source-url URL] [--repository URL] DIR
 
 Writes a release into DIR, which must be empty or missing: Debian packages for amd64 and arm64,
 the npm package, a bill of materials, NOTES.md and SHA256SUMS. The checkout must be clean.
@@ -21,6 +21,8 @@ Options:
   --url URL          Where DIR/apt will be served; writes DIR/apt/shoal.sources
   --source-url URL   Where the files of this commit can be read, for the links in NOTES.md.
                      Without it, the notes name the files
+  --repository URL   The git repository that the npm package names. npm accepts the package from
+                     a workflow only if this is the workflow's repository
 
 $KEY_HELP
 EOF
@@ -43,8 +45,8 @@ check_checkout() {
   fi
 }
 
-# build SOURCE_URL: builds in a new clone, so that neither ignored files nor the modes of files nor
-# the state of node_modules reach the release. No install script of a dependency runs.
+# build SOURCE_URL REPOSITORY: builds in a new clone, so that neither ignored files nor the modes of
+# files nor the state of node_modules reach the release. No install script of a dependency runs.
 build() (
   local arch package
   unset SHOAL_KEY_PASSPHRASE GNUPGHOME
@@ -66,21 +68,25 @@ build() (
   step 'packing for npm'
   # `private` keeps a checkout from being published. The others are of use only in a checkout.
   npm pkg delete private scripts devDependencies imports
+  [[ -z $2 ]] || npm pkg set repository.type=git "repository.url=git+${2%.git}.git"
   npm pack --loglevel=error --pack-destination "$OUT" >/dev/null
 )
 
 main() {
-  local key='' url='' source_url='' dir=''
+  local key='' url='' source_url='' repository='' dir=''
   while (($# > 0)); do
     case $1 in
     -h | --help)
       usage
       return
       ;;
-    --key | --url | --source-url) [[ -n ${2:-} ]] || die "$1 needs a value: see ${0##*/} --help" ;;&
+    --key | --url | --source-url | --repository)
+      [[ -n ${2:-} ]] || die "$1 needs a value: see ${0##*/} --help"
+      ;;&
     --key) key=$2 && shift ;;
     --url) url=$2 && shift ;;
     --source-url) source_url=$2 && shift ;;
+    --repository) repository=$2 && shift ;;
     *)
       [[ $1 != -* && -z $dir ]] || die "unknown argument '$1': see ${0##*/} --help"
       dir=$1
@@ -94,8 +100,9 @@ main() {
   [[ -z $url || -n $key ]] || die '--url is the address of the apt repository, which needs --key'
   check_url --url "$url"
   check_url --source-url "$source_url"
+  check_url --repository "$repository"
   require git:git dpkg-deb:dpkg
-  require_node
+  ensure_node
   VERSION=$(node -p 'require(process.argv[1]).version' "$ROOT/package.json")
   check_checkout
   if [[ -n $key ]]; then
@@ -105,7 +112,7 @@ main() {
   mkdir -p -- "$dir"
   OUT=$WORK/out
   mkdir "$OUT"
-  build "$source_url"
+  build "$source_url" "$repository"
   (cd "$OUT" && sha256sum -- *) >"$WORK/SHA256SUMS"
   mv "$WORK/SHA256SUMS" "$OUT"
   if [[ -n $key ]]; then

@@ -40,6 +40,8 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          # The test of a release tags an earlier commit.
+          fetch-depth: 0
       - uses: ./.github/actions/setup
       - run: npm ci
       - run: infra/seeds.sh "$DATE"
@@ -56,3 +58,7 @@ jobs:
       - uses: ./.github/actions/setup
       - run: npm ci
       - run: npm run audit
+      - run: infra/release/check-node.sh signed
+        if: ${{ !cancelled() }}
+      - run: infra/release/check-node.sh newest
+        if: ${{ !cancelled() }}

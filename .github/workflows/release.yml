@@ -39,9 +39,9 @@ jobs:
         with:
           node-version: 20
           package-manager-cache: false
-      - run: infra/release.sh --source-url "$SOURCE_URL" "$RUNNER_TEMP/release"
+      - run: infra/release.sh --repository "$URL" --source-url "$URL/blob/$GITHUB_REF_NAME" "$RUNNER_TEMP/release"
         env:
-          SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.ref_name }}
+          URL: ${{ github.server_url }}/${{ github.repository }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: release
@@ -55,6 +55,8 @@ jobs:
     environment: release
     permissions:
       contents: write
+      # For trusted publishing on npm.
+      id-token: write
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -63,7 +65,7 @@ jobs:
         with:
           name: release
           path: release
-      - run: sudo apt-get update && sudo apt-get install --yes apt-utils rclone
+      - run: sudo apt-get update && sudo apt-get install --yes apt-utils gnupg gpgv rclone
       - run: infra/release/publish.sh sign release
         env:
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
@@ -81,4 +83,4 @@ jobs:
           GH_TOKEN: ${{ github.token }}
       - run: infra/release/publish.sh npm release
         env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+          NPM_PUBLISH: ${{ vars.NPM_PUBLISH }}

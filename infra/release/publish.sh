@@ -17,7 +17,7 @@ A step is skipped with a notice if a variable that it needs is empty.
   apt      Adds the packages to the apt repository at APT_DESTINATION, a path for rclone. Needs the
            key, too. APT_RCLONE_CONFIG is the text of rclone.conf, and APT_URL the public address
   github   Creates the release GITHUB_REF_NAME with the notes and files. Needs GH_TOKEN
-  npm      Publishes the npm package. Needs NPM_TOKEN
+  npm      Publishes the npm package as a trusted publisher. Needs NPM_PUBLISH, with any value
 EOF
 }
 
@@ -74,15 +74,15 @@ publish_github() {
     --notes-file - "$DIR"/{shoal*,NOTES.md,SHA256SUMS*}
 }
 
+# npm exchanges the identity that GitHub gives to the job for a short-lived token. The runner's own npm
+# may be too old for that.
 publish_npm() {
-  local registry
-  needs NPM_TOKEN
+  needs NPM_PUBLISH
+  [[ -n ${ACTIONS_ID_TOKEN_REQUEST_URL:-} ]] ||
+    die "npm trusts only a job of GitHub with the permission 'id-token: write'; by hand, run" \
+      "'npm login' and 'npm publish $DIR/shoal-VERSION.tgz'"
   cd "$WORK"
-  registry=$(npm config get registry)
-  registry=${registry%/}/
-  # shellcheck disable=SC2016 # npm reads the variable
-  printf 'registry=%s\n%s:_authToken=${NPM_TOKEN}\n' "$registry" "${registry#*:}" >npmrc
-  npm publish --userconfig npmrc "$DIR"/shoal-*.tgz
+  "$HERE/../node-release.sh" bundled npm publish "$DIR"/shoal-*.tgz
 }
 
 if [[ ${1:-} == -h || ${1:-} == --help ]]; then

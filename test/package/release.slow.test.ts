@@ -50,7 +50,8 @@ describe('release', () => {
 
     async function release(umask: string, args: string[], env: NodeJS.ProcessEnv): Promise<void> {
       const script = `umask ${umask}; exec infra/release.sh "$@"`;
-      await run(['sh', '-c', script, 'sh', ...args], env, await clone(umask));
+      const origin = ['--repository', 'https://example.com/shoal'];
+      await run(['sh', '-c', script, 'sh', ...origin, ...args], env, await clone(umask));
     }
 
     before(async () => {
@@ -92,6 +93,7 @@ describe('release', () => {
       assert.equal(printed, `shoal version ${version}\n`);
       const manifest = JSON.parse(read(prefix, 'lib/node_modules/shoal/package.json'));
       assert.deepEqual([manifest.private, manifest.scripts], [undefined, undefined]);
+      assert.equal(manifest.repository.url, 'git+https://example.com/shoal.git');
     });
 
     test('bill of materials: names what the packages have, and no tool of the build', async () => {

@@ -104,7 +104,7 @@ describe('apt repository', () => {
 
     test('no settings → each step is skipped with a notice', async () => {
       const directory = await release('0.4.0');
-      const needs = { sign: 'SIGNING_KEY', apt: 'APT_DESTINATION', npm: 'NPM_TOKEN' };
+      const needs = { sign: 'SIGNING_KEY', apt: 'APT_DESTINATION', npm: 'NPM_PUBLISH' };
       for (const [step, name] of Object.entries(needs)) {
         assert.equal(
           await publish(step, directory, { GITHUB_ACTIONS: 'true', [name]: '' }),

@@ -11,9 +11,6 @@ runs:
   using: composite
   steps:
     - uses: ./.github/actions/setup
-    # The tests build images and guests from Debian's packages.
-    - run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
-      shell: bash
     - run: sudo env "PATH=$PATH" $COMMAND
       shell: bash
       env:
