@@ -52,6 +52,8 @@ bare_create() {
   echo "$1" >"$dir/etc/hostname"
   echo "127.0.1.1 $1" >>"$dir/etc/hosts"
   : >"$dir/etc/machine-id"
+  # wireguard-tools recommends a kernel, which a real machine has already.
+  printf 'Package: linux-image-*\nPin: release *\nPin-Priority: -1\n' >"$dir/etc/apt/preferences"
   chroot "$dir" /usr/sbin/useradd --create-home --shell /bin/bash ann
   chmod 700 "$dir/home/ann"
   echo 'ann ALL=(ALL:ALL) NOPASSWD: ALL' >"$dir/etc/sudoers.d/ann"
