@@ -41,7 +41,12 @@ boot() {
 clean_up() {
   [[ ! -d /proc/$HOST ]] || kill -KILL "$HOST"
   wait "$HOST" || true
-  find "$CGROUP" -depth -type d -exec rmdir {} +
+  # The processes of the host end a moment later.
+  for _ in {1..200}; do
+    ! find "$CGROUP" -depth -type d -exec rmdir {} + 2>/dev/null || return 0
+    sleep 0.1
+  done
+  echo "the cgroup $CGROUP still has processes" >&2
 }
 
 main() {
