@@ -47,9 +47,9 @@ cached() {
 
 # unpack_package NAME [RELEASE]: uses package lists of its own, because the machine may have none.
 unpack_package() {
-  local mirror apt=(apt-get -qq -o "Dir::State::lists=$PWD/apt" -o "Dir::Cache=$PWD/apt"
+  local mirror apt=(apt-get -qq -o "Dir::State::lists=$PWD/apt/lists" -o "Dir::Cache=$PWD/apt"
     -o "APT::Sandbox::User=$(id -un)" -o Acquire::Languages=none)
-  mkdir -p apt/partial
+  mkdir -p apt/lists/partial
   if [[ -n ${2:-} ]]; then
     mirror=$(debian_mirror)
     printf 'deb [signed-by=%s] %s %s main\n' "$DEBIAN_KEYRING" \

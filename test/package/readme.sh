@@ -63,8 +63,9 @@ build_package_alone() {
   check alone 'cd shoal && infra/package.sh'
   mv "$WORK/sudoers" "$WORK/alone/etc/sudoers.d/ann"
   # The tests of virtual machines refuse this name once they have all that they need.
-  check alone 'cd shoal && rm -r node_modules &&
-    sudo infra/node-release.sh bundled npm run e2e:vm -- none 2>&1 | tail | grep "^no suite none"'
+  check alone 'cd shoal && rm -r node_modules'
+  check alone 'cd shoal && ! sudo infra/node-release.sh bundled npm run e2e:vm -- none'
+  grep --quiet '^no suite none' "$WORK/output" || fail 'npm run e2e:vm did not reach its tests'
   check_owner alone
   bare_remove alone
 }
