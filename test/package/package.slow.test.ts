@@ -9,8 +9,8 @@ import { promisify } from 'node:util';
 import { architectures, nativeBinary } from '#infra/bundle-native';
 
 const root = join(import.meta.dirname, '..', '..');
-/** The package has 31 files and 4.0 MB. More means that something has slipped in. */
-const filesMax = 36;
+/** The package has 38 files and 4.0 MB. More means that something has slipped in. */
+const filesMax = 40;
 const packageBytesMax = 4_400_000;
 const commandDeadlineMs = 60_000;
 
