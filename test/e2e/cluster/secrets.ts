@@ -65,7 +65,8 @@ export function secrets(): void {
       assert.equal(stdout, '', `${host}: files with the secret`);
     }
     const shown = await Promise.all([
-      lab.mustDocker('m1', 'inspect', 'password', 'app', 'settings'),
+      lab.mustDocker('m1', 'inspect', 'password', 'app'),
+      lab.mustDocker('m1', 'config', 'inspect', 'settings'),
       lab.mustDocker('w1', 'inspect', (await lab.containers('w1'))[0]?.Id ?? ''),
       lab.mustDocker('m1', 'events', '--since', '10m', '--until', '0s'),
     ]);
