@@ -181,9 +181,9 @@ describe('a container', reason === undefined ? {} : { skip: reason }, () => {
     const resources = { nanoCpus: 5e8, memoryBytes: 64 << 20, memorySwapBytes: 0, pids: 40 };
     const ulimits = [
       { name: 'nofile', soft: 2_000, hard: 3_000 },
-      { name: 'core', soft: 0, hard: -1 },
+      { name: 'cpu', soft: 500, hard: -1 },
     ];
-    const id = await start('ulimit -n; ulimit -c; sleep 1000', { resources, ulimits });
+    const id = await start('ulimit -n; ulimit -t; sleep 1000', { resources, ulimits });
     const { pid = 0 } = (await runtime.containers.inspect(id)) ?? {};
     const own = readFileSync(`/proc/${pid}/cgroup`, 'utf8');
     assert.ok(own.includes(`/${testName}/${id}`), own);
@@ -203,7 +203,7 @@ describe('a container', reason === undefined ? {} : { skip: reason }, () => {
       assert.equal(read('cpu', isV2 ? 'cpu.max' : 'cpu.cfs_quota_us'), quota);
     }
     await until('both limits are shown', async () => (await readLogs(runtime, id)).length === 2);
-    assert.deepEqual(await readLogs(runtime, id), ['stdout: 2000', 'stdout: 0']);
+    assert.deepEqual(await readLogs(runtime, id), ['stdout: 2000', 'stdout: 500']);
     await runtime.containers.remove(id);
     const left = isV2 ? '/sys/fs/cgroup' : '/sys/fs/cgroup/memory';
     assert.ok(!existsSync(join(left, testName, id)));

@@ -1,6 +1,15 @@
 /** A machine with only the client: no root, no /proc, no native module, and few programs. */
 import assert from 'node:assert/strict';
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type CommandResult, mustRun } from '../../support/command.ts';
@@ -27,11 +36,15 @@ export class Laptop {
     this.write('bin/ssh', `#!/bin/sh\nexec ${await pathOf('ssh')} -F ${this.home}/ssh_config "$@"`);
     const applets = tools === 'busybox' ? await mustRun('busybox', ['--list']) : 'tar';
     const links = new Map([['sh', '/bin/sh']]);
-    const program = await pathOf(tools);
+    // These programs may lie in a home that only its user can enter.
+    const program = join(this.home, tools);
+    copyFileSync(await pathOf(tools), program);
     for (const name of applets.trim().split('\n')) links.set(name, program);
-    // This Node.js may lie in root's home.
     copyFileSync(process.execPath, join(this.bin, 'node'));
-    links.set('npm', await pathOf('npm'));
+    const npm = realpathSync(await pathOf('npm'));
+    const isPublic = npm.startsWith('/usr/');
+    if (!isPublic) cpSync(join(npm, '..', '..'), join(this.home, 'npm'), { recursive: true });
+    links.set('npm', isPublic ? npm : join(this.home, 'npm', 'bin', 'npm-cli.js'));
     for (const [name, target] of links) symlinkSync(target, join(this.bin, name));
   }
 
