@@ -1,6 +1,6 @@
 /**
  * `npm run conformance [-- --record | --live] [NAME ...]`: runs the commands of the transcripts in
- * a lab. Needs root.
+ * a lab. Needs root. With another major version of the client, only `--live` compares them.
  */
 import { parseArgs } from 'node:util';
 import { dockerDaemon } from '../../bench/cluster/clusters.ts';
@@ -73,6 +73,7 @@ function compare(expected: ReadonlyMap<string, Transcript>, isComplete: boolean)
   return withLab({}, async (dockerHost) => {
     const comparison = new Comparison(readDifferences());
     const problems: string[] = [];
+    let passed = 0;
     for (const [name, { scenarios }] of expected) {
       const steps = scenarios.flatMap((scenario) => scenario.steps);
       const found: string[] = [];
@@ -82,9 +83,11 @@ function compare(expected: ReadonlyMap<string, Transcript>, isComplete: boolean)
       }
       say(`${name}: ${steps.length} commands, ${found.length} unexpected results`);
       problems.push(...found);
+      passed += steps.length - found.length;
     }
     if (isComplete) problems.push(...comparison.unused().map((text) => `not needed: ${text}`));
-    for (const problem of problems) say(`\n${problem}`);
+    for (const problem of problems) say(`\nFAILED: ${problem}`);
+    say(`${passed} passed, ${problems.length} failed`);
     return problems.length;
   });
 }
@@ -99,9 +102,7 @@ if (values.record === true) {
 } else {
   const stored = new Map(names.map((name) => [name, readTranscript(name)]));
   const expected = values.live === true ? await record(names) : stored;
-  for (const transcript of expected.values()) {
-    const reason = await otherClient(transcript);
-    if (reason !== undefined) say(`warning: ${reason}`);
-  }
-  process.exitCode = (await compare(expected, positionals.length === 0)) === 0 ? 0 : 1;
+  const reason = (await Promise.all([...expected.values()].map(otherClient))).find(Boolean);
+  if (reason !== undefined) say(`skipped: the transcripts were ${reason}`);
+  else process.exitCode = (await compare(expected, positionals.length === 0)) === 0 ? 0 : 1;
 }

@@ -7,7 +7,6 @@ import { networkConnect } from '../network/connect.ts';
 import { dockerRun } from '../network/run.ts';
 import { lab } from '../support/large-lab.ts';
 import { long } from '../support/long.ts';
-import { commands } from './commands.ts';
 import { insideContainers } from './inside.ts';
 import { limitsOfTrust } from './limits-of-trust.ts';
 import { terminals } from './terminals.ts';
@@ -22,7 +21,6 @@ describe('three managers and a worker', () => {
 
   describe('docker network connect', networkConnect);
   describe('docker run', dockerRun);
-  describe('commands as on a Docker Swarm', commands);
   describe('terminals', terminals);
   describe('inside containers', insideContainers);
   describe('volumes', volumes);
