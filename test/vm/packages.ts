@@ -1,4 +1,4 @@
-/** The Debian packages that the tests install: that of this checkout, and the last release. */
+/** The Debian packages that the tests install: that of this checkout, and an earlier release. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * A swarm of the last release, with a route, a database and its backups, is upgraded from the apt
+ * A swarm of an earlier release, with a route, a database and its backups, is upgraded from the apt
  * repository and rebooted, with the commands of the maintenance guide.
  */
 import assert from 'node:assert/strict';

@@ -1,5 +1,5 @@
 /**
- * Upkeep under load: five nodes with locked managers are upgraded from the last release and rebooted,
+ * Upkeep under load: five nodes with locked managers are upgraded from an earlier release and rebooted,
  * and the manager with the database is replaced. Clients come through a balancer.
  */
 

@@ -191,7 +191,6 @@ class MixedLab extends EdgeLab {
 async function deploy(lab: MixedLab): Promise<string[]> {
   // With the default heartbeat, a busy machine could make a node look down.
   await lab.mustDocker('m1', 'swarm', 'update', '--dispatcher-heartbeat', '20s');
-  // No overlay network: a node with one must be drained before it goes back to 0.3.0.
   const flags =
     '-d --no-resolve-image --name web --mode global -p mode=host,published=8080,target=80';
   const command = ['busybox', 'sh', '-c', 'hostname >/index.html; exec httpd -f -h /'];

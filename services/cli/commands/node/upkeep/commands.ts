@@ -152,7 +152,7 @@ function addUpgrade(node: ShoalCommand, context: Context, resolve: Resolve): voi
   withSharedOptions(command, '2m')
     .examples(
       'shoal node upgrade --all',
-      'shoal node upgrade --package shoal_0.4.0_amd64.deb --all',
+      'shoal node upgrade --package shoal_0.5.0_amd64.deb --all',
     )
     .action(async (names: string[], flags: Flags) => {
       await packageKind(flags.package);
