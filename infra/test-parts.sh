@@ -51,7 +51,7 @@ summarize_part() {
   [[ ! -e $file.result ]] || read -r result time <"$file.result"
   printf '%-7s %6s  %s\n' "$result" "$time" "$1"
   {
-    sed -En '/^[0-9]+ passed, /p; s/^(\w+: [0-9]+ seeds),.*/\1/p' "$file.output"
+    sed -En '/^[0-9]+ passed, /p; s/^(\w+: [0-9]+ seeds),.*/\1/p; / rows have covered /p' "$file.output"
     grep -E '^FAIL(ED:)? |^ +again: ' "$file.output" | sed "${FAILURES_SHOWN_MAX}{a and more, see above
 q}"
     grep '^skipped: ' "$file.output"

@@ -24,8 +24,14 @@ source "$INFRA_DIR/test-parts.sh"
 # The seeds are fixed, so that a faster machine runs the same ones. With --cover, the cluster gets
 # more, until each required situation has occurred.
 case $* in
-  '') UNIT=() E2E=(--short) RUNTIME=runtime/features CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) ;;
-  --full) UNIT=(--all) E2E=() RUNTIME=runtime CONSENSUS=(--seeds 100) CLUSTER=(--seeds 10 --cover) ;;
+  '')
+    UNIT=() E2E=(--short) RUNTIME=runtime/features TRANSCRIPTS=(services stacks updates)
+    CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) COMBINATIONS=(--pairs)
+    ;;
+  --full)
+    UNIT=(--all) E2E=() RUNTIME=runtime TRANSCRIPTS=()
+    CONSENSUS=(--seeds 100) CLUSTER=(--seeds 10 --cover) COMBINATIONS=()
+    ;;
   *) die "usage: $0 [--full]" ;;
 esac
 IS_FULL=${1:+true}
@@ -83,6 +89,7 @@ checks_and_unit_tests() {
 end_to_end_tests() {
   local all='end-to-end tests' v2='the runtime with cgroup v2 only' failed=0 release trial
   local fetch='download of other releases of Node.js' crun='crun and WebAssembly'
+  local conformance='conformance with Docker Swarm'
   local e2e=(npm run --silent e2e --)
   start_part "$fetch" fetch_node_releases
   # The short run uses the Node.js of the Debian package, and the full run that of the machine.
@@ -94,6 +101,7 @@ end_to_end_tests() {
   follow_part "$all" || failed=1
   finish_part "$fetch" || failed=1
   start_part "$crun" with_crun "${e2e[@]}" "${E2E[@]}" apps/stories/wasm
+  start_part "$conformance" npm run --silent conformance -- "${TRANSCRIPTS[@]}"
   start_part "$v2" test/e2e/support/on-cgroup2.sh "${e2e[@]}" "$RUNTIME"
   # One after the other, because the runs of a test file share the folder for its logs.
   for release in "${NODE_RELEASES[@]}"; do
@@ -103,6 +111,7 @@ end_to_end_tests() {
   done
   follow_part "$v2" || failed=1
   follow_part "$crun" || failed=1
+  follow_part "$conformance" || failed=1
   return "$failed"
 }
 
@@ -126,6 +135,7 @@ main() {
   local failed=0
   local consensus='simulator: raft, store and consensus under faults'
   local cluster='simulator: the whole cluster under faults'
+  local combinations='simulator: combinations of settings'
   local readme='the README on a bare Debian'
   cd "$ROOT"
   ensure_packages
@@ -143,12 +153,14 @@ main() {
   start_part "$consensus" simulate --profile raft --profile store --profile consensus \
     "${CONSENSUS[@]}"
   start_part "$cluster" simulate --profile cluster "${CLUSTER[@]}" --no-shrink
+  start_part "$combinations" simulate --profile combinations "${COMBINATIONS[@]}"
   checks_and_unit_tests
   # Otherwise the test of the package builds again, which voids the code cache of all running labs.
   build_if_stale --all-architectures
   end_to_end_tests || failed=1
   finish_part "$consensus" || failed=1
   finish_part "$cluster" || failed=1
+  finish_part "$combinations" || failed=1
   if [[ -n $IS_FULL ]]; then
     start_part "$readme" test/package/readme.sh
     follow_part "$readme" || failed=1

@@ -158,19 +158,21 @@ function drain(availability: Availability): Action {
   return async (subjects, swarm) => {
     for (const node of await nodesOf(subjects, swarm)) {
       const before = await Promise.all(subjects.map(({ name }) => swarm.see(name)));
-      await swarm.setAvailability(node, availability);
-      await forEach(async (subject) => {
+      const awaitEnd = async (subject: Subject): Promise<Seen> => {
         if (isJob(subject.combination)) {
           subject.version = subject.nextVersion();
           await subject.begin(subject.version);
         }
         if (isCareful) subject.homes.clear();
-        const seen = before[subjects.indexOf(subject)] as Seen;
-        await subject.expect(
-          `the ${availability} of ${node} ends`,
-          drained(subject, node, isCareful, seen),
-        );
-      })(subjects, swarm);
+        const end = drained(subject, node, isCareful, before[subjects.indexOf(subject)] as Seen);
+        return subject.expect(`the ${availability} of ${node} ends`, end);
+      };
+      await swarm.setAvailability(node, availability);
+      const globals = subjects.filter(({ combination }) => combination.mode === 'global');
+      const after = await Promise.all(subjects.filter((it) => !globals.includes(it)).map(awaitEnd));
+      // The task of a global service stays as long as a replica of any service does.
+      const isEmpty = after.every((seen) => hasLeft(node)(seen) === undefined);
+      if (isEmpty) await Promise.all(globals.map(awaitEnd));
       await swarm.setAvailability(node, 'active');
       await forEach((subject) => subject.settle(`${node} returns`))(subjects, swarm);
     }

@@ -11,7 +11,7 @@ if [[ ! -e /run/data ]]; then
   mount --bind "$data/../../backups" /run/backups
   # libfaketime names its shared memory by pid, and hosts have the same pids.
   mount -t tmpfs tmpfs /dev/shm
-  cp "$(command -v busybox)" /run/busybox
+  cp "$("$(dirname "$0")/../../../infra/fetch.sh" busybox)" /run/busybox
 fi
 # The program faketime would stay as the parent, and take the lab's signals.
 library=$(faketime -m -f +0 printenv LD_PRELOAD)

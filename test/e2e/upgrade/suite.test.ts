@@ -133,7 +133,10 @@ function protectionAndAlertTests(): void {
     assert.equal(version, 'correct horse battery');
     const stranger = ['--resolve', `staff.internal:443:${lab.address('m1')}`];
     await assert.rejects(lab.curl(...stranger, 'https://staff.internal/version'), /401/);
-    assert.match(await lab.mustShoal('m1', 'route logs staff.internal'), /GET \/version/);
+    assert.match(
+      await lab.mustShoal('m1', 'route logs staff.internal'),
+      /GET staff.internal \/version/,
+    );
   });
 
   test('a problem, its unsent alert and a mute → still listed', async () => {

@@ -98,8 +98,8 @@ export const mutants: readonly Mutant[] = [
     name: 'the scheduler puts one replica too many on a node',
     needs: ['services'],
     path: 'manager/scheduler/filters/max-replicas.ts',
-    search: 'info.activeOf(task.serviceId) < max',
-    replace: 'info.activeOf(task.serviceId) <= max',
+    search: 'info.replicasOf(task.serviceId) < max',
+    replace: 'info.replicasOf(task.serviceId) <= max',
   },
   {
     by,
