@@ -131,7 +131,7 @@ test('update order: routes and no order → start-first, unless two tasks cannot
     [mounting({ type: VOLUME }), START_FIRST],
     [mounting({ type: VOLUME, source: 'data', readonly: true }), START_FIRST],
     [publishing({ targetPort: 1, publishedPort: 1 }), START_FIRST],
-    [{ ...volume, update: forced, rollback: forced }, START_FIRST],
+    [{ ...volume, update: forced, rollback: forced }, START_FIRST, /at the same time/],
     [{ update: named, rollback: named }, STOP_FIRST, /its update order is stop-first/],
     [volume, STOP_FIRST, /two tasks would write to data/],
     [{ ...volume, replicated: { replicas: 2 } }, STOP_FIRST],

@@ -62,6 +62,6 @@ export function mayRunTwice(spec: ServiceSpec | undefined, replicas: number): bo
 }
 
 /** Each container has its own tmpfs and its own volumes without a name. */
-function isSharedForWriting({ type, source, readonly }: Mount): boolean {
+export function isSharedForWriting({ type, source, readonly }: Mount): boolean {
   return !readonly && source !== '' && (type === MountType.VOLUME || type === MountType.BIND);
 }

@@ -5,7 +5,7 @@ import { namedRoutesOf } from '../edge/named-routes.ts';
 import { isProtected, optionsOf, readOptions } from '../edge/options.ts';
 import { routeKey } from '../edge/route.ts';
 import { defaultPortOf, hasRoutes, httpsPort } from '../edge/routes.ts';
-import { isOrderOpen, whyNoOverlap } from '../edge/update-order.ts';
+import { whyNoOverlap } from '../edge/update-order.ts';
 import { releasePolicyOf } from '../release/release.ts';
 import { isJob } from '../revision/iteration.ts';
 import { invalidLabel, read, readStored } from '../settings/read.ts';
@@ -103,7 +103,7 @@ function orderWarnings(spec: ServiceSpec): string[] {
   if (order === UpdateConfigUpdateOrder.START_FIRST || releasePolicyOf(spec)) return [];
   const replicas = serviceModeOf(spec) === 'global' ? Number.POSITIVE_INFINITY : replicasOf(spec);
   if (replicas === 0 || (parallelism !== 0 && parallelism < replicas)) return [];
-  const reason = isOrderOpen(spec.update) ? whyNoOverlap(spec) : undefined;
+  const reason = whyNoOverlap(spec);
   const gap = 'requests to its routes will fail during updates of this service';
   return [
     reason === undefined

@@ -16,6 +16,8 @@ import {
   RestartPolicyRestartCondition,
   ServiceSpec,
   TaskSpec,
+  UpdateConfig,
+  UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
 import { isEncrypted, normalizeOptions } from '../network.ts';
 import { durationOfMs } from '../time.ts';
@@ -102,4 +104,16 @@ describe('service warnings', () => {
     const ipam = IPAMOptions.create({ driver: Driver.create({ options: { pool: 'x' } }) });
     assert.match(networkWarnings(NetworkSpec.create({ ipam })).join(), /"pool" does nothing/);
   });
+});
+
+it('service warnings: start-first with a volume → only if the tasks can write to it', () => {
+  const first = UpdateConfig.create({ order: UpdateConfigUpdateOrder.START_FIRST });
+  const warningsOf = (readonly: boolean, orders: Partial<ServiceSpec>): string => {
+    const mounts = [Mount.create({ type: MountType.VOLUME, source: 'db', target: '/d', readonly })];
+    const task = TaskSpec.create({ container: ContainerSpec.create({ mounts }) });
+    return serviceWarnings(ServiceSpec.create({ task, ...orders })).join();
+  };
+  assert.match(warningsOf(false, { update: first }), /write to db at the same time/);
+  assert.match(warningsOf(false, { rollback: first }), /write to db at the same time/);
+  assert.equal(warningsOf(true, { update: first }) + warningsOf(false, {}), '');
 });

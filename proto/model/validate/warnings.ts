@@ -11,8 +11,11 @@ import {
   RestartPolicyRestartCondition,
   type ServiceSpec,
   type TaskSpec,
+  type UpdateConfig,
+  UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
 import { constraintMistake, parseConstraint } from '../constraint.ts';
+import { isSharedForWriting, orderOf } from '../edge/update-order.ts';
 import { ignoredLogOptions } from '../logging/log-driver.ts';
 import {
   attachmentsOf,
@@ -47,8 +50,21 @@ export function serviceWarnings(spec: ServiceSpec): string[] {
     ...(task.container?.mounts ?? [])
       .filter((mount) => localVolumeOptions(mount).includes(ignoredVolumeOption))
       .map(sizeWarning),
+    ...overlapWarnings(spec),
     ...routeWarnings(spec),
     ...backupWarnings(spec),
+  ];
+}
+
+/** The lock file of a database does not keep a second server out of another container. */
+function overlapWarnings(spec: ServiceSpec): string[] {
+  const mount = spec.task?.container?.mounts.find(isSharedForWriting);
+  const isStartFirst = (config: UpdateConfig | undefined): boolean =>
+    orderOf(spec, config) === UpdateConfigUpdateOrder.START_FIRST;
+  if (mount === undefined || ![spec.update, spec.rollback].some(isStartFirst)) return [];
+  return [
+    `with start-first, the old and the new task write to ${mount.source} at the same time, which ` +
+      'destroys a database: use stop-first unless the program can share its files',
   ];
 }
 
