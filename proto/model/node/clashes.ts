@@ -33,8 +33,8 @@ export interface Clash {
 const texts: Readonly<Record<Claim['kind'], (owner: string) => readonly [string, string]>> = {
   block: (node) => [
     `the gateway block of ${node}: nodes and containers do not reach machines there`,
-    `Let ${node} leave the swarm, remove it with "shoal node rm", and join it again to give it ` +
-      'another block; or create the swarm again with "shoal swarm init --gateway-range"',
+    `Take those addresses or that route off the machine. Otherwise give ${node} another block: as a ` +
+      'worker, let it leave the swarm, remove it with "shoal node rm", and join it again',
   ],
   'whole-range': (node) => [
     `the gateway range: ${node} routes all of it, and does not reach machines there`,

@@ -8,7 +8,7 @@ export function checkAddresses({ machine, info, overlays = [], listed }: Facts):
   if (machine.addresses === undefined) return [];
   const { own, routed } = machine.addresses;
   const claims: Claim[] = [
-    ...routed.map((subnet): Claim => ({ kind: 'block', subnet, owner: 'the node that has it' })),
+    ...routed.map((subnet): Claim => ({ kind: 'block', subnet, owner: 'one of the nodes' })),
     ...overlays.flatMap(({ name: owner, subnets }) =>
       subnets.map((subnet): Claim => ({ kind: 'overlay', subnet, owner })),
     ),
