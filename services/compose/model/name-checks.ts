@@ -39,6 +39,11 @@ export function effectiveNames<S extends Named>(
     for (const name of names.map((one) => one.toLowerCase()))
       owners.set(name, [...(owners.get(name) ?? []), key]);
   }
+  // Compose refuses a container_name that two services have. Here the first one keeps it.
+  for (const [key, { container_name }] of Object.entries(services)) {
+    const name = container_name?.toLowerCase();
+    if (name !== undefined && !owners.has(name)) owners.set(name, [key]);
+  }
   const effective = (key: string, service: S): S => {
     const drop = (option: string, why: string): void => {
       const node = nodes.get(key);

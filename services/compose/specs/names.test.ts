@@ -86,3 +86,14 @@ services:
   const { Image, Env } = services[0]?.TaskTemplate.ContainerSpec ?? {};
   assert.deepEqual([Image, Env], ['a:latest', ['DAY=2020-01-02', 'N=010']]);
 });
+
+test('two services with one container_name → the first keeps it, with a warning', () => {
+  const { services, warnings } = read(
+    'services: {a: {image: a, container_name: x}, b: {image: a, container_name: X}}',
+  );
+  assert.deepEqual(
+    services.map(({ Labels = {} }) => Labels[containerNameLabel]),
+    ['x', undefined],
+  );
+  assert.match(warnings, /b.container_name is ignored because the service a has that name/);
+});

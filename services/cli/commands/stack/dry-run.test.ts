@@ -52,6 +52,14 @@ describe('stack deploy against the checks of the daemon', () => {
     }
   });
 
+  test('a network exists with another subnet → a warning; with the same one → none', async () => {
+    const file = (subnet: string): string =>
+      `services: {a: {image: a}}\nnetworks: {default: {ipam: {config: [{subnet: ${subnet}}]}}}`;
+    await deploy(file('10.9.1.0/24'), '-d', 's');
+    assert.doesNotMatch((await deploy(file('10.9.1.0/24'), '-d', 's')).err, /another value/);
+    assert.match((await deploy(file('10.9.2.0/24'), '-d', 's')).err, /another value of subnet/);
+  });
+
   test('a job gets only a container_name, as after an upgrade → it does not run again', async () => {
     const file = (more: string): string =>
       `services: {a: {image: a, deploy: {mode: replicated-job}, ${more}}}`;

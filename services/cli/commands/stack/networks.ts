@@ -40,7 +40,12 @@ export async function awaitRemovals(context: Context, { networks }: StackSpecs):
 /** Networks never change, so other settings in the file have no effect. */
 function differences(network: NetworkJson, spec: NetworkSpecJson): string[] {
   const options = Object.entries(spec.Options ?? {});
+  // The managers choose a subnet for an address such as 0.0.0.0/26.
+  const isMet = ({ Subnet = '' }: { readonly Subnet?: string }): boolean =>
+    /^(0\.0\.0\.0\/|::\/|$)/.test(Subnet) ||
+    (network.IPAM.Config ?? []).some((one) => one.Subnet === Subnet);
   return [
+    ...((spec.IPAM?.Config ?? []).every(isMet) ? [] : ['subnet']),
     ...(network.Driver === spec.Driver ? [] : ['driver']),
     ...((network.Internal ?? false) === (spec.Internal ?? false) ? [] : ['internal']),
     ...((network.Attachable ?? false) === (spec.Attachable ?? false) ? [] : ['attachable']),
