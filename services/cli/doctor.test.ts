@@ -44,8 +44,8 @@ test('doctor: on a manager → checks the settings of the swarm', async () => {
       'GET /networks': {
         body: [
           { Name: 'ingress', Driver: 'overlay', Ingress: true },
-          { Name: 'web', Driver: 'overlay' },
-          { Name: 'safe', Driver: 'overlay', Options: { encrypted: '' } },
+          { Name: 'web', Driver: 'overlay', IPAM: {} },
+          { Name: 'safe', Driver: 'overlay', IPAM: {}, Options: { encrypted: '' } },
         ],
       },
       'GET /nodes': { body: [{ ID: 'n1', Description: {}, ManagerStatus: {} }] },
