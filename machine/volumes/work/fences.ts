@@ -108,10 +108,9 @@ export class Fences {
     return this.#mutex.run(id, () => this.#write(id, how(this.find(id) ?? emptyNote(id))));
   }
 
-  async remove(id: string): Promise<void> {
-    await this.#mutex.run(id, async () => {
-      if (this.operationIds.includes(id)) await this.#write(id, undefined);
-    });
+  /** Durably removes a note, also an absent one: a crash may have left its removal unsynced. */
+  remove(id: string): Promise<void> {
+    return this.#mutex.run(id, () => this.#write(id, undefined));
   }
 
   /** Lifts the fences that `isObsolete`. A note goes with the last thing that it holds. */

@@ -120,6 +120,9 @@ test('volume work: faults on the new owner → nothing starts with a part, and o
     assert.equal((await node.volumes.inspect('db')).tracking?.generation, 2);
     assert.equal(await isFenced(node, 'db'), false);
   };
+  // The second crash comes after the note is removed, and before its directory is synced.
+  const crashes = [93, 30].map((after): Fault => ({ after, kind: 'crash', seed: 0 }));
+  await story(crashes, false);
   await fc.assert(fc.asyncProperty(faults, fc.boolean(), story), { numRuns: runs(160) });
 });
 
