@@ -63,12 +63,12 @@ function planGroup(
   if (first === undefined) return [];
   const pipeline = new Pipeline(first, { holds: homes.holds });
   const group = { serviceId: first.serviceId, revision: revisionOf(first), now };
-  const tied =
-    nodeBoundSources(first.spec).length === 0
-      ? { decisions: [], left: all }
-      : planByVolumes(all, { group, pipeline, nodes, homes });
-  const { decisions, left } = planByFormerNodes(tied.left, formerNodes, pipeline, nodes);
-  return [...tied.decisions, ...decisions, ...planAnywhere(left, group, pipeline, nodes)];
+  const planFree = (tasks: readonly Task[]): Decision[] => {
+    const { decisions, left } = planByFormerNodes(tasks, formerNodes, pipeline, nodes);
+    return [...decisions, ...planAnywhere(left, group, pipeline, nodes)];
+  };
+  if (nodeBoundSources(first.spec).length === 0) return planFree(all);
+  return planByVolumes(all, { group, pipeline, nodes, homes }, planFree);
 }
 
 function planAnywhere(

@@ -61,7 +61,8 @@ async function updateBase(subject: Subject): Promise<void> {
 
 /**
  * One update takes all settings away, except those of updates. The next one brings them back. A
- * replica that has fitted nowhere is left out: it could take the only room beside another one's data.
+ * replica that has fitted nowhere is left out: with it, the old tasks can block each other's nodes
+ * in a ring, and the update stays a listed problem.
  */
 async function changeSettings(subject: Subject): Promise<void> {
   const { combination } = subject;

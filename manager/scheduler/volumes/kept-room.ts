@@ -1,15 +1,44 @@
 /**
- * Keeps the reservations and host ports of tasks that an operation on volumes has stopped. Otherwise
- * a waiting task would take them, and the replica could not start again beside its data.
+ * Keeps the room of a replica that will return to its data. Otherwise a waiting task would take the
+ * reservations, the host ports or the place in a limit of replicas, and the replica could not start.
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { hostPortsOf, reservationsOf } from '../node-info.ts';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import type { Decision } from '../decision.ts';
+import { hostPortsOf, isActive, reservationsOf } from '../node-info.ts';
 import type { NodeSet } from '../node-set.ts';
 import type { Homes } from './homes.ts';
 
+function needsRoom(task: Task): boolean {
+  return reservationsOf(task) !== undefined || hostPortsOf(task).length > 0;
+}
+
 export function keepsRoom(task: Task, homes: Homes): boolean {
-  const needsRoom = reservationsOf(task) !== undefined || hostPortsOf(task).length > 0;
-  return needsRoom && homes.isInterrupted(task);
+  return needsRoom(task) && homes.isInterrupted(task);
+}
+
+/**
+ * Returns a copy of `task` for each other replica that holds no room beside its data: one of the
+ * `group` that waits, and one that still runs a version without volumes. The copies are READY, so
+ * they do not wait for a stopping task.
+ */
+export function standInsBeside(
+  task: Task,
+  group: readonly Task[],
+  decisions: readonly Decision[],
+  nodes: NodeSet,
+): Task[] {
+  if (!needsRoom(task) && !task.spec?.placement?.maxReplicas) return [];
+  const placed = [...nodes.all()]
+    .filter((info) => info.replicasOf(task.serviceId) > 0)
+    .flatMap((info) => [...info.tasks()])
+    .filter((other) => other.serviceId === task.serviceId && isActive(other));
+  const slots = new Set(placed.map(({ slot }) => slot));
+  for (const other of placed) if (nodeBoundSources(other.spec).length > 0) slots.delete(other.slot);
+  for (const { slot } of group) slots.delete(slot);
+  for (const made of decisions) if (made.kind === 'explain') slots.add(made.task.slot);
+  const desiredState = TaskState.READY;
+  return [...slots].map((slot) => ({ ...task, id: `${task.id}/${slot}`, slot, desiredState }));
 }
 
 /** Runs `plan` while each of the tasks that an operation holds counts on both of its nodes. */

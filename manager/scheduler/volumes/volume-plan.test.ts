@@ -408,3 +408,29 @@ test('scheduler: the node with the data is down → the task waits; the service 
     await scheduler.stop();
   }
 });
+
+describe('volumes: a replica without data, on nodes with room for one', () => {
+  const volumes = ['db-{{.Task.Slot}}'];
+  const home = makeNode('a', { volumes: ['db-1'] });
+  const old = { state: TaskState.RUNNING };
+
+  test('the replica with data waits for its stopping task → its place is kept', () => {
+    const init = { volumes, placement: { maxReplicas: 1 } };
+    const stopping = makeTask('old', { ...init, ...old, nodeId: 'a', desired: TaskState.SHUTDOWN });
+    const pending = [makeTask('owner', init), makeTask('new', { ...init, slot: 2 })];
+    const made = plan(pending, [home], { 1: 'a' }, [stopping]);
+    assert.match(made.owner ?? '', /is still being stopped/);
+    assert.match(made.new ?? '', /max replicas per node/);
+    assert.deepEqual(plan(pending, [home], { 1: 'a' }).owner, 'a');
+  });
+
+  for (const need of [{ hostPort: 80 }, { memoryBytes: 600 }, { placement: { maxReplicas: 1 } }]) {
+    test(`${Object.keys(need)}: an update brings the volumes back → it leaves the other its node`, () => {
+      const running = [makeTask('old', { ...old, volumes: [], nodeId: 'b' })];
+      const pending = [makeTask('new', { volumes, slot: 2, ...need })];
+      const nodes = [home, free, makeNode('c')];
+      assert.deepEqual(plan(pending, nodes, { 1: 'a' }, running), { new: 'c' });
+      assert.deepEqual(plan(pending, nodes, {}, running), { new: 'a' });
+    });
+  }
+});

@@ -22,32 +22,38 @@ import { unmetConstraint } from '../filters/constraint.ts';
 import { isActive, type NodeInfo } from '../node-info.ts';
 import { Pipeline } from '../pipeline.ts';
 import type { Homes } from './homes.ts';
+import { standInsBeside } from './kept-room.ts';
 import { homeOf, hostnameOf, type NodeLookup, volumesOf } from './places.ts';
 import { type Found, type Seeker, VolumeFinder, type VolumeFinderInput } from './volume-finder.ts';
 import { volumeOn } from './volume-index.ts';
 
-export interface VolumePlan {
-  readonly decisions: readonly Decision[];
-  /** The tasks that may run on any node. */
-  readonly left: readonly Task[];
-}
-
-export function planByVolumes(tasks: readonly Task[], input: VolumeFinderInput): VolumePlan {
+/** `planFree` places the tasks that may run on any node. */
+export function planByVolumes(
+  tasks: readonly Task[],
+  input: VolumeFinderInput,
+  planFree: (tasks: readonly Task[]) => Decision[],
+): Decision[] {
   const decisions: Decision[] = [];
   const seekers: Seeker[] = [];
-  const left: Task[] = [];
   for (const task of tasks) {
     const outcome = waitForOperation(task, input.homes) ?? returnHome(task, input);
     if ('kind' in outcome) decisions.push(outcome);
     else seekers.push(outcome);
   }
+  const [first] = seekers;
+  if (first === undefined) return decisions;
+  const standIns = standInsBeside(first.task, tasks, decisions, input.nodes);
+  for (const standIn of standIns) returnHome(standIn, input);
   const finder = new VolumeFinder(input);
+  const free: Task[] = [];
   for (const seeker of seekers) {
     const found = finder.find(seeker);
-    if (found === undefined) left.push(seeker.task);
+    if (found === undefined) free.push(seeker.task);
     else decisions.push(join(seeker.task, found, input));
   }
-  return { decisions, left };
+  const all = [...decisions, ...planFree(free)];
+  for (const { id } of standIns) input.nodes.deleteTask(id);
+  return all;
 }
 
 /** Holds a task whose volumes must rest, even if it may leave them otherwise. */
