@@ -57,14 +57,16 @@ export function serviceWarnings(spec: ServiceSpec): string[] {
 }
 
 /** The lock file of a database does not keep a second server out of another container. */
-function overlapWarnings(spec: ServiceSpec): string[] {
+export function overlapWarnings(spec: ServiceSpec): string[] {
   const mount = spec.task?.container?.mounts.find(isSharedForWriting);
-  const isStartFirst = (config: UpdateConfig | undefined): boolean =>
-    orderOf(spec, config) === UpdateConfigUpdateOrder.START_FIRST;
-  if (mount === undefined || ![spec.update, spec.rollback].some(isStartFirst)) return [];
+  const kinds = (['update', 'rollback'] as const).filter(
+    (kind) => orderOf(spec, spec[kind]) === UpdateConfigUpdateOrder.START_FIRST,
+  );
+  if (mount === undefined || kinds.length === 0) return [];
   return [
-    `with start-first, the old and the new task write to ${mount.source} at the same time, which ` +
-      'destroys a database: use stop-first unless the program can share its files',
+    `with the ${kinds.join(' and ')} order start-first, the old and the new task write to ` +
+      `${mount.source} at the same time, which destroys a database: use stop-first unless the ` +
+      'program can share its files',
   ];
 }
 

@@ -20,7 +20,7 @@ import { lostProtectionWarnings } from '#proto/model/edge/named-routes';
 import { openProblems } from '#proto/model/problems';
 import { withPlainSettings } from '#proto/model/settings/spelling';
 import { serviceModeOf } from '#proto/model/spec-defaults';
-import { serviceWarnings } from '#proto/model/validate/warnings';
+import { overlapWarnings, serviceWarnings } from '#proto/model/validate/warnings';
 import { droppedKeptWarnings } from '#proto/model/volumes/kept';
 import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
 import { followWarnings } from '../../convert/follow.ts';
@@ -181,7 +181,8 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   });
   const { service } = await control.updateService(query, callOptions(request));
   if (routed === undefined) {
-    return json({ Warnings: warningsJson(lostProtectionWarnings(next, current.spec)) });
+    const lost = lostProtectionWarnings(next, current.spec);
+    return json({ Warnings: warningsJson([...lost, ...(next ? overlapWarnings(next) : [])]) });
   }
   const warnings = await warningsOf(deps, request, sent, service, current);
   return json({ Warnings: warningsJson([...routed.warnings, ...warnings]) });
