@@ -224,12 +224,13 @@ test('doctor: a small MTU → advice only with an IPv6 network, and never a comm
 
 test('doctor: the swarm hides networks of the machine → names the block and the overlay', () => {
   const overlays = [{ name: 'web', subnets: ['10.0.1.0/24'] }];
+  const routed = ['169.254.200.2', '10.240.0.0/22', '10.240.2.0/23'];
   const found = (...own: string[]): string =>
-    check({ addresses: { own, routed: ['169.254.200.2', '10.240.0.0/22'] } }, { overlays }).join();
+    check({ addresses: { own, routed } }, { overlays }).join();
   assert.equal(found('10.240.64.0/24', '10.0.2.0/24'), '');
   assert.match(
     found('10.240.2.0/24'),
-    /^problem this machine uses 10.240.2.0\/24, .*gateway block/,
+    /^problem this machine uses 10.240.2.0\/24, which overlaps 10.240.2.0\/23, the gateway block/,
   );
   assert.match(found('10.0.0.0/16'), /^advice this machine uses 10.0.0.0\/16, .* of network web/);
   assert.doesNotMatch(found('10.0.0.0/8'), /problem/);

@@ -33,8 +33,9 @@ export interface Clash {
 const texts: Readonly<Record<Claim['kind'], (owner: string) => readonly [string, string]>> = {
   block: (node) => [
     `the gateway block of ${node}: nodes and containers do not reach machines there`,
-    `Take those addresses or that route off the machine. Otherwise give ${node} another block: as a ` +
-      'worker, let it leave the swarm, remove it with "shoal node rm", and join it again',
+    `Take those addresses or that route off the machine. Otherwise give ${node} another block: ` +
+      'demote it if it is a manager, let it leave the swarm, remove it with "shoal node rm", and ' +
+      'join it again',
   ],
   'whole-range': (node) => [
     `the gateway range: ${node} routes all of it, and does not reach machines there`,
@@ -51,7 +52,8 @@ const texts: Readonly<Record<Claim['kind'], (owner: string) => readonly [string,
   ],
   overlay: (network) => [
     `the subnet of network ${network}: its tasks do not reach machines there`,
-    'Create that network again with a --subnet that the machines do not use',
+    'Create that network again with a --subnet that the machines do not use. In a stack file, ' +
+      'rename the network and set its subnet under ipam.config',
   ],
 };
 

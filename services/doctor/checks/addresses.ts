@@ -1,14 +1,24 @@
 /** Compares the addresses of the swarm with the networks of this machine. Pure. */
+import { ipBlockCovers, requireIpv4Block } from '#lib/ip/ip-block';
 import { defaultGatewayRange, ipv4Blocks } from '#proto/model/mesh/gateway-range';
 import { type Claim, type Clash, clashesOf, clashKind } from '#proto/model/node/clashes';
 import type { Facts, Finding } from '../types.ts';
+
+const unknownNode = 'the node that "shoal status" names';
+
+/** One route can cover several blocks, and the route of the node's own block lies within it. */
+function isWider({ claim }: Clash, other: Clash): boolean {
+  if (claim.subnet === other.claim.subnet || claim.kind !== 'block' || other.claim.kind !== 'block')
+    return false;
+  return ipBlockCovers(requireIpv4Block(claim.subnet), requireIpv4Block(other.claim.subnet));
+}
 
 /** Leaves out what the leader lists, which covers all nodes and names the owners of blocks. */
 export function checkAddresses({ machine, info, overlays = [], listed }: Facts): Finding[] {
   if (machine.addresses === undefined) return [];
   const { own, routed } = machine.addresses;
   const claims: Claim[] = [
-    ...routed.map((subnet): Claim => ({ kind: 'block', subnet, owner: 'one of the nodes' })),
+    ...routed.map((subnet): Claim => ({ kind: 'block', subnet, owner: unknownNode })),
     ...overlays.flatMap(({ name: owner, subnets }) =>
       subnets.map((subnet): Claim => ({ kind: 'overlay', subnet, owner })),
     ),
@@ -18,7 +28,7 @@ export function checkAddresses({ machine, info, overlays = [], listed }: Facts):
   const isListed = ({ isSerious, cause }: Clash): boolean =>
     known.some(({ Severity, Cause }) => (isSerious ? Severity !== 'advice' : Cause === cause));
   return clashesOf(claims, ipv4Blocks(own), range)
-    .filter((clash) => !isListed(clash))
+    .filter((clash, _, all) => !isListed(clash) && !all.some((other) => isWider(clash, other)))
     .map(({ isSerious, cause, remedy }) => ({
       topic: 'Network',
       level: isSerious ? 'problem' : 'advice',
