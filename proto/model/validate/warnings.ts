@@ -11,7 +11,6 @@ import {
   RestartPolicyRestartCondition,
   type ServiceSpec,
   type TaskSpec,
-  type UpdateConfig,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
 import { constraintMistake, parseConstraint } from '../constraint.ts';
