@@ -46,8 +46,9 @@ async function assertBackupFails(reason: RegExp): Promise<void> {
   const { code, stderr } = await lab.shoal('m1', 'backup', 'run', 'db');
   assert.equal(code, 1);
   assert.match(stderr, reason);
+  // The backup of the swarm's state has events of its own, which may come later.
   assert.match(
-    (await events()).split('\n').findLast((line) => / backup /.test(line)) ?? '',
+    (await events()).split('\n').findLast((line) => / volume backup db /.test(line)) ?? '',
     reason,
   );
   assert.match((await status()).Volumes[0]?.Warning ?? '', reason);
