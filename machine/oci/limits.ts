@@ -217,6 +217,22 @@ export function renderRlimits(
   }));
 }
 
+/**
+ * Lowers the default limits of a stored spec to what the node allows now. A daemon that cannot raise
+ * limits may have lower ones than when it created the container. Errors: as `renderRlimits`.
+ */
+export function fitRlimits(
+  stored: readonly OciRlimit[],
+  ulimits: readonly Ulimit[],
+  info: Pick<HostCapabilities, 'ulimitCeilings'>,
+): readonly OciRlimit[] {
+  return stored.map((limit) => {
+    const ceiling = info.ulimitCeilings[limit.type.replace('RLIMIT_', '').toLowerCase()];
+    if (limit.hard <= (ceiling ?? Infinity)) return limit;
+    return renderRlimits(ulimits, info).find(({ type }) => type === limit.type) ?? limit;
+  });
+}
+
 /** Docker's defaults: containers can use ports below 1024 and ping without privileges. */
 const networkDefaults = {
   'net.ipv4.ip_unprivileged_port_start': '0',

@@ -23,11 +23,14 @@ const peers = [
   { pid: 0, request: plainRequest({ id: 'stopped' }) },
 ].map((peer) => ({ ...peer, id: peer.request.id, name: peer.request.id }));
 
-function resolve(changes: Partial<ContainerRequest>): Promise<OciSpec> {
+function resolve(
+  changes: Partial<ContainerRequest>,
+  ulimitCeilings = info.ulimitCeilings,
+): Promise<OciSpec> {
   const request = plainRequest(changes);
   assert.ok(needsRunSpec(request));
   return resolveRunSpec(renderSpec({ request, image, users, info, cgroupParent: '/' }), request, {
-    info: { ...info, controllers: new Set(['io']) },
+    info: { ...info, controllers: new Set(['io']), ulimitCeilings },
     cdiDirectories: [specs],
     sharedMemory: { create: async () => {}, pathOf: (id) => `/shm/${id}` },
     inspect: async (id) => peers.find((peer) => peer.id === id),
@@ -128,4 +131,15 @@ test('namespaces: the other container is private, stopped or gone → refused', 
   await assert.rejects(resolve({ namespaces: { ipc: 'container:closed' } }), /--ipc shareable/);
   await assert.rejects(resolve({ namespaces: { pid: 'container:stopped' } }), /start it first/);
   await assert.rejects(resolve({ namespaces: { pid: 'container:gone' } }), /was removed/);
+});
+
+test('ulimits: the node allows less than at the creation → lower defaults, or a refusal', async () => {
+  const namespaces = { ipc: 'shareable' } as const;
+  const { process } = await resolve({ namespaces }, { core: 0, nofile: 4_096 });
+  assert.deepEqual(process.rlimits, [
+    { type: 'RLIMIT_NOFILE', soft: 1_024, hard: 4_096 },
+    { type: 'RLIMIT_CORE', soft: 0, hard: 0 },
+  ]);
+  const ulimits = [{ name: 'core', soft: 5, hard: 5 }];
+  await assert.rejects(resolve({ namespaces, ulimits }, { core: 0 }), /core=5 is above/);
 });

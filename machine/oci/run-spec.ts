@@ -1,7 +1,7 @@
 /**
  * Completes the spec of a container with what holds for one run only: the numbers of devices, the
- * files of their drivers, the namespaces of other containers, the volumes from Docker, and the
- * variables from secrets.
+ * files of their drivers, the namespaces of other containers, the volumes from Docker, the
+ * variables from secrets, and the ulimits that the node allows.
  */
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { devicesBelow, mapDevices, requireDevice, unlessAbsent } from './device-
 import { applyEdits, type SpecEdits } from './edits.ts';
 import { nvidiaHookName, planGpus } from './gpus.ts';
 import type { HostCapabilities } from './host-capabilities.ts';
-import { hasIoController, renderResources } from './limits.ts';
+import { fitRlimits, hasIoController, renderResources } from './limits.ts';
 import { linkedVolumeMounts } from './linked-volumes.ts';
 import { shmBind } from './mounts.ts';
 import type { OciBlockIo, OciNamespace, OciResources, OciSpec, OciUser } from './oci.ts';
@@ -30,7 +30,7 @@ export interface RunSpecDeps {
   inspect(id: string): Promise<Peer | undefined>;
 }
 
-/** Most containers start from the spec of their creation. */
+/** Most containers first start from the spec of their creation. */
 export function needsRunSpec(request: ContainerRequest): boolean {
   const { devices, deviceRules, cdiDevices, gpus, resources, namespaces = {} } = request;
   return (
@@ -179,5 +179,7 @@ export async function resolveRunSpec(
     await shmEdits(request, deps),
     { mounts: await linkedVolumeMounts(request.mounts) },
   ];
-  return edits.reduce<OciSpec>(applyEdits, { ...base, linux });
+  const rlimits = fitRlimits(base.process.rlimits, request.ulimits, deps.info);
+  const process = { ...base.process, rlimits };
+  return edits.reduce<OciSpec>(applyEdits, { ...base, process, linux });
 }

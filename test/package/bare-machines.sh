@@ -57,8 +57,6 @@ bare_create() {
   chroot "$dir" /usr/sbin/useradd --create-home --shell /bin/bash ann
   chmod 700 "$dir/home/ann"
   echo 'ann ALL=(ALL:ALL) NOPASSWD: ALL' >"$dir/etc/sudoers.d/ann"
-  # sudo forbids core files. Root may allow them again, except in a container like some that run this.
-  echo 'Defaults rlimit_core=user' >"$dir/etc/sudoers.d/limits"
 }
 
 # bare_give NAME: ann gets all that has been put into her home.

@@ -127,7 +127,7 @@ export class Starter {
   /** A failure here leaves the state of the container as it is. */
   async #prepare({ request, exit }: ContainerRecord): Promise<void> {
     await this.#deps.forwarders.requireSocket(request.log);
-    if (!needsRunSpec(request)) return;
+    if (exit === undefined && !needsRunSpec(request)) return;
     // The end of the previous run releases its shared memory.
     if (exit !== undefined) await this.#exits.settled(request.id);
     await this.#deps.storeRunSpec(request);

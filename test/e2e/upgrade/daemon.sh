@@ -13,6 +13,8 @@ if [[ ! -e /run/data ]]; then
   mount -t tmpfs tmpfs /dev/shm
   cp "$("$(dirname "$0")/../../../infra/fetch.sh" busybox)" /run/busybox
 fi
+# As under sudo. The stored containers were created with a higher limit.
+ulimit -c 0
 # The program faketime would stay as the parent, and take the lab's signals.
 library=$(faketime -m -f +0 printenv LD_PRELOAD)
 # Only the daemon loads the library: containerd and runc must not inherit it.
