@@ -8,7 +8,6 @@ import type { ReadTx } from '#manager/store/types';
 import { originOf } from '#manager/takeover/origins';
 import {
   type Node,
-  type NodeCondition,
   NodeRole,
   NodeSpecAvailability,
   NodeStatusState,
@@ -17,10 +16,9 @@ import {
 import { lacks, obstacleFor } from '#proto/model/manager-abilities';
 import { gatewayClaims, nodeClashes } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
-import { conditionsOf, silentAmong, unreadyNodes } from '#proto/model/node/conditions';
-import { usedFeatures } from '#proto/model/node/features';
 import { rebootMarkOf } from '#proto/model/node/reboot';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
+import { judgeConditions } from './conditions.ts';
 import {
   ids,
   minuteMs,
@@ -46,11 +44,6 @@ const lostMs = 10_000;
 export const plannedRebootMs = 15 * minuteMs;
 /** For a machine that has said that it shuts down. */
 export const announcedStopMs = 5 * minuteMs;
-/**
- * A node reports every 20 s which others are silent, and one that has returned needs time for its
- * tunnels. Until then, a report may be about an outage that is over.
- */
-const silenceMs = minuteMs;
 /** A new manager needs time to receive a large state. */
 const promotionMs = 2 * minuteMs;
 /** A node renews its certificate after at most 80% of its life. */
@@ -117,22 +110,6 @@ function judgePresence(node: Node, isUnreachable: boolean): Symptom[] {
   if (loss !== undefined) return [symptom(id, ofNode(node), loss)];
   const isKnown = node.status?.state === NodeStatusState.READY || isRetired(node);
   return isKnown ? [] : [undecided(id)];
-}
-
-function judgeCondition(node: Node, condition: NodeCondition, unready: readonly Node[]): Symptom[] {
-  const { type, summary, message, refusesTasks } = condition;
-  if (type === 'reboot-required') return [];
-  // A node may have several conditions of its network, and a disk fills before it is full.
-  const aspect = type === 'network' ? summary : type.replace(/^disk-.*/, 'disk');
-  const id = `condition/${node.id}/${aspect}`;
-  const silent = silentAmong(unready, condition);
-  // Silence points to a firewall only while both nodes are up.
-  if (silent !== undefined && [node, ...silent].some(isDown)) return [];
-  if (node.status?.state !== NodeStatusState.READY || silent?.length) return [undecided(id)];
-  const hints = [hint('On that node, run', 'doctor')];
-  const severity = refusesTasks ? CRITICAL : WARNING;
-  const patienceMs = silent === undefined ? undefined : silenceMs;
-  return [symptom(id, ofNode(node), { kind: type, severity, cause: message, hints, patienceMs })];
 }
 
 const validities = new WeakMap<Uint8Array, Validity | undefined>();
@@ -215,14 +192,13 @@ export function judgeNodes(view: ReadTx, voters: readonly Voter[], nowMs: number
   const nodes = view.node.all().filter((node) => !isStillDockers(view, node));
   const unreachable = new Set(voters.flatMap((one) => (one.reachable ? [] : one.nodeId)));
   const presence = nodes.flatMap((node) => judgePresence(node, unreachable.has(node.id)));
-  const unready = unreadyNodes(nodes);
-  const isUsed = usedFeatures(view);
-  const others = nodes
-    .filter((node) => !isRetired(node))
-    .flatMap((node) => [
-      ...conditionsOf(node, isUsed).flatMap((one) => judgeCondition(node, one, unready)),
-      ...judgeCertificate(node, nowMs),
-      ...judgePromotion(view, node, voters),
-    ]);
-  return [...presence, ...judgeMajority(voters), ...others, ...judgeClashes(view)];
+  const present = nodes.filter((node) => !isRetired(node));
+  return [
+    ...presence,
+    ...judgeMajority(voters),
+    ...judgeConditions(view, nodes, present),
+    ...present.flatMap((node) => judgeCertificate(node, nowMs)),
+    ...present.flatMap((node) => judgePromotion(view, node, voters)),
+    ...judgeClashes(view),
+  ];
 }
