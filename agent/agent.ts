@@ -378,6 +378,7 @@ export class Agent {
         this.#parts?.reporter.disconnected();
         this.#tables.sessionChanged();
       },
+      onDismissed: () => this.edge.dismiss(),
       onNode: (node) => this.#applyNode(node),
       onRootCa: this.#deps.onRootCa,
       onSignatureRules: (rules) => void this.#deps.machine.imageGate.setRules(rules),

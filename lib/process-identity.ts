@@ -18,13 +18,34 @@ export interface ProcessIdentity {
 }
 
 /**
- * Parses /proc/<pid>/stat; returns 0 for a process that has ended. The program's name is in
+ * The fields of /proc/<pid>/stat from the third, the state. The program's name before it is in
  * parentheses and may contain any character, even parentheses.
  */
+function fieldsOf(stat: string): string[] {
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+}
+
+/** Parses /proc/<pid>/stat; returns 0 for a process that has ended. */
 export function parseStartTicks(stat: string): number {
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  // `fields` starts with field 3, the state. A zombie has ended.
+  const fields = fieldsOf(stat);
+  // A zombie has ended.
   return fields[0] === 'Z' || fields[0] === 'X' ? 0 : Number(fields[19] ?? 0);
+}
+
+export interface ProcessActivity {
+  /** The processor time of all its threads. */
+  readonly cpuTicks: number;
+  /** Whether its main thread runs, or waits for a processor or a disk. */
+  readonly isBusy: boolean;
+}
+
+/** Returns undefined if the process has ended. */
+export function activityOf(pid: number): ProcessActivity | undefined {
+  const stat = readKernelFile(`/proc/${pid}/stat`);
+  if (parseStartTicks(stat) === 0) return undefined;
+  const fields = fieldsOf(stat);
+  const isBusy = fields[0] === 'R' || fields[0] === 'D';
+  return { cpuTicks: Number(fields[11]) + Number(fields[12]), isBusy };
 }
 
 /** Cached, as it cannot change while this process runs. */

@@ -11,7 +11,7 @@ import type { NetworkReport, TableSource } from '#machine/network/table-source';
 import type { EdgeReport, EdgeUpdate } from '#proto/gen/shoal';
 import type { EdgeSupport } from '#proto/gen/swarm';
 import { routeProblemsMax } from '#proto/model/edge/report-limits';
-import type { EdgeKeys } from './keys.ts';
+import { type EdgeKeys, noKeys } from './keys.ts';
 import { LeaderCall } from './leader-call.ts';
 import { hasRoutes } from './plan.ts';
 import { ProxyLoop } from './proxy-loop.ts';
@@ -98,6 +98,12 @@ export class NodeEdge implements EdgeFigures {
   /** Call when the session began, ended or moved: a former leader must change nothing any more. */
   sessionChanged(): void {
     this.#endCall(new ShoalError('unavailable', 'the session with the leader has changed'));
+  }
+
+  /** Ends the proxy and deletes the keys. That lasts, also over a reboot, until a leader calls. */
+  dismiss(): void {
+    this.sessionChanged();
+    this.#setKeys(noKeys);
   }
 
   /** Call when the node has a new private key. */

@@ -24,9 +24,16 @@ export interface EdgePlan {
   readonly problems: ReadonlyMap<string, string>;
   /** The tasks that are about to stop, and wait for their requests. */
   readonly draining: readonly string[];
+  /** Tasks are ready, but each of them lacks a path or is on a silent node. */
+  readonly seemsCutOff: boolean;
 }
 
-export const noPlan: EdgePlan = { routes: [], problems: new Map(), draining: [] };
+export const noPlan: EdgePlan = {
+  routes: [],
+  problems: new Map(),
+  draining: [],
+  seemsCutOff: false,
+};
 
 const { ENDPOINT_READY, ENDPOINT_STANDBY, ENDPOINT_DRAINING } = EndpointState;
 
@@ -78,7 +85,15 @@ export function planEdge(
     }
   }
   const draining = routed.filter(({ state }) => state === ENDPOINT_DRAINING);
-  return { routes: [...routes.values()], problems, draining: draining.map(({ taskId }) => taskId) };
+  const ready = routed.filter(({ state }) => state === ENDPOINT_READY);
+  const isInReach = (endpoint: TableEndpoint): boolean =>
+    !paths.silentNodes.has(endpoint.nodeId) && 'address' in paths.pathTo(endpoint);
+  return {
+    routes: [...routes.values()],
+    problems,
+    draining: draining.map(({ taskId }) => taskId),
+    seemsCutOff: ready.length > 0 && !ready.some(isInReach),
+  };
 }
 
 interface Target extends Pick<EdgeBackend, 'address' | 'source' | 'port'> {

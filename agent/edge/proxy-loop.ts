@@ -15,6 +15,7 @@ import { deepEqual } from '#proto/model/equal';
 import { BackendWatch } from './backend-watch.ts';
 import type { EdgeKeys } from './keys.ts';
 import { type EdgePlan, hasRoutes, noPlan, planEdge, withoutUncertified } from './plan.ts';
+import { ReachWatch } from './reach-watch.ts';
 import type { Outcome } from './status.ts';
 import { keptMs, NodeTraffic } from './traffic.ts';
 
@@ -53,6 +54,7 @@ export class ProxyLoop {
   readonly #deps: ProxyLoopDeps;
   readonly #loop: ReconcileLoop;
   readonly #watch: BackendWatch;
+  readonly #reach: ReachWatch;
   /** True until the first look, because the proxy of an earlier daemon may run. */
   #mayRun = true;
   /** Whether the proxy has ended and removed its files. */
@@ -72,6 +74,7 @@ export class ProxyLoop {
     this.#deps = deps;
     const { clock, log, networks, proxy } = deps;
     this.#watch = new BackendWatch({ clock, proxy, onChange: () => this.changed() });
+    this.#reach = new ReachWatch({ clock, proxy, onChange: () => this.changed() });
     const subscribe = (): (() => void) => {
       const ends = [networks.onChange(() => this.changed()), proxy.onExit(() => this.#exited())];
       return () => {
@@ -160,6 +163,7 @@ export class ProxyLoop {
       return;
     }
     this.#watch.follow(plan.routes);
+    this.#reach.follow(plan);
     const isWanted = keys !== undefined && (plan.routes.length > 0 || keys.challenges.size > 0);
     const change = isWanted ? this.#serve(plan, keys, isDue) : this.#clear();
     const outcome = await change.catch((error: unknown) => this.#failed(plan, error));
@@ -187,7 +191,8 @@ export class ProxyLoop {
     this.#isCleared = false;
     this.#applyAtMs = clock.monotonic() + repairPeriodMs;
     const { isServing: _, ...rest } = keys;
-    const desired = { ...rest, routes: plan.routes };
+    const isLeaving = keys.isLeaving || this.#reach.isCutOff;
+    const desired = { ...rest, isLeaving, routes: plan.routes };
     return { plan, failure: undefined, omissions: await proxy.apply(desired) };
   }
 
@@ -257,6 +262,7 @@ export class ProxyLoop {
       return [];
     });
     this.#watch.look(taken);
+    void this.#reach.look();
     const entries = this.traffic.count(taken);
     if (entries.length > 0) this.#deps.onTraffic(entries);
   }

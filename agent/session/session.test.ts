@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
+import { foreignRoot } from '#lib/rpc/caller';
 import { protocolRefusal } from '#lib/rpc/protocol';
 import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
@@ -149,6 +150,16 @@ test('session: a manager refuses the node → remembered until the node is regis
     last().register();
     await settle();
     assert.equal(session.wasRefused, false);
+  }));
+
+test('session: refused → dismissed by a manager of the swarm, but not by one with another root', () =>
+  withSession(['m1'], async ({ clock, last, heard }) => {
+    last().sessions[0]?.fail(new ShoalError('unauthenticated', 'no', { details: foreignRoot }));
+    await clock.advanceAsync(3_100);
+    assert.equal(heard.includes('dismissed'), false);
+    last().sessions[0]?.fail(new ShoalError('permission_denied', 'no'));
+    await settle();
+    assert.equal(heard.includes('dismissed'), true);
   }));
 
 test('session: the versions do not understand each other → reported, and the node keeps its tasks', () =>

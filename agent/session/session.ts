@@ -326,9 +326,10 @@ export class Session {
   }
 
   #afterFailure(address: string, error: unknown, wasRegistered: boolean): void {
-    const isRefused =
-      isShoalError(error, 'permission_denied') ||
-      (isShoalError(error) && error.details.root === foreignRoot.root);
+    const isDenied = isShoalError(error, 'permission_denied');
+    // Another root dismisses no node: any machine that gets a manager's address can show one.
+    if (isDenied || isCloneRefusal(error)) this.#deps.listener.onDismissed?.();
+    const isRefused = isDenied || (isShoalError(error) && error.details.root === foreignRoot.root);
     if (isRefused || isSuspectRefusal(error)) this.#wasRefused = true;
     if (isCloneRefusal(error)) this.#deps.clone?.set(error.message);
     const isIncompatible = isProtocolRefusal(error);

@@ -31,6 +31,8 @@ export interface SessionListener {
   /** The node is registered with the leader, so task statuses can be sent. */
   onConnected(): void;
   onDisconnected(reason: string): void;
+  /** A manager of this swarm has said that the node was removed, or that the machine is a clone. */
+  onDismissed?(): void;
   /** This node as the cluster sees it. */
   onNode(node: Node): void;
   onRootCa(certificate: Uint8Array): void;

@@ -11,6 +11,7 @@ import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import { keepHeapTight } from '#lib/memory/collector';
 import { runCommand } from '#lib/process/command';
+import { activityOf } from '#lib/process-identity';
 import type { Random } from '#lib/random';
 import { isFallback } from '#proto/model/edge/fallback';
 import { type Accepted, accept } from './accept.ts';
@@ -27,6 +28,7 @@ import {
   settingsDigest,
 } from './config.ts';
 import { ProxyFiles, type Served } from './files.ts';
+import { HangWatch } from './hang-watch.ts';
 import { freshLayout, isNearlyFull, type Layout, nextLayout, serversOf } from './layout.ts';
 import { Master } from './master.ts';
 import { probeTask } from './probe.ts';
@@ -72,6 +74,7 @@ export class Haproxy implements EdgeProxy {
   readonly #master: Master;
   readonly #workers: Workers;
   readonly #accessLog: AccessReader;
+  readonly #hangs: HangWatch;
   readonly #turns = new Limiter(1);
   readonly #exitListeners = new Set<() => void>();
   #files: ProxyFiles;
@@ -91,6 +94,7 @@ export class Haproxy implements EdgeProxy {
     this.#master = new Master(options.directory, deps.clock);
     this.#workers = new Workers(this.#master);
     this.#accessLog = new AccessReader(options.directory, this.#master, deps);
+    this.#hangs = new HangWatch({ ...deps, master: this.#master, activityOf });
     this.#files = new ProxyFiles(options.directory);
   }
 
@@ -167,6 +171,7 @@ export class Haproxy implements EdgeProxy {
     this.#exitListeners.clear();
     return this.#turns.run(() => {
       this.#stopWatching();
+      this.#hangs.stop();
       return this.#accessLog.close();
     });
   }
@@ -188,6 +193,7 @@ export class Haproxy implements EdgeProxy {
 
   async #adopt(): Promise<void> {
     this.#startWatching();
+    this.#hangs.start();
     const served = await this.#files.readServed();
     if (served === undefined || served.worker !== (await this.#master.currentWorker())) return;
     this.#workers.learn(served.worker, served.layout);
@@ -282,6 +288,7 @@ export class Haproxy implements EdgeProxy {
     const { clock, random, log } = this.#deps;
     const { certificates } = this.#files;
     await this.#files.write(new Map([[defaultCertificate, throwAwayBundle(clock.now(), random)]]));
+    this.#hangs.start();
     for (;;) {
       const layout = freshLayout({ ...accepted, certificates: certificates.digests() });
       await this.#files.write(renderFiles(settings, layout));
@@ -313,6 +320,7 @@ export class Haproxy implements EdgeProxy {
     if (isRunning) await this.#countBeforeEnd();
     await this.#accessLog.close();
     await this.#master.stop();
+    this.#hangs.stop();
     this.#files = new ProxyFiles(this.#options.directory);
     await rm(this.#options.directory, { recursive: true, force: true });
     if (isRunning) this.#deps.log.info('stopped HAProxy');

@@ -10,7 +10,8 @@ import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import { poll } from '#lib/poll';
 import { DetachedProgram, startDetached } from '#lib/process/detached';
 import { programAt } from '#lib/process/programs';
-import { hasOutdatedLibrary, identify, isProgramReplaced } from '#lib/process-identity';
+import { signalProcess } from '#lib/process/start';
+import { activityOf, hasOutdatedLibrary, identify, isProgramReplaced } from '#lib/process-identity';
 import { configFile, workerSocket } from './config.ts';
 import { ask } from './socket.ts';
 
@@ -47,6 +48,7 @@ export class Master {
   readonly #directory: string;
   readonly #clock: Clock;
   readonly #process: DetachedProgram;
+  #silentWorkers: readonly number[] = [];
 
   constructor(directory: string, clock: Clock) {
     this.#directory = directory;
@@ -68,6 +70,7 @@ export class Master {
 
   /** Resolves to the worker's PID, or to undefined if HAProxy has refused to start. */
   async start(program: string): Promise<number | undefined> {
+    this.#silentWorkers = [];
     await this.clearLog();
     const log = await open(this.#path(logFile), 'a', 0o600);
     const args = ['-W', '-C', this.#directory, '-f', configFile];
@@ -85,6 +88,10 @@ export class Master {
 
   /** Resolves to the new worker's PID. After a refusal it is undefined, and the old one serves. */
   async reload(): Promise<number | undefined> {
+    // The reload would fail, and cut off the questions by which a hang is found.
+    if ((await this.silentProcesses()).length > 0) {
+      throw new ShoalError('unavailable', 'HAProxy does not answer, and is replaced if that lasts');
+    }
     const before = await this.processes();
     await this.clearLog();
     // Before 2.7, the master drops the connection instead of answering.
@@ -104,6 +111,29 @@ export class Master {
 
   async stop(): Promise<void> {
     await this.#process.stop();
+  }
+
+  /** The PIDs of the workers that do not answer, or that of the master if it does not list them. */
+  async silentProcesses(): Promise<readonly number[]> {
+    const master = (await this.isRunning()) ? this.#process.pid : undefined;
+    if (master === undefined) return [];
+    const listed = await this.processes().catch(() => undefined);
+    if (listed === undefined) {
+      // Questions to a silent worker use up the master's ten connections, until that worker ends.
+      this.#silentWorkers = this.#silentWorkers.filter((pid) => activityOf(pid) !== undefined);
+      return this.#silentWorkers.length > 0 ? this.#silentWorkers : [master];
+    }
+    // For a worker that has just ended, the answer is empty or a refusal.
+    const answers = await Promise.all(
+      listed.workers.map((pid) => this.askWorker('show info', pid).catch(() => undefined)),
+    );
+    this.#silentWorkers = listed.workers.filter((_, at) => answers[at] === undefined);
+    return this.#silentWorkers;
+  }
+
+  /** The master and the current worker take all others with them. An old worker ends alone. */
+  kill(pid: number): void {
+    signalProcess(pid === this.#process.pid ? -pid : pid, 'SIGKILL');
   }
 
   /** Whether a worker ends soon. It closes its sockets a moment before its process ends. */

@@ -162,9 +162,10 @@ function ownAnswers(): string[] {
   const proof = `path,bytes(${challengePath.length}),map(challenges.map)`;
   const isChallenge = `{ path_beg ${challengePath} } { ${proof} -m found }`;
   const tooLarge = answer(431, `The headers of the request exceed ${headersKiBMax} KiB.`);
+  const unfit = answer(503, 'This node is going out of service or reaches no task.');
   return [
     `${tooLarge} if { req.hdrs,length gt ${headersKiBMax * 1024} }`,
-    `${answer(503, 'This node is going out of service.')} if { path ${healthPath} } ${isLeaving}`,
+    `${unfit} if { path ${healthPath} } ${isLeaving}`,
     `${answer(200, 'ok')} if { path ${healthPath} }`,
     `return status 200 content-type text/plain lf-string "%[${proof}]" if ${isChallenge}`,
   ];

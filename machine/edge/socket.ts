@@ -4,7 +4,7 @@ import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 
 /** A worker answers within milliseconds, unless the machine is overloaded. */
-const answerWaitMsMax = 10_000;
+export const answerWaitMsMax = 10_000;
 
 /** Resolves to the whole answer. Throws `unavailable` if there is none. */
 export function ask(

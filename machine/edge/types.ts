@@ -94,7 +94,7 @@ export interface EdgeProxy {
   takeTraffic(): Promise<readonly BackendTraffic[]>;
   /** Sends the task a request without effect. It counts in no traffic. Never rejects. */
   probe(target: ProbeTarget): Promise<ProbeResult>;
-  /** Calls `listener` when the proxy has ended by itself. Returns a function that removes it. */
+  /** Calls `listener` when the proxy has crashed or hung. Returns a function that removes it. */
   onExit(listener: () => void): () => void;
   /** Lets go of the proxy, which keeps serving. */
   close(): Promise<void>;

@@ -99,6 +99,45 @@ test('edge: a reboot without managers → the node serves with its saved keys', 
   assert.equal(world.proxy.served?.certificates.get(host)?.key, 'the key');
 });
 
+test('edge: the node is removed → its proxy ends and its keys go, also after a reboot', async (t) => {
+  const world = await servingWorld(t);
+  world.isConnected = false;
+  world.node.dismiss();
+  await world.clock.advanceAsync(1_000);
+  assert.equal(await world.proxy.isRunning(), false);
+  const saved = (await world.memory.mount().read(keysPath)) ?? Buffer.alloc(0);
+  assert.ok(!Buffer.from(saved.map((byte) => byte ^ 0xff)).includes('the key'));
+  await world.node.stop();
+  await world.startNode();
+  assert.equal(await world.proxy.isRunning(), false);
+});
+
+test('edge: no ready task is in reach → only then does the health check fail', async (t) => {
+  const world = await servingWorld(t);
+  const failsAfter = async (ms: number): Promise<boolean | undefined> => {
+    await world.clock.advanceAsync(ms);
+    return world.proxy.served?.isLeaving;
+  };
+  const far = { ...ready, nodeId: 'far' };
+  world.isConnected = false;
+  world.node.sessionChanged();
+  world.proxy.probeResults.set(80, 'unreachable');
+  await world.setTasks([far]);
+  assert.equal(await failsAfter(30_000), false, 'no leader, and the task refuses connections');
+  world.silentNodes.add('far');
+  await world.setTasks([far, { ...ready, taskId: 't2', nodeId: 'near' }]);
+  assert.equal(await failsAfter(30_000), false, 'one task is in reach');
+  await world.setTasks([far]);
+  assert.equal(await failsAfter(10_000), false, 'the leader may yet withdraw the task');
+  assert.equal(await failsAfter(10_000), true);
+  world.proxy.probeResults.clear();
+  assert.equal(await failsAfter(3_000), false, 'only the probes of the tunnel are lost');
+  world.proxy.probeResults.set(80, 'unreachable');
+  assert.equal(await failsAfter(20_000), true);
+  await world.setTasks([]);
+  assert.equal(await failsAfter(30_000), false, 'the application is down for all nodes');
+});
+
 test('edge: a restart with damaged keys → the proxy keeps its state until the leader calls', async (t) => {
   const world = await servingWorld(t);
   const { served } = world.proxy;

@@ -50,6 +50,7 @@ export async function withSession(
       startingTasks: () => ['t1'],
       listener: {
         onConnected: () => heard.push('connected'),
+        onDismissed: () => heard.push('dismissed'),
         onDisconnected: () => heard.push('disconnected'),
         onNode: (node) => heard.push(`node ${node.id}`),
         onRootCa: () => heard.push('root'),

@@ -48,6 +48,7 @@ export class EdgeWorld {
   isConnected = true;
   calls = 0;
   readonly takenPorts: string[] = [];
+  readonly silentNodes = new Set<string>();
   table: NetworkTable | undefined;
   node!: NodeEdge;
   readonly #listeners = new Set<() => void>();
@@ -109,7 +110,7 @@ export class EdgeWorld {
     await this.node.load();
     this.node.start({
       onChange,
-      silentNodes: new Set(),
+      silentNodes: this.silentNodes,
       takenPorts: this.takenPorts,
       pathTo: () => ({ address: '172.18.0.2', source: '' }),
       get table(): NetworkTable | undefined {
