@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseNftRuleset } from '#machine/network/firewall/parse-nft';
 import type { RouteJson } from '#services/api-types/edge';
+import { checkPeers } from './checks/connections.ts';
+import { checkProblems } from './checks/problems.ts';
 import { checkRoutes } from './checks/routes.ts';
 import { healthyMachine, idleInfo } from './testing/machine.ts';
 import { ufwRules } from './testing/rulesets.ts';
-import type { Finding, Machine } from './types.ts';
+import type { Facts, Finding, Listed, Machine } from './types.ts';
 
 const route = { Host: 'a.test', Path: '' } as RouteJson;
 
@@ -46,4 +48,38 @@ test('doctor: a worker serves routes behind a firewall → the commands that ope
 test('doctor: HAProxy without filters → says that requests may run twice', () => {
   const [finding] = check({ edge: { ...healthyMachine.edge, lacksFilters: true } }, []);
   assert.match(finding?.message ?? '', /clients may repeat a request.*install HAProxy 2.6/);
+});
+
+test('doctor: HAProxy runs and does not answer → a problem', () => {
+  const findings = check({ edge: { ...healthyMachine.edge, isRunning: true, silentPids: [7] } });
+  assert.equal(levelsOf(findings), 'problem');
+  assert.match(findings[0]?.message ?? '', /^HAProxy \(process 7\) does not answer/);
+});
+
+test('doctor: the leader advises doctor → repeated only for other nodes', () => {
+  const listed = ['n1', 'n2'].map(
+    (NodeID) => ({ NodeID, Object: { Type: 'node' }, Command: 'shoal doctor' }) as Listed,
+  );
+  const facts: Partial<Facts> = {
+    listed,
+    info: { ...idleInfo, Swarm: { ...idleInfo.Swarm, NodeID: 'n1' } },
+  };
+  assert.deepEqual(
+    checkProblems(facts as Facts).map(({ fix }) => fix),
+    ['journalctl -u shoald', 'shoal doctor'],
+  );
+});
+
+test('doctor: a manager does not reach its own address → doctor is advised only for others', () => {
+  const Swarm = {
+    ...idleInfo.Swarm,
+    NodeID: 'n1',
+    RemoteManagers: [{ NodeID: 'n1', Addr: 'a:1' }],
+  };
+  const peers = ['a:1', 'b:1'].map((address) => ({ address, problem: 'timed out' }));
+  const findings = checkPeers({ machine: healthyMachine, info: { ...idleInfo, Swarm }, peers });
+  assert.deepEqual(
+    findings.map(({ message }) => message.includes('doctor')),
+    [false, true],
+  );
 });

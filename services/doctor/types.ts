@@ -80,6 +80,8 @@ export interface Edge {
   readonly lacksFilters?: boolean;
   /** Whether the HAProxy of shoald runs. */
   readonly isRunning: boolean;
+  /** Those of its processes that do not answer. */
+  readonly silentPids?: readonly number[];
   /** The ports of routes on which something else listens. */
   readonly takenPorts: readonly { readonly port: number; readonly owner: string }[];
 }

@@ -28,7 +28,12 @@ export function checkNames({ machine, info, registries }: Facts): Finding[] {
   return findings;
 }
 
-export function checkPeers({ peers }: EntranceFacts): Finding[] {
+export function checkPeers({ peers, info }: EntranceFacts): Finding[] {
+  const own = info?.Swarm.RemoteManagers?.find(({ NodeID }) => NodeID === info.Swarm.NodeID);
+  const adviceFor = (address: string): string =>
+    address === own?.Addr
+      ? 'it is this node, so check that the machine still has that address'
+      : 'run "shoal doctor" there';
   return peers.flatMap(({ address, problem }) =>
     problem === undefined
       ? []
@@ -36,7 +41,7 @@ export function checkPeers({ peers }: EntranceFacts): Finding[] {
           {
             topic: 'Network',
             level: 'problem',
-            message: `the manager ${address} cannot be reached: ${problem}; run "shoal doctor" there`,
+            message: `the manager ${address} cannot be reached: ${problem}; ${adviceFor(address)}`,
           },
         ],
   );

@@ -27,12 +27,21 @@ function findingOf({ Kind, Severity, Object: { Type }, text, Remedy, Command }: 
   };
 }
 
-export function checkProblems({ listed = [] }: Facts): Finding[] {
+/** The user has already followed the advice to run doctor on this node. */
+function seenFrom(nodeId: string | undefined, problem: Listed): Listed {
+  const isFollowed = problem.Command === 'shoal doctor' && problem.NodeID === nodeId;
+  if (!isFollowed) return problem;
+  const Remedy = "If no other finding explains this, read the daemon's log";
+  return { ...problem, Remedy, Command: 'journalctl -u shoald' };
+}
+
+export function checkProblems({ listed = [], info }: Facts): Finding[] {
   if (typeof listed === 'string') {
     const message = `the problems of the swarm are unknown: ${listed}`;
     return [{ topic: 'Swarm', level: 'advice', message }];
   }
-  const groups = groupBy(listed.map(findingOf), ({ topic, level }) => `${topic} ${level}`);
+  const all = listed.map((problem) => findingOf(seenFrom(info?.Swarm.NodeID, problem)));
+  const groups = groupBy(all, ({ topic, level }) => `${topic} ${level}`);
   return [...groups.values()].flatMap((findings) => {
     const next = findings[findingsMax];
     if (next === undefined) return findings;

@@ -17,7 +17,7 @@ function dutyOf({ machine, info, routes }: Facts): 'serving' | 'unneeded' | 'pos
 export function checkRoutes(facts: Facts): Finding[] {
   const duty = dutyOf(facts);
   if (duty === 'unneeded') return [];
-  const { hasHaproxy, lacksFilters, takenPorts } = facts.machine.edge;
+  const { hasHaproxy, lacksFilters, silentPids = [], takenPorts } = facts.machine.edge;
   const isRequired = duty === 'serving';
   const level = isRequired ? 'problem' : 'advice';
   const use = isRequired ? 'this node does not serve routes' : 'this node could not serve routes';
@@ -26,6 +26,15 @@ export function checkRoutes(facts: Facts): Finding[] {
   return [
     ...(hasHaproxy ? [] : [{ topic, level, ...missing } as const]),
     ...(lacksFilters ? [{ topic, level: 'advice', message: noFilterWarning } as const] : []),
+    ...silentPids.map(
+      (pid): Finding => ({
+        topic,
+        level,
+        message:
+          `HAProxy (process ${pid}) does not answer: a running shoald replaces it within a ` +
+          'minute, or after five if it is busy',
+      }),
+    ),
     ...takenPorts.map(
       ({ port, owner }): Finding => ({
         topic,

@@ -2,9 +2,10 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Clock } from '#lib/clock';
 import { unlessMissing } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
-import { masterSocket } from '#machine/edge/master';
+import { Master, masterSocket } from '#machine/edge/master';
 import { Program, programPaths } from '#machine/edge/program';
 import { portOwner } from '#machine/edge/taken-ports';
 import { edgePorts } from '../ports.ts';
@@ -15,7 +16,7 @@ function whileAlive<T>(reading: Promise<T>): Promise<T | undefined> {
 }
 
 /** Tells the daemon's HAProxy from that of the distribution, and from one in a container. */
-async function isProxyRunning(): Promise<boolean> {
+async function runningProxyDirectory(): Promise<string | undefined> {
   const network = await readlink('/proc/self/ns/net');
   for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
     const line = (await whileAlive(readFile(`/proc/${pid}/cmdline`, 'utf8'))) ?? '';
@@ -23,13 +24,15 @@ async function isProxyRunning(): Promise<boolean> {
     const directory = args.includes('-C') ? args[args.indexOf('-C') + 1] : undefined;
     if (!program.endsWith('haproxy') || directory === undefined) continue;
     if ((await whileAlive(readlink(`/proc/${pid}/ns/net`))) !== network) continue;
-    if (existsSync(join(directory, masterSocket))) return true;
+    if (existsSync(join(directory, masterSocket))) return directory;
   }
-  return false;
+  return undefined;
 }
 
-export async function readEdge(run: RunCommand): Promise<Edge> {
-  const isRunning = await isProxyRunning();
+export async function readEdge(run: RunCommand, clock: Clock): Promise<Edge> {
+  const directory = await runningProxyDirectory();
+  const isRunning = directory !== undefined;
+  const silentPids = isRunning ? await new Master(directory, clock).silentProcesses() : [];
   const takenPorts: Edge['takenPorts'][number][] = [];
   for (const port of isRunning ? [] : edgePorts) {
     const owner = await portOwner(port);
@@ -37,5 +40,6 @@ export async function readEdge(run: RunCommand): Promise<Edge> {
   }
   const program = new Program(programPaths(), run);
   const hasHaproxy = (await program.version()) !== '';
-  return { hasHaproxy, lacksFilters: await program.lacksFilters(), isRunning, takenPorts };
+  const lacksFilters = await program.lacksFilters();
+  return { hasHaproxy, lacksFilters, isRunning, silentPids, takenPorts };
 }

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { readFile, statfs } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
+import { systemClock } from '#lib/clock';
 import { systemDisk } from '#lib/disk/system-disk';
 import { readProcNet } from '#lib/linux/kernel-files';
 import {
@@ -147,7 +148,7 @@ export async function readMachine(
       routed: host.routes.filter(({ device }) => device === hostLink).map((one) => one.destination),
     },
     builder: await readBuilder(run),
-    edge: await readEdge(run),
+    edge: await readEdge(run, systemClock),
     shellProxy: maskPassword(HTTPS_PROXY || https_proxy || ''),
   };
 }
