@@ -129,8 +129,24 @@ test('mail: no trusted TLS → the password is not sent; a wrong one → not quo
   await assert.rejects(mail({ port }, networkWith([])), /do not trust/);
   await assert.rejects(mail({ port, host: 'other.test' }), /for another name/);
   assert.ok(!lines.some((line) => line.startsWith('AUTH')));
-  const message = 'the mail server refuses the login (reply 535)';
+  const message = 'the mail server refuses the login (reply 535 to AUTH)';
   await assert.rejects(mail({ port, login: { user: 'me', pass: 'wrong' } }), { message });
+});
+
+test('mail: the greeting is refused → it had the domain of the sender, and the step is named', async (t) => {
+  let greeting = '';
+  const server = createServer((socket) => {
+    socket.on('error', () => undefined).write('220 ready\r\n');
+    createInterface({ input: socket })
+      .on('error', () => undefined)
+      .once('line', (line) => {
+        greeting = line;
+        socket.end('421 later\r\n');
+      });
+  });
+  const message = 'it closes the connection (reply 421 to EHLO)';
+  await assert.rejects(mail({ port: await listen(t, server) }), { message });
+  assert.equal(greeting, 'EHLO a.test');
 });
 
 test('mail: a server that hangs, and an abort → its reason, and the connection ends', async (t) => {

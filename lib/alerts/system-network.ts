@@ -32,12 +32,19 @@ const reasons: readonly (readonly [RegExp, string])[] = [
 function failureOf(error: unknown, signal: AbortSignal): unknown {
   if (signal.aborted) return signal.reason;
   const inner: unknown = error instanceof AggregateError ? error.errors[0] : error;
-  const { code = '', responseCode } = (inner ?? {}) as NodemailerError;
+  const { code = '', responseCode, command = '' } = (inner ?? {}) as NodemailerError;
   const text = `${code} ${messageOf(inner)}`;
   if (metPlainText(text)) return unavailable('it does not speak TLS on that port');
   const [, reason = `the connection fails${code && ` with ${code}`}`] =
     reasons.find(([pattern]) => pattern.test(text)) ?? [];
-  return unavailable(responseCode ? `${reason} (reply ${responseCode})` : reason);
+  // Only the verb, so that no address or login is quoted.
+  const verb = /^(EHLO|HELO|STARTTLS|AUTH|MAIL FROM|RCPT TO|DATA)\b/.exec(command)?.[0];
+  const step = verb === undefined ? '' : ` to ${verb}`;
+  return unavailable(responseCode ? `${reason} (reply ${responseCode}${step})` : reason);
+}
+
+function domainOf(address: string): string {
+  return address.slice(address.lastIndexOf('@') + 1);
 }
 
 async function compose({ from, to }: Mailbox, mail: Mail): Promise<Buffer> {
@@ -48,7 +55,7 @@ async function compose({ from, to }: Mailbox, mail: Mail): Promise<Buffer> {
       To: to.join(', '),
       Subject: mail.subject,
       Date: new Date(mail.dateMs),
-      'Message-ID': `<${mail.id}@${from.split('@')[1]}>`,
+      'Message-ID': `<${mail.id}@${domainOf(from)}>`,
       'Auto-Submitted': 'auto-generated',
     })
     .setContent(mail.text)
@@ -98,6 +105,8 @@ export class SystemAlertNetwork implements AlertNetwork {
     const connection = connect({ host, port, lookup: this.#options.lookup });
     const smtp = new SmtpConnection({
       ...{ connection, host, port, secure: tls === 'implicit', requireTLS: tls === 'required' },
+      // The default on a host without a domain is `[127.0.0.1]`, which some relays refuse.
+      name: domainOf(from),
       // Where plain text would do, so does any certificate. Mail servers treat one another alike.
       tls: { secureContext, rejectUnauthorized: tls !== 'optional' },
     });

@@ -98,3 +98,12 @@ test("formats: any text in any number of problems → stays text, within each re
     { seed: 1, numRuns: runs(300) },
   );
 });
+
+test('formats: a request to Discord, in any format → the user agent that it asks for', () => {
+  const message = AlertMessage.create({ isTest: true });
+  const agentOf = (format: HookFormat, url: string): string =>
+    requestOf({ format, url, headers: {} }, message, sender).headers['user-agent'] ?? '';
+  assert.match(agentOf('discord', 'https://a.test/t'), /^DiscordBot \(.+, .+\)$/);
+  assert.match(agentOf('slack', 'https://discord.com/api/webhooks/1/x/slack'), /^DiscordBot /);
+  assert.equal(agentOf('slack', 'https://a.test/t'), '');
+});

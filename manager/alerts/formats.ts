@@ -16,6 +16,8 @@ const discordBytesMax = 2_000;
 const ntfyBytesMax = 4_000;
 const textBytesMax = 64 * 1024;
 const discordSuppressEmbeds = 4;
+/** Discord may block clients that do not name themselves and a version in this form. */
+const discordAgent = { 'user-agent': 'DiscordBot (shoal, 1)' };
 
 type Content = Pick<HookRequest, 'headers'> & { readonly body: string };
 type Format = (wording: Wording, message: AlertMessage, sender: Sender) => Content;
@@ -83,7 +85,10 @@ export function requestOf(hook: Hook, message: AlertMessage, sender: Sender): Ho
   const url = new URL(hook.url);
   // Otherwise Discord answers before it has saved the message.
   if (hook.format === 'discord') url.searchParams.set('wait', 'true');
-  const all = { ...hook.headers, ...headers, 'shoal-alert-id': message.id };
+  // Discord also takes Slack's format.
+  const isDiscord = hook.format === 'discord' || /(^|\.)discord(app)?\.com$/.test(url.hostname);
+  const agent = isDiscord ? discordAgent : {};
+  const all = { ...agent, ...hook.headers, ...headers, 'shoal-alert-id': message.id };
   return { url: url.href, method: 'POST', headers: all, body };
 }
 
