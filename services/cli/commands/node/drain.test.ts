@@ -22,6 +22,7 @@ function drain(
   [begun = {}, ...states]: readonly Answer[],
   lists: readonly (readonly OperationJson[])[],
   tasks: readonly (readonly object[])[] = [[]],
+  flags: readonly string[] = [],
 ): Promise<Outcome> {
   const answers = {
     'POST /shoal/v1/nodes/w1/drain': begun,
@@ -29,10 +30,12 @@ function drain(
     'GET /shoal/v1/volume-operations': lists.map((body) => ({ body })),
     'GET /shoal/v1/volume-operations/op1/replicas': [replica('preparing'), replica('running')],
     'GET /tasks': tasks.map((body) => ({ body })),
+    'GET /nodes/id-w1': { body: { Version: { Index: 1 }, Spec: { Availability: 'drain' } } },
+    'POST /nodes/id-w1/update': {},
     'GET /services': { body: [{ ID: 's1', Spec: { Name: 'web' } }] },
     'POST /shoal/v1/volumes/db/move': { body: operation() },
   };
-  return shoal(['node', 'drain', 'w1'], { answers });
+  return shoal(['node', 'drain', ...flags, 'w1'], { answers });
 }
 
 test('node drain: → waits for the moves, the other tasks and the moved task', async () => {
@@ -117,10 +120,18 @@ test('node drain: a task is stuck → waits for the others, then names it', asyn
   const { code, err, seen } = await drain([...both, leaving(pinned)], [[]]);
   assert.equal(code, 1);
   assert.equal(seen.filter(({ request }) => request.endsWith('/drain')).length, 21);
-  assert.match(
-    err,
-    /--label-add shoal.volumes.drain=wait w1".*web.1 keeps running on w1: no suitable node\n$/s,
-  );
+  assert.match(err, /node drain --stop-tasks w1".*web.1 keeps running on w1: no suitable node\n$/s);
+});
+
+test('node drain --stop-tasks: a task is stuck → stopped by a plain drain, with a warning', async () => {
+  const stuck = Array.from({ length: 40 }, () => leaving({ Problem: 'no node', Stuck: true }));
+  const { code, out, err, seen } = await drain([...stuck, state(0)], [[]], [[]], ['--stop-tasks']);
+  assert.deepEqual([code, out], [0, 'Node w1 is drained\n']);
+  assert.match(err, /stopping 1 task on w1\nWARNING: task web.1 has no replacement: no node\n$/);
+  assert.deepEqual(seen.find(({ request }) => request.includes('/update'))?.body, {
+    Availability: 'drain',
+    Labels: { 'shoal.volumes.drain': 'wait' },
+  });
 });
 
 test('node drain: replacements fail → exit code 1 only if they keep failing', async () => {

@@ -1,8 +1,9 @@
 /** `shoal node drain`: moves the tasks and volumes off a node, and waits until they run elsewhere. */
 
+import { Option } from 'commander';
 import { wasKilled } from '#proto/model/replacement';
 import { settings } from '#proto/model/settings/table';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
 import { ApiError, filtersParameter, path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
@@ -19,9 +20,14 @@ import { confirms } from '../confirm.ts';
 import { beginMove } from '../volume/move.ts';
 import { LeavingTasks } from './leaving-tasks.ts';
 
+/** Longer than usual grace periods, and the two minutes that a failing replacement gets. */
+const stopWaitMsMax = 15 * 60_000;
+
 export interface DrainFlags extends FollowFlags {
   /** No volume moves, and the tasks that use one keep running on the node. */
   readonly keepVolumes?: boolean;
+  /** The tasks that are left at the end of the drain stop. */
+  readonly stopTasks?: boolean;
   readonly yes?: boolean;
 }
 
@@ -161,9 +167,29 @@ function drainedText({ Hostname, NodeState, TasksKept = 0 }: DrainJson): string 
     : `${drained}, and keeps its volumes with ${tasksText(TasksKept)}`;
 }
 
-function notEmptyText(hostname: string): string {
+/** Goes on as a plain drain, which stops tasks without a replacement, and waits for that. */
+async function stopRest(context: Context, follower: Follower, nodeId: string): Promise<DrainJson> {
+  const { Version, Spec } = await follower.read<NodeJson>(path`/nodes/${nodeId}`);
+  const body = { ...Spec, Labels: { ...Spec.Labels, [settings.volumesDrain.name]: 'wait' } };
+  const query = { version: String(Version.Index) };
+  await context.client().post(path`/nodes/${nodeId}/update`, { query, body });
+  const endMs = context.nowMs() + stopWaitMsMax;
+  for (;;) {
+    const drain = await follower.read<DrainJson>(routeOf(nodeId));
+    if (drain.TasksLeft === 0 || drain.NodeState === 'down') return drain;
+    const left = `${tasksText(drain.TasksLeft)} on ${drain.Hostname}`;
+    if (context.nowMs() >= endMs) {
+      throw new Error(`${left} did not stop: see "shoal node ps ${drain.Hostname}"`);
+    }
+    follower.display.show([{ key: '', text: `stopping ${left}` }]);
+    await follower.pause();
+  }
+}
+
+function notEmptyText(hostname: string, { keepVolumes }: DrainFlags): string {
   const undo = `"shoal node update --availability active ${hostname}"`;
-  const force = `"shoal node update --label-add ${settings.volumesDrain.name}=wait ${hostname}"`;
+  const keep = keepVolumes === true ? ' --keep-volumes' : '';
+  const force = `"shoal node drain${keep} --stop-tasks ${hostname}"`;
   return (
     `Node ${hostname} is not empty. It stays drained until you run ${undo}.\n` +
     `To stop its tasks anyway, run ${force}.\n`
@@ -210,14 +236,19 @@ export async function drainNode(context: Context, name: string, flags: DrainFlag
     const leaving = new LeavingTasks(context);
     leaving.follow(begun);
     const { drain, moved } = await awaitDrain(follower, NodeID, earlier, leaving);
+    const stops = flags.stopTasks === true && drain.TasksLeft > 0;
+    const last = stops ? await stopRest(context, follower, NodeID) : drain;
     await warnOfKills(follower, NodeID, killed);
     const notRunning = await follower.awaitTasks(moved);
     const notReplaced = await leaving.awaitReplacements(follower, NodeID);
     follower.display.leave();
-    const staying = [...judgeRest(context, drain), ...leaving.staying(Hostname)];
-    if (staying.length > 0) context.note(notEmptyText(Hostname));
+    for (const { Name, Problem } of stops ? (drain.Leaving ?? []) : []) {
+      context.note(`WARNING: task ${Name} has no replacement${Problem ? `: ${Problem}` : ''}\n`);
+    }
+    const staying = [...judgeRest(context, drain), ...(stops ? [] : leaving.staying(Hostname))];
+    if (staying.length > 0 && flags.stopTasks !== true) context.note(notEmptyText(Hostname, flags));
     throwAll([...staying, ...notRunning, ...notReplaced]);
-    follower.print(drainedText(drain));
+    follower.print(drainedText(last));
   });
 }
 
@@ -238,6 +269,7 @@ export function addDrain(
     .option('-d, --detach', 'Do not wait for the node to become empty')
     .option('--keep-volumes', 'Move no volumes, and let the tasks that use them run on')
     .option('-q, --quiet', 'Do not show progress')
+    .addOption(new Option('--stop-tasks', 'Stop the tasks that do not leave').conflicts('detach'))
     .option('-y, --yes', 'Do not ask at a terminal if tasks have anonymous volumes')
     .examples('shoal node drain worker1')
     .action(async (name: string, flags: DrainFlags) =>
