@@ -1,8 +1,10 @@
 /** `stack history` and `stack rollback` against the checks of the daemon. */
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
+import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
+import { recordChange } from '#manager/history/revisions';
+import { ServiceRevisionCause, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 import { deploymentsOf } from './deployments.ts';
@@ -120,6 +122,27 @@ describe('stack rollback', () => {
       assert.deepEqual(await images(), [`a:${tag}`, `b:${tag}`]);
     }
     assert.match((await succeed('stack history s')).out, /^4 .* rollback to 2 +s_a /m);
+  });
+
+  test('a service has rolled itself back → its failed update is no longer reported', async () => {
+    for (const tag of [1, 2]) await deploy(`a: {image: "a:${tag}"}`);
+    const { store } = harness.backend;
+    await store.update((tx) => {
+      const before = must(tx.service.all()[0], 'it was deployed');
+      const after = tx.update('service', {
+        ...before,
+        spec: before.previousSpec,
+        specVersion: before.meta?.version,
+        updateStatus: UpdateStatus.create({ state: ROLLBACK_COMPLETED }),
+      });
+      recordChange(tx, { before, after, cause: ServiceRevisionCause.AUTO_ROLLBACK });
+    });
+    const { specVersion } = store.view.service.all()[0] ?? {};
+    await succeed('stack rollback --dry-run --to 1 s');
+    assert.match((await run('service explain s_a')).out, /revision 2/i);
+    await succeed('stack rollback -d --to 1 s');
+    assert.doesNotMatch((await run('service explain s_a')).out, /revision 2/i);
+    assert.deepEqual(store.view.service.all()[0]?.specVersion, specVersion);
   });
 
   test('interrupted after one service, or begun by hand → the command finishes it', async () => {

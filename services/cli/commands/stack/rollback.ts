@@ -3,6 +3,7 @@
  * them, and waits as a deployment does.
  */
 import { must } from '#lib/assert';
+import type { ServiceJson } from '#services/api-types/cluster';
 import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { changeText } from '#services/service-spec/changes';
@@ -14,6 +15,7 @@ import { isConnectionLoss, repeatable } from '../../wait/lost-daemon.ts';
 import { type WaitFlags, waitTimeoutOption } from '../../wait/wait.ts';
 import { noteAddresses } from '../route/addresses.ts';
 import { warnOfNewerData } from '../secret/newer-data.ts';
+import { continuesRollback, sendService } from '../service/change.ts';
 import { attempt } from './attempt.ts';
 import { nextNumber } from './deployments.ts';
 import { DryRunClient } from './dry-run.ts';
@@ -90,6 +92,24 @@ async function check(
   }
 }
 
+/**
+ * A service that has rolled itself back now has the spec that the user wants. An update with the
+ * same spec tells the leader so: it drops the status of the failed update, and replaces no task.
+ */
+async function acceptOwnRollbacks(
+  context: Context,
+  past: Past,
+  services: readonly Deployed[],
+): Promise<void> {
+  for (const { id, spec, unchanged } of services) {
+    const last = past.services.find(({ service }) => service.ID === id)?.revisions.at(-1);
+    if (unchanged === undefined || last?.Cause !== 'auto-rollback') continue;
+    const now = await context.client().get<ServiceJson>(path`/services/${id}`);
+    if (now.UpdateStatus?.State !== 'rollback_completed' || !continuesRollback(now, spec)) continue;
+    await sendService(context, now, now.Spec, { registryAuthFrom: 'spec' });
+  }
+}
+
 async function rollback(context: Context, stack: string, flags: RollbackFlags): Promise<void> {
   const past = await requirePast(context, stack);
   await repeatable(context, () => returnStack(context, stack, past, flags));
@@ -129,6 +149,7 @@ async function returnStack(
   }
   if (flags.detach === true) notePaused(context, services);
   else await waitForStack(context, services, flags);
+  await acceptOwnRollbacks(context, past, services);
   await noteAddresses(context, services, flags);
 }
 
