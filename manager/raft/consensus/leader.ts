@@ -2,6 +2,7 @@
  * The role of the leader, for one term: it appends proposals, commits them, confirms reads and hands
  * over. Everything that it knows about the others ends with it.
  */
+import { must } from '#lib/assert';
 import { changed, majorityOf, membersOf, reachedByMajority } from './configuration.ts';
 import { Feed, type Office } from './feed.ts';
 import {
@@ -76,6 +77,14 @@ export class Leader {
     return undefined;
   }
 
+  #isSelf(id: number): boolean {
+    return id === this.#office.settings.id;
+  }
+
+  #feedOfVoter(id: number): Feed {
+    return must(this.feedOf(id), 'every other voter has a feed');
+  }
+
   /** Returns false if no majority has answered for an election timeout. */
   tick(): boolean {
     const { electionTicks, heartbeatTicks } = this.#office.settings;
@@ -87,7 +96,9 @@ export class Leader {
       if (--this.#transfer.ticksLeft === 0) this.#abandonTransfer();
     }
     if (this.#ticks % electionTicks !== 0) return true;
-    const heard = this.#configuration.voters.filter((id) => this.feedOf(id)?.isHeard ?? true);
+    const heard = this.#configuration.voters.filter(
+      (id) => this.#isSelf(id) || this.#feedOfVoter(id).isHeard,
+    );
     return heard.length >= majorityOf(this.#configuration);
   }
 
@@ -124,7 +135,8 @@ export class Leader {
     this.advanceCommit();
   }
 
-  readonly #storedBy = (id: number): number => this.feedOf(id)?.match ?? this.#office.log.durable;
+  readonly #storedBy = (id: number): number =>
+    this.#isSelf(id) ? this.#office.log.durable : this.#feedOfVoter(id).match;
 
   /**
    * A majority that stores an entry of an earlier term does not make it safe: a member with a later
@@ -194,7 +206,8 @@ export class Leader {
     const { log, outbox, settings, term } = this.#office;
     const index = log.commit;
     if (index < this.#firstIndex) return;
-    const roundOf = (id: number): number => this.feedOf(id)?.confirmedRound ?? this.#round;
+    const roundOf = (id: number): number =>
+      this.#isSelf(id) ? this.#round : this.#feedOfVoter(id).confirmedRound;
     const confirmed = reachedByMajority(this.#configuration, roundOf);
     const open = this.#reads.findIndex(({ round }) => round > confirmed);
     for (const { asker, name } of this.#reads.splice(0, open === -1 ? this.#reads.length : open)) {
