@@ -179,6 +179,9 @@ function planRecovery(facts: RestoreFacts, source: Source): RestorePlan {
   const volumes = recoveredVolumes(facts, source, successors.length > 0 ? toNodeId : undefined);
   const names = volumes.map((volume) => volume.name);
   const isUsedThere = inventory.some((one) => one.nodeId === toNodeId && one.name === name);
+  // A node that has volumes of these names sets them aside. That is right if this replica has
+  // started empty there, or if the user chose the node and no replica uses the volume there.
+  // Otherwise it is another replica's data. A node that the scheduler picks gives up no volume.
   const mayReplace = toNodeId !== undefined && (successors.length > 0 || !isUsedThere);
   const objection = lacksRestic;
   const to = chooseDestination(view, { names, fromNodeId, toNodeId, mayReplace, objection });
