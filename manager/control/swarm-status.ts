@@ -23,6 +23,7 @@ async function countStacks(view: ReadTx): Promise<StackCounts[]> {
       // The surplus task of an update must not make up for a missing one of another service.
       runningTasks: sum(counts.map((one) => Math.min(one.runningTasks, one.desiredTasks))),
       desiredTasks: sum(counts.map((one) => one.desiredTasks)),
+      finishedTasks: sum(counts.map((one) => one.finishedTasks)),
     });
   }
   return stacks.sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -612,6 +612,8 @@ export interface StackCounts {
   /** Without the tasks of jobs. */
   readonly runningTasks: number;
   readonly desiredTasks: number;
+  /** The desired tasks that have exited with 0 and are not restarted. */
+  readonly finishedTasks: number;
 }
 export declare const StackCounts: MessageType<StackCounts>;
 export declare function createStackCounts(init?: Partial<StackCounts>): StackCounts;
@@ -2972,6 +2974,8 @@ export interface ListServiceStatusesResponseServiceStatus {
   readonly runningTasks: number;
   /** In the current run of a job. */
   readonly completedTasks: number;
+  /** The desired tasks of a replicated service that have exited with 0 and are not restarted. */
+  readonly finishedTasks: number;
 }
 export declare const ListServiceStatusesResponseServiceStatus: MessageType<ListServiceStatusesResponseServiceStatus>;
 export declare function createListServiceStatusesResponseServiceStatus(init?: Partial<ListServiceStatusesResponseServiceStatus>): ListServiceStatusesResponseServiceStatus;

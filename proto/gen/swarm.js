@@ -968,13 +968,14 @@ export function readGetStatusResponse(r, end) {
 export const GetStatusResponse = messageType('docker.swarmkit.v1.GetStatusResponse', createGetStatusResponse, writeGetStatusResponse, readGetStatusResponse);
 
 export function createStackCounts(init) {
-  return { name: '', services: 0, runningTasks: 0, desiredTasks: 0, ...init };
+  return { name: '', services: 0, runningTasks: 0, desiredTasks: 0, finishedTasks: 0, ...init };
 }
 export function writeStackCounts(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
   if (m.services !== 0) w.uint32(16).uint32(m.services);
   if (m.runningTasks !== 0) writeUint64(w.uint32(24), m.runningTasks);
   if (m.desiredTasks !== 0) writeUint64(w.uint32(32), m.desiredTasks);
+  if (m.finishedTasks !== 0) writeUint64(w.uint32(40), m.finishedTasks);
   return w;
 }
 export function readStackCounts(r, end) {
@@ -996,6 +997,10 @@ export function readStackCounts(r, end) {
       }
       case 4: {
         m.desiredTasks = readUint64(r);
+        break;
+      }
+      case 5: {
+        m.finishedTasks = readUint64(r);
         break;
       }
       default:
@@ -7938,13 +7943,14 @@ export function readListServiceStatusesResponse(r, end) {
 export const ListServiceStatusesResponse = messageType('docker.swarmkit.v1.ListServiceStatusesResponse', createListServiceStatusesResponse, writeListServiceStatusesResponse, readListServiceStatusesResponse);
 
 export function createListServiceStatusesResponseServiceStatus(init) {
-  return { serviceId: '', desiredTasks: 0, runningTasks: 0, completedTasks: 0, ...init };
+  return { serviceId: '', desiredTasks: 0, runningTasks: 0, completedTasks: 0, finishedTasks: 0, ...init };
 }
 export function writeListServiceStatusesResponseServiceStatus(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
   if (m.desiredTasks !== 0) writeUint64(w.uint32(16), m.desiredTasks);
   if (m.runningTasks !== 0) writeUint64(w.uint32(24), m.runningTasks);
   if (m.completedTasks !== 0) writeUint64(w.uint32(32), m.completedTasks);
+  if (m.finishedTasks !== 0) writeUint64(w.uint32(8000), m.finishedTasks);
   return w;
 }
 export function readListServiceStatusesResponseServiceStatus(r, end) {
@@ -7966,6 +7972,10 @@ export function readListServiceStatusesResponseServiceStatus(r, end) {
       }
       case 4: {
         m.completedTasks = readUint64(r);
+        break;
+      }
+      case 1000: {
+        m.finishedTasks = readUint64(r);
         break;
       }
       default:

@@ -25,6 +25,8 @@ export interface StackCountsJson {
   readonly Services: number;
   readonly RunningTasks: number;
   readonly DesiredTasks: number;
+  /** The desired tasks that have exited with 0 and are not restarted. Absent if there are none. */
+  readonly FinishedTasks?: number;
 }
 
 export interface StatusJson {

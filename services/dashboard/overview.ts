@@ -79,6 +79,8 @@ export interface TaskRow {
   readonly Volumes?: readonly string[];
   /** The task has an earlier spec of its service, or belongs to an earlier run of its job. */
   readonly Outdated?: true;
+  /** It has exited with 0, and its restart policy asks for no other task. */
+  readonly Finished?: true;
 }
 
 export interface NetworkRow extends StackedRow {

@@ -162,6 +162,7 @@ describe('metrics', () => {
     const text = await world.exporter.scrape();
     assert.equal(total(text, 'shoal_service_replicas_desired', 'service="web"'), 3);
     assert.equal(total(text, 'shoal_service_replicas_running'), 1);
+    assert.equal(total(text, 'shoal_service_replicas_finished'), 0);
     assert.equal(total(text, 'shoal_service_tasks_pending'), 1);
     assert.equal(total(text, 'shoal_service_tasks_completed'), undefined);
     assert.equal(total(text, 'shoal_tasks', '"running"'), 2);

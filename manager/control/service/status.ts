@@ -12,6 +12,8 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
+import { compareCreation } from '#proto/model/clocks/creation-order';
+import { hasFinishedWork } from '#proto/model/finished-work';
 import { openRelease } from '#proto/model/release/release';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -32,6 +34,7 @@ export function statusOf(
     desiredTasks: desiredCount(service, counted),
     runningTasks: runningCount(view, service, counted),
     completedTasks: completedCount(service, counted),
+    finishedTasks: finishedCount(service, counted),
   });
 }
 
@@ -75,6 +78,15 @@ function completedCount({ spec }: Service, tasks: readonly Task[]): number {
   const total = spec?.replicatedJob?.totalCompletions ?? Number.POSITIVE_INFINITY;
   const wanted = completed.filter(({ slot }) => slot < total);
   return new Set(wanted.map(({ slot, nodeId }) => (isGlobal ? nodeId : slot))).size;
+}
+
+/** A global service needs no such count, because it no longer desires a task that has ended. */
+function finishedCount(service: Service, tasks: readonly Task[]): number {
+  if (serviceModeOf(service.spec) !== 'replicated' || !tasks.some(hasFinishedWork)) return 0;
+  const kept = tasks.filter(({ desiredState }) => desiredState < TaskState.REMOVE);
+  const newest = new Map(kept.sort(compareCreation).map((task) => [task.slot, task]));
+  const finished = [...newest.values()].filter(hasFinishedWork);
+  return Math.min(finished.length, desiredCount(service, tasks));
 }
 
 /** Counting the tasks of these takes about a millisecond. */

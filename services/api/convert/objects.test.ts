@@ -167,7 +167,13 @@ describe('service', () => {
       }),
       jobStatus: JobStatus.create({ jobIteration: Version.create({ index: 3 }) }),
     });
-    const status = { serviceId: 's1', desiredTasks: 3, runningTasks: 2, completedTasks: 1 };
+    const status = {
+      serviceId: 's1',
+      desiredTasks: 3,
+      runningTasks: 2,
+      completedTasks: 1,
+      finishedTasks: 0,
+    };
     const shownPort = {
       Protocol: 'tcp',
       TargetPort: 80,

@@ -17,11 +17,12 @@ export function statusJson(status: GetStatusResponse): StatusJson {
     Healthy: problems.length === 0,
     Problems: problems.map(problemJson),
     Advice: advice.map(problemJson),
-    Stacks: stacks.map(({ name, services, runningTasks, desiredTasks }) => ({
+    Stacks: stacks.map(({ name, services, runningTasks, desiredTasks, finishedTasks }) => ({
       Name: name,
       Services: services,
       RunningTasks: runningTasks,
       DesiredTasks: desiredTasks,
+      ...(finishedTasks === 0 ? {} : { FinishedTasks: finishedTasks }),
     })),
     ...(nodes === 0 ? {} : { Counts }),
   };

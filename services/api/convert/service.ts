@@ -94,6 +94,7 @@ export function serviceJson(service: Service, status?: ServiceStatus, problem?: 
             RunningTasks: status.runningTasks,
             DesiredTasks: status.desiredTasks,
             CompletedTasks: status.completedTasks,
+            ...ifSet('FinishedTasks', status.finishedTasks || undefined),
           },
         }),
     ...ifSet('Problem', problem && problemJson(problem)),

@@ -17,6 +17,7 @@ import { stackOf } from '#proto/model/access/roles';
 import { routeTitle } from '#proto/model/edge/route-titles';
 import { routesOf } from '#proto/model/edge/routes';
 import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
+import { hasFinishedWork } from '#proto/model/finished-work';
 import { followStatusOf } from '#proto/model/images/follow';
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
 import { conditionsOf, isSilence } from '#proto/model/node/conditions';
@@ -159,6 +160,7 @@ function taskRow(task: Task, view: ReadTx, sees: StackFilter): TaskRow | undefin
     ...(task.status?.err ? { Error: task.status.err } : {}),
     ...(volumes.length === 0 ? {} : { Volumes: volumes }),
     ...(isCurrent(view, task, service) ? {} : { Outdated: true }),
+    ...(hasFinishedWork(task) ? { Finished: true } : {}),
   };
 }
 

@@ -92,7 +92,7 @@ const resources = keep('NanoCPUs', 'MemoryBytes');
 
 export const service = {
   ...keep('ID', 'UpdatedAt', 'RunsInDocker'),
-  ServiceStatus: keep('RunningTasks', 'DesiredTasks', 'CompletedTasks'),
+  ServiceStatus: keep('RunningTasks', 'DesiredTasks', 'CompletedTasks', 'FinishedTasks'),
   UpdateStatus: { ...keep('State', 'StartedAt'), Message: 'text' },
   ReleaseStatus: 'isSet',
   AutoscaleStatus: 'isSet',

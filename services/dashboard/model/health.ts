@@ -6,7 +6,7 @@ import { abortCause, isBlueGreen } from '#services/service-spec/release-text';
 import type { NodeRow, ServiceRow, TaskRow } from '../overview.ts';
 import type { Cluster } from './cluster.ts';
 import { countHealth, type ProblemList, worstHealth } from './problems.ts';
-import { isPresent, isUp, isWanted, phaseOf } from './tasks.ts';
+import { finishesSlot, isPresent, isUp, isWanted, phaseOf } from './tasks.ts';
 import type { Health, Tone } from './tone.ts';
 
 interface Counts {
@@ -44,6 +44,12 @@ export function rollbackText({ Release }: ServiceRow): string {
   return `The release of revision ${Release.Revision} was aborted${abortCause(Release.Message)}.`;
 }
 
+/** A global service no longer desires a task that has ended, so that does not count. */
+function isDone(cluster: Cluster, service: ServiceRow, task: TaskRow): boolean {
+  if (isJob(service)) return task.State === 'complete';
+  return service.Replicas !== null && finishesSlot(cluster, task);
+}
+
 function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]): Counts {
   const tasks = isJob(service) ? all.filter((task) => !task.Outdated) : all;
   // By slot: during a start-first update, a slot has two running tasks.
@@ -63,7 +69,7 @@ function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]
     if (isFailure) error = task.Error ?? task.State;
     else if (phase === 'starting') error ||= task.Error ?? '';
     if (service.Replicas === null && (isFailure || isWanted(task))) nodes.add(task.NodeID);
-    if (task.State === 'complete') completed.add(slot);
+    if (isDone(cluster, service, task)) completed.add(slot);
   }
   const desired = service.RunsInDocker ? 0 : (service.Replicas ?? nodes.size);
   return {
@@ -87,7 +93,7 @@ function jobState({ Schedule }: ServiceRow, counts: Counts, problems: ProblemLis
 function serviceState(service: ServiceRow, counts: Counts, problems: ProblemList): Health {
   if (service.RunsInDocker) return { label: 'In Docker', tone: 'idle' };
   if (isJob(service)) return jobState(service, counts, problems);
-  const { desired, running, starting, error } = counts;
+  const { desired, running, starting, completed, error } = counts;
   const { Release } = service;
   if (Release?.State === 'holding') {
     return { label: isBlueGreen(Release) ? 'Preview' : `Canary ${Release.Percent}%`, tone: 'busy' };
@@ -95,7 +101,7 @@ function serviceState(service: ServiceRow, counts: Counts, problems: ProblemList
   const rollout = rollouts.get(service.UpdateState);
   if (rollout !== undefined) return rollout;
   if (desired === 0) return { label: 'No tasks', tone: 'idle' };
-  if (running >= desired) return problems.sound('Running');
+  if (running + completed >= desired) return problems.sound(running > 0 ? 'Running' : 'Complete');
   return { label: error === '' && starting > 0 ? 'Starting' : 'Lacks tasks', tone: 'busy' };
 }
 

@@ -71,6 +71,12 @@ export function isPresent(cluster: Cluster, task: TaskRow): boolean {
   });
 }
 
+/** Whether the task has done the work of its slot, and none has followed it. */
+export function finishesSlot(cluster: Cluster, task: TaskRow): boolean {
+  if (!task.Finished || task.DesiredState === 'remove') return false;
+  return !cluster.tasksBySlot.get(slotOf(task)).some((other) => compareAge(other, task) > 0);
+}
+
 /** Orders the oldest first. */
 function compareAge(a: TaskRow, b: TaskRow): number {
   return a.CreatedVersion && b.CreatedVersion

@@ -204,6 +204,11 @@ export const clusterFamilies: readonly Family<ClusterState>[] = [
     ({ status }) => status.runningTasks,
   ),
   perService(
+    'shoal_service_replicas_finished',
+    'Desired tasks that have exited with 0 and are not restarted.',
+    ({ status }) => status.finishedTasks,
+  ),
+  perService(
     'shoal_service_tasks_pending',
     'Tasks that wait for a suitable node.',
     ({ service }, { pending }) => pending.get(service.id) ?? 0,

@@ -35,7 +35,9 @@ function replicasOf(service: ServiceJson): string {
   const max = Spec.TaskTemplate.Placement?.MaxReplicas ?? 0;
   const limit = max === 0 ? '' : ` (max ${max} per node)`;
   const range = auto === undefined ? '' : ` (auto ${auto.Min}-${auto.Max})`;
-  return `${RunningTasks}/${wanted}${range}${limit}${releaseNote(service)}`;
+  const finished = ServiceStatus?.FinishedTasks ?? 0;
+  const completed = finished === 0 ? '' : ` (${finished}/${wanted} completed)`;
+  return `${RunningTasks}/${wanted}${completed}${range}${limit}${releaseNote(service)}`;
 }
 
 function releaseNote({ ReleaseStatus: release }: ServiceJson): string {

@@ -50,15 +50,18 @@ function limited<T>(items: readonly T[], max: number, lines: (item: T) => string
 }
 
 function stackLines(stacks: readonly StackCountsJson[], max: number, { paint }: Style): string[] {
-  const isShort = ({ RunningTasks, DesiredTasks }: StackCountsJson): boolean =>
-    RunningTasks < DesiredTasks;
+  const isShort = ({ RunningTasks, DesiredTasks, FinishedTasks = 0 }: StackCountsJson): boolean =>
+    RunningTasks + FinishedTasks < DesiredTasks;
   const nameOf = ({ Name }: StackCountsJson): string => visible(Name) || '(no stack)';
   const sorted = stacks.toSorted((a, b) => Number(isShort(b)) - Number(isShort(a)));
   const width = Math.max(...sorted.slice(0, max).map((stack) => nameOf(stack).length));
   return limited(sorted, max, (stack) => {
-    const { Services, RunningTasks, DesiredTasks } = stack;
-    const tasks = paint(isShort(stack) ? 'doubtful' : 'good', `${RunningTasks}/${DesiredTasks}`);
-    return [`${nameOf(stack).padEnd(width)}   ${tasks} replicas in ${count(Services, 'service')}`];
+    const { Services, RunningTasks, DesiredTasks, FinishedTasks = 0 } = stack;
+    const wanted = DesiredTasks - FinishedTasks;
+    const tasks = paint(isShort(stack) ? 'doubtful' : 'good', `${RunningTasks}/${wanted}`);
+    const completed = FinishedTasks === 0 ? '' : `, ${FinishedTasks} completed`;
+    const services = count(Services, 'service');
+    return [`${nameOf(stack).padEnd(width)}   ${tasks} replicas in ${services}${completed}`];
   });
 }
 

@@ -62,7 +62,10 @@ export function Totals(): VNode {
       <Total
         title="Replicas running"
         count={lasting.reduce((sum, { running, desired }) => sum + Math.min(running, desired), 0)}
-        of={lasting.reduce((sum, { desired }) => sum + desired, 0)}
+        of={lasting.reduce(
+          (sum, { desired, completed }) => sum + Math.max(0, desired - completed),
+          0,
+        )}
       />
     </dl>
   );

@@ -35,10 +35,11 @@ export function Progress({ service }: OfService): VNode {
     useLive().cluster,
     service,
   );
-  const parts = isJob(service)
+  const countsDone = isJob(service) || (completed > 0 && running === 0);
+  const parts = countsDone
     ? { running: completed, starting: running }
     : { running: running - outdated, starting: error === '' ? starting : 0, outdated };
-  const [count, word] = isJob(service)
+  const [count, word] = countsDone
     ? [completed, 'done']
     : hasRollout(service)
       ? [parts.running, 'updated']

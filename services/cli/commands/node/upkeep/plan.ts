@@ -242,9 +242,10 @@ export function runningCounts(services: readonly ServiceJson[]): Counts {
 /** Describes each service that runs fewer tasks than it should, and than it did `before`. */
 export function shortages(services: readonly ServiceJson[], before?: Counts): string[] {
   return services.flatMap((service) => {
-    const { RunningTasks = 0, DesiredTasks = 0 } = service.ServiceStatus ?? {};
+    const { RunningTasks = 0, DesiredTasks = 0, FinishedTasks = 0 } = service.ServiceStatus ?? {};
     const earlier = before === undefined ? DesiredTasks : (before.get(service.ID) ?? 0);
-    if (isJob(service) || RunningTasks >= Math.min(DesiredTasks, earlier)) return [];
+    if (isJob(service) || RunningTasks >= Math.min(DesiredTasks - FinishedTasks, earlier))
+      return [];
     return `service ${service.Spec.Name} runs ${RunningTasks} of ${DesiredTasks} tasks`;
   });
 }
