@@ -108,3 +108,11 @@ test('monitor: the task never ran → 0; no update monitors it → nothing', () 
   bench.monitor = bench.open(TaskStatus.create(), Task.create());
   assert.equal(bench.measure(RUNNING), undefined);
 });
+
+test('monitor: a task completes that no update monitors → its run is measured', async () => {
+  const bench = new Bench();
+  bench.monitor = bench.open(TaskStatus.create({ state: STARTING }), Task.create());
+  assert.equal(bench.measure(RUNNING), undefined);
+  await bench.clock.advanceAsync(20_000);
+  assert.equal(bench.measure(TaskState.COMPLETE, bench.exitNow()), 20_000);
+});

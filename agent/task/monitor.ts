@@ -45,10 +45,12 @@ export class Monitor {
 
   /** Returns `ranFor` for a report of this state. Call it for every report. */
   measure(state: TaskState, container: ContainerView): Duration | undefined {
-    if (this.#periodMs === undefined || state < TaskState.RUNNING) return undefined;
+    if (state < TaskState.RUNNING) return undefined;
     const { clock } = this.#deps;
     const nowMs = clock.monotonic();
     this.#runningSinceMs ??= nowMs;
+    // The length of a run also tells a worker that has finished from a command that exits at once.
+    if (this.#periodMs === undefined && state !== TaskState.COMPLETE) return undefined;
     if (state === TaskState.RUNNING) return durationOfMs(this.#confirmedMs);
     const exitedAtMs = container.kind === 'exited' ? container.exitedAtMs : undefined;
     const exitedAgoMs = exitedAtMs === undefined ? 0 : Math.max(0, clock.now() - exitedAtMs);

@@ -128,7 +128,6 @@ test('next step: exit code 0 → COMPLETE with Swarm’s message', () => {
     kind: 'report',
     state: TaskState.COMPLETE,
     message: 'finished',
-    err: '',
   });
 });
 
@@ -136,23 +135,23 @@ test('next step: killed because of its memory limit → the error says so', () =
   const container = { kind: 'exited', code: 137, oomKilled: true } as const;
   const step = nextStep({ ...calm, observed: TaskState.RUNNING, container }, 0);
   assert.ok(step.kind === 'report');
-  assert.match(step.err, /^task: non-zero exit \(137\): .*memory/);
+  assert.deepEqual(step.reason, { code: 'out-of-memory', detail: '137' });
 });
 
 test('next step: failure before STARTING → REJECTED, from then on → FAILED', () => {
-  const failure = { err: 'No such image: nginx' };
+  const failure = { reason: { code: 'no-image' } } as const;
   const at = (observed: TaskState): Step =>
     nextStep({ ...calm, observed, failure, container: containers.created }, 0);
   assert.equal(textOf(at(TaskState.PREPARING)), 'report:REJECTED');
   assert.equal(textOf(at(TaskState.STARTING)), 'report:FAILED');
   const step = at(TaskState.PREPARING);
   assert.ok(step.kind === 'report');
-  assert.equal(step.err, failure.err);
+  assert.equal(step.reason, failure.reason);
   assert.equal(step.message, undefined, 'the message of the state before stays');
 });
 
 test('next step: unhealthy → stopped first, then FAILED with any exit code', () => {
-  const failure = { err: 'task: unhealthy container' };
+  const failure = { reason: { code: 'unhealthy' } } as const;
   const view = { ...calm, observed: TaskState.RUNNING, failure };
   assert.equal(textOf(nextStep({ ...view, container: containers.running }, 0)), 'shutdown');
   const exited = { kind: 'exited', code: 0, oomKilled: false } as const;
@@ -208,7 +207,7 @@ const anyView: fc.Arbitrary<TaskView> = fc.record({
   isRemoved: fc.boolean(),
   container: fc.constantFrom(...Object.values(containers)),
   health: fc.constantFrom('unchecked' as const, 'starting' as const, 'healthy' as const),
-  failure: fc.option(fc.constant({ err: 'broken' }), { nil: undefined }),
+  failure: fc.option(fc.constant({ reason: { code: 'other' } }), { nil: undefined }),
   retryAtMs: fc.constant(undefined),
   restartAtMs: fc.constantFrom(undefined, 0, 50),
   startAtMs: fc.constantFrom(0, 50),
@@ -253,7 +252,7 @@ test('next step: any stopped, removed or ended task → its running container is
 });
 
 test('next step: an unhealthy container may not have stopped → the failure is not reported yet', () => {
-  const failure = { err: 'unhealthy', wasRunning: true };
+  const failure = { reason: { code: 'unhealthy' }, wasRunning: true } as const;
   const view = { ...calm, observed: TaskState.RUNNING, failure };
   assert.equal(textOf(nextStep({ ...view, container: { kind: 'unknown' } }, 0)), 'inspect');
   assert.equal(textOf(nextStep({ ...view, container: containers.exited }, 0)), 'report:FAILED');

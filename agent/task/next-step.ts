@@ -4,7 +4,8 @@
  * checks the code against both.
  */
 import { TaskState } from '#proto/gen/swarm';
-import { isTerminal, outOfMemoryText } from '#proto/model/task-state';
+import type { Reason } from '#proto/model/reasons/sentences';
+import { isTerminal } from '#proto/model/task-state';
 
 /** What the runtime knows about the task's container. */
 export type ContainerView =
@@ -34,7 +35,7 @@ export type HealthView = 'unchecked' | 'starting' | 'healthy';
 
 /** A failure that no retry can fix, such as an unhealthy container. */
 export interface TaskFailure {
-  readonly err: string;
+  readonly reason: Reason;
   /** The container ran at the time, so the failure is reported only once it is known to have ended. */
   readonly wasRunning?: boolean;
 }
@@ -70,7 +71,7 @@ export interface Report {
   readonly state: TaskState;
   /** Undefined keeps the message of the state in which the task failed, as in Swarm. */
   readonly message: string | undefined;
-  readonly err: string;
+  readonly reason?: Reason;
 }
 
 export type Step =
@@ -154,7 +155,7 @@ function stopStep(view: TaskView): Step {
 function failureStep(view: TaskView, failure: TaskFailure): Step {
   if (view.container.kind === 'running') return { kind: 'shutdown' };
   if (view.container.kind === 'unknown' && failure.wasRunning === true) return { kind: 'inspect' };
-  return failed(view, failure.err);
+  return failed(view, failure.reason);
 }
 
 function progressStep(view: TaskView, nowMs: number): Step {
@@ -183,9 +184,9 @@ function runningStep(view: TaskView, nowMs: number): Step {
     case 'created':
       return view.observed < TaskState.RUNNING
         ? startStep(view.startAtMs, nowMs)
-        : failed(view, 'task: container is not running and how it ended is not known');
+        : failed(view, { code: 'end-unknown' });
     case 'absent':
-      return failed(view, 'task: container is gone: something other than Swarm removed it');
+      return failed(view, { code: 'container-removed' });
     case 'lost':
       return lostStep(view, nowMs);
     case 'exited':
@@ -194,7 +195,7 @@ function runningStep(view: TaskView, nowMs: number): Step {
             TaskState.COMPLETE,
             container.isCodeUnknown ? 'finished with an unknown exit code' : 'finished',
           )
-        : failed(view, exitText(container));
+        : failed(view, exitReason(container));
     case 'running':
       return view.observed < TaskState.RUNNING && view.health !== 'starting'
         ? report(TaskState.RUNNING, 'started')
@@ -205,12 +206,7 @@ function runningStep(view: TaskView, nowMs: number): Step {
 /** Starts the container again in place if no manager can replace the task, or if it never ran. */
 function lostStep(view: TaskView, nowMs: number): Step {
   const { restartAtMs } = view;
-  if (restartAtMs === undefined) {
-    return failed(
-      view,
-      'task: exit code is not known: the container ended while its node was down',
-    );
-  }
+  if (restartAtMs === undefined) return failed(view, { code: 'machine-stopped' });
   return startStep(restartAtMs, nowMs);
 }
 
@@ -218,19 +214,18 @@ function startStep(atMs: number, nowMs: number): Step {
   return nowMs < atMs ? { kind: 'wait', untilMs: atMs } : { kind: 'start' };
 }
 
-/** The text that users of `docker service ps` search for, and what killed the container. */
-function exitText({ code, oomKilled, isShimLost }: ExitedView): string {
-  const text = `task: non-zero exit (${code})`;
-  if (oomKilled) return `${text}: ${outOfMemoryText}`;
-  return isShimLost === true ? `${text}: killed because its containerd shim died` : text;
+function exitReason({ code, oomKilled, isShimLost }: ExitedView): Reason {
+  const detail = String(code);
+  if (oomKilled) return { code: 'out-of-memory', detail };
+  return { code: isShimLost === true ? 'shim-died' : 'exited', detail };
 }
 
 function report(state: TaskState, message: string): Report {
-  return { kind: 'report', state, message, err: '' };
+  return { kind: 'report', state, message };
 }
 
 /** A task that fails before STARTING is REJECTED, later it is FAILED. */
-function failed(view: TaskView, err: string): Report {
+function failed(view: TaskView, reason: Reason): Report {
   const state = view.observed < TaskState.STARTING ? TaskState.REJECTED : TaskState.FAILED;
-  return { kind: 'report', state, message: undefined, err };
+  return { kind: 'report', state, message: undefined, reason };
 }

@@ -5,6 +5,7 @@
 
 import type { ProbeOutcome } from '#machine/containers/prober';
 import type { PortConfig, Task, TaskState } from '#proto/gen/swarm';
+import type { Reason } from '#proto/model/reasons/sentences';
 import type { ContainerView } from './next-step.ts';
 
 export type WatchOutcome = { readonly kind: 'ended' } | ProbeOutcome;
@@ -14,7 +15,7 @@ export interface StartObserver {
   /** The newest assignment. */
   task(): Task;
   /** Gets the reason of a long wait, perhaps repeatedly. */
-  onWait(reason: string): void;
+  onWait(reason: Reason): void;
   /** Gets the result of the first health check that counts as failed. A later one may succeed. */
   onFailedCheck(detail: string): void;
 }
@@ -55,9 +56,9 @@ export interface TaskExecutor {
   /**
    * Stops the container within its grace period, and resolves when it has ended. If managers want
    * the stop, first waits until no node sends the task new connections; the signal ends this wait
-   * only. Resolves to the error for the status if the container had to be killed.
+   * only. Resolves to the reason for the status if the container had to be killed.
    */
-  shutdown(task: Task, signal: AbortSignal): Promise<string | undefined>;
+  shutdown(task: Task, signal: AbortSignal): Promise<Reason | undefined>;
   holdsNetwork(task: Task): boolean;
   /** The host ports that are open for the task. */
   hostPorts(task: Task): readonly PortConfig[];

@@ -19,7 +19,8 @@ import {
   RestartPolicyRestartCondition,
   TaskState,
 } from '#proto/gen/swarm';
-import { waitingForNode } from '#proto/model/node/conditions';
+import type { Reason } from '#proto/model/reasons/sentences';
+import { reasonCodeOf, statusFor } from '#proto/model/reasons/task';
 import { restartPolicyOf } from '#proto/model/spec-defaults';
 import { isActive, isTerminal } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
@@ -94,7 +95,7 @@ export class Runner {
   /** Where the image came from. It stays in the status, because a copy is often over at once. */
   #imageNote = '';
   /** Says that the container had to be killed. */
-  #stopError: string | undefined;
+  #stopReason: Reason | undefined;
   #operation: Operation | undefined;
   #wake = new AbortController();
   readonly #stopped = new AbortController();
@@ -219,11 +220,7 @@ export class Runner {
   async #perform(step: Exclude<Step, { kind: 'forget' }>): Promise<void> {
     switch (step.kind) {
       case 'report':
-        this.#report({
-          state: step.state,
-          message: this.#messageOf(step),
-          err: step.err || (this.#stopError ?? ''),
-        });
+        this.#report(step.state, this.#messageOf(step), step.reason ?? this.#stopReason);
         return;
       case 'wait':
         await this.#pause(step.untilMs - this.#deps.clock.monotonic());
@@ -251,13 +248,13 @@ export class Runner {
   #waitForDisk({ summary }: NodeCondition): void {
     this.#failing = undefined;
     this.#retryAtMs = this.#deps.clock.monotonic() + diskWaitMs;
-    this.#explainDelay(`${waitingForNode}${summary}`);
+    this.#explainDelay({ code: 'node-unfit', detail: summary });
   }
 
-  /** Users can read the reason in the status while the task waits. Empty ends the wait. */
-  #explainDelay(err: string): void {
+  /** Users can read the reason in the status while the task waits. Undefined ends the wait. */
+  #explainDelay(reason: Reason | undefined): void {
     const { state, message } = this.#status;
-    if (this.#status.err !== err) this.#report({ state, message, err });
+    if (this.#status.err !== statusFor(reason).err) this.#report(state, message, reason);
   }
 
   #messageOf({ state, message }: Extract<Step, { kind: 'report' }>): string {
@@ -308,7 +305,7 @@ export class Runner {
         this.#imageNote = '';
         await executor.prepare(task, signal, (message) => {
           this.#imageNote = `; ${message}`;
-          this.#report({ state: this.#status.state, message, err: '' });
+          this.#report(this.#status.state, message);
         });
         this.#container = { kind: 'unknown' };
         break;
@@ -317,7 +314,7 @@ export class Runner {
         this.#hasStarted = true;
         const { pid } = await executor.start(task, signal);
         this.#container = { kind: 'running', pid };
-        this.#explainDelay('');
+        this.#explainDelay(undefined);
         this.#completeRestart();
         break;
       }
@@ -327,7 +324,7 @@ export class Runner {
         break;
       }
       case 'shutdown':
-        this.#stopError = await abortable(executor.shutdown(task, signal), this.#stopped.signal);
+        this.#stopReason = await abortable(executor.shutdown(task, signal), this.#stopped.signal);
         this.#container = { kind: 'unknown' };
         break;
       case 'release':
@@ -344,9 +341,9 @@ export class Runner {
   #startObserver(): StartObserver | undefined {
     if (this.#health !== 'starting') return undefined;
     const onFailedCheck = (message: string): void => {
-      if (this.#status.state === TaskState.STARTING) this.#report({ ...this.#status, message });
+      if (this.#status.state === TaskState.STARTING) this.#report(TaskState.STARTING, message);
     };
-    return { task: () => this.#task, onWait: (err) => this.#explainDelay(err), onFailedCheck };
+    return { task: () => this.#task, onWait: (why) => this.#explainDelay(why), onFailedCheck };
   }
 
   /** A shim dies if the daemon crashes in its start. Such a container counts as lost, once. */
@@ -374,7 +371,7 @@ export class Runner {
     });
     this.#health = executor.hasStartCheck(this.#task) ? 'starting' : 'unchecked';
     const { state } = this.#status;
-    if (state === TaskState.RUNNING) this.#report({ state, message: restartedMessage, err: '' });
+    if (state === TaskState.RUNNING) this.#report(state, restartedMessage);
   }
 
   /** Versions before 0.4.0 did not report them, and a running task reports nothing by itself. */
@@ -396,11 +393,11 @@ export class Runner {
         this.#health = 'healthy';
         this.#deps.tables.setHealthy(this.#task.id, true);
         // After a reboot, no report of a new state follows that would end the wait.
-        if (this.#status.state === TaskState.RUNNING) this.#explainDelay('');
+        if (this.#status.state === TaskState.RUNNING) this.#explainDelay(undefined);
         break;
       case 'unhealthy':
         this.#monitor.noteFailure();
-        this.#failure = { err: `task: unhealthy container: ${outcome.detail}`, wasRunning: true };
+        this.#failure = { reason: { code: 'unhealthy', detail: outcome.detail }, wasRunning: true };
         break;
     }
   }
@@ -414,10 +411,10 @@ export class Runner {
     }
     const isOver = !this.#deps.awaitsManagers() && now - this.#failing.sinceMs >= patienceMs(error);
     // The message may quote several lines of a program's output, but a status is a single line.
-    const err = printable(messageOf(error));
+    const reason = { code: reasonCodeOf(error), detail: printable(messageOf(error)) };
     if (mayGiveUp && (isOver || !isTemporary(error))) {
       this.#deps.log.warn('task failed', { task: this.#task.id, step: kind, err: explain(error) });
-      this.#failure = { err };
+      this.#failure = { reason };
       return;
     }
     this.#retryAtMs = now + this.#backoff.nextMs();
@@ -426,10 +423,10 @@ export class Runner {
       step: kind,
       err: explain(error),
     });
-    if (mayGiveUp) this.#explainDelay(err);
+    if (mayGiveUp) this.#explainDelay(reason);
   }
 
-  #report(change: Pick<TaskStatus, 'state' | 'message' | 'err'>): void {
+  #report(state: TaskState, message: string, reason?: Reason): void {
     const { executor, clock } = this.#deps;
     const container = this.#container;
     const pid = container.kind === 'running' ? container.pid : 0;
@@ -438,9 +435,11 @@ export class Runner {
     const ports = executor.hostPorts(this.#task);
     this.#status = {
       ...this.#status,
-      ...change,
+      ...statusFor(reason),
+      state,
+      message: printable(message),
       timestamp: timestampOfMs(clock.now()),
-      ranFor: this.#monitor.measure(change.state, container),
+      ranFor: this.#monitor.measure(state, container),
       container: isContainerKnown
         ? createContainerStatus({
             containerId: executor.containerId(this.#task),

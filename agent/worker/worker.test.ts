@@ -76,6 +76,7 @@ test('worker: an image that no registry has → REJECTED with Docker’s text', 
     await node.until('rejected', () => node.stateOf('a') === TaskState.REJECTED);
     const status = node.worker.tasks()[0]?.status;
     assert.equal(status?.err, `No such image: ${image}`);
+    assert.equal(status?.reason?.code, 'no-image');
     assert.equal(status?.message, 'preparing');
   }));
 
@@ -286,6 +287,18 @@ test('worker: unhealthy → stopped and FAILED with the output of the check', ()
     const err = node.worker.tasks()[0]?.status.err;
     assert.equal(err, 'task: unhealthy container: its health check ended with 1: not yet');
     assert.deepEqual(await node.runtime.running(), []);
+  }));
+
+test('worker: a health check prints terminal escapes → no report has them', () =>
+  onNode(async (node) => {
+    const healthcheck = createHealthConfig({ test: ['CMD', 'check'], retries: 2 });
+    const container = createContainerSpec({ image, healthcheck });
+    node.runtime.health = { code: 1, output: '\u001b[2Jred' };
+    await node.complete([{ ...taskOf('a'), spec: createTaskSpec({ container }) }]);
+    await node.until('failed', () => node.stateOf('a') === TaskState.FAILED);
+    const { err = '', message = '', reason } = node.worker.tasks()[0]?.status ?? {};
+    for (const text of [err, message]) assert.ok(text.endsWith(': \\u001b[2Jred'), text);
+    assert.equal(reason?.code, 'unhealthy');
   }));
 
 test('worker: the first successful health check → RUNNING', () =>

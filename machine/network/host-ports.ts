@@ -4,6 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
+import { TaskError } from '#proto/model/reasons/task';
 import type { HostListener } from './listeners.ts';
 import { canonicalIp } from './sandbox/state.ts';
 import type { PublishedPort, TransportProtocol } from './types.ts';
@@ -97,7 +98,8 @@ export class HostPorts {
       usedBy = `a process of the node that listens on ${listener.address}`;
     }
     if (usedBy === undefined) return;
-    throw new ShoalError(
+    throw new TaskError(
+      'port-taken',
       'failed_precondition',
       `host port ${key} for ${requester.name} is already used by ${usedBy}: ` +
         'publish another port or free this one',

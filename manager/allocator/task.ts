@@ -9,6 +9,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { attachmentsOf, isNodeLocal } from '#proto/model/network';
+import { statusFor } from '#proto/model/reasons/task';
 import { isActive, observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
 import type { AddressAllocator, NoAddress } from './address/address-allocator.ts';
@@ -45,7 +46,7 @@ export function allocatedTask(task: Task, context: TaskContext): Task | undefine
       ...(task.status ?? TaskStatus.create()),
       state: TaskState.PENDING,
       message: 'pending task scheduling',
-      err: '',
+      ...statusFor(undefined),
       fullNetworkId: '',
       timestamp: timestampOfMs(context.nowMs),
     },
@@ -101,8 +102,9 @@ function withReason(
 ): Task | undefined {
   const status = task.status ?? TaskStatus.create();
   if (reason === undefined) return undefined;
-  if (status.err === reason && status.fullNetworkId === fullNetworkId) return undefined;
+  const why = statusFor({ code: 'no-address', detail: reason });
+  if (status.err === why.err && status.fullNetworkId === fullNetworkId) return undefined;
   const timestamp = timestampOfMs(nowMs);
   const message = 'waiting for addresses and ports';
-  return { ...task, status: { ...status, message, err: reason, fullNetworkId, timestamp } };
+  return { ...task, status: { ...status, ...why, message, fullNetworkId, timestamp } };
 }

@@ -5,6 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { type Deferred, deferred } from '#lib/signal';
+import { visible } from '#lib/text/visible';
 import type { ReadTx, Store, WriteTx } from '#manager/store/types';
 import { type Task, TaskStatus, type UpdateTaskStatusRequest } from '#proto/gen/swarm';
 import { isTerminal } from '#proto/model/task-state';
@@ -40,7 +41,7 @@ export function statusesOf(
   }
   const statuses = new Map(
     updates.flatMap(({ taskId, status }) =>
-      status === undefined ? [] : [[taskId, status] as const],
+      status === undefined ? [] : [[taskId, escaped(status)] as const],
     ),
   );
   for (const taskId of statuses.keys()) {
@@ -49,6 +50,11 @@ export function statusesOf(
     throw new ShoalError('permission_denied', `task ${taskId} is not assigned to node ${nodeId}`);
   }
   return statuses;
+}
+
+/** The texts may quote a container, and Docker's client prints them as they are. */
+function escaped(status: TaskStatus): TaskStatus {
+  return { ...status, message: visible(status.message), err: visible(status.err) };
 }
 
 /** Whether the report changes the task. States only move forward; other fields may change alone. */

@@ -12,7 +12,7 @@ import {
   UpdateTaskStatusRequest,
   UpdateTaskStatusRequestTaskStatusUpdate,
 } from '#proto/gen/swarm';
-import { changesTask, StatusBatch } from './status-batch.ts';
+import { changesTask, StatusBatch, statusesOf } from './status-batch.ts';
 import { context, first, hello, setUp } from './testing/sessions.ts';
 
 describe('dispatcher', () => {
@@ -21,6 +21,13 @@ describe('dispatcher', () => {
     assert.equal(changesTask(task, TaskStatus.create({ state: TaskState.FAILED })), false);
     const again = TaskStatus.create({ state: TaskState.SHUTDOWN, message: 'other details' });
     assert.equal(changesTask(task, again), false);
+  });
+
+  test('status: terminal escapes from a Docker Engine or an older node → escaped', () => {
+    const status = TaskStatus.create({ message: '\u001b[2J', err: 'a\rb' });
+    const request = UpdateTaskStatusRequest.create({ updates: [{ taskId: 't', status }] });
+    const stored = statusesOf(request, 'w1', setUp().store.view).get('t');
+    assert.deepEqual([stored?.message, stored?.err], ['\\u001b[2J', 'a\\rb']);
   });
 
   test('status: for a task of another node → the whole report is refused', async () => {

@@ -5,6 +5,7 @@
 
 import { constraintFilter } from '#manager/scheduler/filters/constraint';
 import type { Filter } from '#manager/scheduler/filters/filter';
+import { aliveFilter } from '#manager/scheduler/filters/ready';
 import { hostPortsOf, type NodeInfo } from '#manager/scheduler/node-info';
 import { type FilterName, filterMakers } from '#manager/scheduler/pipeline';
 import { Placement, type Task, TaskSpec } from '#proto/gen/swarm';
@@ -70,7 +71,7 @@ function availability(scope: Scope, _task: Task, filter: Filter): Words[] {
       ? [hint(`Let ${name} take tasks`, 'node', 'update', '--availability', 'active', name)]
       : [hint(`Bring ${name} back: it is ${filter.lacks(info)}; run "shoal doctor" there`)];
   };
-  const isUp = (info: NodeInfo): boolean => /^(paused|drained)$/.test(filter.lacks(info) ?? '');
+  const isUp = (info: NodeInfo): boolean => aliveFilter.lacks(info) === undefined;
   const nearness = (info: NodeInfo): number => Number(isUp(info));
   return [{ reason: 'needs a node that is ready and active', hints, nearness }];
 }

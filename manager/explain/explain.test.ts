@@ -21,6 +21,8 @@ import {
   UpdateConfig,
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
+import { statusFor } from '#proto/model/reasons/task';
+import { durationOfMs, timestampOfMs } from '#proto/model/time';
 import { explainService } from './explain.ts';
 import { hint } from './finding.ts';
 import type { AgentOf } from './ports.ts';
@@ -60,10 +62,17 @@ async function create(change: ServiceChange, ms = 1_000): Promise<void> {
   await cluster.run(ms);
 }
 
-async function report(state: TaskState, err: string): Promise<void> {
+async function report(
+  state: TaskState,
+  err: string,
+  more: Partial<TaskStatus> = {},
+): Promise<void> {
   await cluster.store.update((tx) => {
     for (const task of tx.task.where('desiredState', String(TaskState.RUNNING))) {
-      tx.update('task', { ...task, status: TaskStatus.create({ ...task.status, state, err }) });
+      tx.update('task', {
+        ...task,
+        status: TaskStatus.create({ ...task.status, ...more, state, err }),
+      });
     }
   });
 }
@@ -121,6 +130,40 @@ scenario(
     assert.match(await explain(180_000), /\nstarting! 1: .*rate limit/);
   },
 );
+
+for (const [what, lifeMs, state, more, isLoop] of [
+  ['exits with 0 after 20 s', 20_000, TaskState.COMPLETE, {}, false],
+  [
+    'exits with 0 after 150 s',
+    150_000,
+    TaskState.COMPLETE,
+    { ranFor: durationOfMs(150_000) },
+    false,
+  ],
+  ['exits with 0 at once', 0, TaskState.COMPLETE, {}, true],
+  [
+    'starts slowly and exits at once',
+    20_000,
+    TaskState.COMPLETE,
+    { ranFor: durationOfMs(5) },
+    true,
+  ],
+  ['fails after 20 s', 20_000, TaskState.FAILED, statusFor({ code: 'exited' }), true],
+  ['ends with its machine', 0, TaskState.FAILED, statusFor({ code: 'machine-stopped' }), false],
+] as const) {
+  scenario(`explain: each task ${what} → ${isLoop ? 'a loop' : 'needs no action'}`, async () => {
+    await create({ replicas: 1 });
+    for (let run = 1; run <= 3; run++) {
+      await cluster.run(lifeMs);
+      const appliedAt = timestampOfMs(cluster.clock.now());
+      await report(state, state === TaskState.FAILED ? 'any words' : '', { ...more, appliedAt });
+      await cluster.run(1_000);
+      assert.match(await explain(), isLoop ? /\nfailing! 1/ : /\nstarting 1/);
+      await cluster.run(5_000);
+      assert.match(await explain(), isLoop && run > 1 ? /repeatedly/ : /^1 of 1 task running$/);
+    }
+  });
+}
 
 scenario('explain: the restart policy has given up → says so', async () => {
   const restart = RestartPolicy.create({

@@ -2,26 +2,49 @@
 
 import { humanMemory } from '#lib/text/memory';
 import type { Slot } from '#manager/orchestrator/slot';
+import { createdAtMs, reportedAtMs } from '#manager/orchestrator/task';
 import { RestartPolicyRestartCondition, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import { httpCheckOf } from '#proto/model/http-check';
+import { adviceFor, cleanExitAdvice } from '#proto/model/reasons/advice';
+import type { ReasonCode } from '#proto/model/reasons/sentences';
+import { reasonOf } from '#proto/model/reasons/task';
 import { restartPolicyOf } from '#proto/model/spec-defaults';
-import { observedState, outOfMemoryText } from '#proto/model/task-state';
+import { observedState } from '#proto/model/task-state';
+import { msOfDuration } from '#proto/model/time';
 import { type Finding, type Hint, hint, type Scope, serviceName, updateHint } from './finding.ts';
 
 const ownEnds: readonly TaskState[] = [TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED];
-/** Agents report errors as text, and a Docker Engine among them has no other way. */
-const imageError = /no such image|pull access denied|(^| )(pull|pulling|manifest|registry) /i;
+/** These say nothing about the program. Leaders up to version 0.2.0 reject a task to evict it. */
+const outsideCauses: readonly ReasonCode[] = ['machine-stopped', 'evicted'];
+/** A command that exits with code 0 sooner has not done any work. */
+const realRunMsMin = 10_000;
 /** 128 + SIGKILL. */
 const killedExitCode = 137;
 
-/** The attempts with the task's spec that have ended in a row, newest first. May begin with it. */
+export function lifeMsOf(task: Task): number {
+  return reportedAtMs(task) - createdAtMs(task, reportedAtMs(task));
+}
+
+/** Whether it has exited with code 0 after a real run, as a worker with a time limit does. */
+export function isFinishedRun(task: Task): boolean {
+  if (task.status?.state !== TaskState.COMPLETE) return false;
+  const { ranFor } = task.status;
+  // Docker Engines and older nodes do not measure the run.
+  const ranMs = ranFor ? msOfDuration(ranFor) : lifeMsOf(task) - restartPolicyOf(task.spec).delayMs;
+  return ranMs >= realRunMsMin;
+}
+
+function isFailure(task: Task): boolean {
+  if (!ownEnds.includes(observedState(task)) || isFinishedRun(task)) return false;
+  return !outsideCauses.includes(reasonOf(task)?.code ?? 'other');
+}
+
+/** The attempts with the task's spec that have failed in a row, newest first. May begin with it. */
 export function failedAttempts(task: Task, slot: Slot): readonly Task[] {
   const attempts: Task[] = [];
   for (const other of slot.tasks.slice(0, slot.tasks.indexOf(task) + 1).reverse()) {
-    if (ownEnds.includes(observedState(other)) && deepEqual(other.spec, task.spec)) {
-      attempts.push(other);
-    } else if (other !== task) break;
+    if (isFailure(other) && deepEqual(other.spec, task.spec)) attempts.push(other);
+    else if (other !== task || ownEnds.includes(observedState(task))) break;
   }
   return attempts;
 }
@@ -30,46 +53,41 @@ export function explainFailure(scope: Scope, task: Task): Finding {
   const err = task.status?.err || task.status?.message || 'no reason was reported';
   const state = observedState(task);
   if (state === TaskState.COMPLETE) {
-    const text = 'Keep the command in the foreground or, if it is meant to end, do not restart it';
+    const text = capitalized(cleanExitAdvice);
     const hints = [logsHint(scope), updateHint(scope, text, '--restart-condition', 'on-failure')];
     const reason = 'the command exits with code 0';
     return { kind: 'failing', needsAction: true, reason, hints, isCleanExit: true };
   }
-  if (state !== TaskState.REJECTED) {
-    const [hints, isOutOfMemory] = [exitHints(scope, task, err), err.endsWith(outOfMemoryText)];
-    return { kind: 'failing', needsAction: true, reason: err, hints, isOutOfMemory };
+  const code = reasonOf(task)?.code ?? 'other';
+  const advice = adviceHint(scope, task, code);
+  const finding = { needsAction: true, reason: err };
+  if (state === TaskState.REJECTED) {
+    const kind = code === 'no-image' || code === 'image-away' ? 'image' : 'rejected';
+    const general = 'Correct this in the service or on the node, or add a constraint to avoid it';
+    return { ...finding, kind, hints: [advice ?? hint(general)] };
   }
-  if (imageError.test(err)) {
-    const hints = [
-      hint(`Check the name ${task.spec?.container?.image}, and that the nodes reach its registry`),
-      hint('If the image is private, log in and deploy with --with-registry-auth'),
-    ];
-    return { kind: 'image', needsAction: true, reason: err, hints };
-  }
-  const hints = [
-    hint('Correct this in the service or on the node, or add a constraint to avoid it'),
-  ];
-  return { kind: 'rejected', needsAction: true, reason: err, hints };
+  const isInOutput = !['bad-command', 'port-taken', ...outsideCauses].includes(code);
+  const hints = [...(isInOutput ? [logsHint(scope)] : []), ...(advice ? [advice] : [])];
+  return { ...finding, kind: 'failing', hints, isOutOfMemory: code === 'out-of-memory' };
 }
 
 function logsHint(scope: Scope): Hint {
   return hint('Read its output', 'service', 'logs', '--tail', '20', serviceName(scope));
 }
 
-function exitHints(scope: Scope, { spec, status }: Task, err: string): Hint[] {
-  if (/executable file not found|exec: "|exec format error/.test(err)) {
-    return [hint('Check the command and the entrypoint: the image cannot run them')];
-  }
-  const hints = [logsHint(scope)];
+function adviceHint(scope: Scope, { spec, status }: Task, code: ReasonCode): Hint | undefined {
   const limit = spec?.resources?.limits?.memoryBytes ?? 0;
-  if (err.includes('unhealthy container')) {
-    const what = httpCheckOf(spec?.container) ? 'port and path of the check' : 'health command';
-    hints.push(hint(`Check the ${what}; a slow start needs a longer start period`));
-  } else if (limit > 0 && status?.container?.exitCode === killedExitCode) {
-    const text = `If it was killed at its limit of ${humanMemory(limit)} of memory, raise that`;
-    hints.push(updateHint(scope, text, '--limit-memory', `${Math.ceil((2 * limit) / 2 ** 20)}M`));
+  // A Docker Engine does not say why a container was killed.
+  if (code !== 'unhealthy' && limit > 0 && status?.container?.exitCode === killedExitCode) {
+    const text = `If it was killed at its limit of ${humanMemory(limit)}, ${adviceFor('out-of-memory')}`;
+    return updateHint(scope, text, '--limit-memory', `${Math.ceil((2 * limit) / 2 ** 20)}M`);
   }
-  return hints;
+  const advice = adviceFor(code);
+  return advice === undefined ? undefined : hint(capitalized(advice));
+}
+
+function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** For the last task of a slot that the restart policy has given up. */

@@ -26,7 +26,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { blockedByOldTask } from '#proto/model/replacement';
+import { statusFor } from '#proto/model/reasons/task';
 import { type Finding, listedMax } from './finding.ts';
 import { explainPending } from './placement.ts';
 
@@ -183,7 +183,10 @@ test('placement: many nodes → counts all and lists the closest', async () => {
 });
 
 test('placement: only the old task is in the way → the first remedy is stop-first', async () => {
-  const status = TaskStatus.create({ state: TaskState.PENDING, err: blockedByOldTask });
+  const status = TaskStatus.create({
+    state: TaskState.PENDING,
+    ...statusFor({ code: 'no-node', oldTask: 'in-the-way' }),
+  });
   const service = Service.create({ id: 'web', spec: serviceSpec('web') });
   const scope = { view: createTestStore().view, service, nowMs: 0 };
   const [explained] = await explainPending(scope, [{ ...taskOf('web', '', {}), status }]);

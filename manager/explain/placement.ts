@@ -10,8 +10,8 @@ import { awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
 import { type Node, Task } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { rulesIn } from '#proto/model/images/signatures';
+import { isBlockedByOldTask } from '#proto/model/reasons/task';
 import { openRelease } from '#proto/model/release/release';
-import { blockedByOldTask } from '#proto/model/replacement';
 import { conditionsOf } from './conditions.ts';
 import { type Finding, hint, type Scope, sliceSize, updateHint } from './finding.ts';
 import { judgeNodes, type Verdict } from './refusals.ts';
@@ -39,7 +39,7 @@ export async function explainPending(scope: Scope, pending: readonly Task[]): Pr
 
 /** Adds the remedy for tasks that wait for the resources of those that they replace. */
 function withOrderHint(scope: Scope, tasks: readonly Task[], finding: Finding): Finding {
-  if (!tasks.some(({ status }) => status?.err.endsWith(blockedByOldTask))) return finding;
+  if (!tasks.some(isBlockedByOldTask)) return finding;
   const { service } = scope;
   // The command turns a rollback into an update, so it always needs the order of updates.
   const flags = [

@@ -5,10 +5,10 @@ import type { Slot } from '#manager/orchestrator/slot';
 import { createdAtMs, hasEnded, isActive, isLost, reportedAtMs } from '#manager/orchestrator/task';
 import type { ReadTx } from '#manager/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { isDependency, reasonOf } from '#proto/model/reasons/task';
 import { isJob } from '#proto/model/revision/iteration';
-import { lostExitCode } from '#proto/model/runtimes';
 import { observedState } from '#proto/model/task-state';
-import { explainEnd, explainFailure, failedAttempts } from './failures.ts';
+import { explainEnd, explainFailure, failedAttempts, isFinishedRun, lifeMsOf } from './failures.ts';
 import { type Finding, hint, type Scope } from './finding.ts';
 
 /** A task in a crash loop runs some of the time. It counts as recovered after at least this long. */
@@ -30,13 +30,18 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | und
   if (state === TaskState.NEW && err !== '') {
     return { kind: 'network', needsAction: true, reason: err };
   }
-  if (state === TaskState.READY && err.startsWith('waiting for ')) return dependency(scope, task);
+  if (state === TaskState.READY && isDependency(reasonOf(task)?.code))
+    return dependency(scope, task);
   const mustGo = isOver || (task.nodeId !== '' && isLost(scope.view.node.get(task.nodeId)));
   if (state === TaskState.RUNNING && !mustGo) return afterCrashes(scope, task, slot);
   const [failed] = failedAttempts(task, slot);
-  if (failed !== undefined && !wasEvicted(failed)) {
+  if (failed !== undefined) {
     const isLoop = recentCrashes(task, slot).length >= loopCrashesMin;
     return { ...explainFailure(scope, failed), isLoop };
+  }
+  if (isBetweenRuns(task, slot)) {
+    const reason = 'the command has exited with code 0, and starts again after the restart delay';
+    return { kind: 'starting', needsAction: false, reason, isCleanExit: true };
   }
   const step = mustGo ? 'waiting to be replaced' : stepOf(task);
   const isHeldUp = !mustGo && state === TaskState.PREPARING && err !== '';
@@ -44,9 +49,12 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | und
   return { kind: 'starting', needsAction, reason: err === '' ? step : `${step}: ${err}` };
 }
 
-/** Leaders up to version 0.2.0 reject such a task, which says nothing about its successor. */
-function wasEvicted({ status }: Task): boolean {
-  return status?.err.startsWith('assigned node no longer meets constraints') === true;
+/** Whether the replica has finished a run, and only the restart delay holds back the next one. */
+function isBetweenRuns(task: Task, { tasks }: Slot): boolean {
+  if (hasEnded(task)) return isFinishedRun(task);
+  const previous = tasks[tasks.indexOf(task) - 1];
+  const isDelayed = task.desiredState === TaskState.READY && reasonOf(task) === undefined;
+  return isDelayed && previous !== undefined && isFinishedRun(previous);
 }
 
 /** The crashes of the replica that followed each other closely, newest first. */
@@ -56,10 +64,6 @@ function recentCrashes(task: Task, slot: Slot): readonly Task[] {
   );
   const first = crashes.findIndex((crash) => lifeMsOf(crash) > loopRunMsMax);
   return first === -1 ? crashes : crashes.slice(0, first + 1);
-}
-
-function lifeMsOf(task: Task): number {
-  return reportedAtMs(task) - createdAtMs(task, reportedAtMs(task));
 }
 
 /** A slow loop needs longer to prove that it has ended. A kill for memory counts by itself. */
@@ -80,21 +84,17 @@ function afterCrashes(scope: Scope, task: Task, slot: Slot): Finding | undefined
   return { ...failure, needsAction: false, reason: `running, but restarted: ${failure.reason}` };
 }
 
-/** The text is from `manager/orchestrator/depends-on/wait.ts`. */
-function awaitedName({ status }: Task): string | undefined {
-  return /^waiting for service ([^\s,]+)/.exec(status?.err ?? '')?.[1];
-}
-
 /** The service that the task waits for, if that exists. */
 export function awaitedService(view: ReadTx, task: Task): Service | undefined {
-  const name = awaitedName(task);
-  return name === undefined ? undefined : view.service.where('name', name)[0];
+  const name = reasonOf(task)?.service;
+  return name ? view.service.where('name', name)[0] : undefined;
 }
 
 function dependency({ view }: Scope, task: Task): Finding {
-  const [reason, name] = [task.status?.err ?? '', awaitedName(task)];
-  // Without a name it is a cycle. For that and for a lost exit code, the reason says what to do.
-  if (name === undefined || reason.includes(lostExitCode))
+  const reason = task.status?.err ?? '';
+  const { code, service: name = '' } = reasonOf(task) ?? {};
+  // Their sentences say what to do.
+  if (code === 'service-cycle' || code === 'service-result-unknown')
     return { kind: 'dependency', needsAction: true, reason };
   const awaited = awaitedService(view, task);
   const advice = awaited

@@ -19,18 +19,20 @@ import type { Verdict } from './refusals.ts';
 export function explainVolume(
   scope: Scope,
   task: Task,
-  { reason, name, hostname, isBrief }: AwaitedVolume,
+  { reason, name, nodeId, hostname, isBrief }: AwaitedVolume,
   judge: (nodeIds: readonly string[]) => Verdict,
 ): Finding {
   if (isBrief) return { kind: 'volume', needsAction: false, reason };
   const { view } = scope;
   const homes = readHomes(view);
+  const isAwaited = (id: string, host: string): boolean =>
+    nodeId === '' ? host === hostname : id === nodeId;
   const place = homes
     .recordOf(task)
-    .places.find((one) => one.name === name && one.hostname === hostname);
+    .places.find((one) => one.name === name && isAwaited(one.nodeId, one.hostname));
   const nodes = view.node
     .all()
-    .filter((node) => (place ? node.id === place.nodeId : hostnameOf(node) === hostname));
+    .filter((node) => (place ? node.id === place.nodeId : isAwaited(node.id, hostnameOf(node))));
   const isLost = nodes.every(({ status }) => status?.state === NodeStatusState.DOWN);
   const heir = place && isLost ? homes.heirOf(place) : undefined;
   const { refusals, hints } = judge((heir ? [heir] : nodes).map(({ id }) => id));

@@ -6,6 +6,7 @@
 import { recordChange } from '#manager/history/revisions';
 import type { WriteTx } from '#manager/store/types';
 import { ServiceRevisionCause, TaskState } from '#proto/gen/swarm';
+import { statusFor } from '#proto/model/reasons/task';
 import { observedState } from '#proto/model/task-state';
 import type { Change, ServicePatch, Step } from './plan.ts';
 import { hasEnded, isOutOfReach } from './task.ts';
@@ -67,7 +68,7 @@ function applyChange(tx: WriteTx, serviceId: string, change: Change): void {
     case 'explain': {
       const stored = tx.task.get(change.task.id);
       if (stored?.status === undefined) return;
-      tx.update('task', { ...stored, status: { ...stored.status, err: change.reason } });
+      tx.update('task', { ...stored, status: { ...stored.status, ...statusFor(change.reason) } });
       return;
     }
     case 'patch-service':

@@ -12,6 +12,8 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
+import type { Reason } from '#proto/model/reasons/sentences';
+import { statusFor } from '#proto/model/reasons/task';
 import { timestampOfMs } from '#proto/model/time';
 import { newTask } from './new-task.ts';
 import type { Adoption, Change, Plan, PlanInput, ServicePatch } from './plan.ts';
@@ -37,7 +39,7 @@ export class Draft {
   readonly #patch: { -readonly [K in keyof ServicePatch]: ServicePatch[K] } = {};
   #service: Service;
   #wakeAtMs = Number.POSITIVE_INFINITY;
-  #waitReason = '';
+  #waitReason: Reason | undefined;
   #spansSlots = false;
 
   constructor(info: PlanInput, grouping: Grouping) {
@@ -73,13 +75,13 @@ export class Draft {
     this.#wakeAtMs = Math.min(this.#wakeAtMs, ms);
   }
 
-  /** Why the service must not start yet, because of another service; empty if it may. */
-  get waitReason(): string {
+  /** Why the service must not start yet, because of another service; undefined if it may. */
+  get waitReason(): Reason | undefined {
     return this.#waitReason;
   }
 
   /** From now on, new tasks are prepared on their nodes, but not started. */
-  hold(reason: string): void {
+  hold(reason: Reason | undefined): void {
     this.#waitReason = reason;
   }
 
@@ -101,8 +103,8 @@ export class Draft {
   }
 
   /** Adds a step: the status of the task says why it does not start. */
-  explain(task: Task, reason: string): void {
-    const status = { ...(task.status ?? TaskStatus.create()), err: reason };
+  explain(task: Task, reason: Reason | undefined): void {
+    const status = { ...(task.status ?? TaskStatus.create()), ...statusFor(reason) };
     this.#change(task, { status });
     this.#steps.push([{ kind: 'explain', task, reason }]);
   }
@@ -124,7 +126,7 @@ export class Draft {
     old?: Task,
   ): void {
     const changes = this.#desireAll(retired, to);
-    const first = this.#waitReason === '' && old === undefined ? desired : TaskState.READY;
+    const first = this.#waitReason === undefined && old === undefined ? desired : TaskState.READY;
     const task = newTask(this.info, this.#service, key, first);
     const replacement = old && TaskReplacement.create({ oldTaskId: old.id });
     changes.push(this.#create(key, replacement ? { ...task, replacement } : task));
@@ -180,7 +182,7 @@ export class Draft {
         ? [[{ kind: 'patch-service', patch }], ...this.#steps]
         : this.#steps;
     const isUpdating = isUnderWay(this.#service) || this.#service.earlierRevision !== undefined;
-    const mayWait = this.#waitReason !== '' || isUpdating;
+    const mayWait = this.#waitReason !== undefined || isUpdating;
     const waitsFor = dependenciesOf(this.#service.spec)
       .filter(({ restarts }) => mayWait || restarts)
       .map(({ service }) => service);

@@ -3,6 +3,7 @@
  * completely or not at all, so that no task is retired without its replacement.
  */
 import type { Cluster, Node, Service, Task, TaskDeparture, TaskState } from '#proto/gen/swarm';
+import type { Reason } from '#proto/model/reasons/sentences';
 import type { ServiceLookup } from './depends-on/wait.ts';
 import type { NodeLookup } from './task.ts';
 import type { RunTimes } from './update/run-times.ts';
@@ -68,7 +69,7 @@ export type Change =
   /** Notes how far the task is in leaving its drained node; undefined if it stays. */
   | { readonly kind: 'depart'; readonly task: Task; readonly departure: TaskDeparture | undefined }
   /** Tells the user why a prepared task does not start; an empty reason removes the last one. */
-  | { readonly kind: 'explain'; readonly task: Task; readonly reason: string }
+  | { readonly kind: 'explain'; readonly task: Task; readonly reason: Reason | undefined }
   | { readonly kind: 'patch-service'; readonly patch: ServicePatch };
 
 export type Step = readonly Change[];

@@ -5,8 +5,7 @@
 import { type Change, type Commit, type ReadTx, slotKey } from '#manager/store/types';
 import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import { waitsForNode } from '#proto/model/node/conditions';
-import { blockedByOldTask } from '#proto/model/replacement';
+import { isBlockedByOldTask, waitsForNode } from '#proto/model/reasons/task';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { isActive } from './task.ts';
 
@@ -53,8 +52,7 @@ export function taskMatters(
     if (isTerminal(state)) return true;
     return state === TaskState.RUNNING && (isUpdating() || sharesSlot(view, task));
   }
-  if (errOf(task) !== errOf(previous))
-    return isUpdating() || errOf(task).endsWith(blockedByOldTask);
+  if (errOf(task) !== errOf(previous)) return isUpdating() || isBlockedByOldTask(task);
   return !deepEqual(task.status?.ranFor, previous.status?.ranFor) && isUpdating();
 }
 

@@ -9,7 +9,7 @@ import type { Random } from '#lib/random';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
 import type { Change, Commit, Store, WriteTx } from '#manager/store/types';
 import type { Service } from '#proto/gen/swarm';
-import { waitsForNode } from '#proto/model/node/conditions';
+import { waitsForNode } from '#proto/model/reasons/task';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { isRebalancing } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';

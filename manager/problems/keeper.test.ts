@@ -18,7 +18,7 @@ import {
 } from '#proto/gen/swarm';
 import { withRebootMark } from '#proto/model/node/reboot';
 import { openProblems } from '#proto/model/problems';
-import { outOfMemoryText } from '#proto/model/task-state';
+import { sentenceOf } from '#proto/model/reasons/sentences';
 import { durationOfMs } from '#proto/model/time';
 import { adviceOf } from './advice.ts';
 import { plannedRebootMs } from './nodes.ts';
@@ -58,7 +58,7 @@ test('problems: one of two replicas is killed for memory → a warning, although
   const [cluster, { list }] = await started(t);
   await cluster.createService('web', { replicas: 2 });
   await pass(cluster, 10);
-  await crash(cluster, `task: non-zero exit (137): ${outOfMemoryText}`);
+  await crash(cluster, sentenceOf({ code: 'out-of-memory', detail: '137' }));
   await pass(cluster, 25);
   assert.deepEqual(list(), ['warning out-of-memory web']);
 });

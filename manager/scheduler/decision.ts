@@ -1,5 +1,6 @@
 /** The scheduler's decision about one task. */
 import { type GenericResource, type Task, TaskState } from '#proto/gen/swarm';
+import type { Reason } from '#proto/model/reasons/sentences';
 import { assignGenericResources } from './generic-resources.ts';
 import type { NodeInfo } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';
@@ -12,7 +13,7 @@ export type Decision =
       readonly generic: readonly GenericResource[];
     }
   /** No node is suitable. The task stays pending, and its status gets the reason. */
-  | { readonly kind: 'explain'; readonly task: Task; readonly reason: string };
+  | { readonly kind: 'explain'; readonly task: Task; readonly reason: Reason };
 
 /** Assigns the task and counts it in the node set, so that the next decision sees it. */
 export function assign(task: Task, info: NodeInfo, nodes: NodeSet): Decision {

@@ -5,6 +5,7 @@
 
 import { addCount } from '#lib/collections';
 import type { Task } from '#proto/gen/swarm';
+import type { Reason } from '#proto/model/reasons/sentences';
 import type { VolumeHolds } from '#proto/model/volumes/holds';
 import {
   encryptionFilter,
@@ -103,13 +104,13 @@ export class Pipeline {
     return filter.awaited?.(lacking, info, task) ?? general;
   }
 
-  /** `no suitable node (…)`, with the reasons that refused most nodes first. */
-  explain(): string {
+  /** The filters that have refused most nodes come first. */
+  explain(): Reason {
     const reasons = this.#filters
       .map((filter) => this.#refusals.filter((refusal) => refusal.filter === filter))
       .sort((a, b) => b.length - a.length)
       .flatMap((group) => (group[0] === undefined ? [] : summary(group[0].filter, group)));
-    return reasons.length === 0 ? 'no suitable node' : `no suitable node (${reasons.join('; ')})`;
+    return { code: 'no-node', detail: reasons.join('; ') };
   }
 
   #refusalOf(info: NodeInfo): Refusal | undefined {

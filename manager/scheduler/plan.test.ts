@@ -19,6 +19,7 @@ import {
   TaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
+import { sentenceOf } from '#proto/model/reasons/sentences';
 import type { Decision } from './decision.ts';
 import type { NodeSet } from './node-set.ts';
 import { planSchedule } from './plan.ts';
@@ -31,7 +32,7 @@ function tasks(count: number, init: TaskInit = {}): Task[] {
 function perNode(decisions: readonly Decision[]): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const decision of decisions) {
-    const key = decision.kind === 'assign' ? decision.nodeId : decision.reason;
+    const key = decision.kind === 'assign' ? decision.nodeId : sentenceOf(decision.reason);
     counts[key] = (counts[key] ?? 0) + 1;
   }
   return counts;
@@ -248,7 +249,7 @@ describe('schedule', () => {
       'b',
       [named('g3')],
     ]);
-    assert.match(refused?.kind === 'explain' ? refused.reason : '', /gpu=g3/);
+    assert.match(refused?.kind === 'explain' ? sentenceOf(refused.reason) : '', /gpu=g3/);
   });
 
   test('constraints: some nodes match → only those; none match → explained', () => {

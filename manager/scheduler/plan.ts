@@ -40,7 +40,8 @@ function requirementsOf(task: Task): string {
 function planPreassigned(task: Task, nodes: NodeSet, homes: Homes): Decision {
   const info = nodes.get(task.nodeId);
   if (info === undefined) {
-    return { kind: 'explain', task, reason: `no suitable node (node ${task.nodeId} is gone)` };
+    const detail = `node ${task.nodeId} is gone`;
+    return { kind: 'explain', task, reason: { code: 'no-node', detail } };
   }
   const held = waitForOperation(task, homes);
   if (held !== undefined) return held;
@@ -112,8 +113,9 @@ export function planSchedule(
     const decisions: Decision[] = [];
     const unplaced: Task[] = [];
     for (const task of tasks) {
-      const reason = policyObjection(neededBy(task.spec?.container?.labels), allowed);
-      if (reason !== undefined) decisions.push({ kind: 'explain', task, reason });
+      const detail = policyObjection(neededBy(task.spec?.container?.labels), allowed);
+      if (detail !== undefined)
+        decisions.push({ kind: 'explain', task, reason: { code: 'policy', detail } });
       else if (task.nodeId !== '') decisions.push(planPreassigned(task, nodes, homes));
       else unplaced.push(task);
     }

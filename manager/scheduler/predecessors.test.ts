@@ -8,7 +8,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { awaitsOldTask, blockedByOldTask } from '#proto/model/replacement';
+import { statusFor } from '#proto/model/reasons/task';
 import { planSchedule } from './plan.ts';
 import { makeNode, makeSet, makeTask, type TaskInit } from './testing/objects.ts';
 
@@ -27,7 +27,7 @@ function next(slot: number, init: TaskInit = big): Task {
 
 function blocked(nodes: readonly Node[], running: readonly Task[], ...pending: Task[]): string[] {
   return planSchedule(pending, makeSet(nodes, running), 0)
-    .filter((it) => it.kind === 'explain' && it.reason.endsWith(blockedByOldTask))
+    .filter((it) => it.kind === 'explain' && it.reason.oldTask === 'in-the-way')
     .map(({ task }) => task.id);
 }
 
@@ -70,7 +70,10 @@ test('predecessor: two on a node make room for one new task → only one is name
 });
 
 test('predecessor: has stopped → its successor gets its resources before a task that waited longer', () => {
-  const status = TaskStatus.create({ state: TaskState.PENDING, err: awaitsOldTask });
+  const status = TaskStatus.create({
+    state: TaskState.PENDING,
+    ...statusFor({ code: 'no-node', oldTask: 'stopping' }),
+  });
   const pending = [makeTask('other', { ...big, serviceId: 'db' }), { ...next(1), status }];
   const decisions = planSchedule(pending, makeSet([n1]), 0);
   assert.equal(decisions.find(({ kind }) => kind === 'assign')?.task.id, 'new1');

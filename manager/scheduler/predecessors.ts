@@ -4,20 +4,20 @@
  */
 
 import { groupBy } from '#lib/collections';
-import { NodeStatusState, type Task, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { awaitsOldTask, blockedByOldTask } from '#proto/model/replacement';
+import { NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
+import type { Reason } from '#proto/model/reasons/sentences';
+import { reasonOf } from '#proto/model/reasons/task';
 import type { Decision } from './decision.ts';
 import { isActive, NodeInfo } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';
 import { Pipeline } from './pipeline.ts';
 import { activeOldTask, findSwaps } from './swaps.ts';
 import type { Homes } from './volumes/homes.ts';
-import { hostnameOf } from './volumes/places.ts';
-import { awaitedVolume } from './volumes/volume-plan.ts';
+import { volumesAllow } from './volumes/volume-plan.ts';
 
 /** Whether the task is placed before others, which would take what was freed for it. */
-export function inheritsRoom({ status }: Task): boolean {
-  return [blockedByOldTask, awaitsOldTask].some((note) => status?.err.endsWith(note));
+export function inheritsRoom(task: Task): boolean {
+  return Boolean(reasonOf(task)?.oldTask);
 }
 
 function slotOf({ serviceId, slot, nodeId }: Task): string {
@@ -56,23 +56,22 @@ class Predecessors {
   }
 
   /** What to add to the reason for which the task has no node. */
-  noteFor(task: Task, reason: string): string {
+  noteFor(task: Task, reason: Reason): NonNullable<Reason['oldTask']> {
     const [old] = this.#slots.get(slotOf(task)) ?? [];
-    if (old === undefined) return inheritsRoom(task) ? awaitsOldTask : '';
+    if (old === undefined) return inheritsRoom(task) ? 'stopping' : '';
     const isMove = task.nodeId !== '' && task.nodeId !== old.nodeId;
     const info = isMove ? undefined : this.#nodes.get(old.nodeId);
     if (info?.node.status?.state !== NodeStatusState.READY || this.#claimed.has(info)) return '';
-    const volume = awaitedVolume({ ...task, status: TaskStatus.create({ err: reason }) });
-    if (volume && (volume.isBrief || volume.hostname !== hostnameOf(info.node))) return '';
+    if (!volumesAllow(reason, info)) return '';
     const pipeline = new Pipeline(task, { holds: this.#homes.holds });
     if (!pipeline.allows(without(info, (other) => other === old))) return '';
     const getsRoom = (one: NodeInfo): boolean =>
       pipeline.allows(without(one, (other) => this.#leaves(other)));
-    const isBound = task.nodeId !== '' || volume !== undefined;
+    const isBound = task.nodeId !== '' || reason.volume !== undefined;
     if (!isBound) this.#isRoomComing ??= [...this.#nodes.all()].some(getsRoom);
     if (isBound ? getsRoom(info) : this.#isRoomComing) return '';
     this.#claimed.add(info);
-    return blockedByOldTask;
+    return 'in-the-way';
   }
 
   /** Whether the task is stopping, or will be once its successor runs. */
@@ -84,7 +83,7 @@ class Predecessors {
 
 /** False also for a task that the cluster's policy refuses, which it does on every node. */
 function lacksNode(decision: Decision): decision is Extract<Decision, { kind: 'explain' }> {
-  return decision.kind === 'explain' && decision.reason.startsWith('no suitable node');
+  return decision.kind === 'explain' && decision.reason.code !== 'policy';
 }
 
 /** `nodes` must count the assignments among `decisions`. */
@@ -98,12 +97,12 @@ export function notePredecessors(
   return decisions.map((decision) => {
     if (!lacksNode(decision)) return decision;
     const { task, reason } = decision;
-    if (swaps.has(task)) return { ...decision, reason: reason + blockedByOldTask };
+    if (swaps.has(task)) return { ...decision, reason: { ...reason, oldTask: 'in-the-way' } };
     // The room of its old task has been counted already.
     if (activeOldTask(task, nodes) !== undefined) return decision;
     const revision = `${task.serviceId}@${task.specVersion?.index}`;
     const predecessors = byRevision.get(revision) ?? new Predecessors(task.serviceId, nodes, homes);
     byRevision.set(revision, predecessors);
-    return { ...decision, reason: reason + predecessors.noteFor(task, reason) };
+    return { ...decision, reason: { ...reason, oldTask: predecessors.noteFor(task, reason) } };
   });
 }

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GenericResource, type Task, TaskReplacement, TaskState } from '#proto/gen/swarm';
-import { blockedByOldTask } from '#proto/model/replacement';
 import { planSchedule } from './plan.ts';
 import { makeNode, makeSet, makeTask, type TaskInit } from './testing/objects.ts';
 
@@ -49,7 +48,7 @@ test('replacement: each needs the port of another old task → marked, if all of
   const running = [old(1, 'n1', { hostPort: 80 }), old(2, 'n1', { hostPort: 81 })];
   const marks = (...pending: Task[]): boolean[] =>
     planSchedule(pending, makeSet([makeNode('n1')], running), 0).map(
-      (one) => one.kind === 'explain' && one.reason.endsWith(blockedByOldTask),
+      (one) => one.kind === 'explain' && one.reason.oldTask === 'in-the-way',
     );
   const first = next(1, { hostPort: 81 });
   assert.deepEqual(marks(first, next(2, { hostPort: 80 })), [true, true]);

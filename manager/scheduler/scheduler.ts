@@ -19,7 +19,9 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
+import { statusFor } from '#proto/model/reasons/task';
 import { timestampOfMs } from '#proto/model/time';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import type { Decision } from './decision.ts';
@@ -138,13 +140,17 @@ export class Scheduler implements Planner {
     if (step.kind === 'shut-down') {
       if (!isAbandoned(task)) return;
       const message = 'shutdown before it was scheduled';
-      const status = this.#status(task, { state: TaskState.SHUTDOWN, message, err: '' });
+      const status = this.#status(task, {
+        state: TaskState.SHUTDOWN,
+        message,
+        ...statusFor(undefined),
+      });
       tx.update('task', { ...task, status });
       return;
     }
     if (!isPending(task)) return;
     if (step.kind === 'explain') {
-      tx.update('task', { ...task, status: this.#status(task, { err: step.reason }) });
+      tx.update('task', { ...task, status: this.#status(task, statusFor(step.reason)) });
       return;
     }
     const node = tx.node.get(step.nodeId);
@@ -167,7 +173,7 @@ export class Scheduler implements Planner {
       status: this.#status(task, {
         state: TaskState.ASSIGNED,
         message: 'scheduler assigned task to node',
-        err: '',
+        ...statusFor(undefined),
       }),
     });
   }
@@ -211,5 +217,7 @@ function grantHostAccess(tx: WriteTx, task: Task): boolean {
 
 /** False for an explanation that the task already has. */
 function changesTask(decision: Decision): boolean {
-  return decision.kind === 'assign' || decision.task.status?.err !== decision.reason;
+  if (decision.kind === 'assign') return true;
+  const { err, reason } = statusFor(decision.reason);
+  return decision.task.status?.err !== err || !deepEqual(decision.task.status.reason, reason);
 }

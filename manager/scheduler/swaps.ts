@@ -2,14 +2,14 @@
  * Finds stop-first updates that wait for each other, as when two services exchange their host ports. Each
  * new task needs the room of another one's old task, so none is prepared until an old task stops.
  */
-import { NodeStatusState, type Task, TaskStatus } from '#proto/gen/swarm';
+import { NodeStatusState, type Task } from '#proto/gen/swarm';
+import type { Reason } from '#proto/model/reasons/sentences';
 import { assignGenericResources } from './generic-resources.ts';
 import { isActive, NodeInfo } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';
 import { Pipeline } from './pipeline.ts';
 import type { Homes } from './volumes/homes.ts';
-import { hostnameOf } from './volumes/places.ts';
-import { awaitedVolume } from './volumes/volume-plan.ts';
+import { volumesAllow } from './volumes/volume-plan.ts';
 
 interface Waiter {
   readonly task: Task;
@@ -25,18 +25,17 @@ export function activeOldTask({ replacement }: Task, nodes: NodeSet): Task | und
 
 /** Returns those of the tasks without a node that all fit once their old tasks have stopped. */
 export function findSwaps(
-  unplaced: readonly { readonly task: Task; readonly reason: string }[],
+  unplaced: readonly { readonly task: Task; readonly reason: Reason }[],
   nodes: NodeSet,
   { holds }: Homes,
 ): ReadonlySet<Task> {
   let waiters = unplaced.flatMap(({ task, reason }): Waiter[] => {
     const old = activeOldTask(task, nodes);
     if (old === undefined) return [];
-    const volume = awaitedVolume({ ...task, status: TaskStatus.create({ err: reason }) });
     const pipeline = new Pipeline(task, { holds });
     const fits = (info: NodeInfo): boolean =>
       (task.nodeId === '' || task.nodeId === info.id) &&
-      (volume === undefined || (!volume.isBrief && volume.hostname === hostnameOf(info.node))) &&
+      volumesAllow(reason, info) &&
       pipeline.allows(info);
     // If the task fits without its own old one, it waits for something other than room.
     return nodesWithout([old], nodes).some(fits) ? [] : [{ task, old, fits }];

@@ -1685,15 +1685,37 @@ export interface TaskStatus {
   readonly appliedBy: string;
   /** When it stored the status, by its own clock. */
   readonly appliedAt: Timestamp | undefined;
-  /** Shoal only. For a task with a monitor period: how long it had been RUNNING at this report, or when it ended, measured on its node. Absent if the node does not measure it. */
+  /** Shoal only. For a task with a monitor period: how long it had been RUNNING at this report, or when it ended, measured on its node. Since 0.5.0 also for any task that is COMPLETE. Absent if the node does not measure it. */
   readonly ranFor: Duration | undefined;
   /** Shoal only. For a NEW task: the network in which it waits for an address because all are in use. */
   readonly fullNetworkId: string;
+  /** Shoal only. `err` for programs. Absent if a Docker Engine or a version up to 0.4.0 has written the status or passed it on. */
+  readonly reason: TaskReason | undefined;
 }
 export declare const TaskStatus: MessageType<TaskStatus>;
 export declare function createTaskStatus(init?: Partial<TaskStatus>): TaskStatus;
 export declare function readTaskStatus(reader: Reader, end: number): TaskStatus;
 export declare function writeTaskStatus(message: TaskStatus, writer: Writer): Writer;
+
+/** Shoal only. Why a task waits or has failed. */
+export interface TaskReason {
+  /** One of those in proto/model/reasons/sentences.ts. */
+  readonly code: string;
+  /** The name of the awaited service. */
+  readonly service: string;
+  /** For a task without a node: "in-the-way" if it fits once the task that it replaces stops, and "stopping" after that task was told to. */
+  readonly oldTask: string;
+  /** The awaited volume and its node. A node without a host name has its id there. */
+  readonly volume: string;
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** For people: what keeps the task from that node, such as "which is down". */
+  readonly obstacle: string;
+}
+export declare const TaskReason: MessageType<TaskReason>;
+export declare function createTaskReason(init?: Partial<TaskReason>): TaskReason;
+export declare function readTaskReason(reader: Reader, end: number): TaskReason;
+export declare function writeTaskReason(message: TaskReason, writer: Writer): Writer;
 
 /** The settings for attaching tasks to a network. */
 export interface NetworkAttachmentConfig {
@@ -4392,11 +4414,31 @@ export interface UpdateStatus {
   readonly message: string;
   /** Shoal only. The version of the transaction that completed the update or rollback; else 0. */
   readonly completedVersion: number;
+  /** Shoal only. What `message` is made of. Absent if it is only a summary, or if a version up to 0.4.0 has written the service. */
+  readonly reason: UpdateReason | undefined;
 }
 export declare const UpdateStatus: MessageType<UpdateStatus>;
 export declare function createUpdateStatus(init?: Partial<UpdateStatus>): UpdateStatus;
 export declare function readUpdateStatus(reader: Reader, end: number): UpdateStatus;
 export declare function writeUpdateStatus(message: UpdateStatus, writer: Writer): Writer;
+
+/** Shoal only. Why an update waits or has failed. */
+export interface UpdateReason {
+  /** For people: the state and its cause. */
+  readonly summary: string;
+  /** The task whose failure has paused the update or rolled it back. */
+  readonly failedTaskId: string;
+  /** The update has given up start-first for some of its tasks. */
+  readonly hasStoppedFirst: boolean;
+  /** For people: what the update waits for; empty if nothing. */
+  readonly wait: string;
+  /** Set with `wait`: the code of a TaskReason if it waits for a service, else "other". */
+  readonly waitCode: string;
+}
+export declare const UpdateReason: MessageType<UpdateReason>;
+export declare function createUpdateReason(init?: Partial<UpdateReason>): UpdateReason;
+export declare function readUpdateReason(reader: Reader, end: number): UpdateReason;
+export declare function writeUpdateReason(message: UpdateReason, writer: Writer): Writer;
 
 /** The admission rules from before join tokens. Not used. */
 export interface AcceptancePolicy {

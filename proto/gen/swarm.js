@@ -3997,7 +3997,7 @@ export function readPortStatus(r, end) {
 export const PortStatus = messageType('docker.swarmkit.v1.PortStatus', createPortStatus, writePortStatus, readPortStatus);
 
 export function createTaskStatus(init) {
-  return { timestamp: undefined, state: 0, message: '', err: '', container: undefined, portStatus: undefined, appliedBy: '', appliedAt: undefined, ranFor: undefined, fullNetworkId: '', ...init };
+  return { timestamp: undefined, state: 0, message: '', err: '', container: undefined, portStatus: undefined, appliedBy: '', appliedAt: undefined, ranFor: undefined, fullNetworkId: '', reason: undefined, ...init };
 }
 export function writeTaskStatus(m, w) {
   if (m.timestamp !== undefined) writeTimestamp(m.timestamp, w.uint32(10).fork()).ldelim();
@@ -4010,6 +4010,7 @@ export function writeTaskStatus(m, w) {
   if (m.appliedAt !== undefined) writeTimestamp(m.appliedAt, w.uint32(66).fork()).ldelim();
   if (m.ranFor !== undefined) writeDuration(m.ranFor, w.uint32(8642).fork()).ldelim();
   if (m.fullNetworkId !== '') w.uint32(9282).string(m.fullNetworkId);
+  if (m.reason !== undefined) writeTaskReason(m.reason, w.uint32(13602).fork()).ldelim();
   return w;
 }
 export function readTaskStatus(r, end) {
@@ -4057,6 +4058,10 @@ export function readTaskStatus(r, end) {
         m.fullNetworkId = r.string();
         break;
       }
+      case 1700: {
+        m.reason = readTaskReason(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -4064,6 +4069,60 @@ export function readTaskStatus(r, end) {
   return m;
 }
 export const TaskStatus = messageType('docker.swarmkit.v1.TaskStatus', createTaskStatus, writeTaskStatus, readTaskStatus);
+
+export function createTaskReason(init) {
+  return { code: '', service: '', oldTask: '', volume: '', nodeId: '', hostname: '', obstacle: '', ...init };
+}
+export function writeTaskReason(m, w) {
+  if (m.code !== '') w.uint32(10).string(m.code);
+  if (m.service !== '') w.uint32(18).string(m.service);
+  if (m.oldTask !== '') w.uint32(26).string(m.oldTask);
+  if (m.volume !== '') w.uint32(34).string(m.volume);
+  if (m.nodeId !== '') w.uint32(42).string(m.nodeId);
+  if (m.hostname !== '') w.uint32(50).string(m.hostname);
+  if (m.obstacle !== '') w.uint32(58).string(m.obstacle);
+  return w;
+}
+export function readTaskReason(r, end) {
+  const m = createTaskReason();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.code = r.string();
+        break;
+      }
+      case 2: {
+        m.service = r.string();
+        break;
+      }
+      case 3: {
+        m.oldTask = r.string();
+        break;
+      }
+      case 4: {
+        m.volume = r.string();
+        break;
+      }
+      case 5: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 6: {
+        m.hostname = r.string();
+        break;
+      }
+      case 7: {
+        m.obstacle = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TaskReason = messageType('docker.swarmkit.v1.TaskReason', createTaskReason, writeTaskReason, readTaskReason);
 
 export function createNetworkAttachmentConfig(init) {
   return { target: '', aliases: emptyList, addresses: emptyList, driverAttachmentOpts: emptyMap, ...init };
@@ -12189,7 +12248,7 @@ export function readNodeStatus(r, end) {
 export const NodeStatus = messageType('docker.swarmkit.v1.NodeStatus', createNodeStatus, writeNodeStatus, readNodeStatus);
 
 export function createUpdateStatus(init) {
-  return { state: 0, startedAt: undefined, completedAt: undefined, message: '', completedVersion: 0, ...init };
+  return { state: 0, startedAt: undefined, completedAt: undefined, message: '', completedVersion: 0, reason: undefined, ...init };
 }
 export function writeUpdateStatus(m, w) {
   if (m.state !== 0) w.uint32(8).int32(m.state);
@@ -12197,6 +12256,7 @@ export function writeUpdateStatus(m, w) {
   if (m.completedAt !== undefined) writeTimestamp(m.completedAt, w.uint32(26).fork()).ldelim();
   if (m.message !== '') w.uint32(34).string(m.message);
   if (m.completedVersion !== 0) writeUint64(w.uint32(8640), m.completedVersion);
+  if (m.reason !== undefined) writeUpdateReason(m.reason, w.uint32(13602).fork()).ldelim();
   return w;
 }
 export function readUpdateStatus(r, end) {
@@ -12224,6 +12284,10 @@ export function readUpdateStatus(r, end) {
         m.completedVersion = readUint64(r);
         break;
       }
+      case 1700: {
+        m.reason = readUpdateReason(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -12231,6 +12295,50 @@ export function readUpdateStatus(r, end) {
   return m;
 }
 export const UpdateStatus = messageType('docker.swarmkit.v1.UpdateStatus', createUpdateStatus, writeUpdateStatus, readUpdateStatus);
+
+export function createUpdateReason(init) {
+  return { summary: '', failedTaskId: '', hasStoppedFirst: false, wait: '', waitCode: '', ...init };
+}
+export function writeUpdateReason(m, w) {
+  if (m.summary !== '') w.uint32(10).string(m.summary);
+  if (m.failedTaskId !== '') w.uint32(18).string(m.failedTaskId);
+  if (m.hasStoppedFirst !== false) w.uint32(24).bool(m.hasStoppedFirst);
+  if (m.wait !== '') w.uint32(34).string(m.wait);
+  if (m.waitCode !== '') w.uint32(42).string(m.waitCode);
+  return w;
+}
+export function readUpdateReason(r, end) {
+  const m = createUpdateReason();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.summary = r.string();
+        break;
+      }
+      case 2: {
+        m.failedTaskId = r.string();
+        break;
+      }
+      case 3: {
+        m.hasStoppedFirst = r.bool();
+        break;
+      }
+      case 4: {
+        m.wait = r.string();
+        break;
+      }
+      case 5: {
+        m.waitCode = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UpdateReason = messageType('docker.swarmkit.v1.UpdateReason', createUpdateReason, writeUpdateReason, readUpdateReason);
 
 export function createAcceptancePolicy(init) {
   return { policies: emptyList, ...init };

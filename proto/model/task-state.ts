@@ -54,6 +54,3 @@ export function parseTaskState(text: string): TaskState | undefined {
   const wanted = text.toLowerCase();
   return taskStates.find((state) => texts[state] === wanted);
 }
-
-/** Ends the error of a task that the kernel has killed at its memory limit. */
-export const outOfMemoryText = 'killed by the kernel: it used more memory than its limit';

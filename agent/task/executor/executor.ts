@@ -41,7 +41,7 @@ import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/ge
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { removedLogMs } from '#proto/model/logging/removed-log';
-import { killedText } from '#proto/model/replacement';
+import type { Reason } from '#proto/model/reasons/sentences';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
 import { expandNames, expandTemplate, templateContextOf } from '#proto/model/template';
@@ -315,7 +315,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     };
   }
 
-  async shutdown(task: Task, signal: AbortSignal): Promise<string | undefined> {
+  async shutdown(task: Task, signal: AbortSignal): Promise<Reason | undefined> {
     // Do not drain an ended or unhealthy container: managers do not know about its state yet.
     if (task.desiredState >= TaskState.SHUTDOWN) {
       await this.#deps.network.waitForDrain(task.id, signal, task);
@@ -326,7 +326,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const { code } = await runtime.containers.stop(containerIdOf(task.id), graceMs);
     // A user who allows no grace period expects the kill.
     const isLate = graceMs > 0 && clock.monotonic() - startMs >= graceMs;
-    return isLate && code === killedExitCode ? killedText(graceMs) : undefined;
+    if (!isLate || code !== killedExitCode) return undefined;
+    return { code: 'killed', detail: `${graceMs / 1000}s` };
   }
 
   holdsNetwork({ id }: Task): boolean {

@@ -216,5 +216,6 @@ test('image puller: a node or the leader is silent about a digest → the error 
     await settle();
     pulls[0]?.gate.reject(new ShoalError('not_found', 'unknown'));
     await assert.rejects(waiting, { code: 'not_found', message: `No such image: ${pinned}${end}` });
+    await assert.rejects(waiting, { taskReason: end === '' ? 'no-image' : 'image-away' });
   }
 });

@@ -11,6 +11,7 @@ import { fullName } from '#machine/images/match';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { accessDenied } from '#machine/images/registry-client/transport/failure';
 import type { ImageInfo, Images } from '#machine/images/types';
+import { TaskError } from '#proto/model/reasons/task';
 import { fetchMissingImage, type MissingImageDeps } from '../../images/missing-image.ts';
 
 export interface ImagePullerDeps extends MissingImageDeps {
@@ -64,7 +65,7 @@ export class ImagePuller {
       return await abortable(pull.done, signal);
     } catch (error) {
       if (signal.aborted) throw error;
-      if (present === undefined) throw withDoubts(explainPull(reference, error), pull);
+      if (present === undefined) throw withReason(explainPull(reference, error), pull);
       const reason = isShoalError(error) ? error.message : explain(error);
       const fields = { image: reference, reason };
       this.#deps.log.info('using the present image: its registry did not answer', fields);
@@ -129,10 +130,11 @@ function isTag(reference: string, found: ImageInfo): boolean {
   return !reference.includes('@') && found.name === fullName(reference);
 }
 
-function withDoubts(cause: unknown, { doubts }: Pull): unknown {
-  if (doubts.size === 0 || !isShoalError(cause)) return cause;
+function withReason(cause: unknown, { doubts }: Pull): unknown {
+  if (!isShoalError(cause)) return cause;
   const { code, message, details } = cause;
-  return new ShoalError(code, [message, ...doubts].join('; '), { cause, details });
+  const reason = doubts.size === 0 ? 'no-image' : 'image-away';
+  return new TaskError(reason, code, [message, ...doubts].join('; '), { cause, details });
 }
 
 function explainPull(reference: string, cause: unknown): unknown {

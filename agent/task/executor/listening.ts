@@ -35,10 +35,10 @@ export async function untilListening(
       readKernelFile,
     });
     if (closed === undefined) return;
-    const waiting = `waiting for the task to listen on port ${closed.closedPort} of its route`;
-    const reason = closed.advice === '' ? waiting : `${waiting}: ${closed.advice}`;
+    const port = `port ${closed.closedPort} of its route`;
+    const detail = closed.advice === '' ? port : `${port}: ${closed.advice}`;
     const waitedMs = clock.monotonic() - startMs;
-    if (waitedMs >= explainAfterMs) observer.onWait(reason);
+    if (waitedMs >= explainAfterMs) observer.onWait({ code: 'not-listening', detail });
     await sleep(clock, Math.min(pauseMsMax, Math.max(pauseMsMin, waitedMs * pauseShare)), signal);
   }
 }

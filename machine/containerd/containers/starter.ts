@@ -8,6 +8,7 @@ import { createFifos } from '#lib/linux/files';
 import { Status } from '#proto/gen/containerd/task-types';
 import type { Mount } from '#proto/gen/containerd/types';
 import { noLogDriver } from '#proto/model/logging/log-driver';
+import { TaskError } from '#proto/model/reasons/task';
 import { runtimeReason } from '../../containerd-client/errors.ts';
 import { stdinPath } from '../../logs/container-log.ts';
 import { needsRunSpec } from '../../oci/run-spec.ts';
@@ -42,7 +43,9 @@ function explainFailure(record: ContainerRecord, error: unknown): unknown {
   if (!isShoalError(error) || isUncertain(error)) return error;
   const message = runtimeReason(error);
   const advice = cgroupAdvice[/\/(cpu(?:set)?\.\w+): /.exec(message)?.[1] ?? ''];
-  return new ShoalError(
+  const isCommand = /executable file not found|exec: "|exec format error/.test(message);
+  return new TaskError(
+    isCommand ? 'bad-command' : 'not-started',
     'failed_precondition',
     `container ${record.request.name} cannot be started: ${message}${advice ? `: ${advice}` : ''}`,
     { cause: error },

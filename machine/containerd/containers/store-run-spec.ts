@@ -1,6 +1,7 @@
 /** Gives containerd the spec for the next run of a container, and keeps that of its creation. */
-import { explain, ShoalError } from '#lib/errors';
+import { explain } from '#lib/errors';
 import { type Container, createContainer } from '#proto/gen/containerd/containers';
+import { TaskError } from '#proto/model/reasons/task';
 import { type Connection, callOptions } from '../../containerd-client/connection.ts';
 import { jsonAny, textOf, typeUrls } from '../../containerd-client/values.ts';
 import type { OciSpec } from '../../oci/oci.ts';
@@ -31,7 +32,7 @@ export async function storeRunSpec(
     spec = await resolveRunSpec(JSON.parse(base) as OciSpec, request, deps);
   } catch (error) {
     const message = `container ${name} cannot be started: ${explain(error)}`;
-    throw new ShoalError('failed_precondition', message);
+    throw new TaskError('not-started', 'failed_precondition', message);
   }
   const container = createContainer({
     id,

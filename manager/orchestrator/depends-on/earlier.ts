@@ -20,7 +20,7 @@ export function runEarlierRevision(draft: Draft, keepFilled: (side: Draft) => vo
   const hasTasks = side.slots().some((slot) => activeTasks(slot).length > 0);
   if (hasTasks && !isUnderWay(service)) draft.patchService(started(info.nowMs));
   const revision = number === 0 ? 'the earlier revision' : `revision ${number}`;
-  const reason = `${awaitedByUpdate(service, info.others)}; until then all tasks run ${revision}`;
-  const patch = waitingPatch(draft.service, reason);
+  const awaited = awaitedByUpdate(service, info.others);
+  const patch = waitingPatch(draft.service, awaited, `; until then all tasks run ${revision}`);
   if (patch !== undefined) draft.patchService(patch);
 }

@@ -1,6 +1,7 @@
 /** The dependency part of a plan: prepares tasks on their nodes and holds them back there. */
 import { DependenciesMet, type Task, TaskState } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
+import { statusFor } from '#proto/model/reasons/task';
 import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
@@ -25,7 +26,7 @@ export function checkDependencies(draft: Draft): void {
   const { service, info, waitReason } = draft;
   if (service.earlierRevision === undefined) return;
   // Before its first start, a service has nothing that could go on running.
-  if (waitReason !== '' || awaitedByUpdate(service, info.others) === '') {
+  if (waitReason !== undefined || awaitedByUpdate(service, info.others) === undefined) {
     draft.patchService({ earlierRevision: undefined });
   }
 }
@@ -38,9 +39,9 @@ function checkFirstStart(draft: Draft): void {
     return;
   }
   if (dependenciesOf(service.spec).length === 0 || wasReleased(service)) return;
-  const awaited = hasStarted(service, info.tasks) ? '' : awaitedBy(service, info.others);
-  if (awaited !== '') {
-    draft.hold(`waiting for ${awaited}`);
+  const awaited = hasStarted(service, info.tasks) ? undefined : awaitedBy(service, info.others);
+  if (awaited !== undefined) {
+    draft.hold(awaited);
     return;
   }
   const jobIteration = service.jobStatus?.jobIteration;
@@ -54,7 +55,7 @@ function checkFirstStart(draft: Draft): void {
  * scheduler places the new ones after the tasks that have been pending for longer.
  */
 export function replaceHeldTasks(draft: Draft, keys: readonly SlotKey[]): void {
-  if (draft.waitReason === '') return;
+  if (draft.waitReason === undefined) return;
   const { nowMs, others } = draft.info;
   const mustYield = isStarvingOthers(draft.service, others);
   const isInTheWay = (task: Task): boolean =>
@@ -76,7 +77,7 @@ export function explainHeldTasks(draft: Draft, key: SlotKey): void {
   for (const task of activeTasks(slot)) {
     if (observedState(task) !== TaskState.READY) continue;
     const isHeld = task.desiredState === TaskState.READY;
-    const reason = draft.waitReason || (isHeld ? volumeInUse(task, slot, draft.info) : '');
-    if (task.status?.err !== reason) draft.explain(task, reason);
+    const reason = draft.waitReason ?? (isHeld ? volumeInUse(task, slot, draft.info) : undefined);
+    if (task.status?.err !== statusFor(reason).err) draft.explain(task, reason);
   }
 }

@@ -6,8 +6,8 @@
 
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
+import type { Reason } from '#proto/model/reasons/sentences';
 import { isOfIteration } from '#proto/model/revision/iteration';
-import { lostExitCode } from '#proto/model/runtimes';
 import { isScheduled } from '#proto/model/schedule/status';
 import type { Dependency } from '#proto/model/settings/dependencies';
 import { settings } from '#proto/model/settings/table';
@@ -43,27 +43,28 @@ export function hasStarted(service: Service, tasks: readonly Task[]): boolean {
   });
 }
 
-/** What the first tasks of the service wait for, such as `service db to start`; empty if nothing. */
-export function awaitedBy(service: Service, others: ServiceLookup): string {
+/** What the first tasks of the service wait for, if anything. */
+export function awaitedBy(service: Service, others: ServiceLookup): Reason | undefined {
   const [first] = unmetDependencies(service, others);
-  if (first === undefined) return '';
+  if (first === undefined) return undefined;
   const cycle = findCycle(service, others);
-  if (cycle === undefined) return textOf(first, others);
+  if (cycle === undefined) return reasonFor(first, others);
   const names = cycle.map(nameOf).join(' → ');
-  return `itself: ${names}: change the label ${settings.dependsOn.name} of one of them`;
+  const detail = `${names}: change the label ${settings.dependsOn.name} of one of them`;
+  return { code: 'service-cycle', detail };
 }
 
 /**
- * What an update of the service waits for before it replaces tasks; empty if nothing. This can be a
+ * What an update of the service waits for before it replaces tasks, if anything. This can be a
  * migration whose job was updated, too. Services that should run do not count, so that a failed one
  * does not block the update that mends it, nor does the next run of a schedule.
  */
-export function awaitedByUpdate(service: Service, others: ServiceLookup): string {
+export function awaitedByUpdate(service: Service, others: ServiceLookup): Reason | undefined {
   const open = unmetDependencies(service, others).find((dependency) => {
     const target = targetOf(dependency, others);
     return dependency.condition === 'completed' && target && !isScheduled(target.service);
   });
-  return open === undefined ? '' : textOf(open, others);
+  return open && reasonFor(open, others);
 }
 
 /** Whether tasks of an awaited service fit on no node, perhaps for lack of free resources. */
@@ -97,15 +98,15 @@ function targetOf(dependency: Dependency, others: ServiceLookup): Target | undef
   return { service, tasks: others.tasksOf(service.id) };
 }
 
-function textOf(dependency: Dependency, others: ServiceLookup): string {
-  const name = `service ${dependency.service}`;
+function reasonFor(dependency: Dependency, others: ServiceLookup): Reason {
+  const { service } = dependency;
   const target = targetOf(dependency, others);
-  if (target === undefined) return `${name}, which does not exist`;
+  if (target === undefined) return { code: 'service-missing', service };
   if (dependency.condition === 'completed' && hasUnknownResult(target)) {
-    return `${name}, whose success is unknown: ${lostExitCode}; remove the dependency`;
+    return { code: 'service-result-unknown', service };
   }
   const goals = { started: 'start', healthy: 'be healthy', completed: 'complete' };
-  return `${name} to ${goals[dependency.condition]}`;
+  return { code: 'service-awaited', service, detail: goals[dependency.condition] };
 }
 
 /** Finds services that wait for one another, from `start` back to it. */

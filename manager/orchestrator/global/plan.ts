@@ -31,7 +31,7 @@ export function planGlobal(info: PlanInput): Plan {
   }
   const allowed = allowedNodes(draft);
   const open = allowed.filter((node) => !isPaused(node)).map(slotKeyOn);
-  if (draft.waitReason === '' && stopFailedUpdate(draft, open)) return draft.finish();
+  if (draft.waitReason === undefined && stopFailedUpdate(draft, open)) return draft.finish();
   fillNodes(draft, allowed);
   rollOut(draft, open);
   // After the update, which may retire the tasks that a held one replaces.

@@ -5,14 +5,13 @@ import type { Draft } from '../draft.ts';
 import { activeTasks } from '../slot.ts';
 import { endedByItself, mustLeave } from '../task.ts';
 import { lateFailure } from '../update/failure.ts';
-import { causeOf, type Failure, rolledBack } from '../update/status.ts';
+import { type Failure, rolledBack } from '../update/status.ts';
 
 /** Returns true after an abort: the spec has changed, so the service must be planned again. */
 export function abortFailedRelease(draft: Draft): boolean {
   const { service, info } = draft;
   if (openRelease(service) === undefined) return false;
-  const failure = failedCanary(draft);
-  const cause = failure === undefined ? failedCheck(service) : causeOf(failure);
+  const cause = failedCanary(draft) ?? failedCheck(service);
   if (cause === undefined) return false;
   draft.patchService(rolledBack(service, cause, info.nowMs));
   return true;

@@ -11,6 +11,7 @@ import {
   type Task,
 } from '#proto/gen/swarm';
 import { routesOf } from '#proto/model/edge/routes';
+import { type Reason, sentenceOf } from '#proto/model/reasons/sentences';
 import { canaryCount, type ReleasePolicy, releasePolicyOf } from '#proto/model/release/release';
 import { currentStep, isServing, passedStep, replacing } from '#proto/model/release/transitions';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -18,7 +19,7 @@ import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { awaitedByUpdate } from '../depends-on/wait.ts';
 import type { Draft } from '../draft.ts';
 import { progressDeadlineMs } from '../update/progress.ts';
-import { waitingPatch } from '../update/status.ts';
+import { waitFor, waitingPatch } from '../update/status.ts';
 import { canarySide, keepCanaries, keepStable, removeLeftovers, stableSide } from './sides.ts';
 
 const nsPerMs = 1e6;
@@ -37,7 +38,7 @@ export function holdRelease(draft: Draft): void {
   const canary = canarySide(draft);
   const stable = stableSide(draft);
   const keys = keepStable(stable, canary, replicas);
-  const canaries = keepCanaries(canary, keys, { count, mayAdd: awaited === '' });
+  const canaries = keepCanaries(canary, keys, { count, mayAdd: awaited === undefined });
   draft.merge(stable);
   draft.merge(canary);
   removeLeftovers(draft, keys);
@@ -47,9 +48,9 @@ export function holdRelease(draft: Draft): void {
     draft.wakeAt(progressDeadlineMs(draft, task, slot));
   }
   if (starting.length === canaries.length) withdrawTraffic(draft);
-  if (count === 0) report(draft, 'replicas: the service is scaled to 0');
+  if (count === 0) report(draft, waitFor('replicas: the service is scaled to 0'));
   else if (canaries.length < count) report(draft, awaited);
-  else if (starting.length > 0) report(draft, awaitedStart(starting));
+  else if (starting.length > 0) report(draft, waitFor(awaitedStart(starting)));
   else advance(draft, policy);
 }
 
@@ -86,7 +87,7 @@ function advance(draft: Draft, policy: ReleasePolicy): void {
     });
   }
   const awaited = awaitedEnd(draft, policy);
-  if (awaited !== '') report(draft, awaited);
+  if (awaited !== '') report(draft, waitFor(awaited));
   else draft.patchService({ release: passedStep(draft.service, releaseOf(draft), policy, nowMs) });
 }
 
@@ -114,14 +115,15 @@ function awaitedEnd(draft: Draft, policy: ReleasePolicy): string {
   return `the check of ${step} (${percent}%): ${verdict?.message || 'it has no result yet'}`;
 }
 
-function report(draft: Draft, awaited: string): void {
+function report(draft: Draft, awaited: Reason | undefined): void {
   const release = releaseOf(draft);
-  const message = `waiting for ${awaited}`;
+  const message = awaited === undefined ? '' : sentenceOf(awaited);
   if (release.message !== message) draft.patchService({ release: { ...release, message } });
   // The `docker` client shows only this message, and a promotion must name the revision.
   const patch = waitingPatch(
     draft.service,
-    `${awaited}; the canary is revision ${release.revision}`,
+    awaited,
+    `; the canary is revision ${release.revision}`,
   );
   if (patch !== undefined) draft.patchService(patch);
 }

@@ -39,7 +39,7 @@ export function planReplicated(info: PlanInput): Plan {
   advanceDrains(draft);
   const moving = advanceMoves(draft);
   const before = draft.slots().map(({ key }) => key);
-  if (draft.waitReason === '' && stopFailedUpdate(draft, before)) return draft.finish();
+  if (draft.waitReason === undefined && stopFailedUpdate(draft, before)) return draft.finish();
   for (const key of before) restartTasks(draft, key, true);
   const keys = scale(draft, desiredReplicas(draft.service) - info.omittedSlots);
   rollOut(

@@ -92,7 +92,7 @@ export function replaceTasks(draft: Draft, key: SlotKey, retired: readonly Task[
 export function startHeldTasks(draft: Draft, key: SlotKey): void {
   noteHandOver(draft, key);
   explainHeldTasks(draft, key);
-  if (draft.waitReason !== '') return;
+  if (draft.waitReason !== undefined) return;
   const slot = draft.slotAt(key);
   for (const task of activeTasks(slot)) startWhenDue(draft, slot, task);
 }
@@ -104,7 +104,7 @@ export function startWhenDue(draft: Draft, slot: Slot, task: Task): void {
   const waits = stoppingTasks(slot, nodeOf, nowMs).length > 0;
   const dueMs = waits ? Math.max(delayMs, stopDeadlineMs(task, slot, draft.info)) : delayMs;
   if (dueMs > nowMs) draft.wakeAt(dueMs);
-  else if (volumeInUse(task, slot, draft.info) === '') {
+  else if (volumeInUse(task, slot, draft.info) === undefined) {
     draft.setDesired([task], runState(draft.service));
   }
 }

@@ -1,5 +1,6 @@
 /** Keeps a held task from the files of a predecessor that does not stop. */
 import { MountType, type Node, type Task } from '#proto/gen/swarm';
+import type { Reason } from '#proto/model/reasons/sentences';
 import { isDataPath } from '#proto/model/volumes/data-path';
 import { namesOn } from '#proto/model/volumes/names';
 import type { PlanInput } from '../plan.ts';
@@ -7,13 +8,13 @@ import type { Slot } from '../slot.ts';
 import { stopDeadlineMs, stoppingTasks } from './delay.ts';
 
 /**
- * Why the held task must wait beyond the deadline for its predecessors; empty if it need not. Two
+ * Why the held task must wait beyond the deadline for its predecessors, if it must. Two
  * databases on the same files destroy them. The scheduler holds a task that has no node yet.
  */
-export function volumeInUse(task: Task, slot: Slot, info: PlanInput): string {
+export function volumeInUse(task: Task, slot: Slot, info: PlanInput): Reason | undefined {
   const node = info.nodeOf(task.nodeId);
   const wanted = storageOf(task, node);
-  if (wanted.length === 0 || info.nowMs < stopDeadlineMs(task, slot, info)) return '';
+  if (wanted.length === 0 || info.nowMs < stopDeadlineMs(task, slot, info)) return undefined;
   for (const old of stoppingTasks(slot, info.nodeOf, info.nowMs)) {
     if (old.nodeId !== task.nodeId) continue;
     const shared = storageOf(old, node).find((held) =>
@@ -22,9 +23,10 @@ export function volumeInUse(task: Task, slot: Slot, info: PlanInput): string {
     if (shared === undefined) continue;
     const host = node?.description?.hostname || task.nodeId;
     const remedy = `end its container or restart node ${host}`;
-    return `task ${old.id} has not stopped and still uses ${shared.text}: ${remedy}`;
+    const detail = `task ${old.id} has not stopped and still uses ${shared.text}: ${remedy}`;
+    return { code: 'old-task-hangs', detail };
   }
-  return '';
+  return undefined;
 }
 
 interface Storage {

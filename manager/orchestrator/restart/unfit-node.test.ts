@@ -7,7 +7,7 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { waitingForNode } from '#proto/model/node/conditions';
+import { statusFor } from '#proto/model/reasons/task';
 import { observedState } from '#proto/model/task-state';
 import { TestCluster } from '../testing/test-cluster.ts';
 
@@ -45,7 +45,10 @@ test('full node: it reports that a task waits → replaced, even if it must neve
   await cluster.clock.advanceAsync(0);
   await cluster.store.update((tx) => {
     const task = must(arrived(), 'the task is still preparing');
-    const status = task.status && { ...task.status, err: `${waitingForNode}disk full: /data` };
+    const status = task.status && {
+      ...task.status,
+      ...statusFor({ code: 'node-unfit', detail: 'disk full: /data' }),
+    };
     tx.update('task', { ...task, status });
   });
   await cluster.runUntil(() => cluster.running('web').length === 2, 2_000);

@@ -6,7 +6,8 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { refusalOf, waitsForNode } from '#proto/model/node/conditions';
+import { refusalOf } from '#proto/model/node/conditions';
+import { waitsForNode } from '#proto/model/reasons/task';
 import { observedState } from '#proto/model/task-state';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { Draft } from '../draft.ts';

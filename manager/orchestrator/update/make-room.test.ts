@@ -9,7 +9,7 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { blockedByOldTask } from '#proto/model/replacement';
+import { statusFor } from '#proto/model/reasons/task';
 import { updateProgressDeadlineMs } from '../limits.ts';
 import { isActive } from '../task.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
@@ -36,7 +36,10 @@ async function block(
   await cluster.clock.advanceAsync(history === 'is overdue' ? updateProgressDeadlineMs : 20_000);
   const state = TaskState.PENDING;
   const next = cluster.tasks('web').find(({ status }) => status?.state === state);
-  const status = TaskStatus.create({ state, err: blockedByOldTask });
+  const status = TaskStatus.create({
+    state,
+    ...statusFor({ code: 'no-node', oldTask: 'in-the-way' }),
+  });
   await cluster.store.update((tx) => tx.update('task', { ...must(next, 'it waits'), status }));
   await cluster.clock.advanceAsync(1_000);
   const images = cluster

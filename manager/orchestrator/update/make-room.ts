@@ -1,6 +1,6 @@
 /** Gives up a start-first order that Shoal has chosen, in the slots where it would wait for ever. */
 import { TaskState } from '#proto/gen/swarm';
-import { blockedByOldTask } from '#proto/model/replacement';
+import { isBlockedByOldTask } from '#proto/model/reasons/task';
 import type { Draft } from '../draft.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
 import { mayStopFirst } from './config.ts';
@@ -14,7 +14,7 @@ import { isPaused, stoppedFirst } from './status.ts';
  */
 export function makeRoom(draft: Draft, key: SlotKey): void {
   const active = activeTasks(draft.slotAt(key));
-  const next = active.find(({ status }) => status?.err.endsWith(blockedByOldTask));
+  const next = active.find(isBlockedByOldTask);
   if (next === undefined || isDirty(draft, next) || !mayStopFirst(draft.service)) return;
   const old = active.filter((task) => isDirty(draft, task));
   if (old.length === 0) return;

@@ -11,7 +11,7 @@ import { advanceUpdate } from './update.ts';
 export function rollOut(draft: Draft, keys: readonly SlotKey[]): void {
   for (const key of keys) retireSuperseded(draft, key);
   replaceHeldTasks(draft, keys);
-  if (draft.waitReason !== '') return;
+  if (draft.waitReason !== undefined) return;
   advanceUpdate(draft, keys);
   restartAfterUpdates(draft, keys);
 }

@@ -4,11 +4,18 @@
  */
 
 import type { Timestamp } from '#proto/gen/google';
-import { type Service, type Task, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
+import {
+  type Service,
+  type Task,
+  UpdateReason,
+  UpdateStatus,
+  UpdateStatusUpdateState,
+} from '#proto/gen/swarm';
 import { withProtectionsOf } from '#proto/model/edge/named-routes';
+import { type Reason, sentenceOf, updateMessageOf } from '#proto/model/reasons/sentences';
+import { updateReasonOf } from '#proto/model/reasons/task';
 import { openRelease } from '#proto/model/release/release';
 import { abortedRelease, completedRelease } from '#proto/model/release/transitions';
-import { stoppedFirstNote } from '#proto/model/replacement';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { timestampOfMs } from '#proto/model/time';
 import type { ServicePatch } from '../plan.ts';
@@ -19,10 +26,6 @@ export interface Failure {
   /** Follows the id of the task in the message; empty if the cause is unknown. */
   readonly reason: string;
 }
-
-/** Separates the message from what the update waits for. */
-const waitingMark = '; waiting for ';
-const stoppedFirstMark = `; ${stoppedFirstNote}`;
 
 export function isUnderWay(service: Service): boolean {
   const state = service.updateStatus?.state;
@@ -61,7 +64,12 @@ export function completed(service: Service, nowMs: number): ServicePatch {
         : UpdateStatusUpdateState.COMPLETED,
       startedAt: startOf(service),
       completedAt: timestampOfMs(nowMs),
-      message: `${rollback ? 'rollback' : 'update'} completed${stoppedFirstOf(service)}`,
+      ...described({
+        ...updateReasonOf(service.updateStatus),
+        summary: `${rollback ? 'rollback' : 'update'} completed`,
+        wait: '',
+        waitCode: '',
+      }),
     }),
   };
 }
@@ -73,7 +81,11 @@ export function paused(service: Service, failure: Failure, note = ''): ServicePa
     updateStatus: UpdateStatus.create({
       state: rollback ? UpdateStatusUpdateState.ROLLBACK_PAUSED : UpdateStatusUpdateState.PAUSED,
       startedAt: startOf(service),
-      message: `${rollback ? 'rollback' : 'update'} paused ${causeOf(failure)}${note}${stoppedFirstOf(service)}`,
+      ...described({
+        summary: `${rollback ? 'rollback' : 'update'} paused ${causeOf(failure)}${note}`,
+        failedTaskId: failure.task.id,
+        hasStoppedFirst: updateReasonOf(service.updateStatus).hasStoppedFirst,
+      }),
     }),
   };
 }
@@ -82,7 +94,8 @@ export function paused(service: Service, failure: Failure, note = ''): ServicePa
  * Returns the service to its previous spec. The revision gets a new number, which tells the tasks
  * that the rollback creates from those that still have the old revision.
  */
-export function rolledBack(service: Service, cause: string, nowMs: number): ServicePatch {
+export function rolledBack(service: Service, why: Failure | string, nowMs: number): ServicePatch {
+  const [cause, failedTaskId] = typeof why === 'string' ? [why, ''] : [causeOf(why), why.task.id];
   const release = openRelease(service);
   return {
     ...(release && { release: abortedRelease(service, release, `aborted ${cause}`) }),
@@ -94,35 +107,44 @@ export function rolledBack(service: Service, cause: string, nowMs: number): Serv
     updateStatus: UpdateStatus.create({
       state: UpdateStatusUpdateState.ROLLBACK_STARTED,
       startedAt: timestampOfMs(nowMs),
-      message: `update rolled back ${cause}`,
+      ...described({ summary: `update rolled back ${cause}`, failedTaskId }),
     }),
   };
 }
 
-/** Adds to the status what the update waits for. An empty reason removes it. */
-export function waitingPatch(service: Service, reason: string): ServicePatch | undefined {
-  const status = service.updateStatus;
+/** A wait by which no program decides. Undefined if `what` is empty. */
+export function waitFor(what: string): Reason | undefined {
+  return what === '' ? undefined : { code: 'other', detail: `waiting for ${what}` };
+}
+
+/** Adds to the status what the update waits for, followed by `note`, or removes that. */
+export function waitingPatch(
+  { updateStatus: status }: Service,
+  awaited: Reason | undefined,
+  note = '',
+): ServicePatch | undefined {
   if (status === undefined) return undefined;
-  const [base = ''] = status.message.split(waitingMark);
-  const message = reason === '' ? base : `${base}${waitingMark}${reason}`;
-  return message === status.message ? undefined : { updateStatus: { ...status, message } };
+  const wait = awaited === undefined ? '' : sentenceOf(awaited) + note;
+  const next = described({ ...updateReasonOf(status), wait, waitCode: awaited?.code ?? '' });
+  return next.message === status.message ? undefined : { updateStatus: { ...status, ...next } };
 }
 
 /** Adds to the status that an old task was stopped first. The note outlasts the update. */
 export function stoppedFirst(status: UpdateStatus): ServicePatch {
-  const [base = ''] = status.message.replace(stoppedFirstMark, '').split(waitingMark);
-  return { updateStatus: { ...status, message: base + stoppedFirstMark } };
+  const reason = { ...updateReasonOf(status), hasStoppedFirst: true, wait: '', waitCode: '' };
+  return { updateStatus: { ...status, ...described(reason) } };
 }
 
-function stoppedFirstOf({ updateStatus }: Service): string {
-  return updateStatus?.message.includes(stoppedFirstMark) ? stoppedFirstMark : '';
+function described(fields: Partial<UpdateReason>): Pick<UpdateStatus, 'message' | 'reason'> {
+  const reason = UpdateReason.create(fields);
+  return { message: updateMessageOf(reason), reason };
 }
 
 function startOf(service: Service): Timestamp | undefined {
   return service.updateStatus?.startedAt;
 }
 
-export function causeOf({ task, reason }: Failure): string {
+function causeOf({ task, reason }: Failure): string {
   const text = `due to failure or early termination of task ${task.id}`;
   return reason === '' ? text : `${text}: ${reason}`;
 }

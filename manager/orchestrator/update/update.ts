@@ -17,13 +17,13 @@ import { monitoringOf } from './monitor.ts';
 import { type Progress, preferred, progressOf } from './progress.ts';
 import type { Failure } from './status.ts';
 import {
-  causeOf,
   completed,
   isPaused,
   isUnderWay,
   paused,
   rolledBack,
   started,
+  waitFor,
   waitingPatch,
 } from './status.ts';
 import { taskToReplace } from './stop-first.ts';
@@ -60,7 +60,7 @@ function handleFailure(
     draft.patchService(paused(service, failure, ' (there is no previous spec to roll back to)'));
     return false;
   }
-  draft.patchService(rolledBack(service, causeOf(failure), info.nowMs));
+  draft.patchService(rolledBack(service, failure, info.nowMs));
   return true;
 }
 
@@ -77,10 +77,13 @@ export function advanceUpdate(draft: Draft, keys: readonly SlotKey[]): void {
   const after = slotStates(draft, keys, config);
   // A rollback restores what ran before, so it waits for nothing.
   const isFree = isRollback(draft.service) || !after.some(isPending);
-  const awaited = isFree ? '' : awaitedByUpdate(draft.service, draft.info.others);
-  if (awaited === '') startPending(draft, after, config);
+  const awaited = isFree ? undefined : awaitedByUpdate(draft.service, draft.info.others);
+  if (awaited === undefined) startPending(draft, after, config);
   const awaitedReport = finishIfDone(draft, after, config);
-  if (isUnderWay(draft.service)) reportWaiting(draft, after, awaited || awaitedReport);
+  if (!isUnderWay(draft.service)) return;
+  const reason = awaited ?? waitFor(awaitedReport || delayOf(draft, after));
+  const patch = waitingPatch(draft.service, reason);
+  if (patch !== undefined) draft.patchService(patch);
 }
 
 function finishSlots(draft: Draft, states: readonly SlotState[]): void {
@@ -148,12 +151,9 @@ function awaitedDrain(draft: Draft, key: SlotKey): string {
   return `task ${task.id} to leave its drained node${problem ? `: ${problem}` : ''}`;
 }
 
-/**
- * Adds the reason of a delay to the update status: the awaited service, or what the scheduler or an
- * agent reported.
- */
-function reportWaiting(draft: Draft, states: readonly SlotState[], awaited: string): void {
-  let reason = awaited;
+/** What delays the update, such as a report of the scheduler or an agent; empty if nothing. */
+function delayOf(draft: Draft, states: readonly SlotState[]): string {
+  let reason = '';
   for (const { key, progress } of states) {
     if (progress.kind !== 'starting' || reason !== '') continue;
     const err = progress.task.status?.err ?? '';
@@ -162,8 +162,7 @@ function reportWaiting(draft: Draft, states: readonly SlotState[], awaited: stri
   }
   for (const { key } of states.filter(isPending))
     reason ||= awaitedDrain(draft, key) || blockingNode(draft, key);
-  const patch = waitingPatch(draft.service, reason);
-  if (patch !== undefined) draft.patchService(patch);
+  return reason;
 }
 
 /** Completes the update after its monitor period. Returns what it waits for, if that is unusual. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ContainerSpec, NodeDescription, NodeRuntime, Placement, TaskSpec } from '#proto/gen/swarm';
+import { sentenceOf } from '#proto/model/reasons/sentences';
 import { chooseRuntime } from '#proto/model/runtimes';
 import { NodeInfo } from '../node-info.ts';
 import { Pipeline } from '../pipeline.ts';
@@ -23,7 +24,9 @@ function refusal(name: string, image: string, runtimes: readonly NodeRuntime[]):
   const platform = { os: 'linux', architecture: 'x86_64' };
   const description = NodeDescription.create({ platform, runtimes });
   const pipeline = new Pipeline({ ...makeTask('t'), spec });
-  return pipeline.passes(new NodeInfo({ ...makeNode('a'), description })) ? '' : pipeline.explain();
+  return pipeline.passes(new NodeInfo({ ...makeNode('a'), description }))
+    ? ''
+    : sentenceOf(pipeline.explain());
 }
 
 test('runtime filter: a name, the platforms of an image → fits, or says what to do', () => {

@@ -50,6 +50,7 @@ for (const [name, settings, nodes] of interrupted) {
         {
           reason: 'volume "db" is on node a, where it is being backed up',
           name: 'db',
+          nodeId: 'a',
           hostname: 'a',
           isBrief: true,
           isInOperation: true,

@@ -34,6 +34,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { sentenceOf } from '#proto/model/reasons/sentences';
 import { settings } from '#proto/model/settings/table';
 import { timestampOfMs } from '#proto/model/time';
 import { lastingSources, namesOn } from '#proto/model/volumes/names';
@@ -136,7 +137,9 @@ function plan(
   return Object.fromEntries(
     decisions.map((made) => [
       made.task.id,
-      made.kind === 'assign' ? made.nodeId : made.reason.replace(/\): the task waits .*/, ')'),
+      made.kind === 'assign'
+        ? made.nodeId
+        : sentenceOf(made.reason).replace(/\): the task waits .*/, ')'),
     ]),
   );
 }
@@ -184,7 +187,7 @@ describe('volumes: a replica that had a container', () => {
       const recordOf = (): ReplicaVolumes =>
         ReplicaVolumes.create({ places: [placeOn(node, 'db')] });
       const [made] = planSchedule([makeTask('t')], set, 0, { ...noHomes, recordOf });
-      return made?.kind === 'explain' ? made.reason : '';
+      return made?.kind === 'explain' ? sentenceOf(made.reason) : '';
     };
     assert.match(
       adviceIn(NodeStatusState.READY),

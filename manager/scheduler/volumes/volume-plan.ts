@@ -12,6 +12,8 @@ import {
   VolumePlaceState,
 } from '#proto/gen/swarm';
 import { removalCommand } from '#proto/model/node/rejoin';
+import { type Reason, volumeText } from '#proto/model/reasons/sentences';
+import { reasonOf } from '#proto/model/reasons/task';
 import { settings } from '#proto/model/settings/table';
 import { isDrained } from '#proto/model/volumes/drain';
 import { activityOf } from '#proto/model/volumes/holds';
@@ -58,11 +60,11 @@ export function planByVolumes(
 
 /** Holds a task whose volumes must rest, even if it may leave them otherwise. */
 export function waitForOperation(task: Task, homes: Homes): Decision | undefined {
-  for (const { nodeId, name, hostname } of homes.recordOf(task).places) {
-    const operation = homes.holds?.resting(nodeId, name);
+  for (const place of homes.recordOf(task).places) {
+    const operation = homes.holds?.resting(place.nodeId, place.name);
     if (operation === undefined) continue;
-    const where = `is on node ${hostname}, ${inOperation} ${activityOf(operation)}`;
-    return { kind: 'explain', task, reason: `no suitable node (volume "${name}" ${where})` };
+    const obstacle = `where it is being ${activityOf(operation)}`;
+    return waiting(task, place, { code: 'volume-in-operation', obstacle });
   }
   return undefined;
 }
@@ -121,8 +123,9 @@ function waitForMachine(
   if (former !== undefined && former.status?.state !== NodeStatusState.DOWN) return undefined;
   const heir = homes.heirOf(place);
   if (heir === undefined) {
-    const remedy = `let the machine join again or, ${withoutData(name, hostname)}`;
-    return former ? undefined : waiting(task, place, 'which was removed from the swarm', remedy);
+    const obstacle = 'which was removed from the swarm';
+    const detail = `let the machine join again or, ${withoutData(name, hostname)}`;
+    return former ? undefined : waiting(task, place, { code: 'volume-away', obstacle, detail });
   }
   const unmet = unmetConstraint(task.spec?.placement?.constraints ?? [], heir);
   const renamed = hostnameOf(heir) === hostname ? '' : ` (${hostnameOf(heir)})`;
@@ -130,12 +133,10 @@ function waitForMachine(
   const command = former
     ? removalCommand(nodeId, former.role === NodeRole.MANAGER)
     : `shoal volume use ${name} --node ${heir.id} --from ${nodeId}`;
-  const reason = `which has joined again as node ${heir.id}${renamed}${lack}`;
-  return waiting(task, place, reason, `to continue there, run "${command}"`);
+  const obstacle = `which has joined again as node ${heir.id}${renamed}${lack}`;
+  const detail = `to continue there, run "${command}"`;
+  return waiting(task, place, { code: 'volume-away', obstacle, detail });
 }
-
-const beingStopped = 'where the task that it replaces is still being stopped';
-const inOperation = 'where it is being';
 
 /** Assigns the task to the node with its volumes, or says why it waits for that node. */
 function join(task: Task, found: Found, { pipeline, nodes }: VolumeFinderInput): Decision {
@@ -143,7 +144,10 @@ function join(task: Task, found: Found, { pipeline, nodes }: VolumeFinderInput):
   if (!pipeline.allows(info)) {
     return wait(task, found, pipeline.awaited(info, task) ?? 'which cannot run the task');
   }
-  return isBeingLeft(info, task) ? wait(task, found, beingStopped) : assign(task, info, nodes);
+  if (!isBeingLeft(info, task)) return assign(task, info, nodes);
+  const place = { name: found.name, nodeId: info.id, hostname: hostnameOf(info.node) };
+  const obstacle = 'where the task that it replaces is still being stopped';
+  return waiting(task, place, { code: 'volume-in-use', obstacle });
 }
 
 function withoutData(name: string, hostname: string): string {
@@ -153,27 +157,32 @@ function withoutData(name: string, hostname: string): string {
 
 function waiting(
   task: Task,
-  { name, hostname }: Pick<VolumePlace, 'name' | 'hostname'>,
-  reason: string,
-  remedy: string,
+  { name, nodeId, hostname }: Pick<VolumePlace, 'name' | 'nodeId' | 'hostname'>,
+  reason: Reason,
 ): Decision {
-  const text = `no suitable node (volume "${name}" is on node ${hostname}, ${reason})`;
-  const end = remedy && `: the task waits for its data; ${remedy}`;
-  return { kind: 'explain', task, reason: `${text}${end}` };
+  return { kind: 'explain', task, reason: { ...reason, volume: name, nodeId, hostname } };
 }
 
-function wait(task: Task, { info, name }: Found, reason: string): Decision {
+function wait(task: Task, { info, name }: Found, obstacle: string): Decision {
   const hostname = hostnameOf(info.node);
   const isUp = info.node.status?.state === NodeStatusState.READY;
   const command = `shoal volume move ${name} --from ${hostname}`;
   const withData = isUp && isDrained(info.node) ? `to move it, run "${command}"; ` : '';
-  const remedy = reason === beingStopped ? '' : `${withData}${withoutData(name, hostname)}`;
-  return waiting(task, { name, hostname }, reason, remedy);
+  const detail = `${withData}${withoutData(name, hostname)}`;
+  const place = { name, nodeId: info.id, hostname };
+  return waiting(task, place, { code: 'volume-away', obstacle, detail });
+}
+
+/** Whether its volumes let a task with this reason run on the node, once that has room. */
+export function volumesAllow({ code, volume, nodeId }: Reason, { id }: NodeInfo): boolean {
+  return volume === undefined || (code === 'volume-away' && nodeId === id);
 }
 
 export interface AwaitedVolume {
   readonly reason: string;
   readonly name: string;
+  /** Empty if a leader up to version 0.4.0 has written the task last. */
+  readonly nodeId: string;
   /** The host name of the volume's node or, if it has none, its id. */
   readonly hostname: string;
   /** Whether the wait ends by itself. */
@@ -183,17 +192,17 @@ export interface AwaitedVolume {
 }
 
 /** What `waiting` said about the task's volume; undefined if the task does not wait for one. */
-export function awaitedVolume({ status }: Task): AwaitedVolume | undefined {
-  const text = status?.err.replace(/\): the task waits for its data; .*/, ')') ?? '';
-  const [, reason, name = '', hostname] =
-    /^no suitable node \((volume "([^"]*)" is on node ([^,]*), .*)\)(?:; .*)?$/.exec(text) ?? [];
-  if (reason === undefined || hostname === undefined) return undefined;
+export function awaitedVolume(task: Task): AwaitedVolume | undefined {
+  const reason = reasonOf(task);
+  if (!reason?.volume) return undefined;
+  const { code, volume, nodeId = '', hostname = '' } = reason;
   return {
-    reason,
-    name,
+    reason: volumeText(reason),
+    name: volume,
+    nodeId,
     hostname,
-    isBrief: reason.endsWith(beingStopped) || reason.includes(inOperation),
-    isInOperation: reason.includes(inOperation),
+    isBrief: code !== 'volume-away',
+    isInOperation: code === 'volume-in-operation',
   };
 }
 

@@ -8,7 +8,6 @@ import {
   type Node,
   type NodeCondition,
   NodeStatusState,
-  type Task,
 } from '#proto/gen/swarm';
 import { cloneConditions } from './clones.ts';
 import type { Feature } from './features.ts';
@@ -93,13 +92,6 @@ export function unreadyNodes(nodes: readonly Node[]): readonly Node[] {
 /** The condition because of which the node takes no new tasks; undefined if there is none. */
 export function refusalOf(node: Node | undefined): NodeCondition | undefined {
   return node?.description?.conditions.find(({ refusesTasks }) => refusesTasks);
-}
-
-/** Begins the error of a task that its node does not start because of such a condition. */
-export const waitingForNode = 'waiting for the node: ';
-
-export function waitsForNode({ status }: Task): boolean {
-  return status?.err.startsWith(waitingForNode) === true;
 }
 
 /** The summaries in one line, each once. */

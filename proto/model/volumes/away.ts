@@ -10,5 +10,5 @@ export function mayLeaveVolumes({ spec }: Task, service: Labels | undefined): bo
   return readStored(labels, settings.volumesAway) === 'move';
 }
 
-/** Begins the note of a task that does not get the data of its replica. Clients know it by this. */
+/** Begins the note of a task that does not get the data of its replica. Older clients read it. */
 export const volumeNoteStart = 'starts with';

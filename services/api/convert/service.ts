@@ -11,6 +11,8 @@ import {
   type UpdateStatus,
 } from '#proto/gen/swarm';
 import { updateStateText } from '#proto/model/events/state-texts';
+import type { ReasonCode } from '#proto/model/reasons/sentences';
+import { updateReasonOf } from '#proto/model/reasons/task';
 import { isScheduled, nextDueMs } from '#proto/model/schedule/status';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import type { ReleaseJson } from '#services/api-types/edge';
@@ -23,6 +25,18 @@ import { autoscaleJson, rebalanceJson, specWithLiveReplicas } from './scaling.ts
 import { port } from './spec/common.ts';
 import { endpointSpec, serviceSpec } from './spec/service-spec.ts';
 
+/** Docker's API does not have it. */
+function updateReasonJson(status: UpdateStatus) {
+  const { failedTaskId, hasStoppedFirst, wait, waitCode } = updateReasonOf(status);
+  if (failedTaskId === '' && !hasStoppedFirst && wait === '') return undefined;
+  return {
+    ...ifSet('FailedTaskID', failedTaskId),
+    ...ifSet('StoppedFirst', hasStoppedFirst || undefined),
+    ...ifSet('Wait', wait),
+    ...ifSet('WaitCode', waitCode as ReasonCode),
+  };
+}
+
 function updateStatusJson(status: UpdateStatus) {
   const { startedAt, completedAt } = status;
   return {
@@ -30,6 +44,7 @@ function updateStatusJson(status: UpdateStatus) {
     ...ifSet('StartedAt', startedAt && rfc3339(startedAt)),
     ...ifSet('CompletedAt', completedAt && rfc3339(completedAt)),
     ...ifSet('Message', status.message),
+    ...ifSet('Reason', updateReasonJson(status)),
   };
 }
 

@@ -1,5 +1,7 @@
 /** Tasks as the API shows them. */
 import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
+import type { Reason } from '#proto/model/reasons/sentences';
+import { reasonOf, statusFor } from '#proto/model/reasons/task';
 import { observedState, taskStateText } from '#proto/model/task-state';
 import { rfc3339 } from '#proto/model/time';
 import { errorWithVolumeNote } from '#proto/model/volumes/replica-volumes';
@@ -14,20 +16,36 @@ import { taskSpec } from './spec/task-spec.ts';
 function withEviction(task: Task): Task {
   if (task.eviction === '' || task.status?.state !== TaskState.SHUTDOWN) return task;
   const message = 'task rejected by constraint enforcer';
-  const reason = `assigned node no longer meets constraints: ${task.eviction}`;
-  const err = task.status.err === '' ? reason : `${reason}; ${task.status.err}`;
-  return { ...task, status: { ...task.status, state: TaskState.REJECTED, message, err } };
+  const detail = [task.eviction, task.status.err].filter(Boolean).join('; ');
+  const { err } = statusFor({ code: 'evicted', detail });
+  // Clients warn of a task that had to be killed, so that code wins.
+  const { reason } = statusFor({ code: reasonOf(task)?.code === 'killed' ? 'killed' : 'evicted' });
+  return { ...task, status: { ...task.status, state: TaskState.REJECTED, message, err, reason } };
+}
+
+function reasonJson({ code, service, oldTask, volume, nodeId, hostname }: Reason) {
+  return {
+    Code: code,
+    ...ifSet('Service', service),
+    ...ifSet('OldTask', oldTask),
+    ...ifSet('Volume', volume),
+    ...ifSet('NodeID', nodeId),
+    ...ifSet('Hostname', hostname),
+  };
 }
 
 function statusJson(task: Task) {
   const { status } = task;
   const container = status?.container;
   const ports = status?.portStatus?.ports ?? [];
+  const err = errorWithVolumeNote(task);
   return {
     Timestamp: rfc3339(status?.timestamp),
     State: taskStateText(observedState(task)),
     ...ifSet('Message', status?.message),
-    ...ifSet('Err', errorWithVolumeNote(task)),
+    ...ifSet('Err', err),
+    // Docker's API does not have this field.
+    ...ifSet('Reason', err ? reasonJson(reasonOf(task) ?? { code: 'without-data' }) : undefined),
     ...(container === undefined
       ? {}
       : {

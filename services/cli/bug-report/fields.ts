@@ -134,6 +134,7 @@ export const task = {
     ...keep('Timestamp', 'State'),
     Message: 'text',
     Err: 'text',
+    Reason: keep('Code'),
     ContainerStatus: keep('ExitCode'),
   },
 } satisfies Shape<TaskJson>;

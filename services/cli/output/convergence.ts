@@ -161,7 +161,7 @@ function runs(task: TaskJson): boolean {
 }
 
 /** Whether a task that exits with code 0 has done its work. */
-function mayComplete({ Spec }: ServiceJson): boolean {
+export function mayComplete({ Spec }: ServiceJson): boolean {
   const { Condition = 'any' } = Spec.TaskTemplate.RestartPolicy ?? {};
   return Condition === 'none' || Condition === 'on-failure';
 }

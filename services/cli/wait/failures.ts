@@ -2,8 +2,8 @@
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { accepts } from '#services/service-spec/placement';
 import { hasFailed, isGlobal, isJob, slotOf } from '../output/convergence.ts';
-import { exitedText } from './advice.ts';
 import type { Observation } from './observe.ts';
+import { codeOf } from './reasons.ts';
 import type { Problem } from './standing.ts';
 
 /** Fewer failures of a replica may be bad luck. */
@@ -11,9 +11,10 @@ export const failuresMax = 3;
 /** The exit codes of a shell or an init program that cannot execute or find the command. */
 const notExecutedCodes = [126, 127];
 
-function wasNotExecuted({ Status }: TaskJson): boolean {
-  if (Status.Err?.includes(' cannot be started: ')) return true;
-  return notExecutedCodes.includes(Status.ContainerStatus?.ExitCode ?? 0);
+function wasNotExecuted(task: TaskJson): boolean {
+  const code = codeOf(task);
+  if (code === 'not-started' || code === 'bad-command') return true;
+  return notExecutedCodes.includes(task.Status.ContainerStatus?.ExitCode ?? 0);
 }
 
 /** A program that should go on has also failed if it exits with code 0. */
@@ -24,7 +25,7 @@ export function isFailure(service: ServiceJson, task: TaskJson): boolean {
 }
 
 export function failureText({ Status: { Err, State } }: TaskJson): string {
-  return Err || (State === 'complete' ? exitedText : State);
+  return Err || (State === 'complete' ? 'the program exited with code 0' : State);
 }
 
 /** Makes the errors of successive tasks comparable, which may name their own task. */

@@ -7,14 +7,15 @@ import { type Clock, within } from '#lib/clock';
 import { messageOf } from '#lib/errors';
 import type { Limiter } from '#lib/limiter';
 import { withEither } from '#lib/signal';
+import { adviceFor, cleanExitAdvice } from '#proto/model/reasons/advice';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ExplanationJson } from '#services/api-types/history';
 import { type Client, hasStatus, path } from '../client.ts';
 import { isGlobal, slotOf } from '../output/convergence.ts';
-import { adviceFor } from './advice.ts';
 import { type Clue, Clues, followedTasksMax } from './clues.ts';
 import { failureText, isFailure, withoutIds } from './failures.ts';
 import type { Observation } from './observe.ts';
+import { codeOf } from './reasons.ts';
 import type { FailureReport, Report } from './report.ts';
 import { outputOf } from './task-output.ts';
 import type { Goal } from './verdict.ts';
@@ -198,7 +199,8 @@ export class Inquiry {
     const key = JSON.stringify([withoutIds(reason), output.lines]);
     if (this.#failures.has(key)) return;
     this.#failures.add(key);
-    const about = { ...namesOf(place, task), taskId: task.ID, reason, advice: adviceFor(reason) };
+    const advice = task.Status.State === 'complete' ? cleanExitAdvice : adviceFor(codeOf(task));
+    const about = { ...namesOf(place, task), taskId: task.ID, reason, advice };
     this.#report({ kind: 'failure', ...about, ...output });
   }
 

@@ -2,6 +2,7 @@
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { type Client, filtersParameter, path } from '../client.ts';
 import { endedSlots, isJob } from '../output/convergence.ts';
+import { updateReasonOf } from './reasons.ts';
 
 export interface Observation {
   readonly service: ServiceJson;
@@ -13,8 +14,8 @@ export interface Observation {
 }
 
 /** Returns what an update waits for before it replaces tasks, as its status says; may be empty. */
-export function awaitedByUpdate({ UpdateStatus }: ServiceJson): string {
-  return /; (waiting for .*)/s.exec(UpdateStatus?.Message ?? '')?.[1] ?? '';
+export function awaitedByUpdate(service: ServiceJson): string {
+  return updateReasonOf(service).Wait ?? '';
 }
 
 /** One look at the cluster. It reads the nodes once for all services. */

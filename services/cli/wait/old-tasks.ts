@@ -1,9 +1,9 @@
 /** Says how the tasks have ended that an update has replaced. Pure. */
 import { groupBy } from '#lib/collections';
-import { wasKilled } from '#proto/model/replacement';
 import type { TaskJson } from '#services/api-types/cluster';
 import { slotOf } from '../output/convergence.ts';
 import type { Observation } from './observe.ts';
+import { codeOf } from './reasons.ts';
 
 /**
  * A start-first update may complete while its last old task stops. A command waits this long for it,
@@ -32,10 +32,9 @@ export function judgeOldTasks({ service, allTasks, nodes }: Observation): OldTas
     const more = others.length === 0 ? '' : ` and ${others.length} more`;
     return first ? [`old task ${Name}.${slotOf(service, first)}${more}: ${text}`] : [];
   };
-  const byError = groupBy(old, ({ Status }) => Status.Err ?? '');
-  const killed = [...byError].flatMap(([err, tasks]) =>
-    wasKilled(err) ? warning(err, tasks) : [],
-  );
+  const late = old.filter((task) => codeOf(task) === 'killed');
+  const byError = groupBy(late, ({ Status }) => Status.Err ?? '');
+  const killed = [...byError].flatMap(([err, tasks]) => warning(err, tasks));
   const open = `still stopping; "shoal service ps ${Name}" will show a kill at the end of its grace period`;
   return { isStopping: stopping.length > 0, warnings: [...killed, ...warning(open, stopping)] };
 }

@@ -69,7 +69,8 @@ export class ReleaseWatch {
   }
 
   /** Says why the awaited release was aborted, with the figures. */
-  abortOf({ ReleaseStatus: release, Spec }: ServiceJson): Problem | undefined {
+  abortOf(service: ServiceJson): Problem | undefined {
+    const { ReleaseStatus: release, Spec } = service;
     if (release?.State !== 'aborted' || release.Revision !== this.#revision) return undefined;
     const restored = `The stable spec is restored; see "shoal service history ${Spec.Name}"`;
     const hasSteps = Spec.Labels?.[settings.release.name] !== undefined;
@@ -77,7 +78,7 @@ export class ReleaseWatch {
       'That spec has no steps: the next update is a release only if it sets them again';
     const cause = abortCause(release.Message);
     return {
-      ...problemIn(`the release of revision ${release.Revision} was aborted${cause}`),
+      ...problemIn(service, `the release of revision ${release.Revision} was aborted${cause}`),
       advice: hasSteps ? restored : `${restored}. ${warning}`,
     };
   }

@@ -1,13 +1,59 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { causeOf } from '#manager/orchestrator/update/status';
-import { Task } from '#proto/gen/swarm';
-import { problemIn } from './standing.ts';
+import {
+  completed,
+  paused,
+  rolledBack,
+  started,
+  waitingPatch,
+} from '#manager/orchestrator/update/status';
+import { Service, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
+import { statusFor } from '#proto/model/reasons/task';
+import { serviceJson } from '#services/api/convert/service';
+import { taskJson } from '#services/api/convert/task';
+import type { ServiceJson } from '#services/api-types/cluster';
+import { problemIn, standingOf } from './standing.ts';
+
+const task = Task.create({ id: 't1' });
+
+function jsonOf(fields: Partial<Service> | undefined): ServiceJson {
+  const json = serviceJson(Service.create(fields));
+  return { ...json, Spec: { Name: 'web', Labels: {}, TaskTemplate: {} } } as ServiceJson;
+}
 
 test("failed update: the managers' message → its task and error, whatever the error says", () => {
   for (const reason of ['', 'exit 1', 'a: b\nearly termination of task other: c']) {
-    const message = `update paused ${causeOf({ task: Task.create({ id: 't1' }), reason })}`;
+    const service = jsonOf(paused(Service.create(), { task, reason }));
+    const Message = service.UpdateStatus?.Message ?? '';
     const what = 'update paused due to failure or early termination of task t1';
-    assert.deepEqual(problemIn(message), { what, reason, taskId: 't1' });
+    const ofOlderDaemon = { ...service, UpdateStatus: { Message } };
+    for (const one of [service, ofOlderDaemon]) {
+      assert.deepEqual(problemIn(one, Message), { what, reason, taskId: 't1' });
+    }
+  }
+});
+
+test('failed update: the rollback has completed → its task is still found, in any words', () => {
+  const undone = Service.create(rolledBack(Service.create(), { task, reason: 'boom' }, 0));
+  const service = jsonOf(completed(undone, 0));
+  const problem = { what: 'blame t1', reason: 'boom', taskId: 't1' };
+  assert.deepEqual(problemIn(service, 'blame t1: boom'), problem);
+});
+
+test('standing: a task or an update waits, in other words → the code decides', () => {
+  const reason = { code: 'service-missing', service: 'db' } as const;
+  const state = TaskState.READY;
+  const status = TaskStatus.create({ ...statusFor(reason), state, err: 'no db' });
+  const held = taskJson({ ...task, desiredState: state, status });
+  assert.deepEqual(held.Status.Reason, { Code: 'service-missing', Service: 'db' });
+  const update = jsonOf(waitingPatch(Service.create(started(0)), reason));
+  const Reason = { ...update.UpdateStatus?.Reason, Wait: 'no db' };
+  const service = { ...update, UpdateStatus: { Message: 'no db', Reason } };
+  for (const [tasks, expected] of [
+    [[held], 'start'],
+    [[], 'update'],
+  ] as const) {
+    const standing = standingOf({ service, tasks, allTasks: tasks, nodes: [] });
+    assert.deepEqual([standing.held, standing.obstacle?.reason], [expected, 'no db']);
   }
 });

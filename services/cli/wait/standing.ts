@@ -1,8 +1,9 @@
 /** Says how a service stands at one moment, by its tasks. Pure; `watch.ts` adds what takes time. */
 
+import type { ReasonCode } from '#proto/model/reasons/sentences';
+import { isDependency } from '#proto/model/reasons/task';
 import { lostExitCode } from '#proto/model/runtimes';
-import { volumeNoteStart } from '#proto/model/volumes/away';
-import type { TaskJson } from '#services/api-types/cluster';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import {
   checkConvergence,
   checkJob,
@@ -14,6 +15,7 @@ import {
   slotOf,
 } from '../output/convergence.ts';
 import { awaitedByUpdate, type Observation } from './observe.ts';
+import { codeOf, updateReasonOf } from './reasons.ts';
 
 /** Why a service does not run. */
 export interface Problem {
@@ -26,19 +28,24 @@ export interface Problem {
   readonly taskId?: string | undefined;
 }
 
-/** Splits the managers' message about a failed update, which may name a task and its error. */
-export function problemIn(message: string): Problem {
-  const [, what = message, taskId, reason = ''] =
-    /^(.*? termination of task (\w+))(?:: (.*))?$/s.exec(message) ?? [];
-  return { what, reason, taskId };
+/** Splits a text about the service's failed update after the id of the task, if it has that. */
+export function problemIn(service: ServiceJson, text: string): Problem {
+  const taskId = updateReasonOf(service, text).FailedTaskID;
+  if (!taskId || !text.includes(taskId)) return { what: text, reason: '' };
+  const at = text.indexOf(`${taskId}: `);
+  const end = at === -1 ? text.length : at + taskId.length;
+  return { what: text.slice(0, end), reason: text.slice(end + ': '.length), taskId };
 }
 
 /**
  * Says why an update was rolled back. The managers' message names the failed task only until the
  * rollback has completed, which it does at once if the old tasks still run.
  */
-export function rollbackProblem({ tasks, allTasks }: Observation, message: string): Problem {
-  const named = problemIn(`service update rolled back: ${message}`);
+export function rollbackProblem(
+  { service, tasks, allTasks }: Observation,
+  message: string,
+): Problem {
+  const named = problemIn(service, `service update rolled back: ${message}`);
   const current = new Set(tasks.map(({ ID }) => ID));
   const [newest] = allTasks
     .filter((task) => !current.has(task.ID) && hasFailed(task))
@@ -76,8 +83,9 @@ function isReleased({ DesiredState, Status: { State = '' } }: TaskJson): boolean
 }
 
 /** Whether the task's error keeps it from starting. A note about its volumes does not. */
-function isHindered({ Status: { Err = '' } }: TaskJson): boolean {
-  return Err !== '' && !Err.startsWith(volumeNoteStart);
+function isHindered(task: TaskJson): boolean {
+  const code = codeOf(task);
+  return code !== undefined && code !== 'without-data';
 }
 
 /**
@@ -103,14 +111,18 @@ function restartReasonOf({ service, tasks }: Observation): string {
   return newest?.Status.Err ?? '';
 }
 
-/** Returns the managers' text about the awaited service, and what waits for it. */
-function holdOf(seen: Observation): { held: Standing['held']; text: string } {
-  const isHold = (text: string): boolean => /^waiting for (service |itself)/.test(text);
-  const waiting = seen.tasks.filter(({ DesiredState }) => DesiredState === 'ready');
-  const ofTask = waiting.map(({ Status }) => Status.Err ?? '').find(isHold);
-  if (ofTask !== undefined) return { held: 'start', text: ofTask };
-  const text = awaitedByUpdate(seen.service);
-  return isHold(text) ? { held: 'update', text } : { held: undefined, text: '' };
+/** A wait for other services, with the managers' text. */
+interface Hold {
+  readonly held: Standing['held'];
+  readonly code: ReasonCode | undefined;
+  readonly text: string;
+}
+
+function holdOf({ service, tasks }: Observation): Hold | undefined {
+  const task = tasks.find((one) => one.DesiredState === 'ready' && isDependency(codeOf(one)));
+  if (task !== undefined) return { held: 'start', code: codeOf(task), text: task.Status.Err ?? '' };
+  const { WaitCode: code, Wait: text = '' } = updateReasonOf(service);
+  return isDependency(code) ? { held: 'update', code, text } : undefined;
 }
 
 function nodesThat(
@@ -120,11 +132,10 @@ function nodesThat(
   return new Set(nodes.filter(applies).map(({ ID }) => ID));
 }
 
-function obstacleOf(seen: Observation, hasNoTasks: boolean, holdText: string): Problem | undefined {
+function obstacleOf(seen: Observation, hasNoTasks: boolean, hold?: Hold): Problem | undefined {
   const what = 'tasks cannot start';
-  const isInVain = holdText.endsWith('which does not exist') || holdText.includes(lostExitCode);
-  if (isInVain) return { what, reason: holdText };
-  if (holdText !== '') return undefined;
+  const isInVain = hold?.code === 'service-missing' || hold?.code === 'service-result-unknown';
+  if (hold !== undefined) return isInVain ? { what, reason: hold.text } : undefined;
   if (hasNoTasks) return { what, reason: 'no node takes any' };
   const open = seen.tasks.filter((task) => !hasEnded(task));
   const blocked = open.find(
@@ -225,16 +236,16 @@ export function standingOf(seen: Observation): Standing {
   const job = isJob(service) ? checkJob(service, tasks) : undefined;
   const { total, deadEnd, ...counts } =
     job === undefined ? serviceCounts(seen, reason) : jobCounts(seen, job, reason);
-  const { held, text } = holdOf(seen);
-  const isCycle = text.startsWith('waiting for itself');
+  const hold = holdOf(seen);
+  const isCycle = hold?.code === 'service-cycle';
   const isStarting = (task: TaskJson): boolean =>
     startingStates.includes(task.Status.State) && !isHindered(task);
   const isBusy = (job?.running ?? 0) > 0 || tasks.filter(isReleased).some(isStarting);
   return {
     ...counts,
     isBusy,
-    held,
-    deadEnd: deadEnd ?? (isCycle ? { what: 'tasks cannot start', reason: text } : undefined),
-    obstacle: counts.isComplete || isBusy ? undefined : obstacleOf(seen, total === undefined, text),
+    held: hold?.held,
+    deadEnd: deadEnd ?? (isCycle ? { what: 'tasks cannot start', reason: hold.text } : undefined),
+    obstacle: counts.isComplete || isBusy ? undefined : obstacleOf(seen, total === undefined, hold),
   };
 }

@@ -14,6 +14,8 @@ export interface Goal {
   readonly resumes?: boolean;
   /** Another service waits for this one. Only its tasks matter, not how its update went. */
   readonly isDependency?: boolean;
+  /** Another service waits for this one to complete, as for a migration. To run is not enough. */
+  readonly mustComplete?: boolean;
   /** The revision of a release that held before the command. The command does not wait for it. */
   readonly earlierRelease?: number;
   /** The step of a release that the command has promoted. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { killedText } from '#proto/model/replacement';
+import { sentenceOf } from '#proto/model/reasons/sentences';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
 import { ApiError, type Client } from '../client.ts';
@@ -350,7 +350,7 @@ describe('waiting: a paused update', () => {
 
 test('wait: an old task is killed after the update → a warning; it stops for long → no long wait', async () => {
   const old = { ID: 'old', isOld: true, DesiredState: 'shutdown', UpdatedAt: '2027' };
-  const killed = { ...old, State: 'shutdown', Err: killedText(10_000) };
+  const killed = { ...old, State: 'shutdown', Err: sentenceOf({ code: 'killed', detail: '10s' }) };
   const others = [{ ...killed, ID: 'earlier', UpdatedAt: '2025' }, { ID: 'new' }];
   const killedAt =
     (at: number): Cluster =>
@@ -439,4 +439,18 @@ describe('waiting: causes', () => {
     const { err } = await wait(() => ({ web: held }), web, { waitTimeout: 1_000 });
     assert.match(err, /^0 of 2 tasks updated, 2 old tasks run \(waiting for service job /);
   });
+});
+
+test('wait: a migration that is not restarted → converged only once it has completed', async () => {
+  const endingAs = (end: Task): Promise<Outcome> =>
+    wait(
+      (seconds) => ({ migrate: { RestartPolicy: once, tasks: [seconds < 90 ? running : end] } }),
+      [{ name: 'migrate', mustComplete: true }],
+    );
+  const failure = await endingAs(failed);
+  assert.doesNotMatch(failure.err, /converged/);
+  assert.match(failure.errors.join(), /not restarted: exit 3/);
+  const success = await endingAs({ ...running, State: 'complete', DesiredState: 'shutdown' });
+  assert.match(success.err, /converged/);
+  assert.ok(success.seconds >= 90);
 });

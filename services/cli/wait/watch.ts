@@ -1,12 +1,13 @@
 /** Judges one service over time: whether it has arrived, cannot arrive, or needs longer. Pure. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { stoppedFirstNote } from '#proto/model/replacement';
+import { stoppedFirstNote } from '#proto/model/reasons/sentences';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { hasEnded, hasFailed, isJob, rolloutOf } from '../output/convergence.ts';
+import { hasEnded, hasFailed, isJob, mayComplete, rolloutOf } from '../output/convergence.ts';
 import { nextRunText } from '../output/progress.ts';
 import { Failures, type News } from './failures.ts';
 import type { Observation } from './observe.ts';
+import { updateReasonOf } from './reasons.ts';
 import { ReleaseWatch } from './release.ts';
 import {
   type Problem,
@@ -66,7 +67,7 @@ export class Watch {
     }
     const ofRelease = this.#judgeRelease(seen, nowMs);
     if (ofRelease !== undefined) return ofRelease;
-    const standing = standingOf(seen);
+    const standing = this.#standingOf(seen);
     const news = this.#failures.add(seen);
     const { line, held } = standing;
     this.#isPaused &&= rolloutOf(service).kind === 'failed';
@@ -79,6 +80,15 @@ export class Watch {
     const moves = standing.count > this.#countMax || (standing.isBusy && !this.#failures.hasLoop);
     this.#countMax = Math.max(this.#countMax, standing.count);
     return { kind: 'waiting', line, problem: news.loop ?? standing.obstacle, moves, held };
+  }
+
+  #standingOf(seen: Observation): Standing {
+    const standing = standingOf(seen);
+    if (this.#goal.mustComplete !== true || !mayComplete(seen.service)) return standing;
+    const runs = seen.tasks.some(
+      ({ Status, DesiredState }) => Status.State === 'running' && DesiredState === 'running',
+    );
+    return runs ? { ...standing, isComplete: false, isBusy: true } : standing;
   }
 
   /** Whether a release holds that is not the command's concern, so that any running task counts. */
@@ -119,8 +129,7 @@ export class Watch {
       const end = isJob(service)
         ? `Job ${service.ID} completed`
         : `Service ${service.ID} converged`;
-      const hadNoRoom =
-        !this.#goal.isUnchanged && service.UpdateStatus?.Message?.includes(stoppedFirstNote);
+      const hadNoRoom = !this.#goal.isUnchanged && updateReasonOf(service).StoppedFirst;
       const warnings = [...warningsOf(tasks), ...(hadNoRoom ? [stoppedFirstNote] : [])];
       return { kind: 'done', line: `${line}\n${end}`, warnings };
     }
@@ -135,7 +144,7 @@ export class Watch {
     const rollout = rolloutOf(service);
     if (rollout.kind === 'failed') {
       const fails = failure !== undefined || !this.#isPaused;
-      return fails ? problemIn(rollout.message) : undefined;
+      return fails ? problemIn(service, rollout.message) : undefined;
     }
     if (rollout.kind === 'rolled back' && this.#goal.isRollback !== true) {
       return rollbackProblem(seen, rollout.message);

@@ -8,7 +8,7 @@ import {
   TaskState,
   type VolumeOperation,
 } from '#proto/gen/swarm';
-import { wasKilled } from '#proto/model/replacement';
+import { reasonOf } from '#proto/model/reasons/task';
 import type { ResourceView } from '#proto/model/stored/stored-kind';
 import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
@@ -50,7 +50,10 @@ export function replicaJson(name: string, current: Task, tasks: readonly Task[],
       state === TaskState.RUNNING ? '' : current.status?.err || failed?.status?.err,
     ),
     // Set if the stopped task had to be killed.
-    ...ifSet('StopError', wasKilled(stopped?.status?.err) ? stopped?.status?.err : ''),
+    ...ifSet(
+      'StopError',
+      stopped && reasonOf(stopped)?.code === 'killed' ? stopped.status?.err : '',
+    ),
   };
 }
 

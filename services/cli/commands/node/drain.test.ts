@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { killedText } from '#proto/model/replacement';
+import { sentenceOf } from '#proto/model/reasons/sentences';
 import type {
   DrainedVolumeJson,
   LeavingTaskJson,
@@ -160,7 +160,7 @@ test('node drain --keep-volumes: → does not wait for the tasks with volumes', 
 });
 
 test('node drain: a task is killed → a warning, but none for an earlier kill', async () => {
-  const Status = { Err: killedText(10_000) };
+  const Status = { Err: sentenceOf({ code: 'killed', detail: '10s' }) };
   const tasks = [1, 2].map((Slot) => ({ ID: `t${Slot}`, ServiceID: 's1', Slot, Status }));
   const { code, err } = await drain([state(1), state(0)], [[]], [tasks.slice(0, 1), tasks]);
   assert.deepEqual([code, err], [0, `warning: task web.2: ${Status.Err}\n`]);

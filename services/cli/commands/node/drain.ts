@@ -1,7 +1,6 @@
 /** `shoal node drain`: moves the tasks and volumes off a node, and waits until they run elsewhere. */
 
 import { Option } from 'commander';
-import { wasKilled } from '#proto/model/replacement';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
@@ -16,6 +15,7 @@ import {
   operationsPath,
   throwAll,
 } from '../../wait/operations.ts';
+import { codeOf } from '../../wait/reasons.ts';
 import { confirms } from '../confirm.ts';
 import { beginMove } from '../volume/move.ts';
 import { LeavingTasks } from './leaving-tasks.ts';
@@ -141,7 +141,7 @@ async function killedTasks(follower: Follower, nodeId: string): Promise<TaskJson
   const tasks = await follower.read<TaskJson[]>('/tasks', {
     filters: filtersParameter([`node=${nodeId}`]),
   });
-  return tasks.filter(({ Status }) => wasKilled(Status.Err));
+  return tasks.filter((task) => codeOf(task) === 'killed');
 }
 
 /** `earlier` has the tasks that were killed before the drain. */

@@ -1,4 +1,6 @@
 /** Waits for all services of a deployment, also for those that it has not changed. */
+
+import { dependenciesIn } from '#proto/model/depends-on';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
@@ -46,6 +48,13 @@ export async function waitForStack(
   services: readonly Deployed[],
   flags: WaitFlags,
 ): Promise<void> {
-  const targets = services.map((deployed) => targetOf(context, deployed));
+  const awaited = services
+    .flatMap(({ spec }) => dependenciesIn(spec.Labels))
+    .filter(({ condition }) => condition === 'completed')
+    .map(({ service }) => service.toLowerCase());
+  const targets = services.map((deployed) => ({
+    ...targetOf(context, deployed),
+    mustComplete: awaited.includes(deployed.spec.Name.toLowerCase()),
+  }));
   await waitFor(context, targets, flags);
 }

@@ -11,7 +11,6 @@ import {
 } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on';
 import { refusalOf } from '#proto/model/node/conditions';
-import { blockedByOldTask } from '#proto/model/replacement';
 import {
   type EffectiveUpdateConfig,
   restartPolicyOf,
@@ -183,7 +182,7 @@ class UpdateJudge {
     const lacksAddress = ({ status }: Task): boolean => /no free address/.test(status?.err ?? '');
     // The scheduler has marked the new task, and the update of another slot holds one, too.
     const swapsRoom = ({ id, status }: Task): boolean =>
-      status?.err.endsWith(blockedByOldTask) === true &&
+      status?.reason?.oldTask === 'in-the-way' &&
       cluster.view.task
         .all()
         .some((it) => it.id !== id && it.replacement && isWanted(it) && !isRunning(it));

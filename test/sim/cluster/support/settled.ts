@@ -90,7 +90,7 @@ function slotProblem(
 function awaitsDeadline(cluster: SimCluster, { id, updateStatus }: Service): boolean {
   const isAwaited = ({ id: taskId, status }: Task): boolean =>
     /has no free address|host-mode port/.test(status?.err ?? '') &&
-    updateStatus?.message.includes(`waiting for task ${taskId}`) === true;
+    updateStatus?.reason?.wait.includes(`waiting for task ${taskId}`) === true;
   return cluster.view.task.where('service', id).filter(isWanted).some(isAwaited);
 }
 

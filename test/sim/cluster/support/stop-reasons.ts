@@ -11,7 +11,7 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { waitsForNode } from '#proto/model/node/conditions';
+import { waitsForNode } from '#proto/model/reasons/task';
 import { isReplica } from '#proto/model/volumes/drain';
 import { volumeOperations } from '#proto/model/volumes/operations';
 import type { SimCluster } from '../cluster.ts';

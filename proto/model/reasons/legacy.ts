@@ -1,0 +1,64 @@
+/**
+ * Reads the sentences of Docker Engines and of Shoal up to 0.4.0, which have no codes. No other file
+ * may do that; `test/tidy/texts.ts` checks it. The texts are repeated here on purpose: they are what
+ * those versions wrote, whatever this one writes.
+ */
+import type { UpdateReason } from '#proto/gen/swarm';
+import type { Reason, ReasonCode } from './sentences.ts';
+
+/** The first that fits counts. Errors may quote anything, so patterns for their start come first. */
+const taskPatterns: readonly (readonly [RegExp, ReasonCode])[] = [
+  [/^no suitable node \(volume "[^"]*" is on node [^,]*, where it is being/, 'volume-in-operation'],
+  [/^no suitable node \(volume "[^"]*" is on node [^,]*, where the task that/, 'volume-in-use'],
+  [/^no suitable node \(volume "[^"]*" is on node [^,]*, /, 'volume-away'],
+  [/^no suitable node/, 'no-node'],
+  [/^starts with/, 'without-data'],
+  [/^waiting for service [^\s,]+, which does not exist/, 'service-missing'],
+  [/^waiting for service [^\s,]+, whose success is unknown/, 'service-result-unknown'],
+  [/^waiting for service /, 'service-awaited'],
+  [/^waiting for itself/, 'service-cycle'],
+  [/^waiting for the node: /, 'node-unfit'],
+  [/^waiting for the task to listen/, 'not-listening'],
+  [/^task: exit code is not known: the container ended while/, 'machine-stopped'],
+  [/unhealthy container/, 'unhealthy'],
+  [/it used more memory than its limit/, 'out-of-memory'],
+  [/^task: non-zero exit/, 'exited'],
+  [/killed after its grace period/, 'killed'],
+  [/^assigned node no longer meets constraints/, 'evicted'],
+  [/executable file not found|exec: "|exec format error/, 'bad-command'],
+  [/ cannot be started: /, 'not-started'],
+  [/did not answer, and (another node )?may have the image/, 'image-away'],
+  [/no such image|unauthorized|(^| )(pull|pulling|manifest|registry) /i, 'no-image'],
+  [/^host port |port is already allocated|address already in use/, 'port-taken'],
+];
+
+/** Such a sentence names no node by its id. */
+export function legacyTaskReason(err: string): Reason {
+  const code = taskPatterns.find(([pattern]) => pattern.test(err))?.[1] ?? 'other';
+  const [, service = ''] = /^waiting for service ([^\s,]+)/.exec(err) ?? [];
+  const [head = ''] = err.split(': the task waits for its data; ', 1);
+  const [, volume = '', hostname = '', obstacle = ''] =
+    /^no suitable node \(volume "([^"]*)" is on node ([^,]*), (.*)\)/.exec(head) ?? [];
+  return { code, service, volume, hostname, obstacle, oldTask: oldTaskIn(err) };
+}
+
+function oldTaskIn(err: string): NonNullable<Reason['oldTask']> {
+  if (!err.startsWith('no suitable node')) return '';
+  if (err.endsWith('; only the task that it replaces is in the way')) return 'in-the-way';
+  return err.endsWith('; the task that it replaces was told to stop') ? 'stopping' : '';
+}
+
+/** Also finds the failed task in the message of an aborted release. */
+export function legacyUpdateReason(message: string): UpdateReason {
+  const note = '; old tasks were stopped first, because the new ones had no room beside them';
+  const [summary = '', ...waits] = message.replace(note, '').split(/; (?=waiting for )/);
+  const wait = waits.join('; ');
+  const isForService = /^waiting for (service |itself)/.test(wait);
+  return {
+    summary,
+    failedTaskId: / termination of task (\w+)/.exec(summary)?.[1] ?? '',
+    hasStoppedFirst: message.includes(note),
+    wait,
+    waitCode: isForService ? legacyTaskReason(wait).code : wait && 'other',
+  };
+}
