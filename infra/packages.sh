@@ -39,6 +39,8 @@ packages_test() {
     sqlite3:sqlite3 fusermount3:fuse3 setfattr:attr setfacl:acl mmdebstrap:mmdebstrap \
     faketime:faketime unpigz:pigz apt-ftparchive:apt-utils gpg:gnupg gpgv:gpgv \
     git:git xz:xz-utils openssl:openssl "$DEBIAN_KEYRING:debian-archive-keyring"
+  # The newest Node.js needs this library.
+  printf '%s\n' "/usr/lib/$(uname -m)-linux-gnu/libatomic.so.1:libatomic1"
 }
 
 # Only for the story of a remote client.
