@@ -18,6 +18,7 @@ import { AgentService, type CallNotice } from '#proto/gen/shoal';
 import type { Node, NodeDescription, Task } from '#proto/gen/swarm';
 import { AssignmentsMessageType, createAssignmentsMessage } from '#proto/gen/swarm';
 import { isOneOff } from '#proto/model/one-off';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { managerCalls } from './calls/manager-calls.ts';
 import { Relay } from './calls/relay.ts';
 import { bootIdOf } from './description/boot-id.ts';
@@ -110,6 +111,7 @@ export class Agent {
       runtimes: deps.runtime.ociRuntimes,
       hostNetworks: deps.machine.networks.hostNetworks,
       describe: () => this.#describe(),
+      stored: () => this.#node?.description,
       onChange: (description) => this.#session.describe(description),
     });
     this.#session = new Session(options, {
@@ -297,7 +299,7 @@ export class Agent {
 
   /** What this node's kernel lacks, for `docker info`. */
   get warnings(): readonly string[] {
-    return this.#deps.machine.networks.warnings;
+    return messagesOf(this.#deps.machine.networks.warnings);
   }
 
   /** Undefined until `start` has created it. */
@@ -473,7 +475,8 @@ export class Agent {
     };
     const machine = { ...this.#deps.readMachine(), generic: this.#deps.defaults?.genericResources };
     const description = describeNode(machine, this.#options.engine, abilities, {
-      lacks: this.warnings,
+      lacks: this.#deps.machine.networks.warnings,
+      unchecked: this.#deps.machine.networks.unchecked,
       dataPathAddress: this.#deps.tunnelAddress(),
       gatewayIpv6: this.#abilities?.probe.hasIpv6 === true,
     });

@@ -21,11 +21,13 @@ export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
   readonly volumeWork: Pick<VolumeWork, 'operationIds' | 'watch' | 'versions' | 'lookForPrograms'>;
   readonly runtimes?: OciRuntimes;
   readonly hostNetworks?: Pick<HostNetworks, 'known' | 'refresh'>;
-  readonly conditions?: Pick<NodeConditions, 'all' | 'watch'>;
+  readonly conditions?: Pick<NodeConditions, 'all' | 'unchecked' | 'watch'>;
   /** Reads what `describe` cannot read synchronously. Never rejects. */
   prepare?(): Promise<void>;
   /** Describes the node without its volumes and conditions. */
   describe(): NodeDescription;
+  /** The description that the leader has stored. */
+  stored?(): NodeDescription | undefined;
   onChange(description: NodeDescription): void;
 }
 
@@ -96,6 +98,7 @@ export class Describer {
       ...description,
       conditions,
       lacks,
+      unchecked: [...description.unchecked, ...(this.#deps.conditions?.unchecked ?? [])],
       volumeSupport,
       runtimes,
       hostNetworks: this.#deps.hostNetworks?.known ?? [],
@@ -117,7 +120,10 @@ export class Describer {
     const volumesDueAtMs = await this.#volumes.refresh();
     const before = this.#current;
     const description = this.#describe();
-    if (!isSameDescription(description, before)) {
+    // Each description costs a write on all managers. A passed check is news only if they wait for it.
+    const isAwaited = (this.#deps.stored?.()?.unconfirmed.length ?? 0) > 0;
+    const { unchecked } = isAwaited ? description : before;
+    if (!isSameDescription({ ...description, unchecked }, before)) {
       this.#current = description;
       this.#deps.onChange(description);
     }

@@ -3,7 +3,12 @@
  * networks, volumes and logs that it supports.
  */
 import * as os from 'node:os';
-import type { GenericResource, NodeDescription, PluginDescription } from '#proto/gen/swarm';
+import type {
+  GenericResource,
+  NodeDescription,
+  NodeFinding,
+  PluginDescription,
+} from '#proto/gen/swarm';
 import {
   createEngineDescription,
   createNodeDescription,
@@ -14,6 +19,8 @@ import {
 } from '#proto/gen/swarm';
 import { logDrivers } from '#proto/model/logging/log-driver';
 import { macvlanPlugin } from '#proto/model/network';
+import { findingOf } from '#proto/model/node/conditions';
+import { type Lack, messagesOf } from '#proto/model/reasons/lacks';
 import { encryptionPlugin } from '#proto/model/wireguard';
 
 export interface MachineResources {
@@ -44,8 +51,8 @@ export function readMachine(): MachineResources {
 }
 
 export interface NetworkStatus {
-  /** Missing features, as readable sentences. */
-  readonly lacks: readonly string[];
+  readonly lacks: readonly Lack[];
+  readonly unchecked?: readonly NodeFinding[];
   /** The address where tunnels end; empty if it is the one that managers see. */
   readonly dataPathAddress: string;
   readonly gatewayIpv6: boolean;
@@ -82,6 +89,8 @@ export function describeNode(
   ];
   return createNodeDescription({
     ...network,
+    lacks: messagesOf(network.lacks),
+    lackCodes: network.lacks.map(findingOf),
     copiesImages: true,
     networkTables: true,
     imageMounts: true,

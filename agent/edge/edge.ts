@@ -22,7 +22,7 @@ import type { EdgeFigures, NodeTrafficTotal } from './types.ts';
 export interface NodeEdgeDeps extends SavedKeysDeps {
   readonly proxy: EdgeProxy;
   readonly tables: Pick<TableSource, 'tables' | 'onChange' | 'isConnected' | 'reportChanged'>;
-  readonly conditions?: Pick<NodeConditions, 'set'>;
+  readonly conditions?: Pick<NodeConditions, 'set' | 'expect'>;
   /** Whether the node has its session with this manager. */
   isLeader(managerId: string): boolean;
 }
@@ -46,6 +46,7 @@ export class NodeEdge implements EdgeFigures {
 
   /** Reads the keys of an earlier run. Call this once, before the first session. */
   async load(): Promise<void> {
+    this.#deps.conditions?.expect(conditionKey, 'edge');
     await Promise.all([this.#saved.start(), this.lookForProgram()]);
     this.#unwatch = this.#deps.tables.onChange(() => this.#forgetUnusedKeys());
   }

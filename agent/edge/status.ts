@@ -1,8 +1,9 @@
 /** Turns the result of the proxy's last change into a report and a condition of the node. Pure. */
 import { printable } from '#lib/text/printable';
-import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
+import type { NodeCondition } from '#proto/gen/swarm';
 import { routeProblemsMax } from '#proto/model/edge/report-limits';
 import { routeKey } from '#proto/model/edge/route';
+import { nodeCondition } from '#proto/model/node/conditions';
 import type { EdgeStatus } from './leader-call.ts';
 import type { EdgePlan } from './plan.ts';
 
@@ -51,10 +52,10 @@ function omissionsByRoute({ plan, omissions }: Outcome): [string, string][] {
 export function conditionOf({ failure, omissions }: Outcome): NodeCondition | undefined {
   if (failure !== undefined) {
     const message = `This node cannot serve the routes of the swarm: ${printable(failure)}`;
-    return createNodeCondition({ type: 'edge', summary: 'cannot serve routes', message });
+    return nodeCondition({ type: 'edge', summary: 'cannot serve routes', message });
   }
   if (omissions.length === 0) return undefined;
-  return createNodeCondition({
+  return nodeCondition({
     type: 'edge',
     summary: 'does not serve all routes',
     message: 'The proxy of this node has left out routes or certificates: see "shoal route ls"',

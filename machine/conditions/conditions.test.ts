@@ -7,6 +7,7 @@ import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createNode, createNodeCondition, createNodeDescription } from '#proto/gen/swarm';
 import { conditionsOf } from '#proto/model/node/conditions';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { probeBareNode } from '../network/probe/testing/probed-node.ts';
 import { judgeFilling } from './disk-state.ts';
 import { watchPeriodMs, writePeriodMs } from './disk-watch.ts';
@@ -160,7 +161,7 @@ test('conditions: very many → the list is cut, but keeps those that refuse tas
 });
 
 test('conditions: every sentence of the network probe → a summary of its own words', async () => {
-  const { lacks } = await probeBareNode();
+  const lacks = messagesOf((await probeBareNode()).lacks);
   const node = createNode({ description: createNodeDescription({ lacks }) });
   const all = conditionsOf(node, () => true);
   assert.equal(all.length, lacks.length);
@@ -169,4 +170,12 @@ test('conditions: every sentence of the network probe → a summary of its own w
     new Set(conditionsOf(node, () => false).map(({ summary }) => summary)),
     new Set(['cannot start containers', 'containers reach no outside address']),
   );
+});
+
+test('conditions: an expected check → unchecked until its first result, also a good one', () => {
+  const conditions = new NodeConditions({ log: nullLogger });
+  conditions.expect('proxy', 'edge');
+  assert.equal(conditions.unchecked[0]?.code, 'edge');
+  conditions.set('proxy', undefined);
+  assert.deepEqual(conditions.unchecked, []);
 });

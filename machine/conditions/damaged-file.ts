@@ -1,6 +1,6 @@
 /** The condition for a stored file that cannot be read. */
 import type { DamagedRecord } from '#lib/disk/record-files';
-import { createNodeCondition } from '#proto/gen/swarm';
+import { nodeCondition } from '#proto/model/node/conditions';
 import type { NodeConditions } from './node-conditions.ts';
 
 export function describeDamage({ path, reason }: DamagedRecord, advice: string): string {
@@ -14,5 +14,5 @@ export function reportDamage(
 ): void {
   const summary = `damaged file: ${damage.path}`;
   const message = describeDamage(damage, advice);
-  conditions?.set(damage.path, createNodeCondition({ type: 'damaged-file', summary, message }));
+  conditions?.set(damage.path, nodeCondition({ type: 'damaged-file', summary, message }));
 }

@@ -1,7 +1,9 @@
 /** Decides whether a disk is filling or full, and words the conditions of disks. Pure. */
 import type { DiskProblem } from '#lib/disk/problem';
 import type { DiskSpace } from '#lib/disk/space';
-import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
+import type { NodeCondition } from '#proto/gen/swarm';
+import type { ConditionType } from '#proto/model/node/conditions';
+import { nodeCondition } from '#proto/model/node/conditions';
 
 export type DiskState = DiskProblem | 'no-inodes' | Filling;
 /** In these states the disk still takes writes. */
@@ -51,7 +53,7 @@ export function judgeFilling(space: DiskSpace, before: DiskState | undefined): F
 }
 
 interface Words {
-  readonly type: string;
+  readonly type: ConditionType;
   readonly summary: string;
   readonly remedy: string;
 }
@@ -95,5 +97,5 @@ export function diskCondition(state: DiskState, directory: string): NodeConditio
     ? 'this node keeps its containers and takes no new tasks'
     : 'once it is full, writes fail and this node takes no new tasks';
   const message = `${summary}: ${effect}; ${remedy}`;
-  return createNodeCondition({ type, summary, message, refusesTasks });
+  return nodeCondition({ type, summary, message, refusesTasks });
 }

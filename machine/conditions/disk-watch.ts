@@ -45,7 +45,7 @@ export interface DiskWatchDeps {
   readonly log: Logger;
   readonly disks: Disks;
   readonly reserve: Pick<Reserve, 'fill' | 'spend'>;
-  readonly conditions: Pick<NodeConditions, 'set'>;
+  readonly conditions: Pick<NodeConditions, 'set' | 'expect'>;
 }
 
 /** What other parts ask of the watch. No call rejects. */
@@ -72,6 +72,7 @@ export class DiskWatch {
 
   /** Resolves when the state of the disks is known, and there is room to start containerd. */
   async start(): Promise<void> {
+    this.#deps.conditions.expect('disks', 'disk-full');
     await this.check();
     await this.makeRoom();
     this.#loop.start();
@@ -160,6 +161,7 @@ export class DiskWatch {
       const state = states.get(directory);
       conditions.set(`disk ${directory}`, state && diskCondition(state, directory));
     }
+    conditions.set('disks', undefined);
   }
 
   async #stateOf(directory: string, mayWrite: boolean): Promise<DiskState | undefined> {

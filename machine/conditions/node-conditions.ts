@@ -3,7 +3,8 @@
  * `info`, the log and the events, and reach `node ls` and the scheduler with the node's description.
  */
 import type { Logger } from '#lib/log';
-import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
+import type { NodeCondition, NodeFinding } from '#proto/gen/swarm';
+import { type ConditionType, nodeCondition, unchecked } from '#proto/model/node/conditions';
 
 /** Each condition is part of the node's object in the cluster state, which must stay small. */
 export const conditionsShownMax = 10;
@@ -16,6 +17,7 @@ export interface ConditionChange {
 export class NodeConditions {
   readonly #log: Logger;
   readonly #byKey = new Map<string, NodeCondition>();
+  readonly #expected = new Map<string, ConditionType>();
   readonly #listeners = new Set<(change: ConditionChange) => void>();
 
   constructor({ log }: { readonly log: Logger }) {
@@ -29,8 +31,20 @@ export class NodeConditions {
     if (all.length <= conditionsShownMax) return all;
     const summary = `${all.length - conditionsShownMax} more problems`;
     const message = `This node has ${summary}: see the log of shoald`;
-    const more = createNodeCondition({ type: 'more', summary, message });
+    const more = nodeCondition({ type: 'more', summary, message });
     return [...all.slice(0, conditionsShownMax), more];
+  }
+
+  get unchecked(): readonly NodeFinding[] {
+    return [...this.#expected.values()].map((type) => unchecked(type));
+  }
+
+  /**
+   * Announces a check that may end after the node has registered. Until the next `set` of `key`, a
+   * problem of this type that an earlier daemon has reported stays listed.
+   */
+  expect(key: string, type: ConditionType): void {
+    this.#expected.set(key, type);
   }
 
   /**
@@ -38,6 +52,7 @@ export class NodeConditions {
    * again, so the texts must not contain values that keep changing.
    */
   set(key: string, condition: NodeCondition | undefined): void {
+    this.#expected.delete(key);
     const before = this.#byKey.get(key);
     if (before?.message === condition?.message) return;
     this.#byKey.delete(key);

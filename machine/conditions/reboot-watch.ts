@@ -4,14 +4,14 @@ import type { Disk } from '#lib/disk/disk';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { createNodeCondition } from '#proto/gen/swarm';
+import { nodeCondition } from '#proto/model/node/conditions';
 import { rebootRequiredFile } from '#proto/model/node/reboot';
 import type { NodeConditions } from './node-conditions.ts';
 
 /** Updates come at most daily. */
 export const rebootPeriodMs = 60_000;
 
-const condition = createNodeCondition({
+const condition = nodeCondition({
   type: 'reboot-required',
   summary: 'reboot required',
   message: 'An update of this machine needs a reboot: run "shoal node reboot --all --if-required"',

@@ -88,7 +88,7 @@ export interface ContainerdRuntimeDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  readonly conditions?: Pick<NodeConditions, 'set'>;
+  readonly conditions?: Pick<NodeConditions, 'set' | 'expect'>;
   /** The daemon's. Its PATH has the runtimes. */
   readonly environment?: Environment;
 }

@@ -5,6 +5,8 @@
 
 import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
+import type { NodeFinding } from '#proto/gen/swarm';
+import { type Lack, messagesOf } from '#proto/model/reasons/lacks';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
 import { isOnLan } from './attachment/container-networking.ts';
 import { type StoppingTask, waitForDrain } from './attachment/draining.ts';
@@ -114,7 +116,7 @@ export class ContainerNetworks {
         lans: () => this.#lans.verify(),
         encryption: () => this.#wireguard.verify(),
         gatewayId: () => this.#mesh.table?.networkId,
-        warnings: () => [...this.#mesh.warnings, ...this.#probes.pathWarnings],
+        warnings: () => [...messagesOf(this.#mesh.warnings), ...this.#probes.pathWarnings],
         overlayWarnings: (table) => this.#probes.pathWarningsOf(table),
         measurePaths: () => this.#probes.measurePaths(),
         gateway: async (stampOf) => [
@@ -172,9 +174,15 @@ export class ContainerNetworks {
   }
 
   /** Problems that need a person, for example a published port that is in use. */
-  get warnings(): readonly string[] {
+  get warnings(): readonly Lack[] {
     const silence = this.#probes.warnings(this.#mesh.table);
     return [...this.#mesh.warnings, ...silence, ...this.edge.warnings];
+  }
+
+  /** What the probes of other nodes may still find. Undefined until a table has been applied. */
+  get unchecked(): readonly NodeFinding[] | undefined {
+    const peers = this.#mesh.applied?.nodes.filter(({ nodeId }) => nodeId !== this.#options.nodeId);
+    return peers && [...this.#probes.unchecked(peers), ...this.edge.unchecked(peers)];
   }
 
   /**

@@ -10,6 +10,7 @@ import type { RunCommand } from '#lib/process/command';
 import { seededRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { Presence } from '../containers/standalone/presence.ts';
 import { onNetworks, plainRecord } from '../containers/standalone/testing/records.ts';
 import type { StandaloneRecord } from '../containers/standalone/types.ts';
@@ -254,7 +255,7 @@ describe('networks of a machine', () => {
         Promise.reject(new ShoalError('unavailable', 'Operation not permitted'));
       for (const id of ['a', 'b']) await assert.rejects(async () => world.attach(id));
       assert.match(
-        world.networks.warnings.join(),
+        messagesOf(world.networks.warnings).join(),
         /have no networks on this node: .*not permitted/,
       );
       assert.equal(world.errors.length, 1);

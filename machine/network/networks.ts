@@ -14,7 +14,10 @@ import { join } from 'node:path';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { NodeFinding } from '#proto/gen/swarm';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
+import { type FindingCode, unchecked } from '#proto/model/node/conditions';
+import { type Lack, noNetworks } from '#proto/model/reasons/lacks';
 import { loadClusterBlock, saveClusterBlock } from './addresses/cluster-block.ts';
 import { HostNetworks } from './addresses/host-networks.ts';
 import { KeptAddresses } from './addresses/kept-addresses.ts';
@@ -44,6 +47,16 @@ import { planDns } from './resolver/render-dns.ts';
 import { noTables, type SwarmSource } from './table-source.ts';
 import { keyPath, loadKey, type WireguardKey } from './wireguard/key.ts';
 import { wireguardLink } from './wireguard/numbers.ts';
+
+/** The findings that need the table of the gateway network. */
+const tableCodes: readonly FindingCode[] = [
+  'port-in-use',
+  'edge-port-in-use',
+  'other-family',
+  'silent-tunnel',
+  'silent-wireguard',
+  'small-mtu',
+];
 
 const ethernetMtuBytes = 1_500;
 /** How often tidying checks whether the managers have sent the attachments that it waits for. */
@@ -147,7 +160,7 @@ export class Networks {
       this.#startProbe(),
       readUnderlayMtu(kernel, dataPathAddress),
     ]);
-    for (const warning of probe.warnings) log.warn(warning);
+    for (const { message } of probe.warnings) log.warn(message);
     const overhead = tunnelOverheadBytes[isIPv6(dataPathAddress) ? 'ipv6' : 'ipv4'];
     const mtuBytes = Math.min(ethernetMtuBytes, underlayMtuBytes - overhead);
     const canEncrypt = probe.wireguard.kind !== 'none';
@@ -265,9 +278,15 @@ export class Networks {
   }
 
   /** What the kernel lacks, and problems that need a person. */
-  get warnings(): readonly string[] {
-    if (this.#problem !== '') return [this.#problem];
+  get warnings(): readonly Lack[] {
+    if (this.#problem !== '') return [noNetworks(this.#problem)];
     return [...(this.#probe?.warnings ?? []), ...(this.#running?.networks.warnings ?? [])];
+  }
+
+  /** What may be wrong although `warnings` does not say so. */
+  get unchecked(): readonly NodeFinding[] {
+    const ofTables = this.#running?.networks.unchecked ?? tableCodes.map((code) => unchecked(code));
+    return [...(this.#probe?.unchecked ?? []), ...ofTables];
   }
 
   /** Whether the kernel has a feature that the networks use only after their next start. */
@@ -355,7 +374,7 @@ export class Networks {
         return this.#running.networks;
       } catch (error) {
         if (!isShoalError(error)) throw error;
-        const problem = `Containers have no networks on this node: ${error.message}`;
+        const problem = error.message;
         // Running containers cause a new attempt every few seconds.
         if (problem !== this.#problem) {
           const reason = explain(error);
@@ -378,7 +397,7 @@ export class Networks {
   async #probeWithoutTunnels(): Promise<NetworkAbilities> {
     const probe = await this.#startProbe();
     // Not a warning: most of these features matter only in a swarm.
-    for (const warning of probe.warnings) this.#deps.log.info(warning);
+    for (const { message } of probe.warnings) this.#deps.log.info(message);
     const mtuBytes = Math.max(ethernetMtuBytes, this.#deps.defaults?.mtuBytes ?? 0);
     return { probe, mtuBytes, underlayMtuBytes: mtuBytes, wireguardKey: undefined };
   }

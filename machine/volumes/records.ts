@@ -10,7 +10,8 @@ import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { isObject } from '#lib/objects';
 import { printable } from '#lib/text/printable';
-import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
+import type { NodeCondition } from '#proto/gen/swarm';
+import { nodeCondition } from '#proto/model/node/conditions';
 import { anonymousLabel } from '#proto/model/volumes/report';
 
 type Texts = Readonly<Record<string, string>>;
@@ -120,7 +121,7 @@ export class VolumeRecords {
     const listed = (some: readonly string[]): string =>
       printable(some.join(', '), listedNamesLengthMax);
     const more = others.length === 0 ? '' : `. Also damaged: ${listed(others)}`;
-    return createNodeCondition({
+    return nodeCondition({
       type: 'volume-damaged',
       summary: `damaged ${others.length === 0 ? 'volume' : 'volumes'}: ${listed(names)}`,
       message: `${this.#damages.get(first)}${more}`,

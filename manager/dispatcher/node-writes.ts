@@ -16,6 +16,8 @@ import {
 import { isDockerVersion } from '#proto/model/engine-version';
 import { deepEqual } from '#proto/model/equal';
 import { restartMsMax } from '#proto/model/limits';
+import { withUnconfirmed } from '#proto/model/node/unconfirmed';
+import { problemRecords } from '#proto/model/problems';
 import { tasksThatFit } from '#proto/model/task-batch';
 import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
@@ -51,6 +53,14 @@ export function addressOf(
   return advertised.replace(/^\[|\]?:\d+$/g, '');
 }
 
+function storedForm(
+  tx: WriteTx,
+  node: Node,
+  sent: NodeDescription | undefined,
+): NodeDescription | undefined {
+  return sent && withUnconfirmed(node, sent, (id) => problemRecords.get(tx, id) !== undefined);
+}
+
 /** Whether the node is ready at this address, and with this description. */
 export function isRegistered(
   tx: WriteTx,
@@ -60,17 +70,20 @@ export function isRegistered(
 ): boolean {
   const node = mustGetNode(tx, nodeId);
   const status = NodeStatus.create({ state: NodeStatusState.READY, addr });
-  return deepEqual(node.status, status) && deepEqual(node.description, description);
+  return (
+    deepEqual(node.status, status) && deepEqual(node.description, storedForm(tx, node, description))
+  );
 }
 
 /** Marks the node as ready at this address and stores its description. */
 export function registerNode(
   tx: WriteTx,
   nodeId: string,
-  description: NodeDescription | undefined,
+  sent: NodeDescription | undefined,
   addr: string,
 ): void {
   const node = mustGetNode(tx, nodeId);
+  const description = storedForm(tx, node, sent);
   validateNodeDescription(description, node.description);
   refuseReplacedEngine(node, description);
   const status = NodeStatus.create({ state: NodeStatusState.READY, addr });

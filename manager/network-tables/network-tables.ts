@@ -24,6 +24,9 @@ import {
 } from '#proto/gen/shoal';
 import { NodeStatusState } from '#proto/gen/swarm';
 import { requestsDrainMs } from '#proto/model/edge/drain';
+import { lacksOf } from '#proto/model/node/conditions';
+import { isKernelCode } from '#proto/model/reasons/kernel-features';
+import { legacyLack } from '#proto/model/reasons/legacy-nodes';
 import { type DrainProgress, Drains } from './drains.ts';
 import { inheritanceOf } from './inheritance.ts';
 import {
@@ -279,9 +282,10 @@ export class NetworkTables {
       );
     }
     for (const text of this.#reports.of(nodeId).lacks.filter((each) => !known.includes(each))) {
+      const described = lacksOf(this.#deps.store.view.node.get(nodeId)?.description);
+      const { code } = described.find(({ message }) => message === text) ?? legacyLack(text);
       // A missing feature matters only to a task that needs it, and that task then says so.
-      if (text.startsWith('Without '))
-        this.#deps.log.info('node lacks a feature', { nodeId, text });
+      if (isKernelCode(code)) this.#deps.log.info('node lacks a feature', { nodeId, text });
       else this.#deps.log.warn('node has a problem with its network', { nodeId, text });
     }
     this.#tables.markNode(nodeId);

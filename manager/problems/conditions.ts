@@ -1,9 +1,20 @@
 /** Judges the conditions that nodes report. Pure. */
 import { hint } from '#manager/explain/finding';
 import type { ReadTx } from '#manager/store/types';
-import { type Node, type NodeCondition, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
-import { conditionsOf, silentAmong, unreadyNodes } from '#proto/model/node/conditions';
+import { type Node, type NodeFinding, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
+import {
+  type Condition,
+  checkOf,
+  conditionIdOf,
+  conditionsOf,
+  isSilence,
+  peerReturnMs,
+  peersAmong,
+  silentAmong,
+  unreadyNodes,
+} from '#proto/model/node/conditions';
 import { usedFeatures } from '#proto/model/node/features';
+import { msOfTimestamp } from '#proto/model/time';
 import { minuteMs, ofNode, type Symptom, symptom, undecided } from './symptom.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
@@ -14,23 +25,22 @@ const { WARNING, CRITICAL } = ProblemSeverity;
  */
 const silenceMs = minuteMs;
 
-function judgeCondition(node: Node, condition: NodeCondition, unready: readonly Node[]): Symptom[] {
-  const { type, summary, message, refusesTasks } = condition;
+/** A node rarely changes while it is down, so its last change tells since when it is. */
+function isLongDown({ status, meta }: Node, nowMs: number): boolean {
+  if (status?.state !== NodeStatusState.DOWN) return false;
+  return !meta?.updatedAt || Math.abs(nowMs - msOfTimestamp(meta.updatedAt)) > peerReturnMs;
+}
+
+function judgeCondition(node: Node, condition: Condition, unready: readonly Node[]): Symptom[] {
+  const { type, message, refusesTasks } = condition;
   if (type === 'reboot-required') return [];
-  // A node may have several conditions of its network, and a disk fills before it is full.
-  const aspect = type === 'network' ? summary : type.replace(/^disk-.*/, 'disk');
-  const id = `condition/${node.id}/${aspect}`;
-  const silent = silentAmong(unready, condition);
+  const id = conditionIdOf(node.id, condition);
   // Silence points to a firewall only while both nodes are up.
-  if (
-    silent !== undefined &&
-    [node, ...silent].some(({ status }) => status?.state === NodeStatusState.DOWN)
-  )
-    return [];
-  if (node.status?.state !== NodeStatusState.READY || silent?.length) return [undecided(id)];
+  const isPeerAway = silentAmong(unready, condition).length > 0;
+  if (node.status?.state !== NodeStatusState.READY || isPeerAway) return [undecided(id)];
   const hints = [hint('On that node, run', 'doctor')];
   const severity = refusesTasks ? CRITICAL : WARNING;
-  const patienceMs = silent === undefined ? undefined : silenceMs;
+  const patienceMs = isSilence(condition) ? silenceMs : undefined;
   return [symptom(id, ofNode(node), { kind: type, severity, cause: message, hints, patienceMs })];
 }
 
@@ -39,10 +49,45 @@ export function judgeConditions(
   view: ReadTx,
   nodes: readonly Node[],
   judged: readonly Node[],
+  nowMs: number,
 ): Symptom[] {
   const unready = unreadyNodes(nodes);
+  const gone = unready.filter((node) => isLongDown(node, nowMs));
+  const matters = (finding: NodeFinding): boolean => silentAmong(gone, finding).length === 0;
   const isUsed = usedFeatures(view);
-  return judged.flatMap((node) =>
-    conditionsOf(node, isUsed).flatMap((one) => judgeCondition(node, one, unready)),
-  );
+  return judged.flatMap((node) => {
+    const reported = conditionsOf(node, isUsed).filter(matters);
+    const unconfirmed = node.description?.unconfirmed.filter(matters) ?? [];
+    return [
+      ...reported.flatMap((one) => judgeCondition(node, one, unready)),
+      ...unconfirmed.map((one) => undecided(conditionIdOf(node.id, one))),
+    ];
+  });
+}
+
+/**
+ * The ids of the symptoms that may explain why requests to tasks on these nodes fail: first disks
+ * that take no writes, then tunnels from these nodes, then tunnels to them. They need not be
+ * problems yet.
+ */
+export function conditionsBehindFailures(view: ReadTx, nodeIds: readonly string[]): string[] {
+  const nodes = view.node.all();
+  const hosts = nodes.filter(({ id }) => nodeIds.includes(id));
+  const unready = unreadyNodes(nodes);
+  const isCut = (one: Condition): boolean =>
+    (isSilence(one) || one.code === 'other-family') && peersAmong(unready, one).length === 0;
+  const idsOn = (some: readonly Node[], isCause: (one: Condition) => boolean): string[] =>
+    some
+      .filter(({ status }) => status?.state === NodeStatusState.READY)
+      .flatMap((node) =>
+        conditionsOf(node, () => false)
+          .filter(isCause)
+          .map((one) => conditionIdOf(node.id, one)),
+      );
+  const found = [
+    ...idsOn(hosts, ({ code, refusesTasks }) => checkOf(code) === 'disk' && refusesTasks),
+    ...idsOn(hosts, isCut),
+    ...idsOn(nodes, (one) => isCut(one) && peersAmong(hosts, one).length > 0),
+  ];
+  return [...new Set(found)];
 }

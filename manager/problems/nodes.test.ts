@@ -111,7 +111,7 @@ test('node problems: a node is lost and returns, and another reports its silence
   assert.deepEqual([list(), begun.length], [[], 1]);
 });
 
-test('node problems: a ready node stays silent → listed, also beside a lost node, until the reporter is down', async (t) => {
+test('node problems: a ready node stays silent → listed, also beside a lost node and while the reporter is down', async (t) => {
   const [cluster, { list }] = await started(t);
   await cluster.addNodes('n3');
   await cluster.setNode('n3', { state: NodeStatusState.DOWN });
@@ -121,7 +121,7 @@ test('node problems: a ready node stays silent → listed, also beside a lost no
   assert.deepEqual(ofNetwork.map(({ cause }) => cause).sort(), silences);
   await cluster.setNode('n2', { state: NodeStatusState.DOWN });
   await pass(cluster, 20);
-  assert.deepEqual(list().sort(), ['warning node-down n2', 'warning node-down n3']);
+  assert.equal(list().filter((line) => line === 'warning network n2').length, silences.length);
 });
 
 test('node problems: a certificate of a year has 30 days left → listed until it is renewed; a damaged one is not', async (t) => {

@@ -196,7 +196,7 @@ export function judgeNodes(view: ReadTx, voters: readonly Voter[], nowMs: number
   return [
     ...presence,
     ...judgeMajority(voters),
-    ...judgeConditions(view, nodes, present),
+    ...judgeConditions(view, nodes, present, nowMs),
     ...present.flatMap((node) => judgeCertificate(node, nowMs)),
     ...present.flatMap((node) => judgePromotion(view, node, voters)),
     ...judgeClashes(view),

@@ -1481,6 +1481,12 @@ export interface NodeDescription {
   readonly hasUnlistedVolumes: boolean;
   /** What is wrong on the node now. `lacks` repeats the messages for managers of version 0.2.0. */
   readonly conditions: readonly NodeCondition[];
+  /** One for each of `lacks` that repeats no condition, in the same order. Nodes up to version 0.4.0 send none, and their managers drop them. */
+  readonly lackCodes: readonly NodeFinding[];
+  /** The conditions and lacks that the node cannot rule out, because it has not checked them yet. The leader does not store them. */
+  readonly unchecked: readonly NodeFinding[];
+  /** Set by the leader: the findings of listed problems that the node has not checked again. */
+  readonly unconfirmed: readonly NodeFinding[];
   /** 1 or 2; only version 1 has a swappiness for each container. Zero for Docker Engines, and for nodes before version 0.3.0, which never set the swappiness of a task. */
   readonly cgroupVersion: number;
   /** Absent for Docker Engines and for nodes before version 0.3.0, which know no routes. */
@@ -1592,6 +1598,20 @@ export declare const NodeCondition: MessageType<NodeCondition>;
 export declare function createNodeCondition(init?: Partial<NodeCondition>): NodeCondition;
 export declare function readNodeCondition(reader: Reader, end: number): NodeCondition;
 export declare function writeNodeCondition(message: NodeCondition, writer: Writer): Writer;
+
+/** A condition or a lack of a node, for programs. */
+export interface NodeFinding {
+  /** The type of a condition, or a code of `proto/model/reasons/lacks.ts`. Readers accept codes that they do not know. */
+  readonly code: string;
+  /** What it is about, such as a port or the chain of a firewall. */
+  readonly subject: string;
+  /** The other node that it is about. In `unchecked`, empty stands for all. */
+  readonly peerId: string;
+}
+export declare const NodeFinding: MessageType<NodeFinding>;
+export declare function createNodeFinding(init?: Partial<NodeFinding>): NodeFinding;
+export declare function readNodeFinding(reader: Reader, end: number): NodeFinding;
+export declare function writeNodeFinding(message: NodeFinding, writer: Writer): Writer;
 
 /** The issuer of a node's certificate, which tells whether a root rotation has reached the node. */
 export interface NodeTLSInfo {

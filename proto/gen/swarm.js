@@ -3409,7 +3409,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, runtimes: emptyList, lacksCosign: false, hostNetworks: emptyList, knowsGatewayRange: false, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: emptyList, copiesImages: false, hostAccess: false, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, lackCodes: emptyList, unchecked: emptyList, unconfirmed: emptyList, cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', secretEnv: false, httpChecks: false, oneOffTasks: false, runtimes: emptyList, lacksCosign: false, hostNetworks: emptyList, knowsGatewayRange: false, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -3430,6 +3430,9 @@ export function writeNodeDescription(m, w) {
   if (m.removedVolumes !== emptyList) for (const v of m.removedVolumes) writeNodeVolume(v, w.uint32(8162).fork()).ldelim();
   if (m.hasUnlistedVolumes !== false) w.uint32(8168).bool(m.hasUnlistedVolumes);
   if (m.conditions !== emptyList) for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
+  if (m.lackCodes !== emptyList) for (const v of m.lackCodes) writeNodeFinding(v, w.uint32(8250).fork()).ldelim();
+  if (m.unchecked !== emptyList) for (const v of m.unchecked) writeNodeFinding(v, w.uint32(8258).fork()).ldelim();
+  if (m.unconfirmed !== emptyList) for (const v of m.unconfirmed) writeNodeFinding(v, w.uint32(8266).fork()).ldelim();
   if (m.cgroupVersion !== 0) w.uint32(8800).uint32(m.cgroupVersion);
   if (m.edge !== undefined) writeEdgeSupport(m.edge, w.uint32(8882).fork()).ldelim();
   if (m.volumeSupport !== undefined) writeVolumeSupport(m.volumeSupport, w.uint32(8962).fork()).ldelim();
@@ -3518,6 +3521,18 @@ export function readNodeDescription(r, end) {
       }
       case 1030: {
         m.conditions = withElement(m.conditions, readNodeCondition(r, readEnd(r)));
+        break;
+      }
+      case 1031: {
+        m.lackCodes = withElement(m.lackCodes, readNodeFinding(r, readEnd(r)));
+        break;
+      }
+      case 1032: {
+        m.unchecked = withElement(m.unchecked, readNodeFinding(r, readEnd(r)));
+        break;
+      }
+      case 1033: {
+        m.unconfirmed = withElement(m.unconfirmed, readNodeFinding(r, readEnd(r)));
         break;
       }
       case 1100: {
@@ -3791,6 +3806,40 @@ export function readNodeCondition(r, end) {
   return m;
 }
 export const NodeCondition = messageType('docker.swarmkit.v1.NodeCondition', createNodeCondition, writeNodeCondition, readNodeCondition);
+
+export function createNodeFinding(init) {
+  return { code: '', subject: '', peerId: '', ...init };
+}
+export function writeNodeFinding(m, w) {
+  if (m.code !== '') w.uint32(10).string(m.code);
+  if (m.subject !== '') w.uint32(18).string(m.subject);
+  if (m.peerId !== '') w.uint32(26).string(m.peerId);
+  return w;
+}
+export function readNodeFinding(r, end) {
+  const m = createNodeFinding();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.code = r.string();
+        break;
+      }
+      case 2: {
+        m.subject = r.string();
+        break;
+      }
+      case 3: {
+        m.peerId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeFinding = messageType('docker.swarmkit.v1.NodeFinding', createNodeFinding, writeNodeFinding, readNodeFinding);
 
 export function createNodeTLSInfo(init) {
   return { trustRoot: emptyBytes, certIssuerSubject: emptyBytes, certIssuerPublicKey: emptyBytes, ...init };

@@ -35,6 +35,7 @@ import type {
   VerificationsResponse,
 } from '#proto/gen/shoal';
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
+import type { CodedWarning } from '#proto/model/reasons/lacks';
 import type { Archive } from './archive/types.ts';
 import type { TargetRestore } from './target-restore.ts';
 
@@ -213,6 +214,7 @@ export interface EngineInfo {
   readonly volumePlugins?: readonly string[];
   /** What the kernel or the machine lacks, as sentences for the user. */
   readonly warnings: readonly string[];
+  readonly codedWarnings?: readonly CodedWarning[];
 }
 
 export type AgentStatus = MachineContainerStatus;

@@ -40,6 +40,7 @@ import { endResolverProcess, resolverFiles } from '#machine/network/resolver/pro
 import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import type { NetworkAttachments } from '#machine/network/table-source';
 import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { ApiServer } from '#services/api/api';
 import type { Backend, EngineInfo, VolumeInfo } from '#services/api/backend';
@@ -261,11 +262,20 @@ export class Daemon {
     // A member's warnings include those of its networks.
     const warnings = new Set([
       ...problems.flatMap((problem) => (problem === '' ? [] : `WARNING: ${problem}`)),
-      ...networks.warnings,
+      ...messagesOf(networks.warnings),
       ...plugins.warnings,
       ...swarm.membership().warnings,
     ]);
-    return { ...facts, volumePlugins: pluginVolumes?.driverNames() ?? [], warnings: [...warnings] };
+    const codedWarnings = [
+      ...this.#deps.conditions.all.map(({ type, message }) => ({
+        code: type,
+        subject: '',
+        message,
+      })),
+      ...networks.warnings,
+    ];
+    const volumePlugins = pluginVolumes?.driverNames() ?? [];
+    return { ...facts, volumePlugins, warnings: [...warnings], codedWarnings };
   }
 
   async #chooseSockets(groupId: number | undefined): Promise<ApiSockets> {

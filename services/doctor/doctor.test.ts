@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import { probeBareNode } from '#machine/network/probe/testing/probed-node';
+import { legacyLack } from '#proto/model/reasons/legacy-nodes';
 import { describeLack } from './checks/machine.ts';
 import { parseListeners } from './read/listeners.ts';
 import { reach, reachPeers, reachRegistries } from './read/reach.ts';
@@ -76,7 +77,7 @@ test('doctor: beside a Docker Engine → no command stops or prunes that engine'
 test('doctor: features that the network probe misses → each with a command', async () => {
   const probe = await probeBareNode();
   assert.ok(probe.lacks.length > 8);
-  for (const lack of probe.lacks) assert.ok(describeLack(lack).fix, lack);
+  for (const lack of probe.lacks) assert.ok(describeLack(lack).fix, lack.code);
   const levels = probe.lacks.map((lack) => describeLack(lack).level);
   assert.ok(levels.includes('problem') && levels.includes('advice'));
 });
@@ -88,7 +89,7 @@ test('doctor: no daemon → says how to start it; its warnings → not repeated'
     Warnings: ['WARNING: something', 'Without x, y', 'The firewall chain a drops'],
     Swarm: { ...idleInfo.Swarm, Warnings: ['something'] },
   };
-  assert.deepEqual(check({ networkLacks: ['Without x, y'] }, { info }), [
+  assert.deepEqual(check({ networkLacks: [legacyLack('Without x, y')] }, { info }), [
     'advice Without x, y',
     'advice something',
   ]);

@@ -110,8 +110,10 @@ describe('firewall: the policy of a Docker Engine', () => {
 
   test('shoald has started its networks, and its rules are missing → a problem', () => {
     const member = { ...idleInfo, Swarm: { ...idleInfo.Swarm, NodeID: 'n1' } };
-    const Warnings = [describeChain({ name: 'iptables-legacy FORWARD', directions: ['to'] })];
-    for (const info of [member, { ...idleInfo, Warnings }]) {
+    const lack = describeChain({ name: 'iptables-legacy FORWARD', directions: ['to'] });
+    const ShoalWarnings = [{ Code: lack.code, Subject: lack.subject, Message: 'any words' }];
+    const coded = { ...idleInfo, Warnings: ['any words'], ShoalWarnings };
+    for (const info of [member, coded, { ...idleInfo, Warnings: [lack.message] }]) {
       assert.match(check(legacy(jump), info)[0]?.message ?? '', /FORWARD drops packets/);
     }
   });

@@ -16,6 +16,7 @@ import { checkRoutes } from './checks/routes.ts';
 import { backupSummary, checkStorage } from './checks/storage.ts';
 import { checkBenchmark, checkSwarm } from './checks/swarm.ts';
 import { type EntranceFacts, type Facts, type Finding, type Topic, topics } from './types.ts';
+import { warningsOf } from './warnings.ts';
 
 const checks = [
   ...[checkKernel, checkFirewall, checkRouting, checkLinks, checkPeers, checkDocker, checkDisk],
@@ -34,7 +35,7 @@ export function findingsOf(facts: Facts): readonly Finding[] {
 export function findingsAtEntrance(facts: EntranceFacts): readonly Finding[] {
   return [
     // The daemon has probed the kernel when it started.
-    ...(facts.info?.Warnings ?? []).map(describeLack),
+    ...warningsOf(facts.info).map(describeLack),
     ...[checkFirewall, checkPeers, checkDocker].flatMap((check) => check(facts)),
   ];
 }

@@ -2,6 +2,7 @@
 import type { ProgramName } from '#lib/process/programs';
 import type { FirewallTable } from '#machine/network/firewall/verdict';
 import type { IpFamily } from '#machine/network/types';
+import type { Lack } from '#proto/model/reasons/lacks';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { InfoJson, NodeVolumeJson } from '#services/api-types/node';
 import type { SwarmProblemJson } from '#services/api-types/status';
@@ -100,7 +101,7 @@ export interface Machine extends Entrance {
   /** The families whose packets the kernel forwards. */
   readonly forwarded: readonly IpFamily[];
   /** Sentences of the node's own network probe. */
-  readonly networkLacks: readonly string[];
+  readonly networkLacks: readonly Lack[];
   readonly disk: Disk;
   /** Undefined if the machine does not say. */
   readonly isTimeSynchronized: boolean | undefined;
@@ -121,7 +122,9 @@ type Registry = InfoJson['RegistryConfig']['IndexConfigs'][string];
 type SwarmInfo = InfoJson['Swarm'];
 
 /** The fields of the daemon's answers that the checks use. */
-export interface DaemonInfo extends Pick<InfoJson, InfoField>, Partial<Pick<InfoJson, 'Warnings'>> {
+export interface DaemonInfo
+  extends Pick<InfoJson, InfoField>,
+    Partial<Pick<InfoJson, 'Warnings' | 'ShoalWarnings'>> {
   readonly RegistryConfig: {
     readonly IndexConfigs: Readonly<Record<string, Pick<Registry, 'Mirrors'>>>;
   };

@@ -3,7 +3,8 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { runCommand } from '#lib/process/command';
 import { programAt } from '#lib/process/programs';
 import { isAtLeast } from '#lib/program-finder';
-import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
+import type { NodeCondition } from '#proto/gen/swarm';
+import { nodeCondition } from '#proto/model/node/conditions';
 import type { Shim } from '../shims/find-shims.ts';
 
 /** Undefined if the program does not work, as while its package is being installed. */
@@ -32,7 +33,7 @@ export async function wouldEndContainers(
 /** `isRunning` says that the newer containerd still runs. */
 export function downgradeCondition(isRunning: boolean): NodeCondition {
   const effect = isRunning ? 'the former one keeps running' : 'no container can start or stop';
-  return createNodeCondition({
+  return nodeCondition({
     type: 'containerd-downgraded',
     summary: 'containerd downgraded',
     message:

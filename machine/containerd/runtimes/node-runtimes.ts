@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { ProgramFinder } from '#lib/program-finder';
-import { createNodeCondition } from '#proto/gen/swarm';
+import { nodeCondition } from '#proto/model/node/conditions';
 import { chooseRuntime, plainRuntime } from '#proto/model/runtimes';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type {
@@ -25,7 +25,7 @@ const retryMsMax = 3_600_000;
 
 export interface NodeRuntimesDeps {
   readonly clock: Clock;
-  readonly conditions?: Pick<NodeConditions, 'set'> | undefined;
+  readonly conditions?: Pick<NodeConditions, 'set' | 'expect'> | undefined;
   readonly searchPath: string;
   /** Returns the program that containerd runs, which adds the arguments. */
   binaryOf(path: string, args: readonly string[]): Promise<string>;
@@ -75,6 +75,7 @@ export class NodeRuntimes implements OciRuntimes {
     const [name, path] = [plainRuntime, plainRuntime];
     this.#plain = { name, path, binary: '', isDefault, problem: '', runsWasm: false };
     this.#known = [this.#plain];
+    deps.conditions?.expect('runtime', 'runtime');
   }
 
   get known(): readonly OciRuntime[] {
@@ -108,11 +109,10 @@ export class NodeRuntimes implements OciRuntimes {
   async #look(): Promise<void> {
     const others = await Promise.all(this.#candidates.map((one) => this.#examine(one)));
     const known = [this.#plain, ...others.filter((one) => one !== undefined)];
-    if (isDeepStrictEqual(known, this.#known)) return;
-    this.#known = known;
+    if (!isDeepStrictEqual(known, this.#known)) this.#known = known;
     // No other runtime steps in, because the default may be a sandbox.
     const broken = known.find(({ isDefault, problem }) => isDefault && problem !== '');
-    const condition = createNodeCondition({
+    const condition = nodeCondition({
       type: 'runtime',
       summary: 'default runtime does not work',
       message:

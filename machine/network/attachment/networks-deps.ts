@@ -49,7 +49,7 @@ export interface ContainerNetworksDeps extends NetworkDefaultsDeps {
   readonly repairs?: RepairSchedule;
   /** Absent where no Docker Engine can be, as on a simulated machine. */
   readonly dockerFirewall?: DockerFirewall;
-  readonly conditions?: Pick<NodeConditions, 'set'>;
+  readonly conditions?: Pick<NodeConditions, 'set' | 'expect'>;
 }
 
 export interface NetworksOptions {

@@ -5,7 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { TableNode } from '#proto/gen/shoal';
-import { wireguardPort } from '#proto/model/mesh/tunnel-ports';
+import { wireguardSilenceText } from '#proto/model/reasons/lacks';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { type OpenProbe, TunnelProber } from '../mesh/prober.ts';
 import type { WireguardPeer } from '../wireguard/desired.ts';
@@ -57,16 +57,17 @@ export class EncryptedPaths {
   sourceFor(node: TableNode): { readonly source: string } | { readonly reason: string } {
     const peer = this.#peers.get(node.gatewaySubnet);
     if (peer === undefined) return { reason: this.#whyNoPeer(node) };
-    const isSilent = this.#prober.silent.has(node.gatewaySubnet);
-    return isSilent ? { reason: describeSilence(peer) } : { source: this.#source };
+    if (this.isSilent(node)) return { reason: wireguardSilenceText(peer.hostname) };
+    return { source: this.#source };
   }
 
-  /** Describes the nodes that do not answer through WireGuard, except those in `except`. */
-  warnings(except: readonly TableNode[]): string[] {
-    return [...this.#prober.silent]
-      .filter((block) => !except.some(({ gatewaySubnet }) => gatewaySubnet === block))
-      .flatMap((block) => this.#peers.get(block) ?? [])
-      .map((peer) => `Routes do not reach tasks of encrypted networks: ${describeSilence(peer)}`);
+  isSilent({ gatewaySubnet }: TableNode): boolean {
+    return this.#prober.silent.has(gatewaySubnet);
+  }
+
+  /** Whether the node may not answer through WireGuard. */
+  isInDoubt(node: TableNode): boolean {
+    return this.isSilent(node) || this.#prober.verdicts.isAwaited(node.gatewaySubnet);
   }
 
   #whyNoPeer({ hostname, wireguardKey }: TableNode): string {
@@ -76,11 +77,4 @@ export class EncryptedPaths {
       ? `node ${hostname} has not reported a WireGuard key`
       : `node ${hostname} is not a WireGuard peer of this node yet`;
   }
-}
-
-function describeSilence({ hostname }: WireguardPeer): string {
-  return (
-    `node ${hostname} does not answer through WireGuard. If it is up, let UDP port ` +
-    `${wireguardPort} in on both nodes, with ufw by "ufw allow ${wireguardPort}/udp"`
-  );
 }

@@ -2,11 +2,14 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
+import type { NodeFinding } from '#proto/gen/swarm';
+import { type Lack, messagesOf, moreNodes, silentWireguard } from '#proto/model/reasons/lacks';
 import type { NodeNetwork } from '../gateway/node-network.ts';
 import type { PortRequest } from '../host-ports.ts';
 import { ByNodes } from '../mesh/by-nodes.ts';
 import type { NodeMesh } from '../mesh/mesh.ts';
 import { shortened } from '../mesh/node-probes.ts';
+import { uncheckedPeers } from '../mesh/verdicts.ts';
 import { withoutGone } from '../rows/backends.ts';
 import { isSameList } from '../sandbox/nft-table.ts';
 import type { TableSource } from '../table-source.ts';
@@ -66,13 +69,24 @@ export class EdgePaths implements EdgeNetworks {
 
   /** Describes the containers that publish port 80 or 443 and so take the edge's requests. */
   get takenPorts(): readonly string[] {
+    return messagesOf(this.#takenPorts());
+  }
+
+  #takenPorts(): readonly Lack[] {
     return takenEdgePorts(this.#table, this.#nodeId, this.#deps.gateway.hostPorts);
   }
 
   /** Problems that need a person. A node that is silent altogether has a warning already. */
-  get warnings(): readonly string[] {
-    const silent = [...this.silentNodes].flatMap((id) => nodeIn(this.#table, id) ?? []);
-    return [...this.takenPorts, ...shortened(this.#encrypted.warnings(silent))];
+  get warnings(): readonly Lack[] {
+    const silent = (this.#table?.nodes ?? []).filter(
+      (node) => this.#encrypted.isSilent(node) && !this.silentNodes.has(node.nodeId),
+    );
+    return [...this.#takenPorts(), ...shortened(silent.map(silentWireguard), moreNodes)];
+  }
+
+  unchecked(peers: readonly TableNode[]): readonly NodeFinding[] {
+    const inDoubt = peers.filter((node) => this.#encrypted.isInDoubt(node));
+    return uncheckedPeers('silent-wireguard', inDoubt);
   }
 
   /** Throws `failed_precondition` if the container asks for a port of the edge. */

@@ -4,6 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { NetworkTable } from '#proto/gen/shoal';
+import { edgePortInUse, type Lack } from '#proto/model/reasons/lacks';
 import type { HostPorts, PortRequest } from '../host-ports.ts';
 import { isEdge } from './peers.ts';
 
@@ -39,15 +40,9 @@ export function takenEdgePorts(
   gateway: NetworkTable | undefined,
   nodeId: string,
   hostPorts: Pick<HostPorts, 'ownersOf'>,
-): string[] {
+): Lack[] {
   const taken = edgePorts.flatMap((port) =>
-    hostPorts
-      .ownersOf('tcp', port)
-      .map(
-        (name) =>
-          `Port ${port}/tcp does not lead to the swarm's routes on this node: container ${name} ` +
-          `publishes it. Stop the container, ${advice}`,
-      ),
+    hostPorts.ownersOf('tcp', port).map((name) => edgePortInUse(`${port}/tcp`, name, advice)),
   );
   return taken.length > 0 && isServing(gateway, nodeId) ? taken : [];
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CommandResult, RunCommand } from '#lib/process/command';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { findFirewalls } from './firewall.ts';
 import { parseIptables } from './parse-iptables.ts';
 import { parseNftRuleset } from './parse-nft.ts';
@@ -171,7 +172,7 @@ const absent: CommandResult = { code: 127, stdout: '', stderr: 'it cannot be run
 /** Answers by command line or by file; other programs are not installed. */
 function findOn(answers: Readonly<Record<string, CommandResult>>): Promise<string[]> {
   const run: RunCommand = async (program, args) => answers[[program, ...args].join(' ')] ?? absent;
-  return findFirewalls(run, async (name) => answers[`/proc/net/${name}`]?.stdout);
+  return findFirewalls(run, async (name) => answers[`/proc/net/${name}`]?.stdout).then(messagesOf);
 }
 
 const noNft = { 'nft -s -t list ruleset': ok('') };

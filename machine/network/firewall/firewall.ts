@@ -4,6 +4,12 @@
  */
 import type { RunCommand } from '#lib/process/command';
 import type { ProgramName } from '#lib/process/programs';
+import {
+  firewallDrops,
+  type Lack,
+  unreadIptables,
+  unreadNftables,
+} from '#proto/model/reasons/lacks';
 import type { ReadProcNet } from '../listeners.ts';
 import { hostLink } from '../names.ts';
 import { parseIptables } from './parse-iptables.ts';
@@ -37,8 +43,8 @@ const lockWaitSeconds = 5;
 
 export interface Firewalls {
   readonly tables: readonly FirewallTable[];
-  /** Why some tables cannot be read, as complete sentences. */
-  readonly problems: readonly string[];
+  /** Why some tables cannot be read. */
+  readonly problems: readonly Lack[];
 }
 
 /** `run` must not reject: a program that is not installed is a failed result. */
@@ -48,31 +54,31 @@ export async function readFirewalls(run: RunCommand, read: ReadProcNet): Promise
     ...legacyTables.map((each) => readLegacy(each, run, read)),
   ]);
   return {
-    tables: found.flatMap((each) => (typeof each === 'string' ? [] : each)),
-    problems: found.filter((each) => typeof each === 'string'),
+    tables: found.flatMap((each) => ('code' in each ? [] : each)),
+    problems: found.filter((each) => 'code' in each),
   };
 }
 
 /** Describes the firewalls for `docker info`; empty when none drops packets of containers. */
-export async function findFirewalls(run: RunCommand, read: ReadProcNet): Promise<string[]> {
+export async function findFirewalls(run: RunCommand, read: ReadProcNet): Promise<Lack[]> {
   const { tables, problems } = await readFirewalls(run, read);
   return [...problems, ...droppingChains(tables, hostLink).map(describeChain)];
 }
 
 /** The tables, or why they cannot be read. */
-async function readNft(run: RunCommand): Promise<readonly FirewallTable[] | string> {
+async function readNft(run: RunCommand): Promise<readonly FirewallTable[] | Lack> {
   // `-s` leaves out counters, `-t` the elements of sets, which can be many.
   const { code, stdout, stderr } = await run('nft', ['-s', '-t', 'list', 'ruleset'], '');
   if (code === 0) return parseNftRuleset(stdout, hostLink);
   const reason = stderr.trim().split('\n')[0] || `exit code ${code}`;
-  return `Without the node's nftables rules, it is unknown whether they drop containers' packets: ${reason}`;
+  return unreadNftables(reason);
 }
 
 async function readLegacy(
   { names, program, plainProgram }: LegacyTables,
   run: RunCommand,
   read: ReadProcNet,
-): Promise<readonly FirewallTable[] | string> {
+): Promise<readonly FirewallTable[] | Lack> {
   // The file does not exist where the kernel has no legacy tables. Do not run the legacy program to
   // find out: it would create them.
   if (!(await read(names))?.split('\n').includes('filter')) return [];
@@ -85,10 +91,7 @@ async function readLegacy(
   }
   if (result.code === 0) return [parseIptables(result.stdout, program)];
   const reason = result.stderr.trim().split('\n')[0] || `exit code ${result.code}`;
-  return (
-    `The node has rules of the legacy ip_tables (/proc/net/${names} names the table filter), and they cannot be ` +
-    `read: if their chain FORWARD drops packets, accept the interface ${hostLink} there: ${reason}`
-  );
+  return unreadIptables(`/proc/net/${names}`, hostLink, reason);
 }
 
 const directionTexts: Readonly<Record<Direction, string>> = { from: 'as input', to: 'as output' };
@@ -106,10 +109,9 @@ function commandFor(name: string, direction: Direction): string {
     : `nft insert rule ${name} ${nftOptions[direction]} ${hostLink} accept`;
 }
 
-export function describeChain({ name, directions }: DroppingChain): string {
-  return (
-    `The firewall chain ${name} drops what is forwarded ${directions.join(' and ')} containers: ` +
+export function describeChain({ name, directions }: DroppingChain): Lack {
+  const remedy =
     `accept the interface ${hostLink} there, ${directions.map((each) => directionTexts[each]).join(' and ')}: ` +
-    directions.map((each) => commandFor(name, each)).join('; ')
-  );
+    directions.map((each) => commandFor(name, each)).join('; ');
+  return firewallDrops(name, directions, remedy);
 }

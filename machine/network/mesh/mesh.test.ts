@@ -10,8 +10,7 @@ import {
   createTableService,
   EndpointState,
 } from '#proto/gen/shoal';
-import { Node, NodeCondition, NodeDescription } from '#proto/gen/swarm';
-import { silentAmong } from '#proto/model/node/conditions';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { keepNoLink } from '../sandbox/difference.ts';
 import { nodeMark, nodeNumberMax, tunnelAddress, tunnelHardware } from '../sandbox/numbers.ts';
 import { emptyState } from '../sandbox/state.ts';
@@ -400,7 +399,7 @@ test('tunnel prober: socket connected before the tunnel existed → replaced, th
 });
 
 test('tunnel prober: silent node → warning with the port that a firewall must allow', () => {
-  const [warning = '', ...more] = describeSilentNodes(new Set(['b', 'gone']), table);
+  const [warning = '', ...more] = messagesOf(describeSilentNodes(new Set(['b', 'gone']), table));
   assert.equal(more.length, 0);
   const node = table.nodes.find(({ nodeId }) => nodeId === 'b');
   assert.ok(
@@ -408,10 +407,7 @@ test('tunnel prober: silent node → warning with the port that a firewall must 
     warning,
   );
   assert.match(warning, /"ufw allow \d+\/udp"$/);
-  const nodes = table.nodes.map((one) => ({ ...one, hostname: `host-${one.nodeId}` }));
-  const [message = ''] = describeSilentNodes(new Set(['b']), { ...table, nodes });
-  const named = Node.create({ description: NodeDescription.create({ hostname: 'host-b' }) });
-  assert.deepEqual(silentAmong([named], NodeCondition.create({ message })), [named]);
+  assert.equal(describeSilentNodes(new Set(['b']), table)[0]?.peerId, 'b');
   assert.deepEqual(describeSilentNodes(new Set(), table), []);
 });
 

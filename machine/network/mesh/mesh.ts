@@ -8,6 +8,8 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
+import { deepEqual } from '#proto/model/equal';
+import { type Lack, otherFamily, portInUse } from '#proto/model/reasons/lacks';
 import { diffTables, findEndpoint } from '#proto/model/table-rows';
 import type { NodeNetwork } from '../gateway/node-network.ts';
 import { keyOf, listenersOn } from '../host-ports.ts';
@@ -66,8 +68,8 @@ export class NodeMesh {
   #announced: NetworkTable | undefined;
   /** Whether the gateway network must be updated even for an equal table. */
   #mustAnnounce = false;
-  #portsInUse: readonly string[] = [];
-  #unreachable: readonly string[] = [];
+  #portsInUse: readonly Lack[] = [];
+  #unreachable: readonly Lack[] = [];
   #nextLookMs = 0;
   #eagerEndMs = 0;
   #writtenVnis: readonly number[] | undefined;
@@ -96,7 +98,7 @@ export class NodeMesh {
   }
 
   /** Published ports that this node cannot answer and nodes that it cannot reach. */
-  get warnings(): readonly string[] {
+  get warnings(): readonly Lack[] {
     return [...this.#portsInUse, ...this.#unreachable];
   }
 
@@ -145,7 +147,7 @@ export class NodeMesh {
     if (table === undefined || !hasPorts(table)) return false;
     this.#nextLookMs = nowMs + listenersPeriodMs;
     const { taken } = splitPorts(table, await listListeners(this.#deps.readProcNet));
-    const isOther = taken.join('\n') !== this.#portsInUse.join('\n');
+    const isOther = !deepEqual(taken, this.#portsInUse);
     this.#mustAnnounce ||= isOther;
     return isOther;
   }
@@ -254,8 +256,8 @@ export class NodeMesh {
   #freePorts(table: NetworkTable, listeners: readonly HostListener[]): readonly MeshPort[] {
     const { free, taken } = splitPorts(table, listeners);
     for (const warning of taken) {
-      if (this.#portsInUse.includes(warning)) continue;
-      this.#deps.log.warn(warning);
+      if (this.#portsInUse.some((known) => deepEqual(known, warning))) continue;
+      this.#deps.log.warn(warning.message);
       if (this.#deps.dockerFirewall?.isPresent === true) {
         this.#eagerEndMs = this.#deps.clock.monotonic() + handover.lengthMs;
       }
@@ -271,27 +273,20 @@ function hasPorts({ services }: NetworkTable): boolean {
 
 /** The published ports that this node can answer, and warnings for those that a process uses. */
 function splitPorts(table: NetworkTable, listeners: readonly HostListener[]) {
-  const taken: string[] = [];
+  const taken: Lack[] = [];
   const free = meshPorts(table).filter(({ port, protocol, hostIp }) => {
     const busy = listenersOn(listeners, hostIp === '' ? undefined : hostIp);
     const listener = busy.get(keyOf(protocol, port));
     if (listener === undefined) return true;
-    taken.push(
-      `Published port ${port}/${protocol} is not answered on this node: a process of the node ` +
-        `listens on ${listener.address}; other nodes answer it`,
-    );
+    taken.push(portInUse(`${port}/${protocol}`, listener.address));
     return false;
   });
   return { free, taken };
 }
 
 /** Describes the nodes that no tunnel from this node can reach. */
-function unreachableNodes(table: NetworkTable, own: TableNode): string[] {
+function unreachableNodes(table: NetworkTable, own: TableNode): Lack[] {
   return table.nodes
     .filter(({ address }) => address !== '' && isIPv6(address) !== isIPv6(own.address))
-    .map(
-      ({ hostname, address }) =>
-        `Containers here do not reach those of node ${hostname}: its address ${address} and ` +
-        `this node's ${own.address} are of different families; join with another --data-path-addr`,
-    );
+    .map((node) => otherFamily(node, own.address));
 }

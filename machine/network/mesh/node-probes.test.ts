@@ -3,9 +3,11 @@ import { it } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
+import { peerReturnMs } from '#proto/model/node/conditions';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import { NodeProbes } from './node-probes.ts';
-import { missesMax, probePeriodMs } from './prober.ts';
+import { missesMax, probePeriodMs, TunnelProber } from './prober.ts';
 
 it('probes: 100 silent nodes → probed a few at a time, and the warnings stay short', () => {
   const clock = new FakeClock();
@@ -41,6 +43,29 @@ it('probes: 100 silent nodes → probed a few at a time, and the warnings stay s
   clock.advance((missesMax + 2) * probePeriodMs);
   assert.equal(probes.silent.size, 100);
   assert.ok(Math.max(...sentAt.values()) < 20);
-  assert.deepEqual(probes.warnings(table).slice(5), ['The same holds for 95 more nodes']);
+  assert.deepEqual(messagesOf(probes.warnings(table)).slice(5), [
+    'The same holds for 95 more nodes',
+  ]);
   probes.stop();
+});
+
+it('probes: a new daemon, or a silent node loses its tasks → no verdict until an answer, or for a while', () => {
+  const clock = new FakeClock();
+  const prober = new TunnelProber({
+    clock,
+    open: (address, onAnswer) => ({ ask: () => address === 'open' && onAnswer(), close: () => {} }),
+    onChange: () => {},
+  });
+  const awaited = (): string[] => ['a', 'b', 'idle'].filter((id) => prober.verdicts.isAwaited(id));
+  prober.setTargets(new Map(Object.entries({ a: 'open', b: 'blocked' })));
+  prober.start();
+  assert.deepEqual(awaited(), ['a', 'b', 'idle']);
+  clock.advance(probePeriodMs);
+  assert.deepEqual(awaited(), ['b', 'idle']);
+  clock.advance(peerReturnMs);
+  prober.setTargets(new Map());
+  assert.deepEqual(awaited(), ['b']);
+  clock.advance(peerReturnMs);
+  assert.deepEqual(awaited(), []);
+  prober.stop();
 });

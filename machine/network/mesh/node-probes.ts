@@ -4,14 +4,17 @@
  */
 
 import { within } from '#lib/clock';
-import type { NetworkTable } from '#proto/gen/shoal';
-import { createNodeCondition } from '#proto/gen/swarm';
+import type { NetworkTable, TableNode } from '#proto/gen/shoal';
+import type { NodeFinding } from '#proto/gen/swarm';
+import { nodeCondition } from '#proto/model/node/conditions';
+import { type Lack, moreNodes } from '#proto/model/reasons/lacks';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { ByNodes } from './by-nodes.ts';
 import { PathProber, type PathTarget, pathTargets } from './path-prober.ts';
 import type { OpenProbe } from './prober.ts';
 import { describeSilentNodes, ProbeTargets, TunnelProber } from './prober.ts';
 import { Silences, type SilencesDeps, type SilencesOptions } from './silences.ts';
+import { uncheckedPeers, type Verdicts } from './verdicts.ts';
 
 /** Warnings are part of the node's description, and managers refuse a node whose one is too long. */
 const nodesNamedMax = 5;
@@ -19,10 +22,9 @@ const nodesNamedMax = 5;
 const measureWaitMs = 6_000;
 const conditionType = 'small-mtu';
 
-export function shortened(warnings: readonly string[]): readonly string[] {
+export function shortened<T>(warnings: readonly T[], more: (count: number) => T): readonly T[] {
   if (warnings.length <= nodesNamedMax + 1) return warnings;
-  const others = `The same holds for ${warnings.length - nodesNamedMax} more nodes`;
-  return [...warnings.slice(0, nodesNamedMax), others];
+  return [...warnings.slice(0, nodesNamedMax), more(warnings.length - nodesNamedMax)];
 }
 
 export interface NodeProbesDeps extends SilencesDeps {
@@ -80,7 +82,7 @@ export class NodeProbes {
 
   #pathsChanged(): void {
     const message = this.pathWarnings.join('. ');
-    const condition = createNodeCondition({ type: conditionType, summary: 'small MTU', message });
+    const condition = nodeCondition({ type: conditionType, summary: 'small MTU', message });
     this.#deps.conditions?.set(conditionType, message === '' ? undefined : condition);
     this.#deps.onPathsChange();
   }
@@ -107,16 +109,25 @@ export class NodeProbes {
 
   /** Paths to other nodes that lose large packets. */
   get pathWarnings(): readonly string[] {
-    return shortened(this.#paths.warnings);
+    return shortened(this.#paths.warnings, (count) => moreNodes(count).message);
   }
 
   /** Those of `pathWarnings` that concern the overlay. */
   pathWarningsOf(overlay: NetworkTable): readonly string[] {
-    return shortened(this.#paths.warningsFor(overlay));
+    return shortened(this.#paths.warningsFor(overlay), (count) => moreNodes(count).message);
   }
 
   /** The silent nodes, for users. `gateway` is the table of the gateway network. */
-  warnings(gateway: NetworkTable | undefined): readonly string[] {
-    return shortened(describeSilentNodes(this.silent, gateway));
+  warnings(gateway: NetworkTable | undefined): readonly Lack[] {
+    return shortened(describeSilentNodes(this.silent, gateway), moreNodes);
+  }
+
+  unchecked(peers: readonly TableNode[]): readonly NodeFinding[] {
+    const awaitedBy = (verdicts: Verdicts): TableNode[] =>
+      peers.filter(({ nodeId }) => verdicts.isAwaited(nodeId));
+    return [
+      ...uncheckedPeers('silent-tunnel', awaitedBy(this.#tunnels.verdicts)),
+      ...uncheckedPeers(conditionType, awaitedBy(this.#paths.verdicts)),
+    ];
   }
 }

@@ -12,6 +12,7 @@ import { deepEqual } from '#proto/model/equal';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { PathSearch, packetBytesMin } from './path-search.ts';
 import type { OpenProbe } from './prober.ts';
+import { Verdicts } from './verdicts.ts';
 
 /** How long to wait for an answer: far longer than any takes. */
 export const answerMs = 500;
@@ -60,6 +61,7 @@ export function pathTargets(
 }
 
 export class PathProber {
+  readonly verdicts: Verdicts;
   readonly #deps: PathProberDeps;
   #targets: ReadonlyMap<string, PathTarget> = new Map();
   /** Ids of the nodes to probe. */
@@ -78,6 +80,7 @@ export class PathProber {
 
   constructor(deps: PathProberDeps) {
     this.#deps = deps;
+    this.verdicts = new Verdicts(deps.clock);
   }
 
   start(): void {
@@ -212,6 +215,7 @@ export class PathProber {
   }
 
   #setSizeLimit(nodeId: string, arrived: number | undefined): void {
+    this.verdicts.reached(nodeId);
     if (this.#sizeLimits.get(nodeId) === arrived) return;
     if (arrived === undefined) this.#sizeLimits.delete(nodeId);
     else this.#sizeLimits.set(nodeId, arrived);

@@ -8,9 +8,11 @@ import type { Clock, Timer } from '#lib/clock';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
+import { type Lack, silentTunnel } from '#proto/model/reasons/lacks';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { EndpointGroups } from '../rows/groups.ts';
 import { ByNodes } from './by-nodes.ts';
+import { Verdicts } from './verdicts.ts';
 
 export const probePeriodMs = 1_000;
 /** Unanswered probes in a row that make a node silent. Single packets get lost anyway. */
@@ -103,19 +105,15 @@ function probedAddresses(nodes: readonly TableNode[]): readonly (readonly [strin
 export function describeSilentNodes(
   silent: ReadonlySet<string>,
   gateway: NetworkTable | undefined,
-): string[] {
+): Lack[] {
   const port = gateway?.tunnelPort || defaultTunnelPort;
   return (gateway?.nodes ?? [])
     .filter(({ nodeId }) => silent.has(nodeId))
-    .map(
-      ({ hostname, address }) =>
-        `Containers here do not reach those of node ${hostname}: nothing answers from ${address} ` +
-        `through the tunnel. If that node is up, a firewall blocks it: let UDP port ${port} in on both ` +
-        `nodes, with ufw by "ufw allow ${port}/udp"`,
-    );
+    .map((node) => silentTunnel(node, port));
 }
 
 export class TunnelProber {
+  readonly verdicts: Verdicts;
   readonly #deps: ProberDeps;
   readonly #targets = new Map<string, Target>();
   #silent: ReadonlySet<string> = new Set();
@@ -129,6 +127,7 @@ export class TunnelProber {
 
   constructor(deps: ProberDeps) {
     this.#deps = deps;
+    this.verdicts = new Verdicts(deps.clock);
   }
 
   start(): void {
@@ -152,6 +151,7 @@ export class TunnelProber {
       if (addresses.get(nodeId) === target.address) continue;
       target.socket.close();
       this.#targets.delete(nodeId);
+      if (this.#silent.has(nodeId)) this.verdicts.suspended(nodeId);
     }
     for (const [nodeId, address] of addresses) {
       if (this.#targets.has(nodeId)) continue;
@@ -171,6 +171,7 @@ export class TunnelProber {
     if (target === undefined) return;
     target.hasAnswered = true;
     target.misses = 0;
+    this.verdicts.reached(nodeId);
     if (this.#silent.has(nodeId)) this.#updateSilent();
   }
 

@@ -3,6 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { attemptsMax, NodeProbe, patienceMs, repeatPeriodMs } from './node-probe.ts';
 import { ProbedNode } from './testing/probed-node.ts';
 
@@ -53,7 +54,7 @@ test('node probe: checks keep timing out → said so, and repeated until they an
   assert.ok(node.steps.filter((step) => step.includes('type wireguard')).length >= attemptsMax);
   assert.deepEqual([lacks, wireguard.kind], [[], 'none']);
   assert.match(
-    probe.warnings.join('\n'),
+    messagesOf(probe.warnings).join('\n'),
     /^Checks .* timed out.*: nftables masquerading.*; WireGuard$/,
   );
   node.onStep = () => undefined;

@@ -5,6 +5,10 @@
 import { type Clock, pause } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { NodeFinding } from '#proto/gen/swarm';
+import { unchecked } from '#proto/model/node/conditions';
+import { isKernelCode, kernelFeatures } from '#proto/model/reasons/kernel-features';
+import type { Lack, LackCode } from '#proto/model/reasons/lacks';
 import type { NamespaceOptions } from '../names.ts';
 import { BootCache } from './boot-cache.ts';
 import {
@@ -37,7 +41,7 @@ export class NodeProbe {
   #repeats: ReconcileLoop | undefined;
   readonly #stop = new AbortController();
   /** For `docker info`: what is missing or could not be checked yet, and firewalls. */
-  warnings: readonly string[] = [];
+  warnings: readonly Lack[] = [];
   /** Set once a later attempt has found a feature that the result of `start` lacks. */
   improved: ProbeReport | undefined;
 
@@ -58,6 +62,14 @@ export class NodeProbe {
     this.warnings = report.warnings;
     if (report.unanswered.length > 0 && !this.#stop.signal.aborted) this.#repeat(cache, report);
     return report;
+  }
+
+  /** What a probe that has timed out may have missed. */
+  get unchecked(): readonly NodeFinding[] {
+    if (!this.warnings.some(({ code }) => code === 'probe-timeout')) return [];
+    const ofKernel = Object.keys(kernelFeatures).filter(isKernelCode);
+    const codes: LackCode[] = [...ofKernel, 'no-namespaces', 'firewall-drops', 'firewall-unread'];
+    return codes.map((code) => unchecked(code));
   }
 
   async stop(): Promise<void> {

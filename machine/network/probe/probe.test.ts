@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { type ProbeReport, probeNetwork } from './probe.ts';
 import { ProbedNode } from './testing/probed-node.ts';
 
@@ -20,7 +21,7 @@ test('probe: no macvlan → a warning with the reason; other features are unaffe
   const details = { reason: 'Unknown device type' };
   node.refuse(/type macvlan/, new ShoalError('internal', '"link add": no', { details }));
   const report = await probe(node);
-  assert.deepEqual(report.warnings, [
+  assert.deepEqual(messagesOf(report.warnings), [
     'Without macvlan links (module macvlan), tasks of macvlan networks do not come to this node: ' +
       'Unknown device type',
   ]);
@@ -41,7 +42,7 @@ test('probe: tracked connections → missing if the kernel refuses, unknown if i
 
 test('probe: SCTP is not loaded → missing unless its module is installed', async () => {
   const node = Object.assign(new ProbedNode(), { readProcNet: async () => 'TCP 1\n' });
-  assert.match((await probe(node)).lacks.join(), /^Without SCTP .*: no such module$/);
+  assert.match(messagesOf((await probe(node)).lacks).join(), /^Without SCTP .*: no such module$/);
   node.files.place('/lib/modules/model/modules.dep', 'kernel/net/sctp/sctp.ko.xz:\n');
   assert.deepEqual((await probe(node)).lacks, []);
 });
@@ -49,7 +50,7 @@ test('probe: SCTP is not loaded → missing unless its module is installed', asy
 test('probe: no namespace can be created → one warning', async () => {
   const node = new ProbedNode();
   node.refuse(/netns add/);
-  assert.deepEqual((await probe(node)).warnings, [
+  assert.deepEqual(messagesOf((await probe(node)).warnings), [
     'Network namespaces cannot be created, so no container starts: no',
   ]);
 });

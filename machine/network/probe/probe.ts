@@ -6,6 +6,8 @@ import type { Disk } from '#lib/disk/disk';
 import { Limiter } from '#lib/limiter';
 import { isErrno } from '#lib/linux/native';
 import { killedCode, neverRejecting, type RunCommand } from '#lib/process/command';
+import { type KernelCode, kernelFeatures } from '#proto/model/reasons/kernel-features';
+import { type Lack, missingFeature, noNamespaces, probeTimeouts } from '#proto/model/reasons/lacks';
 import { findFirewalls } from '../firewall/firewall.ts';
 import { describeOperation } from '../kernel/describe.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -14,22 +16,13 @@ import type { ReadProcNet } from '../listeners.ts';
 import type { NamespaceOptions } from '../names.ts';
 import { probeWireguard, type WireguardMode } from '../wireguard/probe.ts';
 import { type Answer, answerOf } from './answer.ts';
-import {
-  checks,
-  egressHook,
-  type Feature,
-  flows,
-  ipv6Rules,
-  ipv6Switch,
-  macvlan,
-  sctp,
-} from './checks.ts';
+import { checks, egressHook } from './checks.ts';
 
 export interface ProbeReport {
   /** For `docker info`: what is missing or unknown, and firewalls that drop packets of containers. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Lack[];
   /** Only what is missing. */
-  readonly lacks: readonly string[];
+  readonly lacks: readonly Lack[];
   /**
    * The features whose probes timed out. They count as present if a wrong guess only causes a clear
    * error later; IPv6, WireGuard and the egress hook count as absent.
@@ -80,16 +73,16 @@ export async function probeNetwork(
   };
   const attempt = (operations: readonly Operation[]): Promise<Answer> =>
     cached(operations.map(describeOperation).join('\n'), () => scratch.attempt(operations));
-  const ask = async (feature: Feature, answer: Promise<Answer>) => [feature, await answer] as const;
+  const ask = async (code: KernelCode, answer: Promise<Answer>) => [code, await answer] as const;
   const [answers, egress, wireguard, firewalls] = await Promise.all([
     Promise.all([
-      ...checks.map((check) => ask(check, attempt(check.operations))),
+      ...checks.map((check) => ask(check.code, attempt(check.operations))),
       ask(
-        sctp,
-        cached(sctp.feature, () => findSctp(deps)),
+        'no-sctp',
+        cached('SCTP', () => findSctp(deps)),
       ),
       // Not cached: the switch can change at any time.
-      ask(ipv6Switch, findIpv6(deps.kernel)),
+      ask('no-ipv6', findIpv6(deps.kernel)),
     ]),
     attempt(egressHook),
     probeWireguard({ run: deps.runCommand, disk: deps.disk, attempt }),
@@ -99,48 +92,40 @@ export async function probeNetwork(
   if (creation?.kind === 'missing') return withoutNamespaces(creation.reason);
   const removal = await scratch.remove();
   const unanswered = [
-    ...answers.flatMap(([{ feature }, { kind }]) => (kind === 'unknown' ? feature : [])),
+    ...answers.flatMap(([code, { kind }]) => (kind === 'unknown' ? kernelFeatures[code].name : [])),
     ...(egress.kind === 'unknown' ? [egressName] : []),
     ...(wireguard === undefined ? [wireguardName] : []),
     ...(removal.kind === 'unknown' ? ['network namespaces'] : []),
     ...(firewalls === undefined ? ['firewall rules'] : []),
   ];
   const lacks = [
-    ...answers.flatMap(([{ feature, consequence }, answer]) =>
-      answer.kind === 'missing' ? `Without ${feature}, ${consequence}: ${answer.reason}` : [],
+    ...answers.flatMap(([code, answer]) =>
+      answer.kind === 'missing' ? missingFeature(code, answer.reason) : [],
     ),
-    ...(wireguard?.kind === 'none'
-      ? [`Without WireGuard, this node cannot join encrypted networks: ${wireguard.reason}`]
-      : []),
+    ...(wireguard?.kind === 'none' ? [missingFeature('no-wireguard', wireguard.reason)] : []),
   ];
-  const kinds = new Map(answers.map(([feature, { kind }]) => [feature, kind]));
+  const kinds = new Map(answers.map(([code, { kind }]) => [code, kind]));
   return {
-    warnings: [...lacks, ...describeUnanswered(unanswered), ...(firewalls ?? [])],
+    warnings: [...lacks, ...probeTimeouts(unanswered), ...(firewalls ?? [])],
     lacks,
     unanswered,
     hasEgressHook: egress.kind === 'present',
-    hasIpv6: kinds.get(ipv6Rules) === 'present' && kinds.get(ipv6Switch) === 'present',
-    hasMacvlan: kinds.get(macvlan) !== 'missing',
+    hasIpv6: kinds.get('no-ipv6-rules') === 'present' && kinds.get('no-ipv6') === 'present',
+    hasMacvlan: kinds.get('no-macvlan') !== 'missing',
     wireguard: wireguard ?? { kind: 'none', reason: 'its check timed out when shoald started' },
-    hasConntrack: kinds.get(flows) !== 'missing',
+    hasConntrack: kinds.get('no-conntrack') !== 'missing',
   };
 }
 
 /** Whether a feature counts as absent only because its probe has not answered. */
 export function mayHideFeature({ unanswered }: ProbeReport): boolean {
-  const names: string[] = [ipv6Rules.feature, ipv6Switch.feature, egressName, wireguardName];
+  const ipv6Names = [kernelFeatures['no-ipv6-rules'].name, kernelFeatures['no-ipv6'].name];
+  const names = [...ipv6Names, egressName, wireguardName];
   return unanswered.some((name) => names.includes(name));
 }
 
-/** A sentence about the features whose probes timed out; none if there are none. */
-export function describeUnanswered(features: readonly string[]): string[] {
-  if (features.length === 0) return [];
-  const list = features.map((feature) => feature.replace(/ \(.*\)$/, '')).join('; ');
-  return [`Checks of the kernel timed out, perhaps because the machine is overloaded: ${list}`];
-}
-
 function withoutNamespaces(problem: string): ProbeReport {
-  const lacks = [`Network namespaces cannot be created, so no container starts: ${problem}`];
+  const lacks = [noNamespaces(problem)];
   return {
     warnings: lacks,
     lacks,
@@ -177,7 +162,7 @@ function findSctp({ kernel, disk, readProcNet }: ProbeDeps): Promise<Answer> {
 }
 
 /** Undefined if a program timed out or a file could not be read. */
-async function tryFindFirewalls(deps: ProbeDeps): Promise<string[] | undefined> {
+async function tryFindFirewalls(deps: ProbeDeps): Promise<Lack[] | undefined> {
   let isKnown = true;
   const found = await findFirewalls(
     async (...call) => {

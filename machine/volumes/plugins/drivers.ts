@@ -103,6 +103,12 @@ export class Drivers {
     return new Map(failing.map(([key, { problem }]) => [key, problem]));
   }
 
+  /** Whether `problems` is complete. */
+  hasAskedAll(): boolean {
+    const isOpen = ({ state }: Entry): boolean => state === 'unknown' || state === 'starting';
+    return this.#hasScanned && ![...this.#entries.values()].some(isOpen);
+  }
+
   /** False if the node is known to have no plugin. */
   mayHaveAny(): boolean {
     return this.#entries.size > 0 || !this.#hasScanned;
@@ -178,8 +184,10 @@ export class Drivers {
       this.#isScanDue = true;
       log.warn('the directories of plugins cannot be read', { err: explain(error) });
     }
+    const isFirst = !this.#hasScanned;
     this.#hasScanned = true;
     this.#update();
+    if (isFirst) this.#changed();
   }
 
   /** A plugin that has restarted has a new socket at the same path. */

@@ -62,7 +62,7 @@ export interface PluginVolumesDeps {
   readonly runtime: Runtime;
   /** The local volumes, which share their names with those of plugins. */
   readonly volumes: { find(name: string): Promise<object | undefined> };
-  readonly conditions?: Pick<NodeConditions, 'set'>;
+  readonly conditions?: Pick<NodeConditions, 'set' | 'expect'>;
   readonly pluginHost: PluginHost;
   readonly pluginSource?: PluginSource | undefined;
 }
@@ -134,6 +134,7 @@ export class PluginVolumes implements PluginUsage {
       const isEnd = kind === 'exit' || kind === 'remove' || kind === 'reconnected';
       if (isEnd && this.hasVolumes()) this.#upkeep.wake();
     });
+    this.#changed();
     this.#drivers.start();
     this.#upkeep.start();
   }
@@ -189,6 +190,7 @@ export class PluginVolumes implements PluginUsage {
     const silent = [...this.#drivers.problems().keys()];
     const needed = silent.filter((name) => this.usageOf(name).volumes.length > 0);
     this.#deps.conditions?.set(folderName, silenceCondition(needed));
+    if (!this.#drivers.hasAskedAll()) this.#deps.conditions?.expect(folderName, 'volume-plugin');
     for (const listener of this.#watchers) listener(change);
   }
 

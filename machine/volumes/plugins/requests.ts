@@ -2,7 +2,8 @@
 import { ShoalError } from '#lib/errors';
 import type { Fields } from '#lib/objects';
 import { printable } from '#lib/text/printable';
-import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
+import type { NodeCondition } from '#proto/gen/swarm';
+import { nodeCondition } from '#proto/model/node/conditions';
 import { anonymousLabel } from '#proto/model/volumes/report';
 import type { VolumeRecord } from '../records.ts';
 import type { VolumeRequest } from '../requests.ts';
@@ -64,7 +65,7 @@ export function unapprovedError(name: string, driver: string): ShoalError {
 export function silenceCondition(names: readonly string[]): NodeCondition | undefined {
   if (names.length === 0) return undefined;
   const listed = printable([...names].sort().join(', '), nameLengthMax);
-  return createNodeCondition({
+  return nodeCondition({
     type: 'volume-plugin',
     summary: `no answer from volume plugin ${listed}`,
     message: `Volume plugin ${listed} does not answer, so this node takes no tasks that need it: restart the plugin`,

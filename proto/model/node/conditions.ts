@@ -7,82 +7,118 @@ import {
   createNodeCondition,
   type Node,
   type NodeCondition,
+  type NodeDescription,
+  type NodeFinding,
   NodeStatusState,
 } from '#proto/gen/swarm';
+import { isKernelCode, kernelFeatures } from '../reasons/kernel-features.ts';
+import { isLackCode, type Lack, type LackCode, summaryOf } from '../reasons/lacks.ts';
+import { legacyLack } from '../reasons/legacy-nodes.ts';
 import { cloneConditions } from './clones.ts';
 import type { Feature } from './features.ts';
 
-interface LackKind {
-  readonly sentence: RegExp;
-  readonly summary: string;
-  /** The lack matters only while a service uses this. */
-  readonly feature?: Feature;
+export type ConditionType =
+  | 'clone'
+  | 'containerd-downgraded'
+  | 'damaged-file'
+  | 'disk-failing'
+  | 'disk-filling'
+  | 'disk-full'
+  | 'disk-read-only'
+  | 'edge'
+  | 'manager-stopped'
+  | 'more'
+  | 'network'
+  | 'reboot-required'
+  | 'runtime'
+  | 'small-mtu'
+  | 'volume-damaged'
+  | 'volume-plugin';
+
+export type FindingCode = ConditionType | LackCode;
+
+export interface Condition extends NodeCondition, NodeFinding {}
+
+/** How long a finding about another node is kept while that is away: enough for most reboots. */
+export const peerReturnMs = 3 * 60_000;
+
+export function nodeCondition(
+  fields: Partial<NodeCondition> & { readonly type: ConditionType },
+): NodeCondition {
+  return createNodeCondition(fields);
 }
 
-/** The first match counts. */
-const lackKinds: readonly LackKind[] = [
-  { sentence: /no container starts|none starts/, summary: 'cannot start containers' },
-  { sentence: /^Without VXLAN/, summary: 'no overlay networks', feature: 'overlay' },
-  { sentence: /^Without nftables number/, summary: 'no virtual addresses', feature: 'overlay' },
-  { sentence: /^Without nftables address/, summary: 'no published ports', feature: 'ports' },
-  { sentence: /^Without nftables masq/, summary: 'containers reach no outside address' },
-  { sentence: /^Without nftables hash/, summary: 'no session affinity', feature: 'affinity' },
-  { sentence: /^Without the deletion of tracked/, summary: 'no conntrack', feature: 'udp' },
-  // Nodes up to 0.2.0 delete tracked connections only if they have this program.
-  { sentence: /^Without the program conntrack/, summary: 'no conntrack', feature: 'udp' },
-  { sentence: /^Without macvlan/, summary: 'no macvlan networks', feature: 'macvlan' },
-  { sentence: /^Without (nftables for )?IPv6/, summary: 'no IPv6', feature: 'ipv6' },
-  { sentence: /^Without SCTP/, summary: 'no SCTP', feature: 'sctp' },
-  { sentence: /^Without WireGuard/, summary: 'no encrypted networks', feature: 'encryption' },
-  { sentence: /^The firewall chain/, summary: 'firewall drops packets of containers' },
-  { sentence: /^Containers here do not reach/, summary: 'does not reach other nodes' },
-  { sentence: /^packets to .* are lost/, summary: 'large packets are lost' },
-];
+/** An entry of the description's `unchecked`. */
+export function unchecked(code: FindingCode, peerId = ''): NodeFinding {
+  return { code, subject: '', peerId };
+}
 
-/** Ends a list of sentences about other nodes, and is not a condition of its own. */
-const continuation = /^The same holds for /;
+export function findingOf({ code, subject, peerId }: Lack): NodeFinding {
+  return { code, subject, peerId };
+}
+
+/** All states of disks have one check and one problem, because a disk fills before it is full. */
+export function checkOf(code: string): string {
+  return code.startsWith('disk-') ? 'disk' : code;
+}
+
+/** The id of the finding's problem. */
+export function conditionIdOf(nodeId: string, { code, subject }: NodeFinding): string {
+  return `condition/${nodeId}/${isLackCode(code) ? summaryOf(code, subject) : checkOf(code)}`;
+}
+
+/** What the node's network lacks. */
+export function lacksOf(description: NodeDescription | undefined): Lack[] {
+  const { conditions = [], lacks = [], lackCodes = [] } = description ?? {};
+  const repeated = new Set(conditions.map(({ message }) => message));
+  return lacks
+    .filter((message) => !repeated.has(message))
+    .map((message, index) => {
+      const { code = '', subject = '', peerId = '' } = lackCodes[index] ?? {};
+      return isLackCode(code) ? { code, subject, peerId, message } : legacyLack(message);
+    });
+}
 
 /** Asked only about features that a node lacks. */
 export type IsUsed = (feature: Feature) => boolean;
 
-function conditionOfLack(message: string, isUsed: IsUsed): NodeCondition | undefined {
-  if (continuation.test(message)) return undefined;
-  const kind = lackKinds.find(({ sentence }) => sentence.test(message));
-  if (kind?.feature !== undefined && !isUsed(kind.feature)) return undefined;
-  const summary = kind?.summary ?? message.split(': ', 1)[0] ?? message;
-  return createNodeCondition({ type: 'network', summary, message });
+function conditionOfLack(lack: Lack, isUsed: IsUsed): Condition | undefined {
+  const { code, subject } = lack;
+  const feature = isKernelCode(code) ? kernelFeatures[code].neededFor : undefined;
+  if (code === 'more-nodes' || (feature !== undefined && !isUsed(feature))) return undefined;
+  return { ...nodeCondition({ type: 'network', summary: summaryOf(code, subject) }), ...lack };
 }
 
 /** All conditions, except for missing features that no service uses. */
-export function conditionsOf(node: Node, isUsed: IsUsed): readonly NodeCondition[] {
-  const { conditions = [], lacks = [] } = node.description ?? {};
-  const others = lacks.filter((lack) => !conditions.some(({ message }) => message === lack));
-  const ofNetwork = others.flatMap((lack) => conditionOfLack(lack, isUsed) ?? []);
-  return [...conditions, ...cloneConditions(node), ...ofNetwork];
+export function conditionsOf(node: Node, isUsed: IsUsed): readonly Condition[] {
+  const typed = [...(node.description?.conditions ?? []), ...cloneConditions(node)];
+  return [
+    ...typed.map((one) => ({ ...one, code: one.type, subject: '', peerId: '' })),
+    ...lacksOf(node.description).flatMap((lack) => conditionOfLack(lack, isUsed) ?? []),
+  ];
 }
 
-/** The sentences about another node that answers no probes, through the tunnel or WireGuard. */
-const silences = [
-  /^Containers here do not reach those of node (.+?): nothing answers /,
-  /^Routes do not reach tasks of encrypted networks: node (.+?) does not answer /,
-];
+/** Whether another node answers no probes, through the tunnel or WireGuard. */
+export function isSilence({ code }: NodeFinding): boolean {
+  return code === 'silent-tunnel' || code === 'silent-wireguard';
+}
 
-/** Whether the message says that another node does not answer. */
-export function isSilence(message: string): boolean {
-  return silences.some((sentence) => sentence.test(message));
+/** Those of `nodes` that the finding is about. Older nodes give only a hostname. */
+export function peersAmong(
+  nodes: readonly Node[],
+  { peerId, subject }: NodeFinding,
+): readonly Node[] {
+  return nodes.filter(({ id, description }) =>
+    peerId === '' ? description?.hostname === subject : id === peerId,
+  );
 }
 
 /**
- * If the condition says that another node is silent, those of `nodes` that have its hostname.
- * Otherwise undefined. The reporting node cannot tell a firewall from a machine that is off.
+ * Those of `nodes` that the finding calls silent. The reporting node cannot tell a firewall from a
+ * machine that is off.
  */
-export function silentAmong(
-  nodes: readonly Node[],
-  { message }: NodeCondition,
-): readonly Node[] | undefined {
-  const [hostname] = silences.flatMap((sentence) => sentence.exec(message)?.[1] ?? []);
-  if (hostname === undefined) return undefined;
-  return nodes.filter(({ description }) => description?.hostname === hostname);
+export function silentAmong(nodes: readonly Node[], finding: NodeFinding): readonly Node[] {
+  return isSilence(finding) ? peersAmong(nodes, finding) : [];
 }
 
 export function unreadyNodes(nodes: readonly Node[]): readonly Node[] {

@@ -49,9 +49,9 @@ export function validateHostNetworks(field: string, networks: readonly string[])
   throw invalid(field, `want at most ${hostNetworksMax} IPv4 subnets`);
 }
 
-/** Without the volumes and networks, which have limits of their own. */
+/** Without the volumes, the networks and the leader's part, which have limits of their own. */
 function lengthOf(description: NodeDescription): number {
-  const without = { volumes: [], removedVolumes: [], hostNetworks: [] };
+  const without = { volumes: [], removedVolumes: [], hostNetworks: [], unconfirmed: [] };
   return NodeDescription.encode({ ...description, ...without }).length;
 }
 

@@ -206,6 +206,11 @@ export function infoJson(
     RuncCommit: { ID: runtime.versions?.runc ?? '' },
     InitCommit: { ID: '' },
     Warnings: warningsOf(machine, runtime),
+    ShoalWarnings: (machine.codedWarnings ?? []).map(({ code, subject, message }) => ({
+      Code: code,
+      Subject: subject,
+      Message: message,
+    })),
   };
 }
 

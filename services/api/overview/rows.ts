@@ -20,7 +20,8 @@ import { nodeStateText, updateStateText } from '#proto/model/events/state-texts'
 import { hasFinishedWork } from '#proto/model/finished-work';
 import { followStatusOf } from '#proto/model/images/follow';
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
-import { conditionsOf, isSilence } from '#proto/model/node/conditions';
+import { conditionsOf, isSilence, lacksOf } from '#proto/model/node/conditions';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { matchesSpec } from '#proto/model/revision/revision';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -61,14 +62,15 @@ function keyOf(words: Readonly<Record<string, number>>, value: number): string {
 function nodeRow(node: Node): NodeRow {
   const { id, spec, role, status, description } = node;
   const { platform, resources, lacks = [] } = description ?? {};
-  const conditions = conditionsOf(node, () => false).filter(({ message }) => !isSilence(message));
+  const conditions = conditionsOf(node, () => false).filter((one) => !isSilence(one));
+  const silences = messagesOf(lacksOf(description).filter(isSilence));
   return {
     ID: id,
     Name: description?.hostname || id,
     Role: role === NodeRole.MANAGER ? 'manager' : 'worker',
     State: nodeStateText(status),
     Availability: keyOf(availabilityWords, spec?.availability ?? availabilityWords.active),
-    Message: status?.message || lacks.filter((lack) => !isSilence(lack)).join('; '),
+    Message: status?.message || lacks.filter((lack) => !silences.includes(lack)).join('; '),
     Conditions: conditions.map(({ summary }) => summary),
     Address: status?.addr ?? '',
     Platform: platform === undefined ? '' : `${platform.os}/${platform.architecture}`,

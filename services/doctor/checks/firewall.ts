@@ -11,6 +11,7 @@ import { forwardingTable, hostLink } from '#machine/network/names';
 import type { IpFamily } from '#machine/network/types';
 import { type NeededPort, neededPorts, swarmLink } from '../ports.ts';
 import type { EntranceFacts, Facts, Finding } from '../types.ts';
+import { warningsOf } from '../warnings.ts';
 
 const topic = 'Firewall';
 
@@ -122,7 +123,9 @@ export function checkPorts(
 function expectedTables({ machine, info }: EntranceFacts): readonly FirewallTable[] {
   if (info?.Swarm.NodeID) return machine.firewallTables;
   const hasFailed = ({ name }: FirewallTable): boolean =>
-    (info?.Warnings ?? []).some((text) => text.includes(`The firewall chain ${name} `));
+    warningsOf(info).some(
+      ({ code, subject }) => code === 'firewall-drops' && subject.startsWith(`${name} `),
+    );
   return machine.firewallTables.map((table) => (hasFailed(table) ? table : withPassage(table)));
 }
 

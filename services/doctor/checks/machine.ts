@@ -1,6 +1,8 @@
 /** Checks what the machine offers containers: kernel, cgroups, disk, clock and links. Pure. */
 import { installCommand } from '#lib/process/programs';
 import { needsNetavark, versionProblem } from '#machine/builds/buildah/version';
+import { isKernelCode, kernelFeatures } from '#proto/model/reasons/kernel-features';
+import type { CodedWarning, LackCode } from '#proto/model/reasons/lacks';
 import { swarmLink } from '../ports.ts';
 import type { Facts, Finding } from '../types.ts';
 
@@ -13,21 +15,19 @@ const controllers: readonly (readonly [string, string, string | undefined])[] = 
   ['pids', 'process limits of containers have no effect', undefined],
 ];
 
-/** The command for a sentence of the network probe, which may name modules. */
-export function fixFor(lack: string): string | undefined {
-  const modules = /\(modules? ([^)]+)\)/.exec(lack)?.[1];
-  if (modules !== undefined) return `modprobe -a ${modules.replaceAll(',', '')}`;
-  if (lack.startsWith('Without WireGuard')) return installCommand('wg', 'wireguard-go');
-  if (lack.startsWith('Without IPv6')) return 'sysctl -w net.ipv6.conf.default.disable_ipv6=0';
-  return undefined;
+function fixFor(code: string): string | undefined {
+  if (!isKernelCode(code)) return undefined;
+  if (code === 'no-wireguard') return installCommand('wg', 'wireguard-go');
+  if (code === 'no-ipv6') return 'sysctl -w net.ipv6.conf.default.disable_ipv6=0';
+  return `modprobe -a ${kernelFeatures[code].modules.join(' ')}`;
 }
 
-/** The words with which the probe says that containers cannot start at all. */
-const isFatal = (lack: string): boolean => /no container starts|none starts/.test(lack);
+/** With these, containers cannot start at all. */
+const fatalCodes: readonly LackCode[] = ['no-namespaces', 'no-veth', 'no-isolation'];
 
-export function describeLack(lack: string): Finding {
-  const level = isFatal(lack) ? 'problem' : 'advice';
-  return { topic: 'Kernel', level, message: lack, fix: fixFor(lack) };
+export function describeLack({ code, message }: CodedWarning): Finding {
+  const level = fatalCodes.some((fatal) => fatal === code) ? 'problem' : 'advice';
+  return { topic: 'Kernel', level, message, fix: fixFor(code) };
 }
 
 export function checkKernel({ machine }: Facts): Finding[] {

@@ -1,5 +1,8 @@
 /** Checks the node's membership, and section 7 of the CIS Docker Benchmark on managers. Pure. */
+
+import { type CodedWarning, messagesOf } from '#proto/model/reasons/lacks';
 import type { Facts, Finding, SwarmSettings } from '../types.ts';
+import { warningsOf } from '../warnings.ts';
 
 export function checkSwarm({ machine, info, listed }: Facts): Finding[] {
   const topic = 'Swarm';
@@ -7,35 +10,29 @@ export function checkSwarm({ machine, info, listed }: Facts): Finding[] {
     const message = 'shoald does not answer on its socket';
     return [{ topic, level: 'advice', message, fix: 'systemctl enable --now shoald' }];
   }
-  const { Error: error, Warnings: ofSwarm } = info.Swarm;
+  const { Error: error } = info.Swarm;
   const isListed = (text: string): boolean =>
     typeof listed === 'object' &&
     listed.some(
       ({ Cause, NodeID = info.Swarm.NodeID }) => NodeID === info.Swarm.NodeID && Cause === text,
     );
   // The firewall and the kernel have topics of their own.
-  const isKnown = (text: string): boolean =>
-    machine.networkLacks.includes(text) || text.startsWith('The firewall chain ');
-  const texts = [...(info.Warnings ?? []), ...(ofSwarm ?? [])].filter((text) => !isKnown(text));
-  // The API has the warnings of the swarm in both lists.
-  const warnings = new Set(texts.map((text) => text.replace(/^WARNING: /, '')));
+  const isKnown = ({ code, message }: CodedWarning): boolean =>
+    code === 'firewall-drops' || messagesOf(machine.networkLacks).includes(message);
   return [
     ...(error === '' || isListed(error)
       ? []
       : [{ topic, level: 'problem', message: error } as const]),
-    ...[...warnings]
-      .filter((text) => !isListed(text))
+    ...warningsOf(info)
+      .filter((one) => !isKnown(one) && !isListed(one.message))
       .map(
-        (message): Finding =>
-          lostPackets.test(message)
+        ({ code, message }): Finding =>
+          code === 'small-mtu' || code === 'lost-packets'
             ? { topic: 'Network', level: 'problem', message }
             : { topic, level: 'advice', message },
       ),
   ];
 }
-
-/** The daemon's warning about a path between nodes whose MTU is too small. */
-const lostPackets = /^packets to \S+ larger than \d+ bytes are lost/i;
 
 const managersMax = 7;
 const certificateDaysMax = 90;

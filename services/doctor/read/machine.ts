@@ -21,9 +21,10 @@ import { hostNetworksOf } from '#machine/network/addresses/host-networks';
 import { readFirewalls } from '#machine/network/firewall/firewall';
 import { openKernel } from '#machine/network/kernel/open';
 import { hostLink } from '#machine/network/names';
-import { describeUnanswered, probeNetwork } from '#machine/network/probe/probe';
+import { probeNetwork } from '#machine/network/probe/probe';
 import { parseResolvConf } from '#machine/network/resolver/resolv-conf';
 import type { IpFamily } from '#machine/network/types';
+import { messagesOf, probeTimeouts } from '#proto/model/reasons/lacks';
 import { netnsDirectory } from '#services/node/paths';
 import { takeoverFilePath } from '#services/node/takeover/settings-file';
 import { copyPrograms, type Disk, type Entrance, type Link, type Machine } from '../types.ts';
@@ -103,7 +104,7 @@ export async function readEntrance(run: RunCommand): Promise<Entrance> {
   );
   return {
     firewallTables: tables,
-    firewallProblems: problems,
+    firewallProblems: messagesOf(problems),
     links: await readLinks(),
     listeners: [
       ...[tcp, tcp6].flatMap((text) => parseListeners(text, 'tcp')),
@@ -139,7 +140,7 @@ export async function readMachine(
     controllers: node.info.controllers,
     hasSeccomp: node.info.hasSeccomp,
     forwarded: await readForwarded(),
-    networkLacks: [...network.lacks, ...describeUnanswered(network.unanswered)],
+    networkLacks: [...network.lacks, ...probeTimeouts(network.unanswered)],
     disk: await readDisk(dataRoot),
     isTimeSynchronized: await isTimeSynchronized(run),
     resolvConf,

@@ -14,7 +14,7 @@ import type { Random } from '#lib/random';
 import { type DiskState, diskCondition } from '#machine/conditions/disk-state';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
 import { LostEntriesError, WalFailure } from '#manager/raft/wal/failure';
-import { createNodeCondition } from '#proto/gen/swarm';
+import { nodeCondition } from '#proto/model/node/conditions';
 
 /** Enough for small changes, such as the removal of the service that fills the disk. */
 const roomBytesMin = 128 * 1024;
@@ -30,7 +30,7 @@ export interface ManagerResumerDeps {
   readonly random: Random;
   readonly log: Logger;
   readonly disks: Pick<Disks, 'space' | 'tryWrite'>;
-  readonly conditions?: Pick<NodeConditions, 'set'>;
+  readonly conditions?: Pick<NodeConditions, 'set' | 'expect'>;
   /** Replaces the manager, if there is one, by one that starts from the log on disk. */
   restart(): Promise<void>;
   /** Keeps the log on disk until the leader has accepted the new member. */
@@ -73,6 +73,7 @@ export class ManagerResumer {
 
   /** Rejects with `unavailable` if a later call may succeed, and with `data_loss` if none will. */
   async resume(signal: AbortSignal): Promise<void> {
+    this.#deps.conditions?.expect('manager', 'manager-stopped');
     const failure = this.#failure;
     if (failure instanceof LostEntriesError) return this.#rejoinOrRestart(failure, signal);
     if (failure !== undefined) await this.#requireDisk(failure);
@@ -164,7 +165,7 @@ export class ManagerResumer {
   #stopped(code: 'unavailable' | 'data_loss', cause: string, reason: string): ShoalError {
     const message = `this manager has stopped taking part: ${reason}`;
     const summary = `manager stopped (${cause})`;
-    const condition = createNodeCondition({ type: 'manager-stopped', summary, message });
+    const condition = nodeCondition({ type: 'manager-stopped', summary, message });
     this.#deps.conditions?.set('manager', condition);
     return new ShoalError(code, message);
   }

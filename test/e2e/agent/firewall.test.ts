@@ -11,6 +11,7 @@ import type { RunCommand } from '#lib/process/command';
 import { runCommand } from '#lib/process/command';
 import { DockerFirewall } from '#machine/network/firewall/docker-firewall';
 import { probeNetwork } from '#machine/network/probe/probe';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { must, netnsDirectory, prefix, probeDepsIn } from './fake-hosts.ts';
 
 const isRoot = process.getuid?.() === 0;
@@ -36,7 +37,7 @@ async function mustInside(program: string, ...args: readonly string[]): Promise<
 async function findWarnings(run: RunCommand = inside): Promise<string[]> {
   const settings = { namespacePrefix: `${prefix}w-` };
   const { warnings } = await probeNetwork(settings, { ...probeDepsIn(netns), runCommand: run });
-  return warnings.filter((text) => /up0|nftables rules/.test(text));
+  return messagesOf(warnings).filter((text) => /up0|nftables rules/.test(text));
 }
 
 /** Like `findWarnings`, without the commands that the warnings suggest. */

@@ -16,6 +16,7 @@ import { NodeResolver } from '#machine/network/resolver/node-resolver';
 import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import { planDns } from '#machine/network/resolver/render-dns';
 import { noTables } from '#machine/network/table-source';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { waitFor } from '../support/wait.ts';
 import { kernelIn, probeDepsIn, runIn } from './fake-hosts.ts';
 
@@ -381,8 +382,8 @@ test('network: many concurrent attaches → all attached', options, async (t) =>
 
 test('probe: this kernel → readable report, no leftovers', options, async (t) => {
   const report = await probeNetwork({ namespacePrefix: prefix }, probeDepsIn(host));
-  t.diagnostic(report.warnings.join('; ') || 'nothing is missing');
-  for (const warning of report.warnings) assert.match(warning, /: ./);
+  t.diagnostic(messagesOf(report.warnings).join('; ') || 'nothing is missing');
+  for (const warning of messagesOf(report.warnings)) assert.match(warning, /: ./);
   assert.ok(report.hasConntrack);
   const settings = '/proc/sys/net/ipv6/conf/default/disable_ipv6';
   const hasIpv6 = await onHost(anyProgram('grep'), ['-qx', '0', settings], '');
@@ -391,6 +392,6 @@ test('probe: this kernel → readable report, no leftovers', options, async (t) 
   const off = await probeNetwork({ namespacePrefix: prefix }, probeDepsIn(host));
   await onHost('sh', ['-c', `echo 0 >${settings}`], '');
   assert.equal(off.hasIpv6, false);
-  assert.match(off.warnings.join(), /Without IPv6, .*disable_ipv6 is 1/);
+  assert.match(messagesOf(off.warnings).join(), /Without IPv6, .*disable_ipv6 is 1/);
   assert.ok(!(await must('ip', ['netns', 'list'])).includes('probe'));
 });

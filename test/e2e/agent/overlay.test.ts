@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { messagesOf } from '#proto/model/reasons/lacks';
 import { waitFor } from '../support/wait.ts';
 import { ask, askUdp, client, clientAddress, must, netnsDirectory, serve } from './fake-hosts.ts';
 import {
@@ -183,7 +184,10 @@ test(
     try {
       await publish();
       await two.networks.verify();
-      assert.match(two.networks.warnings.join(), /8080\/tcp is not answered.*\[::\]:8080/);
+      assert.match(
+        messagesOf(two.networks.warnings).join(),
+        /8080\/tcp is not answered.*\[::\]:8080/,
+      );
       assert.deepEqual(await ask(client, two.address, 8080), [`process ${clientAddress}`]);
       assert.match((await ask(client, one.address, 8080))[0] ?? '', /^task1/);
     } finally {

@@ -108,6 +108,7 @@ function probesOf(host: SimHost, process: SimProcess): OpenProbe {
     let isClosed = false;
     return {
       ask: () => {
+        if (host.isTunnelBlocked) return;
         const [own, other] = [host.address, probedHost(host, address)?.address];
         if (other === undefined || links.isCut(own, other) || links.isCut(other, own)) return;
         const roundTripMs = links.delayMs(own, other) + links.delayMs(other, own);

@@ -43,6 +43,8 @@ export class SimHost {
   /** What the resolver knows. It runs in a process of its own. */
   names = new Directory();
   daemon: SimDaemon | undefined;
+  /** Whether a firewall drops the answers to its probes. */
+  isTunnelBlocked = false;
   /** When a daemon was last started. */
   daemonStartedMs = 0;
   /** For the managers that start from now on. */

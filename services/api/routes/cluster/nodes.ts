@@ -69,7 +69,7 @@ function withConditions(view: ReadTx): (node: Node) => ReturnType<typeof nodeJso
   const isUsed = usedFeatures(view);
   const unready = unreadyNodes(view.node.all());
   return (node) => {
-    const own = conditionsOf(node, isUsed).filter((one) => !silentAmong(unready, one)?.length);
+    const own = conditionsOf(node, isUsed).filter((one) => silentAmong(unready, one).length === 0);
     return nodeJson(node, own);
   };
 }
