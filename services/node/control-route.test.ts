@@ -73,7 +73,8 @@ function setUp(first: RaftStatus, problem?: string) {
     return { createService: call, listNodes: call } as unknown as Client<typeof ControlService>;
   };
   const self = { role: 'manager', nodeId: 'n1', organization: 'c', address: '' } as const;
-  const known = { status: () => world.status, handlers, ownCopy };
+  const hostnameOf = (id: string): string | undefined => (id === 'n2' ? 'm2' : undefined);
+  const known = { status: () => world.status, handlers, ownCopy, hostnameOf };
   const deps = { ...known, clock, connect: remote, self, certificateProblem: () => problem };
   return { clock, world, answers, control: routeControl(deps) };
 }
@@ -121,7 +122,7 @@ describe('control route', () => {
     await clock.advanceAsync(quorumLossMs + 100);
     await refused;
     const again = {
-      message: /2 are needed; not reachable: n2 at h2:2377, n3 at h3:2377; start them(?!.*force)/,
+      message: /2 are needed; not reachable: m2 at h2:2377, n3 at h3:2377; start them(?!.*force)/,
     };
     await assert.rejects(control.createService(create), again);
     await clock.advanceAsync(offerForceMs);

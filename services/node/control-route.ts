@@ -11,7 +11,12 @@ import type { CallOptions, Client, Handlers, Peer } from '#lib/rpc/types';
 import type { RaftStatus } from '#manager/raft/types';
 import { ControlService } from '#proto/gen/swarm';
 import type { ClusterCallOptions } from '#services/api/backend';
-import { explainNoLeader, isQuorumLost, staleNote } from './membership/no-leader.ts';
+import {
+  explainNoLeader,
+  type HostnameOf,
+  isQuorumLost,
+  staleNote,
+} from './membership/no-leader.ts';
 
 /** An election takes up to 2.4 s, a split vote twice that. Longer means there is no majority. */
 export const leaderWaitMs = 5_000;
@@ -38,6 +43,7 @@ export interface ControlRouteDeps {
   readonly connect: (address: string) => ControlClient;
   /** The identity of this node, as the caller of its own handlers. */
   readonly self: Peer;
+  readonly hostnameOf?: HostnameOf;
   /** Why the other managers refuse this one's certificate; undefined while it is valid. */
   readonly certificateProblem?: () => string | undefined;
 }
@@ -63,7 +69,7 @@ async function awaitLeader(deps: ControlRouteDeps): Promise<RaftStatus> {
       const problem = deps.certificateProblem?.();
       const message = problem
         ? `this manager reaches no leader: ${problem}`
-        : explainNoLeader(status, nowMs);
+        : explainNoLeader(status, nowMs, deps.hostnameOf);
       throw new ShoalError('unavailable', message);
     }
     await sleep(clock, electionPollMs);
@@ -89,7 +95,7 @@ function watchLeader(deps: ControlRouteDeps, raftId: number, abort: AbortControl
     const isLost = isQuorumLost(status, nowMs);
     if (isLost || (leader !== undefined && leader.raftId !== raftId)) {
       const message = isLost
-        ? `${explainNoLeader(status, nowMs)}; ${doubt}`
+        ? `${explainNoLeader(status, nowMs, deps.hostnameOf)}; ${doubt}`
         : `the leader changed while ${doubt}`;
       abort.abort(new ShoalError('unknown', message));
       return;

@@ -161,6 +161,7 @@ export class LocalManager {
       ownCopy: this.manager.localControl,
       connect: (target) => connections.client(ControlService, target),
       self: this.self,
+      hostnameOf: (id) => store.view.node.get(id)?.description?.hostname,
       certificateProblem: () => expiryProblem(deps.material(), clock.now()),
     });
     this.manager.serve(this.#server);

@@ -15,7 +15,9 @@ function isHealthy(node: NodeVerification): boolean {
   );
 }
 
-function nodeJson(node: NodeVerification) {
+type NameOf = (nodeId: string) => string;
+
+function nodeJson(node: NodeVerification, nameOf: NameOf) {
   return {
     NodeID: node.nodeId,
     Hostname: node.hostname,
@@ -27,17 +29,20 @@ function nodeJson(node: NodeVerification) {
     AppliedVersion: node.appliedVersion,
     ReportedAt: node.reportedAt === 0 ? null : rfc3339(timestampOfMs(node.reportedAt * 1000)),
     SilentNodes: node.silentNodes,
+    ...(node.silentNodes.length === 0 ? {} : { SilentHostnames: node.silentNodes.map(nameOf) }),
   };
 }
 
 /** Networks and their nodes, sorted by name. */
-export function verificationsJson(nodes: readonly NodeVerification[]) {
+export function verificationsJson(nodes: readonly NodeVerification[], nameOf: NameOf) {
   const networks = groupBy(nodes, ({ networkId }) => networkId);
   const list = [...networks].map(([id, members]) => ({
     ID: id,
     Name: members[0]?.networkName ?? '',
     Healthy: members.every(isHealthy),
-    Nodes: [...members].sort((a, b) => compare(a.hostname, b.hostname)).map(nodeJson),
+    Nodes: [...members]
+      .sort((a, b) => compare(a.hostname, b.hostname))
+      .map((node) => nodeJson(node, nameOf)),
   }));
   return {
     Healthy: nodes.every(isHealthy),

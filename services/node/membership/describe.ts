@@ -36,7 +36,13 @@ export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): 
   const lost = status !== undefined && !status.isLeader && status.leader === undefined;
   const failed = status?.condition === 'failed';
   const noLeader =
-    status !== undefined && (lost || failed) ? explainNoLeader(status, clock.monotonic()) : '';
+    status !== undefined && (lost || failed)
+      ? explainNoLeader(
+          status,
+          clock.monotonic(),
+          (id) => view?.node.get(id)?.description?.hostname,
+        )
+      : '';
   return {
     state: localState(node, isBusy),
     nodeId,

@@ -47,9 +47,17 @@ export function isQuorumLost(status: RaftStatus, nowMs: number): boolean {
   return reached < needed;
 }
 
-function recovery({ reached, needed, missing }: VoterCount, sinceMs: number): string {
+export type HostnameOf = (nodeId: string) => string | undefined;
+
+function recovery(
+  { reached, needed, missing }: VoterCount,
+  sinceMs: number,
+  hostnameOf?: HostnameOf,
+): string {
   if (reached >= needed) return 'an election is under way: try again in a moment';
-  const names = missing.map(({ nodeId, address }) => `${nodeId} at ${address}`).join(', ');
+  const names = missing
+    .map(({ nodeId, address }) => `${hostnameOf?.(nodeId) || nodeId} at ${address}`)
+    .join(', ');
   const advice = `not reachable: ${names}; start them or repair the network between them`;
   if (sinceMs < offerForceMs) return advice;
   return (
@@ -58,16 +66,21 @@ function recovery({ reached, needed, missing }: VoterCount, sinceMs: number): st
   );
 }
 
-export function explainNoLeader(status: RaftStatus, nowMs: number): string {
+export function explainNoLeader(
+  status: RaftStatus,
+  nowMs: number,
+  hostnameOf?: HostnameOf,
+): string {
   if (status.condition === 'failed') {
     return `this manager has stopped taking part: ${status.failure ?? 'its disk failed'}; "docker info" says what to do`;
   }
   const counted = countVoters(status);
   const { voters, reached, needed } = counted;
   const since = secondsText(noLeaderMs(status, nowMs));
+  const advice = recovery(counted, noLeaderMs(status, nowMs), hostnameOf);
   return (
     `the swarm has no leader (for ${since} now): ${reached} of ${voters} managers reach each ` +
-    `other and ${needed} are needed; ${recovery(counted, noLeaderMs(status, nowMs))}; containers keep running meanwhile`
+    `other and ${needed} are needed; ${advice}; containers keep running meanwhile`
   );
 }
 

@@ -5,6 +5,7 @@
 import { verificationsJson } from '../../convert/verification.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
+import { localView } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
 import { resolveNetwork } from './find.ts';
 
@@ -12,5 +13,8 @@ export async function verifyNetworks({ backend }: RouteDeps, request: ApiRequest
   const control = backend.swarm.control();
   const name = request.text('network');
   const id = name === '' ? '' : (await resolveNetwork(control, request, name)).id;
-  return json(verificationsJson((await backend.networks.verifications(id, request.signal)).nodes));
+  const { nodes } = await backend.networks.verifications(id, request.signal);
+  const nameOf = (nodeId: string): string =>
+    localView(backend.swarm)?.node.get(nodeId)?.description?.hostname || nodeId;
+  return json(verificationsJson(nodes, nameOf));
 }

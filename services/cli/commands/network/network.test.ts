@@ -290,7 +290,7 @@ describe('network verify', () => {
       node('m1'),
       node('w1', { Differences: 'route 10.0.0.5 is missing\nlink v-1 is down' }),
       node('w2', { AppliedVersion: 6 }),
-      node('w3', { SilentNodes: ['w1'] }),
+      node('w3', { SilentNodes: ['id1'], SilentHostnames: ['w1'] }),
       node('w4', { ReportedAt: null, AppliedVersion: 0, Current: false }),
       node('w5', { Differences: 'repaired: packet rules', Current: false }),
     );

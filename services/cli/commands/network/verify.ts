@@ -23,7 +23,7 @@ function versionOf({ AppliedVersion, TableVersion }: NodeReportJson): string {
 
 /** One line for each difference; the first is next to the node, the others are below. */
 function detailsOf(node: NodeReportJson): readonly string[] {
-  const silent = node.SilentNodes.map((name) => `no answer from ${name}`);
+  const silent = (node.SilentHostnames ?? node.SilentNodes).map((name) => `no answer from ${name}`);
   const lines = node.Differences.split('\n').filter((line) => line !== '');
   const found = [...lines, ...silent];
   if (node.Error === undefined) return found;

@@ -17,7 +17,8 @@ import { UsedBy } from './services.tsx';
 function findingOf(node: NodeReportJson): string {
   if (!node.Current) return node.Error ?? 'The node does not answer.';
   if (node.Differences !== '') return node.Differences;
-  if (node.SilentNodes.length > 0) return `No packets arrive from ${node.SilentNodes.join(', ')}.`;
+  if (node.SilentNodes.length > 0)
+    return `No packets arrive from ${(node.SilentHostnames ?? node.SilentNodes).join(', ')}.`;
   return `Has version ${node.AppliedVersion} of ${node.TableVersion} of the table.`;
 }
 
