@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ShoalError } from '../errors.ts';
 import { damaged, damageIn, findingIn } from './damage.ts';
 import { repositoryAt } from './testing/fixtures.ts';
 
@@ -17,11 +18,11 @@ test('damage: a failed request, a leftover file or the name of a file → no fin
   assert.equal(findingIn(named)?.kind, 'lost');
 });
 
-test('damage: in an error → read back from its message', () => {
+test('damage: in an error → read back from its details', () => {
   for (const kind of ['lost', 'missing', 'corrupt'] as const) {
     const detail = 'Load(<data/0a>, 1, 0); run "it" (twice)';
-    const { message } = damaged(repositoryAt('/mnt'), { kind, detail, files: [] });
-    assert.deepEqual(damageIn(message), { kind, detail });
+    const error = damaged(repositoryAt('/mnt'), { kind, detail, files: [] });
+    assert.deepEqual(damageIn(error), { kind, detail });
   }
-  assert.equal(damageIn('backup target offsite: restic has failed (no reason)'), undefined);
+  assert.equal(damageIn(new ShoalError('internal', 'restic has failed')), undefined);
 });

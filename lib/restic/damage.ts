@@ -1,5 +1,5 @@
 /** Reads damage from the messages of restic, and carries it in the message of an error. Pure. */
-import type { ShoalError } from '../errors.ts';
+import { ShoalError } from '../errors.ts';
 import { problem } from './problems.ts';
 import type { Damage, Repository } from './types.ts';
 
@@ -52,13 +52,12 @@ export function repairCommand(target: string): string {
 
 export function damaged(repository: Repository, { kind, detail }: Damage): ShoalError {
   const text = `${damageText(kind)}; run "${repairCommand(repository.target || 'TARGET')}"`;
-  return problem('failed_precondition', repository, text, detail);
+  const { code, message } = problem('failed_precondition', repository, text, detail);
+  return new ShoalError(code, message, { details: { damage: kind, detail } });
 }
 
-/** The reverse of `damaged`. Only the message of an error travels from a node to the leader. */
-export function damageIn(message: string): Omit<Damage, 'files'> | undefined {
-  const [, text, detail = ''] =
-    /backup target \S+: ([^;]*); run "[^"]*" \((.*)\)$/s.exec(message) ?? [];
-  const kind = (['lost', 'missing', 'corrupt'] as const).find((one) => damageText(one) === text);
-  return kind && { kind, detail };
+/** The reverse of `damaged`. */
+export function damageIn({ details }: ShoalError): Omit<Damage, 'files'> | undefined {
+  const kind = (['lost', 'missing', 'corrupt'] as const).find((one) => one === details.damage);
+  return kind && { kind, detail: details.detail ?? '' };
 }

@@ -18,6 +18,7 @@ import { after, describe, test } from 'node:test';
 import { type Clock, sleep, systemClock } from '../clock.ts';
 import { removeTrees } from '../disk/remove-trees.ts';
 import { systemDisk } from '../disk/system-disk.ts';
+import type { ShoalError } from '../errors.ts';
 import { systemRandom } from '../random.ts';
 import { ignoreRejection } from '../signal.ts';
 import { FakeClock } from '../testing/fake-clock.ts';
@@ -233,7 +234,7 @@ describe('restic: damage', { skip }, () => {
     return { bench, small, large, pack, download, kind };
   }
 
-  const found = (kind: string) => (error: Error) => damageIn(error.message)?.kind === kind;
+  const found = (kind: string) => (error: ShoalError) => damageIn(error)?.kind === kind;
 
   test('a file is missing → check, restore and backup say so; a new index and a backup heal it', async () => {
     const { bench, small, large, pack, download, kind } = await backedUp();

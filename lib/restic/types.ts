@@ -96,7 +96,7 @@ export type OnProgress = (doneBytes: number, totalBytes: number) => void;
  * - `invalid_argument`: the URL, the password or the credentials are malformed
  * - `permission_denied`: the password is wrong, or the storage refuses the credentials
  * - `failed_precondition`: restic is missing, the URL has no repository or another one, or the
- *   repository is damaged, which `damageIn` reads from the message
+ *   repository is damaged, which `damageIn` reads from the details
  * - `not_found`: the snapshot does not exist
  * - `aborted`: a stranger has locked the repository
  * - `resource_exhausted`: a disk is full

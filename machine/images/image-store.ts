@@ -11,6 +11,7 @@ import type { CallOptions } from '#lib/rpc/types';
 import { createImage, type Image } from '#proto/gen/containerd/images';
 import { createDescriptor, type Descriptor } from '#proto/gen/containerd/types';
 import { createFieldMask } from '#proto/gen/google';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import { type Connection, callOptions } from '../containerd-client/connection.ts';
 import { ContentStore } from './content-store.ts';
 import { chainIds } from './layers.ts';
@@ -152,7 +153,10 @@ export class ImageStore {
   /** Errors: not_found. */
   async require(reference: string): Promise<LocalImage> {
     const image = await this.find(reference);
-    if (image === undefined) throw new ShoalError('not_found', `No such image: ${reference}`);
+    if (image === undefined)
+      throw new ShoalError('not_found', `No such image: ${reference}`, {
+        details: refusedAs('no-image'),
+      });
     return image;
   }
 

@@ -7,6 +7,7 @@ import { assert } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import type { Timestamp } from '#proto/gen/google';
 import { Meta, StoreRecord } from '#proto/gen/swarm';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import { timestampOfMs } from '#proto/model/time';
 import { deepFreeze } from './freeze.ts';
 import type { Owner } from './ordered-map.ts';
@@ -89,7 +90,9 @@ export class Transaction implements WriteTx {
     const current = stored.meta?.version?.index ?? 0;
     if (given !== current) {
       const hint = `${table} ${object.id} is at version ${current}, not ${given}: read it again`;
-      throw new ShoalError('aborted', `update out of sequence (${hint})`);
+      throw new ShoalError('aborted', `update out of sequence (${hint})`, {
+        details: refusedAs('out-of-sequence'),
+      });
     }
     this.#refuseTakenName(table, object);
     const stamped = this.#stamped(object, stored);

@@ -60,6 +60,7 @@ describe('API server', () => {
   test('errors: unknown path, wrong method, unsupported version → JSON with a message', async () => {
     const notFound = await harness.call('GET', '/v1.40/nowhere');
     assert.deepEqual([notFound.status, notFound.value], [404, { message: 'page not found' }]);
+    assert.equal(notFound.headers['shoal-refused'], 'reason=unknown-path');
     const wrongVerb = await harness.call('DELETE', '/info');
     assert.equal(wrongVerb.status, 405);
     assert.equal(wrongVerb.headers.allow, 'GET');

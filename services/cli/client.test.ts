@@ -34,13 +34,16 @@ test('client: an upload is refused early → the reason, and the rest is not sen
 
 test("client: an older daemon lacks one of Shoal's paths → the error says to upgrade it", async () => {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-client-'));
-  const server = createServer((_, response) => {
-    response.writeHead(404).end('{"message":"page not found"}');
+  const server = createServer(({ url }, response) => {
+    const coded = { 'shoal-refused': 'reason=unknown-path' };
+    if (url?.endsWith('/coded')) response.writeHead(404, coded).end('any words');
+    else response.writeHead(404).end('{"message":"page not found"}');
   });
   await new Promise<void>((resolve) => server.listen(join(folder, 's'), resolve));
   try {
     const client = new Client(`unix://${join(folder, 's')}`);
     await assert.rejects(client.post('/shoal/v1/volumes/db/abandon'), /too old.*upgrade it/);
+    await assert.rejects(client.get('/shoal/v1/coded'), /too old/);
     await assert.rejects(client.get('/nodes/a/b'), /^ApiError: page not found$/);
   } finally {
     server.closeAllConnections();

@@ -8,6 +8,7 @@ import { type Duplex, Readable, type Writable } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { messageOf } from '#lib/errors';
+import { isRefusedAs, refusedHeader } from '#proto/model/reasons/refusals';
 import type { Endpoint } from './connection/contexts.ts';
 import { connectionError, dialerOf } from './connection/dial.ts';
 
@@ -16,11 +17,14 @@ export class ApiError extends Error {
   readonly status: number;
   /** The path of the refused field in the request, if the daemon names it. */
   readonly field: string | undefined;
+  /** For `isRefusedAs`. */
+  readonly refusal: string | undefined;
 
-  constructor(status: number, message: string, field?: string) {
+  constructor(status: number, message: string, field?: string, refusal?: string) {
     super(message);
     this.status = status;
     this.field = field;
+    this.refusal = refusal;
   }
 
   /** Goes by the name, because the bundle of a takeover has its own copy of this class. */
@@ -32,6 +36,10 @@ export class ApiError extends Error {
 /** Whether the daemon has answered with one of these HTTP statuses. */
 export function hasStatus(error: unknown, ...statuses: readonly number[]): error is ApiError {
   return error instanceof ApiError && statuses.includes(error.status);
+}
+
+export function isUnknownPath(error: unknown): boolean {
+  return hasStatus(error, 404) && isRefusedAs(error, 'unknown-path');
 }
 
 /** Any object of the API; commands check the fields that they use. */
@@ -189,8 +197,8 @@ export class Client {
     const note = answer.headers[staleHeader];
     if (note !== undefined) this.#onStale?.(String(note));
     if (status < 300) return answer;
-    const field = new URLSearchParams(String(answer.headers['shoal-refused'])).get('field');
-    throw apiError(path, status, await textOf(answer), field ?? undefined);
+    const refused = new URLSearchParams(String(answer.headers[refusedHeader]));
+    throw apiError(path, status, await textOf(answer), refused);
   }
 
   async #json<T>(method: string, path: string, options: CallOptions): Promise<T> {
@@ -239,7 +247,7 @@ export class Client {
   }
 }
 
-function apiError(path: string, status: number, text: string, field?: string): ApiError {
+function apiError(path: string, status: number, text: string, refused: URLSearchParams): ApiError {
   let message = text;
   try {
     const json: { message?: unknown } = JSON.parse(text);
@@ -247,9 +255,16 @@ function apiError(path: string, status: number, text: string, field?: string): A
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }
-  if (status === 404 && message === 'page not found' && path.startsWith('/shoal/')) {
-    message += ': this daemon is too old for the command, or is not Shoal; ';
-    message += 'upgrade it, or choose another node with -H';
+  const { field, reason } = Object.fromEntries(refused);
+  const error = new ApiError(
+    status,
+    message.trim() || `the daemon answered ${status}`,
+    field,
+    reason,
+  );
+  if (isUnknownPath(error) && path.startsWith('/shoal/')) {
+    error.message += ': this daemon is too old for the command, or is not Shoal; ';
+    error.message += 'upgrade it, or choose another node with -H';
   }
-  return new ApiError(status, message.trim() || `the daemon answered ${status}`, field);
+  return error;
 }

@@ -112,6 +112,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'services/dashboard': [
     'lib',
+    'proto/model',
     'services/api-types',
     'services/parse',
     'services/service-spec',

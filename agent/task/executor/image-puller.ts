@@ -11,6 +11,7 @@ import { fullName } from '#machine/images/match';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { accessDenied } from '#machine/images/registry-client/transport/failure';
 import type { ImageInfo, Images } from '#machine/images/types';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { TaskError } from '#proto/model/reasons/task';
 import { fetchMissingImage, type MissingImageDeps } from '../../images/missing-image.ts';
 
@@ -143,7 +144,7 @@ function explainPull(reference: string, cause: unknown): unknown {
   }
   if (isShoalError(cause, 'unauthenticated') || isShoalError(cause, 'permission_denied')) {
     const advice = 'log in and update the service with --with-registry-auth';
-    const isComplete = cause.message.startsWith(accessDenied);
+    const isComplete = isRefusedAs(cause, 'registry-denied');
     const start = isComplete ? '' : `${accessDenied} for ${reference}: `;
     const text = `${start}${cause.message}: ${advice}`;
     return new ShoalError(cause.code, text, { cause });

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import type { ImageGate } from '../../images/signatures/gate.ts';
 import type { ImageInfo } from '../../images/types.ts';
 import { netnsPathOf } from '../../network/names.ts';
@@ -79,7 +80,9 @@ function hostnameOf(
 export async function requireImage(runtime: Runtime, reference: string): Promise<ImageInfo> {
   const image = await runtime.images.find(reference);
   if (image !== undefined) return image;
-  throw new ShoalError('not_found', `No such image: ${reference}`);
+  throw new ShoalError('not_found', `No such image: ${reference}`, {
+    details: refusedAs('no-image'),
+  });
 }
 
 /** Pure: the image and the mounts have been looked up or created before. */

@@ -5,6 +5,7 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import { type Challenge, parseChallenges } from './challenge.ts';
 import { hasCredentials, type RegistryAuth } from './credentials.ts';
 import { parseJson } from './manifest.ts';
@@ -113,7 +114,10 @@ export function accessDeniedError(
 ): ShoalError {
   const start = action === 'push' ? 'push access denied' : accessDenied;
   const message = `${start} for ${subject}, repository does not exist or may require 'docker login': ${whyDenied(auth, refusal)}`;
-  const details = refusal?.text ? { reason: refusal.text } : {};
+  const details = {
+    ...refusedAs('registry-denied'),
+    ...(refusal?.text ? { reason: refusal.text } : {}),
+  };
   return new ShoalError('unauthenticated', message, { details });
 }
 

@@ -3,6 +3,7 @@
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import type { Annotations, Driver } from '#proto/gen/swarm';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import { validateLabels } from '#proto/model/validate/common';
 import { refuseUsedByHeld } from '../takeover/refusals.ts';
 
@@ -24,7 +25,9 @@ export function withNewLabels<T extends DataSpec>(stored: T, next: DataSpec | un
     next?.annotations?.name === stored.annotations?.name &&
     (next?.data.length === 0 || Buffer.compare(next?.data ?? stored.data, stored.data) === 0);
   if (!isSame || stored.annotations === undefined) {
-    throw new ShoalError('invalid_argument', 'only updates to Labels are allowed');
+    throw new ShoalError('invalid_argument', 'only updates to Labels are allowed', {
+      details: refusedAs('other-data'),
+    });
   }
   const labels = next?.annotations?.labels ?? {};
   validateLabels('Labels', labels);

@@ -14,6 +14,7 @@ import {
 } from '#proto/gen/swarm';
 import { validateUserSpec } from '#proto/model/access/roles';
 import { findUserResource, userOf, userResourceName, users } from '#proto/model/access/users';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import { requireObject } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { createAuthority, issueCertificate } from './authority.ts';
@@ -87,7 +88,10 @@ function update(tx: WriteTx, { spec = UserSpec.create(), version }: UpdateUserRe
   validateUserSpec(spec);
   const resource = requireUser(tx, spec.name);
   const user = userOf(tx, resource);
-  if (user.version !== version) throw new ShoalError('aborted', 'update out of sequence');
+  if (user.version !== version)
+    throw new ShoalError('aborted', 'update out of sequence', {
+      details: refusedAs('out-of-sequence'),
+    });
   recorded(tx, 'update', save(tx, resource, { ...user, spec }));
 }
 

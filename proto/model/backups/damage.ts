@@ -4,6 +4,7 @@ import { damageIn, damageText, repairCommand } from '#lib/restic/damage';
 import type { Damage } from '#lib/restic/types';
 import { printable } from '#lib/text/printable';
 import { type BackupTarget, TargetCheck, TargetDamage, TargetDamageKind } from '#proto/gen/swarm';
+import { legacyDamage } from '../reasons/legacy-nodes.ts';
 import type { ResourceView, ResourceWriter } from '../stored/stored-kind.ts';
 import { timestampOfMs } from '../time.ts';
 import { backupTargets, putTarget } from './targets.ts';
@@ -34,7 +35,7 @@ export function requireSoundTarget(view: ResourceView, name: string): void {
 
 /** The damage that an error of an upload or download reports, if any. */
 export function reportedDamage(error: unknown): Omit<Damage, 'files'> | undefined {
-  return error instanceof ShoalError ? damageIn(error.message) : undefined;
+  return error instanceof ShoalError ? (damageIn(error) ?? legacyDamage(error.message)) : undefined;
 }
 
 /** Stores what a node has found, unless as much is known, and asks for a check that says more. */

@@ -4,9 +4,11 @@
  */
 import { groupBy } from '#lib/collections';
 import type { Role } from '#proto/model/access/roles';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import type { Answer } from './answer.ts';
 import { HttpError } from './http-error.ts';
 import type { ApiRequest } from './request.ts';
+import { refusalHeader } from './writer.ts';
 
 /** A route for GET also answers HEAD, unless an earlier route does. */
 export type Verb = 'HEAD' | 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -102,7 +104,8 @@ export class Router<Deps> {
       const spansParts = Object.values(match.groups ?? {}).some((part) => part.includes('/'));
       if (!spansParts) others.add(route.verb);
     }
-    if (others.size === 0) throw new HttpError(404, 'page not found');
+    if (others.size === 0)
+      throw new HttpError(404, 'page not found', refusalHeader(refusedAs('unknown-path')));
     const allow = [...others].join(', ');
     throw new HttpError(405, `method ${method} is not allowed for ${path}: use ${allow}`, {
       allow,

@@ -2,8 +2,9 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
-import { isShoalError, messageOf } from '#lib/errors';
+import { type ErrorDetails, isShoalError, messageOf } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
+import { refusedHeader } from '#proto/model/reasons/refusals';
 import { errorCharsMax } from '../limits.ts';
 import { type Answer, jsonType } from './answer.ts';
 import { HttpError } from './http-error.ts';
@@ -16,15 +17,17 @@ export function errorBody(message: string): string {
   return `${JSON.stringify({ message: shortened(message, errorCharsMax) })}\n`;
 }
 
-/** Names the refused field of the request in a header, so that the body stays that of Docker. */
-function fieldHeader(error: unknown): Record<string, string> {
-  const field = isShoalError(error) ? error.details.field : undefined;
-  if (field === undefined) return {};
-  return { 'shoal-refused': String(new URLSearchParams({ field: field.slice(0, fieldCharsMax) })) };
+/** Names the reason and the refused field in a header, so that the body stays that of Docker. */
+export function refusalHeader({ field, refusal }: ErrorDetails): Record<string, string> {
+  const values = new URLSearchParams();
+  if (field !== undefined) values.set('field', field.slice(0, fieldCharsMax));
+  if (refusal !== undefined) values.set('reason', refusal.slice(0, fieldCharsMax));
+  return values.size === 0 ? {} : { [refusedHeader]: String(values) };
 }
 
 export function writeError(response: ServerResponse, status: number, error: unknown): void {
-  const headers = error instanceof HttpError ? error.headers : fieldHeader(error);
+  const details = isShoalError(error) ? error.details : {};
+  const headers = error instanceof HttpError ? error.headers : refusalHeader(details);
   const body = errorBody(messageOf(error));
   response.writeHead(status, {
     ...headers,

@@ -19,6 +19,7 @@ import { type Duplex, pipeline } from 'node:stream';
 import { type Clock, systemClock } from '#lib/clock';
 import { isReachable, ownLoopback } from '#lib/ip/own-loopback';
 import type { Random } from '#lib/random';
+import { refusedHeader } from '#proto/model/reasons/refusals';
 import { securityHeaders } from '../headers.ts';
 import { pagePath, socketProtocol, tokenFragment } from '../protocol.ts';
 import { admit } from './admit.ts';
@@ -38,6 +39,7 @@ const idleMs = 4_000;
 const bodyHeaders = ['content-type', 'content-length', 'transfer-encoding'];
 const socketHeaders = ['connection', 'upgrade', 'sec-websocket-key', 'sec-websocket-version'];
 const answerHeaders = [
+  refusedHeader,
   'content-type',
   'content-length',
   'content-encoding',

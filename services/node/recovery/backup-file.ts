@@ -13,6 +13,7 @@ import {
 } from 'node:crypto';
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
+import { refusedAs } from '#proto/model/reasons/refusals';
 
 const magic = Buffer.from('SHOALBAK');
 /** Raise this when older versions cannot read a new format. */
@@ -145,7 +146,10 @@ export async function openBackup(file: Buffer, passphrase: string): Promise<Back
   } catch (cause) {
     const what = `the passphrase is not that of this backup of cluster ${head.clusterId}`;
     const message = `the backup cannot be restored: ${what}, made ${head.createdAt}`;
-    throw new ShoalError('invalid_argument', message, { cause });
+    throw new ShoalError('invalid_argument', message, {
+      cause,
+      details: refusedAs('wrong-passphrase'),
+    });
   }
   return { head, state };
 }

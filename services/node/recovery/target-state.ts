@@ -9,6 +9,7 @@ import { printable } from '#lib/text/printable';
 import type { Manager } from '#manager/manager';
 import { StoreSnapshot } from '#proto/gen/swarm';
 import { backupTargets, targetName } from '#proto/model/backups/targets';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { unlockKeyOf } from '#proto/model/unlock-key';
 import type { TargetRestoreRequest } from '#services/api/target-restore';
 import { backupOf } from './backup.ts';
@@ -141,7 +142,7 @@ export async function fetchState(
   } catch (error) {
     if (!isShoalError(error, 'invalid_argument')) throw error;
     const former = 'give the password that the repository had then with --passphrase-file, or ';
-    const advice = `${error.message.includes('the passphrase is not') ? former : ''}${otherState}`;
+    const advice = `${isRefusedAs(error, 'wrong-passphrase') ? former : ''}${otherState}`;
     const message = `backup ${shortId(snapshot.id)}: ${printable(error.message)}; ${advice}`;
     throw new ShoalError(error.code, message, { cause: error });
   }

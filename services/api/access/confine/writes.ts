@@ -19,6 +19,7 @@ import {
 import { parseImageReference } from '#proto/model/image-reference';
 import { driverOf, overlayDriver, vniOption } from '#proto/model/network';
 import { provenSpecOf } from '#proto/model/one-off';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { fallbackObjections } from './routes.ts';
@@ -33,7 +34,9 @@ type WriteChecks = {
 /** With a version from the future, the leader would change a service that was not checked. */
 function requireRead(service: Service, version: Version | undefined): void {
   if ((version?.index ?? 0) <= (service.meta?.version?.index ?? 0)) return;
-  throw new ShoalError('aborted', 'update out of sequence');
+  throw new ShoalError('aborted', 'update out of sequence', {
+    details: refusedAs('out-of-sequence'),
+  });
 }
 
 /** An update keeps the stored credentials, and the nodes would send them to any registry. */

@@ -9,6 +9,7 @@ import {
   type Node,
   type Task,
 } from '#proto/gen/swarm';
+import { isRefusedAs, refusedAs } from '#proto/model/reasons/refusals';
 import type { Backend, ClusterCallOptions } from '../../backend.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { controlDeadlineMs } from '../../limits.ts';
@@ -59,10 +60,12 @@ export function localView(swarm: Backend['swarm']): ReadTx | undefined {
 /** Explains a call that the leader does not know. `lack` continues "a version", as "without users". */
 export function olderLeader(lack: string): (error: unknown) => never {
   return (error) => {
-    const start = 'the leader runs a version';
     // An inner call may have said more exactly what the leader lacks.
-    if (!isShoalError(error, 'unimplemented') || error.message.startsWith(start)) throw error;
-    const message = `${start} ${lack}: upgrade all managers`;
-    throw new ShoalError('unimplemented', message, { cause: error });
+    if (!isShoalError(error, 'unimplemented') || isRefusedAs(error, 'older-leader')) throw error;
+    const message = `the leader runs a version ${lack}: upgrade all managers`;
+    throw new ShoalError('unimplemented', message, {
+      cause: error,
+      details: refusedAs('older-leader'),
+    });
   };
 }

@@ -3,6 +3,7 @@
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { accessDenied } from '#machine/images/registry-client/transport/failure';
 import { parseImageReference } from '#proto/model/image-reference';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { fullImageName, shortImageName } from '../../convert/image.ts';
 import { type Answer, jsonLine } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -79,7 +80,7 @@ function withoutChallenge(error: unknown, name: string): unknown {
   if (!isShoalError(error, 'unauthenticated') && !isShoalError(error, 'permission_denied')) {
     return error;
   }
-  const start = error.message.startsWith(accessDenied)
+  const start = isRefusedAs(error, 'registry-denied')
     ? ''
     : `${accessDenied} for ${shortImageName(name)}, repository does not exist or may require 'docker login': `;
   return new ShoalError('not_found', `${start}${error.message}`, { cause: error });

@@ -11,6 +11,7 @@ import {
   type Network,
 } from '#proto/gen/swarm';
 import { isPredefined, networkName } from '#proto/model/network';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import type { Backend } from '../../backend.ts';
 import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -52,7 +53,9 @@ export async function resolveNetwork(
   );
   if (!network.pendingDelete) return network;
   const reason = 'it is being removed: its last tasks are stopping';
-  throw new ShoalError('not_found', `network ${wanted} not found: ${reason}`);
+  throw new ShoalError('not_found', `network ${wanted} not found: ${reason}`, {
+    details: refusedAs('being-removed'),
+  });
 }
 
 /** The swarm networks that a worker knows: those of its own tasks, as managers described them. */

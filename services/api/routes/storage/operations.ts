@@ -8,6 +8,7 @@ import {
   NodeSpecAvailability,
   type VolumeOperationStatus,
 } from '#proto/gen/swarm';
+import { refusedAs } from '#proto/model/reasons/refusals';
 import { settings } from '#proto/model/settings/table';
 import { drainJson, operationJson } from '../../convert/storage.ts';
 import { type Answer, json } from '../../http/answer.ts';
@@ -81,7 +82,7 @@ async function showDrain({ backend }: RouteDeps, request: ApiRequest): Promise<A
   const node = await resolveNode(control, request, request.param('id'));
   if (node.spec?.availability !== NodeSpecAvailability.DRAIN && !request.flag('preview')) {
     const message = `node ${node.description?.hostname} is not being drained: its availability is not "drain"`;
-    throw new ShoalError('failed_precondition', message);
+    throw new ShoalError('failed_precondition', message, { details: refusedAs('not-drained') });
   }
   return drainAnswer(control, request, node);
 }
@@ -118,7 +119,10 @@ async function startDrain(
       // Version 0.3.0 does not know this value of the label.
       if (volumes === 'keep' && isShoalError(error, 'invalid_argument')) {
         const message = 'the leader runs a version whose drains cannot keep volumes';
-        throw new ShoalError('unimplemented', `${message}: upgrade all managers`, { cause: error });
+        throw new ShoalError('unimplemented', `${message}: upgrade all managers`, {
+          cause: error,
+          details: refusedAs('older-leader'),
+        });
       }
       throw error;
     }

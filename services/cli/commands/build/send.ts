@@ -3,7 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { ProgressJson, QuestionJson } from '#services/api-types/node';
 import type { BuildSettings } from '#services/compose/build/settings';
-import { hasStatus, linesOf } from '../../client.ts';
+import { isUnknownPath, linesOf } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { allRegistryHeaders } from '../stack/registry-auth.ts';
 import { Extras } from './extras.ts';
@@ -71,10 +71,6 @@ async function follow(
   return imageId;
 }
 
-function isUnknownRoute(error: unknown): boolean {
-  return hasStatus(error, 404) && /page not found/.test(error.message);
-}
-
 /** Returns the id of the image. */
 export async function sendBuild(context: Context, order: BuildOrder): Promise<string> {
   const source = await buildSource(context, order.path, order.file, order.instructions);
@@ -102,7 +98,7 @@ export async function sendBuild(context: Context, order: BuildOrder): Promise<st
       .open('POST', `${route}?${query}`, { headers, stream: body() });
     return await follow(context, answer, extras, order.isQuiet);
   } catch (error) {
-    if (isClassic || !isUnknownRoute(error)) throw error;
+    if (isClassic || !isUnknownPath(error)) throw error;
     const features = 'named contexts, ssh and --no-cache-filter';
     throw new Error(`the daemon is too old for ${features}: upgrade it`);
   } finally {

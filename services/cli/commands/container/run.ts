@@ -5,6 +5,7 @@
 
 import type { Command } from 'commander';
 import { readTextFile } from '#lib/files/read-text';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { hasStatus, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -46,7 +47,7 @@ async function create(context: Context, body: CreateBody, name?: string): Promis
   try {
     return await ask();
   } catch (error) {
-    if (!hasStatus(error, 404) || !/no such image/i.test(error.message)) throw error;
+    if (!hasStatus(error, 404) || !isRefusedAs(error, 'no-image')) throw error;
     context.note(`image ${body.Image} is not on this node: pulling it\n`);
     await pull(context, body.Image, { quiet: true });
     return ask();

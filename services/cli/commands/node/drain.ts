@@ -1,6 +1,7 @@
 /** `shoal node drain`: moves the tasks and volumes off a node, and waits until they run elsewhere. */
 
 import { Option } from 'commander';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
@@ -203,8 +204,7 @@ async function confirmLosses(context: Context, name: string): Promise<readonly s
     .get<Pick<DrainJson, 'Warnings'>>(routeOf(name), { preview: '1' });
   // Version 0.3.0 has no preview, and knows of no anonymous volumes.
   const { Warnings = [] } = await preview.catch((error: unknown) => {
-    if (error instanceof ApiError && error.message.includes('is not being drained'))
-      return { Warnings: [] };
+    if (isRefusedAs(error, 'not-drained')) return { Warnings: [] };
     throw error;
   });
   if (Warnings.length === 0 || (await confirms(context, Warnings.join('\n')))) return Warnings;

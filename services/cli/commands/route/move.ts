@@ -1,6 +1,6 @@
 /** `shoal route move`: gives a route to another service without a failed request. */
 import type { RouteMoveJson } from '#services/api-types/edge';
-import { hasStatus } from '../../client.ts';
+import { isUnknownPath } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 
@@ -9,7 +9,7 @@ interface MoveFlags {
 }
 
 function explainUnknownPath(error: unknown): never {
-  if (!hasStatus(error, 404) || !error.message.includes('page not found')) throw error;
+  if (!isUnknownPath(error)) throw error;
   throw new Error('this daemon cannot move routes: it needs Shoal 0.4.0 or newer', {
     cause: error,
   });

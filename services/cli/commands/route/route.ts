@@ -12,7 +12,7 @@ import {
   routeName,
   totalTraffic,
 } from '#services/service-spec/route-text';
-import { filtersParameter, hasStatus } from '../../client.ts';
+import { filtersParameter, isUnknownPath } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
@@ -103,7 +103,7 @@ function cutErrors(routes: readonly RouteJson[]): string[] {
 
 /** Docker Engines and older daemons do not know the path. */
 function explainUnknownPath(error: unknown): never {
-  if (!hasStatus(error, 404) || !error.message.includes('page not found')) throw error;
+  if (!isUnknownPath(error)) throw error;
   throw new Error('this daemon has no routes: they need Shoal 0.3.0 or newer', { cause: error });
 }
 

@@ -4,19 +4,17 @@
  */
 import { ShoalError } from '#lib/errors';
 import { stackLabel } from '#proto/model/access/roles';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { DataJson } from '#services/api-types/cluster';
 import type { DataSpecJson } from '#services/api-types/specs';
 import { valueChanges } from '#services/service-spec/changes';
 import type { ReferenceKind } from '../../../parse/reference.ts';
-import { ApiError, path } from '../../client.ts';
+import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { humanSize } from '../../output/human.ts';
 import { announce, type Change } from './announce.ts';
 import { otherStackOf } from './objects.ts';
 import { attemptOn, type Refuse } from './refusals.ts';
-
-/** What the daemon answers to other data. */
-const otherData = 'only updates to Labels are allowed';
 
 /**
  * Sets the labels if the data is the same, and returns whether it is. For secrets, only the daemon
@@ -36,7 +34,7 @@ async function updateLabels(
     await context.client().post(path`/${`${kind}s`}/${ID}/update`, { query, body });
     return true;
   } catch (error) {
-    if (error instanceof ApiError && error.message.includes(otherData)) return false;
+    if (isRefusedAs(error, 'other-data')) return false;
     throw error;
   }
 }

@@ -1,10 +1,11 @@
 /** Networks of a stack: creates them, and finds the ids by which services refer to them. */
 
+import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { NetworkJson } from '#services/api-types/node';
 import type { NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
-import { ApiError, path } from '../../client.ts';
+import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { networkIdOrName } from '../network/service-networks.ts';
 import { announce } from './announce.ts';
@@ -20,7 +21,7 @@ async function isBeingRemoved(context: Context, name: string): Promise<boolean> 
     await context.client().get(path`/networks/${name}`);
     return false;
   } catch (error) {
-    return error instanceof ApiError && error.message.includes('is being removed');
+    return isRefusedAs(error, 'being-removed');
   }
 }
 

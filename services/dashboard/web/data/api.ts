@@ -2,6 +2,8 @@
  * Calls the API at the page's origin. Behind `shoal dashboard` a session identifies the browser; on
  * the daemon's own port its client certificate does.
  */
+
+import { refusedHeader } from '#proto/model/reasons/refusals';
 import { sessionPath, socketProtocol, tokenFragment } from '../../protocol.ts';
 
 /** Local storage belongs to one port, unlike cookies, and serves all tabs. */
@@ -10,10 +12,13 @@ const sessionKey = 'shoal.session';
 class RequestError extends Error {
   /** Zero without an answer. */
   readonly status: number;
+  /** For `isRefusedAs`. */
+  readonly refusal: string | null;
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, refusal: string | null = null) {
     super(message);
     this.status = status;
+    this.refusal = refusal;
   }
 }
 
@@ -33,7 +38,9 @@ export async function open(path: string, init: RequestInit): Promise<Response> {
   });
   if (response.ok) return response;
   const { message } = await response.json().catch(() => ({}));
-  throw new RequestError(response.status, message ?? `${response.status} ${response.statusText}`);
+  const { status, statusText } = response;
+  const refusal = new URLSearchParams(response.headers.get(refusedHeader) ?? '').get('reason');
+  throw new RequestError(status, message ?? `${status} ${statusText}`, refusal);
 }
 
 export async function get<T>(path: string, signal: AbortSignal | null = null): Promise<T> {

@@ -1,5 +1,5 @@
 /** The changes that the page makes to the cluster. Each resolves with the daemon's warnings. */
-import { messageOf } from '#lib/errors';
+import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { BackupRunJson } from '#services/api-types/storage';
@@ -22,7 +22,7 @@ async function update<S>(path: string, edit: (spec: S) => S): Promise<Warnings> 
       );
       return answer.Warnings ?? [];
     } catch (error) {
-      if (attempt === attemptsMax || !messageOf(error).includes('out of sequence')) throw error;
+      if (attempt === attemptsMax || !isRefusedAs(error, 'out-of-sequence')) throw error;
     }
   }
 }

@@ -1,0 +1,32 @@
+/**
+ * Why a call was refused, where a caller must know more than the error's code. The reason travels in
+ * the details of a gRPC error, and in the header `Shoal-Refused` of the HTTP API.
+ */
+import { isShoalError } from '#lib/errors';
+import { legacyRefusal } from './legacy-nodes.ts';
+
+export type RefusalCode =
+  | 'being-removed'
+  | 'no-image'
+  | 'not-drained'
+  | 'older-leader'
+  | 'other-data'
+  | 'out-of-sequence'
+  | 'registry-denied'
+  | 'unknown-path'
+  | 'wrong-passphrase';
+
+export const refusedHeader = 'shoal-refused';
+
+/** The details for a `ShoalError`. */
+export function refusedAs(refusal: RefusalCode): { readonly refusal: RefusalCode } {
+  return { refusal };
+}
+
+/** Takes a `ShoalError`, or the error of an HTTP client that has the code as `refusal`. */
+export function isRefusedAs(error: unknown, code: RefusalCode): boolean {
+  if (!(error instanceof Error)) return false;
+  const fields = isShoalError(error) ? error.details : error;
+  const refusal = 'refusal' in fields ? fields.refusal : undefined;
+  return (refusal ?? legacyRefusal(error.message)) === code;
+}
