@@ -9,8 +9,9 @@ import { portFor, type ServiceRoute } from '#proto/model/edge/routes';
 import { secretNamed } from '#proto/model/edge/secret-certificate';
 import { usersIn } from '#proto/model/edge/users';
 import { lacks } from '#proto/model/manager-abilities';
+import { hostnameOf } from '#proto/model/node/basics';
 import { listed } from './publication.ts';
-import { hostnameOf, isReady } from './readiness.ts';
+import { isReady } from './readiness.ts';
 
 export interface Closure {
   readonly cause: string;

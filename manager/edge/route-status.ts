@@ -21,6 +21,7 @@ import { optionNamesIn } from '#proto/model/edge/option-labels';
 import { portFor, routesOf, routingOf, type ServiceRoute } from '#proto/model/edge/routes';
 import type { TrafficSource } from '#proto/model/edge/traffic';
 import { whyRouteWaits } from '#proto/model/edge/wait-reasons';
+import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { problemRecords } from '#proto/model/problems';
 import { canaryCount, isSideBySide, isStandby } from '#proto/model/release/release';
 import { settings } from '#proto/model/settings/table';
@@ -28,7 +29,7 @@ import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/
 import { closureOf } from './closed-routes.ts';
 import type { NodeEdgeStatus } from './node-link.ts';
 import { listed } from './publication.ts';
-import { hostnameOf, isDown, isReady } from './readiness.ts';
+import { isReady } from './readiness.ts';
 import type { RouteHistory } from './traffic.ts';
 
 /** What only the leader knows. */

@@ -25,7 +25,7 @@ import {
 } from '#proto/gen/swarm';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { isBetweenRuns, nextDueMs } from '#proto/model/schedule/status';
-import { serviceModeOf } from '#proto/model/spec-defaults';
+import { isGlobal } from '#proto/model/spec-defaults';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import {
   type Finding,
@@ -81,10 +81,6 @@ function explainHold(scope: Scope): GetServiceExplanationResponse {
     hints: [hint('Find the group of the service', 'takeover', 'status')],
   };
   return { summary: 'still runs in Docker', problems: [problemOf(scope, { finding, tasks: [] })] };
-}
-
-function isGlobal({ spec }: Service): boolean {
-  return serviceModeOf(spec).startsWith('global');
 }
 
 /** The slots that should have a running or completed task. */

@@ -1,6 +1,5 @@
 /** Explains a task that waits for its data, with the ways to the data and those without it. */
 import { readHomes } from '#manager/scheduler/volumes/homes';
-import { hostnameOf } from '#manager/scheduler/volumes/places';
 import { recoveryOf } from '#manager/scheduler/volumes/recovery';
 import type { AwaitedVolume } from '#manager/scheduler/volumes/volume-plan';
 import {
@@ -10,6 +9,7 @@ import {
   type Task,
   type VolumePlace,
 } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { settings } from '#proto/model/settings/table';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn } from '#proto/model/volumes/tracked';

@@ -2,6 +2,7 @@
 import type { NodeImage } from '#proto/gen/shoal';
 import { type Node, NodeRole } from '#proto/gen/swarm';
 import { tagTrustOf } from '#proto/model/images/tag-trust';
+import { hostnameOf } from '#proto/model/node/basics';
 import { settings } from '#proto/model/settings/table';
 
 /** A node that has an image. */
@@ -11,8 +12,6 @@ export interface Holder {
   /** When the image got its name, on the leader's monotonic clock. */
   readonly namedAtMs: number;
 }
-
-export const hostnameOf = (node: Node): string => node.description?.hostname || node.id;
 
 /** The newest image of the trusted nodes; if they have none, the newest of the other workers. */
 export function chooseTag(holders: readonly Holder[]): Holder | undefined {

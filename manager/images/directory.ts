@@ -24,6 +24,7 @@ import {
 } from '#proto/model/image-reference';
 import { admittedImages, isImageOf } from '#proto/model/images/signatures';
 import { tagTrustOf } from '#proto/model/images/tag-trust';
+import { hostnameOf } from '#proto/model/node/basics';
 import { normalImageName } from '#proto/model/revision/lists';
 import { authorizeImage, isSpareCopy, type SpareGrant } from './access.ts';
 import {
@@ -31,7 +32,6 @@ import {
   chooseTag,
   differByPlatform,
   type Holder,
-  hostnameOf,
   sourceRank,
   tagWarnings,
 } from './choose.ts';

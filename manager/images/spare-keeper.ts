@@ -13,9 +13,9 @@ import type { Client } from '#lib/rpc/types';
 import type { Change, Store } from '#manager/store/types';
 import { type AgentService, type NodeImage, PullTaskImagesRequest } from '#proto/gen/shoal';
 import { type Node, NodeRole, type Service } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { isActive } from '#proto/model/task-state';
 import type { SpareGrant } from './access.ts';
-import { hostnameOf } from './choose.ts';
 import { findDeadlineMs, questionsMax } from './limits.ts';
 import {
   answersAboutImages,

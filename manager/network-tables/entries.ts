@@ -20,7 +20,6 @@ import {
   type Network,
   type Node,
   type NodeDescription,
-  NodeStatusState,
   type PortConfig,
   PortConfigProtocol,
   type Service,
@@ -45,6 +44,7 @@ import {
   taskAliases,
   vniOf,
 } from '#proto/model/network';
+import { isDown } from '#proto/model/node/basics';
 import { isCanary, isStandby, openRelease, tableReleaseOf } from '#proto/model/release/release';
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
@@ -201,10 +201,6 @@ function stateOf(task: Task, service: Service | undefined, reports: NodeReports)
  */
 export function followsTables({ description }: Node): boolean {
   return description?.networkTables ?? false;
-}
-
-export function isDown({ status }: Node): boolean {
-  return status?.state === NodeStatusState.DOWN;
 }
 
 /** Nodes report this themselves, so it may not be a valid address. */

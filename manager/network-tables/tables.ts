@@ -12,16 +12,10 @@ import { hasRoutes, routingOf } from '#proto/model/edge/routes';
 import { servicesThatWait } from '#proto/model/edge/waits';
 import { deepEqual } from '#proto/model/equal';
 import { attachmentsOf } from '#proto/model/network';
+import { isDown } from '#proto/model/node/basics';
 import { nodeKey } from '#proto/model/table-rows';
 import { isDraining } from './change-log.ts';
-import {
-  followsTables,
-  hasGateway6,
-  hasTable,
-  isDown,
-  isGateway,
-  networksOfTask,
-} from './entries.ts';
+import { followsTables, hasGateway6, hasTable, isGateway, networksOfTask } from './entries.ts';
 import { retiredMatesOf } from './lost-tasks.ts';
 import type { NodeReports } from './node-reports.ts';
 import { possibleRows, StaleRows, Table } from './table.ts';

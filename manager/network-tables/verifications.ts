@@ -16,7 +16,7 @@ import {
   type TableNode,
   type VerifyNetworksResponse,
 } from '#proto/gen/shoal';
-import { isDown } from './entries.ts';
+import { isDown } from '#proto/model/node/basics';
 import { verificationsMax, verifyCallsMax, verifyDeadlineMs } from './limits.ts';
 import { type NodeReports, truncated } from './node-reports.ts';
 import type { Table } from './table.ts';

@@ -16,17 +16,13 @@ import {
   TaskVolumes,
 } from '#proto/gen/swarm';
 import { compareCreation } from '#proto/model/clocks/creation-order';
-import { serviceModeOf } from '#proto/model/spec-defaults';
+import { isGlobal, serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { sourceKey } from '#proto/model/volumes/mounts';
 import { lastingSources } from '#proto/model/volumes/names';
 
 /** An empty `nodeId` leaves the choice to the scheduler. */
 export type Place = Pick<Task, 'slot' | 'nodeId' | 'localVolumes'>;
-
-function isGlobal({ spec }: Service): boolean {
-  return serviceModeOf(spec).startsWith('global');
-}
 
 function isRunning(task: Task): boolean {
   return observedState(task) === TaskState.RUNNING;

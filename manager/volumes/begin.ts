@@ -20,6 +20,7 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { requireOfManagers } from '#proto/model/manager-abilities';
+import { hostnameOf } from '#proto/model/node/basics';
 import { removalCommand } from '#proto/model/node/rejoin';
 import { timestampOfMs } from '#proto/model/time';
 import {
@@ -42,7 +43,7 @@ import {
   type Moment,
 } from './identity.ts';
 import { openOperationsMax, volumesPerOperationMax } from './limits.ts';
-import { hostnameOf, isLost, isReady, type Program, requireAble, volumesText } from './nodes.ts';
+import { isLost, isReady, type Program, requireAble, volumesText } from './nodes.ts';
 
 export type { Moment } from './identity.ts';
 

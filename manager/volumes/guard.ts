@@ -17,6 +17,7 @@ import { isSlot } from '#manager/scheduler/volumes/records';
 import { recoveryOf, recoveryText } from '#manager/scheduler/volumes/recovery';
 import type { ReadTx } from '#manager/store/types';
 import type { Node, Task, TrackedVolume, VolumePlace } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { isOneOff } from '#proto/model/one-off';
 import { taskName } from '#proto/model/task-name';
 import { mayLeaveVolumes } from '#proto/model/volumes/away';
@@ -28,7 +29,7 @@ import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
 import { isReportedGone } from './identity.ts';
-import { hostnameOf, isLost, isReady } from './nodes.ts';
+import { isLost, isReady } from './nodes.ts';
 
 /** A longer list would scroll the first lines away. */
 const warningsMax = 50;

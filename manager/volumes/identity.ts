@@ -4,12 +4,13 @@ import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { type Node, NodeRole, type NodeVolume, TrackedVolume } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { removalCommand } from '#proto/model/node/rejoin';
 import { timestampOfMs } from '#proto/model/time';
 import { isOutdated, recordOfReported, VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 import { isTwin, putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
-import { hostnameOf, isReady } from './nodes.ts';
+import { isReady } from './nodes.ts';
 
 /** How far a node may be ahead of a store that was restored: one for each move since. */
 const generationLeadMax = 1_000_000;

@@ -9,13 +9,14 @@ import { recoveryOf, recoveryText } from '#manager/scheduler/volumes/recovery';
 import type { ReadTx } from '#manager/store/types';
 import type { MoveVolumeRequest, Node } from '#proto/gen/swarm';
 import { requireOfManagers } from '#proto/model/manager-abilities';
+import { hostnameOf } from '#proto/model/node/basics';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { trackedOn } from '#proto/model/volumes/tracked';
 import { type MoveRequest, refuseBusy } from './begin.ts';
 import { hasVolume } from './identity.ts';
 import { volumeNameCharsMax } from './limits.ts';
-import { findNode, hostnameOf, isLost, lackOf, requireAble } from './nodes.ts';
+import { findNode, isLost, lackOf, requireAble } from './nodes.ts';
 
 export function resolveMove(view: ReadTx, request: MoveVolumeRequest): MoveRequest {
   const { name, fromNode, toNode } = request;

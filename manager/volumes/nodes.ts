@@ -4,6 +4,7 @@ import { installCommand } from '#lib/process/programs';
 import { printable } from '#lib/text/printable';
 import type { ReadTx } from '#manager/store/types';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 
 export type Program = 'rsync' | 'restic';
 
@@ -14,10 +15,6 @@ export function isReady(node: Node | undefined): node is Node {
 /** A node that only looks for a new leader is neither ready nor lost. */
 export function isLost(node: Node | undefined): boolean {
   return node === undefined || node.status?.state === NodeStatusState.DOWN;
-}
-
-export function hostnameOf({ id, description }: Node): string {
-  return description?.hostname || id;
 }
 
 /** `volume db` or `volumes db, wal`. */

@@ -12,6 +12,7 @@ import {
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { oneOffOf, runsToItsEnd } from '#proto/model/one-off';
 import { openRelease } from '#proto/model/release/release';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
@@ -21,7 +22,7 @@ import { holderOf, volumeNamesOf } from '#proto/model/volumes/operations';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { volumeUsers } from '#proto/model/volumes/users';
 import { heirOf } from './identity.ts';
-import { hostnameOf, isLost, isReady } from './nodes.ts';
+import { isLost, isReady } from './nodes.ts';
 
 const { MOVE, RESTORE, BACKUP } = VolumeOperationKind;
 const { PAUSED, ROLLBACK_PAUSED } = UpdateStatusUpdateState;

@@ -21,6 +21,7 @@ import {
   type UseVolumeRequest,
   type VolumePlace,
 } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { runsToItsEnd } from '#proto/model/one-off';
 import { VolumeHolds } from '#proto/model/volumes/holds';
 import { reportedVolume } from '#proto/model/volumes/report';
@@ -28,7 +29,7 @@ import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
 import { refuseBusy } from './begin.ts';
 import { neededOn, removalWarnings } from './guard.ts';
-import { hostnameOf, isLost, volumesText } from './nodes.ts';
+import { isLost, volumesText } from './nodes.ts';
 import { nameOfTask, nameOfWork } from './obstacles.ts';
 
 /** A replica, as its next task, and where it has its data. */

@@ -13,6 +13,7 @@ import {
   Resources,
   RestartPolicy,
   RestartPolicyRestartCondition,
+  type Service,
   type ServiceSpec,
   type TaskSpec,
   UpdateConfig,
@@ -98,6 +99,11 @@ export function serviceModeOf(spec: ServiceSpec | undefined): ServiceMode {
   if (spec?.replicatedJob !== undefined) return 'replicated-job';
   if (spec?.globalJob !== undefined) return 'global-job';
   return 'replicated';
+}
+
+/** True for a global job, too. */
+export function isGlobal({ spec }: Service): boolean {
+  return serviceModeOf(spec).startsWith('global');
 }
 
 /** The replicas of a replicated service. */

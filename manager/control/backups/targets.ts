@@ -5,7 +5,6 @@ import { newId } from '#lib/ids';
 import { serviceName } from '#manager/backups/configured';
 import { clusterIdOf } from '#manager/backups/snapshots';
 import type { ReadTx } from '#manager/store/types';
-import { hostnameOf } from '#manager/volumes/nodes';
 import {
   BackupTarget,
   BackupTargetResponse,
@@ -27,6 +26,7 @@ import {
 } from '#proto/model/backups/targets';
 import { deepEqual } from '#proto/model/equal';
 import { requireOfManagers } from '#proto/model/manager-abilities';
+import { hostnameOf } from '#proto/model/node/basics';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { verbOf, volumeNamesOf } from '#proto/model/volumes/operations';
 import type { ControlDeps } from '../types.ts';

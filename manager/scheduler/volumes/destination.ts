@@ -11,6 +11,7 @@ import {
 } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { rulesIn } from '#proto/model/images/signatures';
+import { hostnameOf } from '#proto/model/node/basics';
 import { refusalOf } from '#proto/model/node/conditions';
 import { isOneOff } from '#proto/model/one-off';
 import { isTerminal, observedState } from '#proto/model/task-state';
@@ -26,7 +27,7 @@ import { readyFilter } from '../filters/ready.ts';
 import { isActive, NodeInfo, occupies } from '../node-info.ts';
 import { Pipeline } from '../pipeline.ts';
 import { nextTaskOf, type ServiceVolume, serviceVolumes } from './inventory.ts';
-import { hostnameOf, isBoundTo } from './places.ts';
+import { isBoundTo } from './places.ts';
 import { isSlot, tasksOf } from './records.ts';
 
 export interface DestinationRequest {

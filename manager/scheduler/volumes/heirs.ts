@@ -6,12 +6,12 @@ import { groupBy } from '#lib/collections';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { type Node, NodeStatusState, type NodeVolume, type VolumePlace } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { hostnameOf } from '#proto/model/node/basics';
 import { recordOfReported, VolumeHolds } from '#proto/model/volumes/holds';
 import { operationOn } from '#proto/model/volumes/operations';
 import { reportedVolume } from '#proto/model/volumes/report';
 import { isTwin, trackedOn } from '#proto/model/volumes/tracked';
 import { handOver } from './hand-over.ts';
-import { hostnameOf } from './places.ts';
 import { allRecords } from './records.ts';
 
 interface Copy {

@@ -6,14 +6,11 @@ import {
   VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { type Host, lastingSources, namesOn } from '#proto/model/volumes/names';
 import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 
 export type NodeLookup = (id: string) => Node | undefined;
-
-export function hostnameOf({ id, description }: Host): string {
-  return description?.hostname || id;
-}
 
 /** One volume of a task, with all places that its replica has for it. */
 export interface MountedVolume {

@@ -10,6 +10,7 @@ import {
   TaskVolumes,
   VolumePlaceState,
 } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { sourceServiceId } from '#proto/model/one-off';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { unapprovedOf } from '#proto/model/volumes/approval';
@@ -26,7 +27,6 @@ import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { mountedNames } from '#proto/model/volumes/users';
 import { claim } from './claim.ts';
 import { learn } from './learn.ts';
-import { hostnameOf } from './places.ts';
 
 /** Undefined for a task that has no service, or no volume on its node. */
 export function replicaOf(view: ReadTx, task: Task): ReplicaKey | undefined {

@@ -11,6 +11,7 @@ import {
   type VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { removalCommand } from '#proto/model/node/rejoin';
 import { type Reason, volumeText } from '#proto/model/reasons/sentences';
 import { reasonOf } from '#proto/model/reasons/task';
@@ -25,7 +26,7 @@ import { isActive, type NodeInfo } from '../node-info.ts';
 import { Pipeline } from '../pipeline.ts';
 import type { Homes } from './homes.ts';
 import { standInsBeside } from './kept-room.ts';
-import { homeOf, hostnameOf, type NodeLookup, volumesOf } from './places.ts';
+import { homeOf, type NodeLookup, volumesOf } from './places.ts';
 import { type Found, type Seeker, VolumeFinder, type VolumeFinderInput } from './volume-finder.ts';
 import { volumeOn } from './volume-index.ts';
 

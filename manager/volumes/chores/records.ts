@@ -9,6 +9,7 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { recordOfReported } from '#proto/model/volumes/holds';
 import { isOpen, openOperations, volumeOperations } from '#proto/model/volumes/operations';
@@ -21,7 +22,7 @@ import {
 } from '#proto/model/volumes/tracked';
 import { isPlausible, isReportedGone, mayOwn } from '../identity.ts';
 import * as limits from '../limits.ts';
-import { hostnameOf, isReady } from '../nodes.ts';
+import { isReady } from '../nodes.ts';
 import type { RemoveCopy, SetAside } from './plan.ts';
 
 export interface Correction {

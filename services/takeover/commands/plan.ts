@@ -1,10 +1,10 @@
 /** `shoal takeover plan`: shows the groups, their order, and what the move of each takes. */
 import { groupBy } from '#lib/collections';
+import { hostnameOf } from '#proto/model/node/basics';
 import type { ReportFlags } from '#services/cli/commands/takeover/flags';
 import type { Context } from '#services/cli/context';
 import { humanSize } from '#services/cli/output/human';
 import type { Finding } from '../finding.ts';
-import { hostnameOf } from '../import/findings.ts';
 import type { PublishedPort } from '../node/steps.ts';
 import {
   type Estimate,

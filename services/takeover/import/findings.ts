@@ -2,7 +2,7 @@
  * Makes the findings of an import. Their texts leave out the object's name, so that a report can
  * merge the equal findings of many objects.
  */
-import type { Annotations, Node } from '#proto/gen/swarm';
+import type { Annotations } from '#proto/gen/swarm';
 import { refusalOf } from '#proto/model/validate/common';
 import type { Finding } from '../finding.ts';
 
@@ -25,10 +25,6 @@ export function nameOf({ id, spec }: Named): string {
 
 export function subjectOf(kind: Finding['kind'], object: Named): Subject {
   return { kind, name: nameOf(object) };
-}
-
-export function hostnameOf({ id, description }: Node): string {
-  return description?.hostname || id;
 }
 
 export function blocks(subject: Subject, problem: string, remedy: string): Finding {

@@ -1,13 +1,10 @@
 /** Converts nodes. Each is down until its shoald joins, so that no task is sent to it before. */
 import { type Node, NodeStatus, NodeStatusState } from '#proto/gen/swarm';
+import { hostnameOf } from '#proto/model/node/basics';
 import { validateNodeSpec } from '#proto/model/validate/node';
 import type { Finding } from '../finding.ts';
-import { blocks, type Converted, hostnameOf, refusals } from './findings.ts';
+import { blocks, type Converted, refusals } from './findings.ts';
 import { labelFindings } from './labels.ts';
-
-export function isDown({ status }: Node): boolean {
-  return status?.state === NodeStatusState.DOWN;
-}
 
 export function isLinux({ description }: Node): boolean {
   return (description?.platform?.os || 'linux') === 'linux';

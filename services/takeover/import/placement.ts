@@ -17,12 +17,14 @@ import {
 } from '#proto/gen/swarm';
 import { logDrivers } from '#proto/model/logging/log-driver';
 import { attachmentsOf } from '#proto/model/network';
+import { hostnameOf, isDown } from '#proto/model/node/basics';
 import { isJob } from '#proto/model/revision/iteration';
+import { isGlobal } from '#proto/model/spec-defaults';
 import { isActive, observedState } from '#proto/model/task-state';
 import type { Finding } from '../finding.ts';
-import { blocks, differs, hostnameOf, subjectOf } from './findings.ts';
-import { isDown, isLinux } from './nodes.ts';
-import { isGlobal, type Replica } from './replicas.ts';
+import { blocks, differs, subjectOf } from './findings.ts';
+import { isLinux } from './nodes.ts';
+import type { Replica } from './replicas.ts';
 
 /** Returns Docker's node as the scheduler will see it once its shoald has joined. */
 function onceJoined(node: Node): NodeInfo {

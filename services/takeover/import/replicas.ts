@@ -18,7 +18,7 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { serviceModeOf } from '#proto/model/spec-defaults';
+import { isGlobal, serviceModeOf } from '#proto/model/spec-defaults';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { replicaVolumes, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import type { Inventory } from '../node/steps.ts';
@@ -29,10 +29,6 @@ export interface Replica {
   /** The ended tasks that keep Shoal from running it again. Empty if it gets a new task. */
   readonly ended: readonly Task[];
   readonly volumes: ReplicaVolumes;
-}
-
-export function isGlobal({ spec }: Service): boolean {
-  return serviceModeOf(spec).startsWith('global');
 }
 
 /** Gives the task the current spec, because Shoal would replace an outdated one. */

@@ -12,13 +12,12 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { attachmentsOf, isMesh, isPredefined, networkName } from '#proto/model/network';
-import { replicasOf } from '#proto/model/spec-defaults';
+import { isGlobal, replicasOf } from '#proto/model/spec-defaults';
 import { namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { namesOn } from '#proto/model/volumes/names';
 import { nameOf } from '../import/findings.ts';
 import { watchesEngine } from '../import/mounts.ts';
 import { isIngress } from '../import/networks.ts';
-import { isGlobal } from '../import/replicas.ts';
 import type { Inventory, PublishedPort, StandaloneContainer } from '../node/steps.ts';
 import type { Group } from './types.ts';
 
