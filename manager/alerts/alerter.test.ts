@@ -61,7 +61,9 @@ class Swarm extends TestCluster {
     const { store, clock, random, network } = this;
     const edge = {
       statusOf: () => undefined,
-      troubledRoutes: () => [],
+      troubledServices: () => [],
+      historyOf: () => [],
+      silentNodes: () => [],
       recentOf: () => ({ periodMs: 0, totals: [] }),
     };
     const confirm = async (): Promise<void> => {

@@ -100,13 +100,30 @@ test('alerts: a mute ends → what is still open is announced; an end is never m
   assert.deepEqual(leader.run(collectMs), ['+b']);
 });
 
-test('alerts: a problem lasts, or becomes a graver kind → one reminder a day, and one at once', () => {
+test('alerts: a problem lasts, or becomes critical → one reminder a day, and one at once', () => {
   const leader = new Leader();
   leader.run(60_000, [problem('a'), problem('b')]);
   assert.deepEqual(leader.run(2 * remindMs), ['!a !b', '!a !b']);
   const severity = ProblemSeverity.CRITICAL;
   const worse = [problem('a', '', { severity }), problem('b', '', { severity, kind: 'full' })];
-  assert.deepEqual(leader.run(3_600_000, worse), ['!b']);
+  assert.deepEqual(leader.run(3_600_000, worse), ['!a !b']);
+});
+
+test('alerts: requests begin to fail under a root that was told → told with it, once each time', () => {
+  const leader = new Leader();
+  const both = [problem('n'), problem('a', 'n', { severity: ProblemSeverity.CRITICAL })];
+  assert.deepEqual(leader.run(600_000, both), ['+n +a']);
+  assert.deepEqual(leader.run(600_000, [problem('n')]), []);
+  assert.deepEqual(leader.run(collectMs, both), ['!a !n']);
+  leader.memory = undefined;
+  assert.deepEqual(leader.run(600_000), []);
+});
+
+test('alerts: a fault that comes and goes → not told in a pause, but as soon as it returns', () => {
+  const leader = new Leader();
+  assert.deepEqual(leader.run(10_000, [problem('a')]), []);
+  assert.deepEqual(leader.run(60_000, [problem('a', '', { isCalm: true })]), []);
+  assert.deepEqual(leader.run(1, [problem('a')]), ['+a']);
 });
 
 test('alerts: 2,000 roots with long causes → one message each way, which fits into a log entry', () => {
@@ -134,6 +151,7 @@ test('alerts: 2,000 roots with long causes → one message each way, which fits 
 
 const step = fc.record({
   ids: fc.subarray(['n', 'm', 'a', 'b', 'c']),
+  critical: fc.subarray(['n', 'a', 'b']),
   root: fc.constantFrom('n', 'm', ''),
   event: fc.constantFrom('', '', '', 'leader', 'down', 'up', 'all', 'stack=n', 'stack=a'),
   seconds: fc.constantFrom(1, 7, 20, 45, 200),
@@ -158,7 +176,7 @@ test('alerts: any history → begins and ends alternate, and all that lasts is t
         }
         for (const { id } of ended) assert.ok(!open.has(id), 'what ends is gone');
       };
-      for (const { ids, root, event, seconds } of steps) {
+      for (const { ids, critical, root, event, seconds } of steps) {
         if (event === 'leader') leader.memory = undefined;
         else if (event === 'down' || event === 'up') leader.isReceiverUp = event === 'up';
         else if (event !== '') leader.mute(event, 100_000);
@@ -166,7 +184,13 @@ test('alerts: any history → begins and ends alternate, and all that lasts is t
           id < 'm' && ids.some((one) => one === root) ? root : '';
         leader.run(
           seconds * 1_000,
-          ids.map((id) => problem(id, rootOf(id))),
+          ids.map((id) =>
+            problem(
+              id,
+              rootOf(id),
+              critical.some((one) => one === id) ? { severity: ProblemSeverity.CRITICAL } : {},
+            ),
+          ),
         );
       }
       const believed = (): Set<string> => {
@@ -183,6 +207,14 @@ test('alerts: any history → begins and ends alternate, and all that lasts is t
       leader.isReceiverUp = true;
       leader.run(100_000 + recoverMs + gapMs);
       for (const { id, rootId } of leader.open) assert.ok(believed().has(rootId || id));
+      const named = leader.delivered.flatMap(({ begun, lasting }) => [...begun, ...lasting]);
+      for (const { id, severity } of leader.open) {
+        if (severity !== ProblemSeverity.CRITICAL) continue;
+        assert.ok(
+          named.some((one) => one.id === id && one.severity === severity),
+          `${id} is told`,
+        );
+      }
       leader.run(60_000, []);
       assert.deepEqual([...believed()], []);
     }),

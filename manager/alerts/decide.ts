@@ -2,7 +2,13 @@
  * Decides what to tell the receiver. Pure. It compares the open problems with the ledger of what was
  * announced, so a new leader goes on where the last one stopped.
  */
-import { type AlertLedger, AlertMessage, type AlertMute, type Problem } from '#proto/gen/swarm';
+import {
+  type AlertLedger,
+  AlertMessage,
+  type AlertMute,
+  type Problem,
+  ProblemSeverity,
+} from '#proto/gen/swarm';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { cut } from './text.ts';
 
@@ -51,7 +57,7 @@ export interface Facts {
 }
 
 export interface Decision {
-  /** The ledger with a new pending message, if one is due. */
+  /** The ledger, if it has changed. It has a new pending message if one is due. */
   readonly ledger?: AlertLedger;
   readonly memory: Memory;
   /** When time alone can make a message due, on the monotonic clock. */
@@ -83,10 +89,14 @@ function bounded(problems: readonly Problem[]): Problem[] {
 interface News {
   readonly begun: readonly Problem[];
   readonly ended: readonly Problem[];
-  /** Have become another and graver kind, such as a disk that was filling and is full. */
+  /** Critical, which no message has said: a disk that is full now, or a new follower of a root. */
   readonly worse: readonly Problem[];
   /** Announced, open and not muted. */
   readonly lasting: readonly Problem[];
+}
+
+function isCritical({ severity }: Problem): boolean {
+  return severity === ProblemSeverity.CRITICAL;
 }
 
 function newsOf(facts: Facts): News {
@@ -95,15 +105,17 @@ function newsOf(facts: Facts): News {
   const told = new Map(ledger.announced.map((problem) => [problem.id, problem]));
   const audible = open.filter((one) => one.id !== receiverProblemId && !isMuted(one, facts));
   const roots = audible.filter(({ rootId }) => !openIds.has(rootId));
-  const isWorse = ({ id, kind, severity }: Problem): boolean => {
-    const before = told.get(id);
-    return before !== undefined && kind !== before.kind && severity > before.severity;
-  };
+  const begun = roots.filter(({ id }) => !told.has(id)).slice(0, announcedMax - told.size);
+  const lasting = audible.filter(({ id }) => told.has(id));
+  const named = new Set([...begun, ...lasting].map(({ id }) => id));
+  const known = new Set(ledger.critical);
+  const isWorse = (one: Problem): boolean =>
+    isCritical(one) && !known.has(one.id) && (told.has(one.id) || named.has(one.rootId));
   return {
-    begun: roots.filter(({ id }) => !told.has(id)).slice(0, announcedMax - told.size),
+    begun,
     ended: ledger.announced.filter(({ id }) => !openIds.has(id)),
-    worse: roots.filter(isWorse),
-    lasting: audible.filter(({ id }) => told.has(id)),
+    worse: audible.filter(isWorse).slice(0, announcedMax - known.size),
+    lasting,
   };
 }
 
@@ -111,8 +123,8 @@ function waitsFor(news: News, before: Memory | undefined, atMs: number): Map<str
   const waits = new Map<string, Wait>();
   const add = (key: string, waitMs: number, mayJoin: boolean): void =>
     void waits.set(key, before?.waits.get(key) ?? { dueMs: atMs + waitMs, mayJoin });
-  for (const { id } of [...news.begun, ...news.worse]) {
-    const mayRecover = before === undefined || before.followers.has(id);
+  for (const { id, rootId } of [...news.begun, ...news.worse]) {
+    const mayRecover = before === undefined || (rootId === '' && before.followers.has(id));
     add(`begin/${id}`, mayRecover ? recoverMs : collectMs, !mayRecover);
   }
   for (const { id } of news.ended) add(`end/${id}`, endMs, true);
@@ -125,42 +137,64 @@ function withMessage(facts: Facts, news: News, isReminder: boolean, id: string):
   const roots = new Set(news.begun.map((root) => root.id));
   const followers = open.filter((one) => roots.has(one.rootId) && !isMuted(one, facts));
   const listed = new Set([...news.begun, ...followers.slice(0, followersMax)]);
-  const replaced = new Set([...news.ended, ...news.worse].map((problem) => problem.id));
+  const worse = news.worse.filter(({ rootId }) => !roots.has(rootId));
+  const again = new Set(worse.flatMap((one) => [one.id, one.rootId]));
+  const repeated = news.lasting.filter((one) => isReminder || again.has(one.id));
+  const critical = [...news.begun, ...followers, ...worse].filter(isCritical).map((one) => one.id);
+  const replaced = new Set([...news.ended, ...repeated].map((problem) => problem.id));
   const kept = ledger.announced.filter((problem) => !replaced.has(problem.id));
   const pending = AlertMessage.create({
     ...{ id, createdAt: now, open: open.length, ended: news.ended },
     begun: bounded(open.filter((problem) => listed.has(problem))),
-    lasting: bounded(isReminder ? news.lasting : news.worse),
+    lasting: bounded([...new Set([...worse, ...repeated])].slice(0, announcedMax)),
   });
   return {
     ...ledger,
     pending,
-    announced: [...kept, ...news.worse.map(brief), ...news.begun.map(brief)],
+    announced: [...kept, ...repeated.map(brief), ...news.begun.map(brief)],
+    critical: [...new Set([...ledger.critical, ...critical])].slice(0, announcedMax),
     remindedAt: isReminder || kept.length === 0 ? now : ledger.remindedAt,
   };
 }
 
+/** Forgets what is no longer critical, so that it is news when it returns. An end may still wait. */
+function pruned({ open, ledger }: Facts): AlertLedger {
+  const byId = new Map([...ledger.announced, ...open].map((problem) => [problem.id, problem]));
+  const critical = ledger.critical.filter(
+    (id) => byId.get(id)?.severity === ProblemSeverity.CRITICAL,
+  );
+  return ledger.pending || critical.length === ledger.critical.length
+    ? ledger
+    : { ...ledger, critical };
+}
+
 /** `before` is undefined in the first round of a leader. */
-export function decide(facts: Facts, before: Memory | undefined, newId: () => string): Decision {
+export function decide(given: Facts, before: Memory | undefined, newId: () => string): Decision {
+  const facts = { ...given, ledger: pruned(given) };
   const { open, ledger, nowMs, monotonicMs: atMs } = facts;
   const news = newsOf(facts);
   const waits = waitsFor(news, before, atMs);
   const followers = new Set(open.flatMap(({ id, rootId }) => (rootId === '' ? [] : id)));
   const memory = { waits, followers, quietUntilMs: before?.quietUntilMs ?? atMs };
+  // Nobody is woken for a fault that does not show. It is announced as soon as it returns.
+  const live = new Map(waits);
+  for (const { id, isCalm } of open) if (isCalm) live.delete(`begin/${id}`);
   const remindInMs =
     news.lasting.length === 0 ? Infinity : msOfTimestamp(ledger.remindedAt) + remindMs - nowMs;
-  const firstMs = Math.min(atMs + remindInMs, ...[...waits.values()].map((wait) => wait.dueMs));
+  const firstMs = Math.min(atMs + remindInMs, ...[...live.values()].map((wait) => wait.dueMs));
   const dueMs = ledger.pending ? Infinity : Math.max(firstMs, memory.quietUntilMs);
-  if (dueMs > atMs) return { memory, dueMs };
-  const goes = ({ id }: Problem): boolean => {
-    const wait = waits.get(`begin/${id}`);
-    return wait !== undefined && (wait.mayJoin || wait.dueMs <= atMs);
-  };
-  const told = { ...news, begun: news.begun.filter(goes), worse: news.worse.filter(goes) };
-  for (const { id } of [...told.begun, ...told.worse]) waits.delete(`begin/${id}`);
-  for (const { id } of told.ended) waits.delete(`end/${id}`);
+  if (dueMs > atMs) return { memory, dueMs, ...(ledger !== given.ledger && { ledger }) };
+  const isDue = ({ id }: Problem): boolean => (live.get(`begin/${id}`)?.dueMs ?? Infinity) <= atMs;
+  const goes = (one: Problem): boolean =>
+    isDue(one) || live.get(`begin/${one.id}`)?.mayJoin === true;
+  const worse = news.worse.filter(goes);
+  const begun = news.begun.filter(
+    (one) => goes(one) || worse.some(({ rootId }) => rootId === one.id),
+  );
+  for (const { id } of [...begun, ...worse]) waits.delete(`begin/${id}`);
+  for (const { id } of news.ended) waits.delete(`end/${id}`);
   return {
-    ledger: withMessage(facts, told, remindInMs <= 0, newId()),
+    ledger: withMessage(facts, { ...news, begun, worse }, remindInMs <= 0, newId()),
     memory: { ...memory, quietUntilMs: atMs + gapMs },
     dueMs: atMs + gapMs,
   };

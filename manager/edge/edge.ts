@@ -20,8 +20,9 @@ import { isTerminal, observedState } from '#proto/model/task-state';
 import { idlePeriodMs, publishDeadlineMs, recentMs, reconnectMs, retryMs } from './limits.ts';
 import { type EdgeAgent, type NodeEdgeStatus, NodeLink } from './node-link.ts';
 import { type Answer, type Publication, publicationOf } from './publication.ts';
+import type { Period } from './route-history.ts';
 import type { EdgeObservations } from './route-status.ts';
-import { type RouteHistory, TrafficTotals } from './traffic.ts';
+import { TrafficTotals } from './traffic.ts';
 import { type EdgeState, servingStateOf, stateFor, updatesBetween } from './updates.ts';
 
 export interface LeaderEdgeDeps {
@@ -122,8 +123,12 @@ export class LeaderEdge implements ChallengeBoard, TrafficSource, EdgeObservatio
     return this.#traffic.recentOf(serviceId);
   }
 
-  troubledRoutes(): readonly RouteHistory[] {
-    return this.#traffic.troubledRoutes();
+  troubledServices(): readonly string[] {
+    return this.#traffic.troubledServices();
+  }
+
+  historyOf(serviceId: string, route: string): readonly Period[] {
+    return this.#traffic.historyOf(serviceId, route);
   }
 
   /** A node that is down or has no HAProxy is not expected to report requests. */

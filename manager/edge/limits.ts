@@ -28,7 +28,7 @@ export const requestsPerEntryMax = 1e9;
 export const latencyMsMax = 24 * 3_600_000;
 /** A route on which no greater share of the requests fails is sound. */
 export const errorShareMax = 0.05;
-/** Fewer answers do not tell how long those of a route usually take. */
-export const latencySamplesMin = 10;
+/** How long the leader remembers how the requests of a route have ended. */
+export const historyMs = 600_000;
 /** A node repeats its waiting requests every 2 s. They stop counting after this time without that. */
 export const waitingKeptMs = 5_000;

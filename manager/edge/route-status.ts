@@ -22,7 +22,7 @@ import { portFor, routesOf, routingOf, type ServiceRoute } from '#proto/model/ed
 import type { TrafficSource } from '#proto/model/edge/traffic';
 import { whyRouteWaits } from '#proto/model/edge/wait-reasons';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { problemRecords } from '#proto/model/problems';
+import { isOfKind, problemRecords } from '#proto/model/problems';
 import { canaryCount, isSideBySide, isStandby } from '#proto/model/release/release';
 import { settings } from '#proto/model/settings/table';
 import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
@@ -30,13 +30,14 @@ import { closureOf } from './closed-routes.ts';
 import type { NodeEdgeStatus } from './node-link.ts';
 import { listed } from './publication.ts';
 import { isReady } from './readiness.ts';
-import type { RouteHistory } from './traffic.ts';
+import type { Period } from './route-history.ts';
 
 /** What only the leader knows. */
-export interface EdgeObservations extends Pick<TrafficSource, 'recentOf'> {
+export interface EdgeObservations extends Pick<TrafficSource, 'recentOf' | 'silentNodes'> {
   /** Undefined while the node does not report. */
   statusOf(nodeId: string): NodeEdgeStatus | undefined;
-  troubledRoutes(): readonly RouteHistory[];
+  troubledServices(): readonly string[];
+  historyOf(serviceId: string, route: string): readonly Period[];
 }
 
 export interface RouteListInput {
@@ -82,8 +83,6 @@ export function edgeNodesOf(
 
 export interface TaskFault extends BackendFault {
   readonly task: Task;
-  /** Of the task's node. */
-  readonly hostname: string;
 }
 
 /** The ports of tasks that have failed the probe of some node, by the id of their service. */
@@ -96,9 +95,7 @@ export function faultsOf(
     ({ id }) => observed?.statusOf(id)?.faults ?? [],
   )) {
     const task = view.task.get(fault.taskId);
-    const node = task && view.node.get(task.nodeId);
-    if (task === undefined || node === undefined) continue;
-    faults.set(`${task.id} ${fault.port}`, { ...fault, task, hostname: hostnameOf(node) });
+    if (task !== undefined) faults.set(`${task.id} ${fault.port}`, { ...fault, task });
   }
   return groupBy([...faults.values()], ({ task }) => task.serviceId);
 }
@@ -139,7 +136,7 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
   const causeOf = (id: string): string => {
     const problem = problemRecords.get(view, id);
     // These outlast their causes by some seconds, and the list has its own words for them.
-    return ['route-down', 'route-closed', 'route-waits'].includes(problem?.kind ?? '')
+    return isOfKind(problem, 'route-down', 'route-closed', 'route-waits')
       ? ''
       : (problem?.cause ?? '');
   };

@@ -13,33 +13,19 @@ import {
   sumOf,
   type TrafficCounts,
 } from '#proto/model/edge/traffic-counts';
+import { isScaledToZero } from '#proto/model/scaling/replicas';
 import {
   bucketMs,
-  errorShareMax,
   latencyMsMax,
-  latencySamplesMin,
   recentMs,
   requestsPerEntryMax,
   revisionsPerRouteMax,
   waitingKeptMs,
 } from './limits.ts';
-
-/** The last minute of a route, without the requests that found no task. */
-export interface RouteHistory {
-  readonly serviceId: string;
-  readonly route: string;
-  /** The periods of `bucketMs` in which a request ended, newest first. The current one has age 0. */
-  readonly periods: readonly (TrafficCounts & { readonly ageMs: number })[];
-  /** How many more requests wait than before the last answers. Long polls do not add to it. */
-  readonly piledUp: number;
-  /** Since this manager leads. Undefined after only a few answers. */
-  readonly meanLatencyMs: number | undefined;
-}
+import { type Period, RouteHistories } from './route-history.ts';
 
 interface Waiting {
   readonly count: number;
-  /** The count before the node's last answer. */
-  readonly usual: number;
   readonly atMs: number;
 }
 
@@ -52,8 +38,6 @@ interface Counter {
   readonly buckets: Map<number, TrafficCounts>;
   /** When it last had a request, or its route and tasks. */
   usedAtMs: number;
-  /** When too many requests last failed or were abandoned, or more waited than usual. */
-  troubledAtMs: number;
 }
 
 /** Whether the route of the service still exists, and may get requests for this revision. */
@@ -64,6 +48,7 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
   readonly #startedAtMs: number;
   /** By service id and route. */
   readonly #services = new Map<string, Map<string, Counter[]>>();
+  readonly #histories = new RouteHistories();
 
   constructor({ clock }: { readonly clock: Clock }) {
     this.#clock = clock;
@@ -71,7 +56,7 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
   }
 
   get isEmpty(): boolean {
-    return this.#services.size === 0;
+    return this.#services.size === 0 && this.#histories.isEmpty;
   }
 
   /** Ignores entries for routes that do not exist, and those with impossible figures. */
@@ -79,18 +64,16 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
     const nowMs = this.#clock.monotonic();
     const bucket = this.#bucketAt(nowMs);
     for (const entry of entries.slice(0, trafficEntriesMax)) {
-      const routes = routesOf(view.service.get(entry.serviceId)?.spec);
-      if (!isPlausible(entry) || !routes.some(({ key }) => key === entry.route)) continue;
+      const service = view.service.get(entry.serviceId);
+      if (service === undefined || !isPlausible(entry)) continue;
+      if (!routesOf(service.spec).some(({ key }) => key === entry.route)) continue;
+      if (!isScaledToZero(service)) this.#histories.add(service.id, entry.route, entry, bucket);
       const counter = this.#counterFor(entry);
       if (counter === undefined) continue;
       counter.buckets.set(bucket, followedBy(counter.buckets.get(bucket) ?? noCounts, entry));
       counter.total = followedBy(counter.total, entry);
-      const last = counter.waiting.get(nodeId);
-      const usual = Math.min(entry.waiting, (entry.requests > 0 ? last?.count : last?.usual) ?? 0);
-      const isFailing = entry.errors + entry.abandoned > errorShareMax * endedOf(entry);
-      if (isFailing || entry.waiting > usual) counter.troubledAtMs = nowMs;
       if (entry.waiting === 0) counter.waiting.delete(nodeId);
-      else counter.waiting.set(nodeId, { count: entry.waiting, usual, atMs: nowMs });
+      else counter.waiting.set(nodeId, { count: entry.waiting, atMs: nowMs });
       counter.usedAtMs = nowMs;
     }
   }
@@ -117,44 +100,20 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
     };
   }
 
-  /** The routes on which, within the last minute, too many requests have failed or some waited. */
-  troubledRoutes(): RouteHistory[] {
-    const nowMs = this.#clock.monotonic();
-    const histories: RouteHistory[] = [];
-    for (const [serviceId, routes] of this.#services) {
-      for (const [route, counters] of routes) {
-        if (counters.every(({ troubledAtMs }) => nowMs - troubledAtMs > recentMs)) continue;
-        const ofTasks = counters.filter(({ id }) => id.revision !== 0);
-        histories.push({ serviceId, route, ...this.#historyOf(ofTasks, nowMs) });
-      }
-    }
-    return histories;
+  /** The ids of the services of which too many requests have failed within the last minute. */
+  troubledServices(): string[] {
+    return this.#histories.troubledSince(this.#firstRecentBucket(this.#clock.monotonic()));
   }
 
-  #historyOf(
-    counters: readonly Counter[],
-    nowMs: number,
-  ): Omit<RouteHistory, 'serviceId' | 'route'> {
-    const [first, last] = [this.#firstRecentBucket(nowMs), this.#bucketAt(nowMs)];
-    const periods: RouteHistory['periods'][number][] = [];
-    for (let bucket = last; bucket >= first; bucket--) {
-      const all = counters.flatMap(({ buckets }) => buckets.get(bucket) ?? []);
-      const counts = (all.length > 1 ? sumOf(all) : all[0]) ?? noCounts;
-      if (endedOf(counts) > 0) periods.push({ ...counts, ageMs: (last - bucket) * bucketMs });
-    }
-    const { requests, latencyMs } = sumOf(counters.map(({ total }) => total));
-    const waiting = counters.flatMap((counter) => reportsOf(counter, nowMs));
-    return {
-      periods,
-      piledUp: waiting.reduce((sum, { count, usual }) => sum + count - usual, 0),
-      meanLatencyMs: requests < latencySamplesMin ? undefined : latencyMs / requests,
-    };
+  historyOf(serviceId: string, route: string): Period[] {
+    return this.#histories.of(serviceId, route, this.#bucketAt(this.#clock.monotonic()));
   }
 
   /** Drops old buckets, and the counters that have been of no use for `recentMs`. */
   sweep(isLive: IsLive): void {
     const nowMs = this.#clock.monotonic();
     const first = this.#firstRecentBucket(nowMs);
+    this.#histories.sweep(this.#bucketAt(nowMs));
     for (const [serviceId, routes] of this.#services) {
       for (const [route, counters] of routes) {
         for (const counter of counters) {
@@ -187,7 +146,6 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
       waiting: new Map(),
       buckets: new Map(),
       usedAtMs: 0,
-      troubledAtMs: Number.NEGATIVE_INFINITY,
     };
     this.#services.set(serviceId, routes.set(route, [...counters, counter]));
     return counter;
@@ -202,12 +160,9 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
   }
 }
 
-function reportsOf({ waiting }: Counter, nowMs: number): Waiting[] {
-  return [...waiting.values()].filter(({ atMs }) => nowMs - atMs <= waitingKeptMs);
-}
-
-function waitingOf(counter: Counter, nowMs: number): number {
-  return reportsOf(counter, nowMs).reduce((sum, { count }) => sum + count, 0);
+function waitingOf({ waiting }: Counter, nowMs: number): number {
+  const reports = [...waiting.values()].filter(({ atMs }) => nowMs - atMs <= waitingKeptMs);
+  return reports.reduce((sum, { count }) => sum + count, 0);
 }
 
 /** A proxy may count an error a moment after its request, so errors may exceed the requests. */

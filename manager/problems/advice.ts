@@ -17,13 +17,14 @@ import {
 } from '#proto/model/images/signatures';
 import { nodeClashes, otherClaims } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
+import type { AdviceKind } from '#proto/model/problem-kinds';
 import { isJob } from '#proto/model/revision/iteration';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
 import { isRetired, type Voter } from './nodes.ts';
 import { ofNode, ofService, type ProblemObject, problemOf, theSwarm } from './symptom.ts';
 
-function advice(kind: string, object: ProblemObject, cause: string, help: Hint): Problem {
+function advice(kind: AdviceKind, object: ProblemObject, cause: string, help: Hint): Problem {
   const id = [kind, object.serviceId ?? object.nodeId ?? []].flat().join('/');
   return problemOf(id, object, { kind, severity: ProblemSeverity.ADVICE, cause, hints: [help] });
 }

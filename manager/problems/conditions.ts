@@ -4,6 +4,7 @@ import type { ReadTx } from '#manager/store/types';
 import { type Node, type NodeFinding, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
 import {
   type Condition,
+  type ConditionType,
   checkOf,
   conditionIdOf,
   conditionsOf,
@@ -41,7 +42,15 @@ function judgeCondition(node: Node, condition: Condition, unready: readonly Node
   const hints = [hint('On that node, run', 'doctor')];
   const severity = refusesTasks ? CRITICAL : WARNING;
   const patienceMs = isSilence(condition) ? silenceMs : undefined;
-  return [symptom(id, ofNode(node), { kind: type, severity, cause: message, hints, patienceMs })];
+  return [
+    symptom(id, ofNode(node), {
+      kind: type as ConditionType,
+      severity,
+      cause: message,
+      hints,
+      patienceMs,
+    }),
+  ];
 }
 
 /** Judges `judged`, whose conditions may name any of `nodes`. */
@@ -65,27 +74,34 @@ export function judgeConditions(
   });
 }
 
+function idsOn(nodes: readonly Node[], isCause: (one: Condition) => boolean): string[] {
+  return nodes
+    .filter(({ status }) => status?.state === NodeStatusState.READY)
+    .flatMap((node) =>
+      conditionsOf(node, () => false)
+        .filter(isCause)
+        .map((one) => conditionIdOf(node.id, one)),
+    );
+}
+
+/** The ids of the symptoms of these nodes' disks that take no writes. */
+export function fullDisksOf(view: ReadTx, nodeIds: readonly string[]): string[] {
+  const hosts = nodeIds.flatMap((id) => view.node.get(id) ?? []);
+  return idsOn(hosts, ({ code, refusesTasks }) => checkOf(code) === 'disk' && refusesTasks);
+}
+
 /**
- * The ids of the symptoms that may explain why requests to tasks on these nodes fail: first disks
- * that take no writes, then tunnels from these nodes, then tunnels to them. They need not be
- * problems yet.
+ * The ids of the symptoms that may explain why requests to tasks on these nodes fail: first their
+ * disks, then tunnels from these nodes, then tunnels to them. They need not be problems yet.
  */
 export function conditionsBehindFailures(view: ReadTx, nodeIds: readonly string[]): string[] {
   const nodes = view.node.all();
-  const hosts = nodes.filter(({ id }) => nodeIds.includes(id));
+  const hosts = nodeIds.flatMap((id) => view.node.get(id) ?? []);
   const unready = unreadyNodes(nodes);
   const isCut = (one: Condition): boolean =>
     (isSilence(one) || one.code === 'other-family') && peersAmong(unready, one).length === 0;
-  const idsOn = (some: readonly Node[], isCause: (one: Condition) => boolean): string[] =>
-    some
-      .filter(({ status }) => status?.state === NodeStatusState.READY)
-      .flatMap((node) =>
-        conditionsOf(node, () => false)
-          .filter(isCause)
-          .map((one) => conditionIdOf(node.id, one)),
-      );
   const found = [
-    ...idsOn(hosts, ({ code, refusesTasks }) => checkOf(code) === 'disk' && refusesTasks),
+    ...fullDisksOf(view, nodeIds),
     ...idsOn(hosts, isCut),
     ...idsOn(nodes, (one) => isCut(one) && peersAmong(hosts, one).length > 0),
   ];

@@ -6,7 +6,7 @@ import { tasksInDrain } from '#manager/volumes/drain/tasks';
 import { type Node, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
 import { isDrained } from '#proto/model/volumes/drain';
 import { isOpen } from '#proto/model/volumes/operations';
-import { ids, minuteMs, ofNode, type Symptom, symptom } from './symptom.ts';
+import { ids, minuteMs, ofNode, type Symptom, symptom, undecided } from './symptom.ts';
 
 /** The first thing that holds the drain up; undefined if it advances or is over. */
 function obstacleOf(view: ReadTx, node: Node, nowMs: number): string | undefined {
@@ -23,12 +23,14 @@ function obstacleOf(view: ReadTx, node: Node, nowMs: number): string | undefined
 
 export function judgeDrains(view: ReadTx, nowMs: number): Symptom[] {
   return view.node.all().flatMap((node) => {
-    if (!isDrained(node) || node.status?.state !== NodeStatusState.READY) return [];
+    const id = `drain/${node.id}`;
+    if (!isDrained(node) || node.status?.state === NodeStatusState.DOWN) return [];
+    if (node.status?.state !== NodeStatusState.READY) return undecided(id);
     const obstacle = obstacleOf(view, node, nowMs);
     if (obstacle === undefined) return [];
     const object = ofNode(node);
     const end = ['node', 'update', '--availability', 'active', object.objectName];
-    return symptom(`drain/${node.id}`, object, {
+    return symptom(id, object, {
       kind: 'drain-stuck',
       severity: ProblemSeverity.WARNING,
       cause: `cannot be drained, because ${obstacle}`,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
+import { setRestarting } from '#manager/dispatcher/node-writes';
 import { DataCluster } from '#manager/scheduler/volumes/testing/data-cluster';
 import { backUp, started as withVolumes } from '#manager/volumes/testing/checks';
 import {
@@ -21,7 +22,6 @@ import { openProblems } from '#proto/model/problems';
 import { sentenceOf } from '#proto/model/reasons/sentences';
 import { durationOfMs } from '#proto/model/time';
 import { adviceOf } from './advice.ts';
-import { plannedRebootMs } from './nodes.ts';
 import { longWorkMs } from './services.ts';
 import { crash, pass, started, type Watched, watch } from './testing/watch.ts';
 
@@ -172,19 +172,19 @@ test('problems: the node of a database with a backup is lost → names the recov
   assert.equal(command, 'shoal service explain db');
 });
 
-test('problems: the node of a database is rebooted as planned → none, unless it stays away', async (t) => {
+test('problems: the node of a database is rebooted as planned → none, unless that takes 90 s', async (t) => {
   const [cluster, { list, begun }, home] = await withDatabase(t);
-  const reboot = async (): Promise<void> => {
+  const reboot = async (turns: number): Promise<void> => {
     const labels = withRebootMark({}, { kind: 'open', availability: 'active', bootId: 'b' });
     await cluster.changeNode(home, {
       availability: NodeSpecAvailability.DRAIN,
       annotations: Annotations.create({ labels }),
     });
-    await cluster.run(60);
+    await cluster.run(20);
     await cluster.connect(home, false);
-    await cluster.run(240);
+    await cluster.run(turns);
   };
-  await reboot();
+  await reboot(80);
   await cluster.connect(home, true);
   await cluster.run(10);
   await cluster.changeNode(home, {
@@ -193,8 +193,7 @@ test('problems: the node of a database is rebooted as planned → none, unless i
   });
   await cluster.run(60);
   assert.deepEqual(begun, []);
-  await reboot();
-  await cluster.clock.advanceAsync(plannedRebootMs);
+  await reboot(160);
   assert.deepEqual(list(), [`warning node-down ${home}`, '< critical waits-for-data db']);
 });
 
@@ -239,7 +238,7 @@ test('problems: the swarm keeps no ended tasks → a crash loop is listed all th
   assert.deepEqual(list(), []);
 });
 
-test('problems: services wait for a migration → none, unless that takes many hours', async (t) => {
+test('problems: services wait for a migration → none, unless that takes over an hour', async (t) => {
   const [cluster, { list, begun }] = await started(t);
   const waiting = (name: string, awaited: string): Promise<void> => {
     const annotations = Annotations.create({ name, labels: { 'shoal.depends-on': awaited } });
@@ -309,4 +308,32 @@ test('problems: a judge throws → that is listed, what it has found stays, and 
     'warning manager-unreachable n1',
     'warning not-judged',
   ]);
+});
+
+test('problems: an update of a service without a route hangs, and leaders change → listed within 90 s', async (t) => {
+  const [cluster, { list, restart }] = await started(t);
+  await cluster.createService('web', { replicas: 1 });
+  await pass(cluster, 30);
+  cluster.behave = () => 'slow';
+  await cluster.updateService('web', { image: 'hangs' });
+  for (let leaders = 0; leaders < 3; leaders++) {
+    assert.deepEqual(list(), []);
+    await restart();
+    await pass(cluster, 30);
+  }
+  assert.deepEqual(list(), ['critical missing-replicas web']);
+});
+
+test('problems: the daemon beside a crash loop restarts → the loop stays listed until it reports', async (t) => {
+  const [cluster, { list }] = await started(t);
+  await cluster.createService('web', { replicas: 1 });
+  for (let crashes = 0; crashes < 2; crashes++) {
+    await pass(cluster, 10);
+    await crash(cluster, 'boom');
+  }
+  await pass(cluster, 30);
+  const { nodeId } = must(cluster.running('web')[0], 'a task runs');
+  await cluster.store.update((tx) => setRestarting(tx, nodeId, 120_000, cluster.clock.now()));
+  await pass(cluster, 100);
+  assert.deepEqual(list(), ['critical crash-loop web']);
 });

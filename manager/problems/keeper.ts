@@ -16,11 +16,13 @@ import { problemRecords } from '#proto/model/problems';
 import { judgeAlerts } from './alerts.ts';
 import { judgeBackups } from './backups.ts';
 import { judgeDrains } from './drains.ts';
-import { judgeNodes, type Voter } from './nodes.ts';
+import { NodeLosses } from './losses.ts';
+import { judgeNodes, type NodeFacts, type Voter } from './nodes.ts';
 import { ReapedTasks } from './reaped.ts';
 import { judgeRoutes } from './routes.ts';
 import { judgeService } from './services.ts';
 import {
+  ids,
   minuteMs,
   ofService,
   type ProblemObject,
@@ -76,6 +78,7 @@ export class ProblemKeeper extends ReconcileLoop {
   readonly #deps: ProblemKeeperDeps;
   readonly #startedMs: number;
   readonly #timeline: Timeline;
+  readonly #losses: NodeLosses;
   readonly #reaped = new ReapedTasks();
   /** By the id of the service. Sound services have no entry. */
   readonly #unsound = new Map<string, Judged>();
@@ -98,9 +101,11 @@ export class ProblemKeeper extends ReconcileLoop {
     this.#deps = deps;
     this.#timeline = new Timeline(deps.clock);
     this.#startedMs = deps.clock.monotonic();
+    this.#losses = new NodeLosses(this.#startedMs);
   }
 
-  #note({ table, kind, object, previous }: Change): void {
+  #note(change: Change): void {
+    const { table, kind, object, previous } = change;
     if (table === 'task') {
       const { store, clock } = this.#deps;
       if (kind === 'remove') this.#reaped.add(store.view, object, clock.monotonic());
@@ -112,6 +117,7 @@ export class ProblemKeeper extends ReconcileLoop {
       this.#backupsAtMs = Number.NEGATIVE_INFINITY;
     }
     if (table !== 'node') return;
+    this.#losses.note(change, this.#deps.clock.monotonic());
     const isSame =
       kind === 'update' &&
       object.status?.state === previous?.status?.state &&
@@ -146,9 +152,10 @@ export class ProblemKeeper extends ReconcileLoop {
     const service = view.service.get(id);
     if (service === undefined) return [];
     const [timeline, reaped] = [this.#timeline, this.#reaped.of(id)];
+    const leadsForMs = this.#deps.clock.monotonic() - this.#startedMs;
     const owns = (one: Problem): boolean => one.objectType === 'service' && one.serviceId === id;
     return this.#ask({ id, what: 'it', object: ofService(service), owns }, () =>
-      judgeService({ view, service, nowMs: timeline.now(), timeline, reaped }),
+      judgeService({ view, service, nowMs: timeline.now(), timeline, reaped, leadsForMs }),
     );
   }
 
@@ -182,20 +189,22 @@ export class ProblemKeeper extends ReconcileLoop {
     // A commit from now on marks its services for the next round.
     const { view } = store;
     const ofServices = await this.#judgeServices(view, monotonicMs);
+    const moment = { monotonicMs, nowMs, leadsForMs: monotonicMs - this.#startedMs };
+    const unsteadinessOf: NodeFacts['unsteadinessOf'] = (node, calmMs) =>
+      this.#losses.unsteadinessOf(node, calmMs, clock.monotonic());
     const ofNodes = await this.#ask(nodes, () => [
-      ...judgeNodes(view, voters(), nowMs),
+      ...judgeNodes({ view, voters: voters(), nowMs, unsteadinessOf }),
       ...judgeDrains(view, nowMs),
     ]);
-    const failing = new Set(ofServices.flatMap(({ problem }) => problem?.id ?? []));
-    const ofRoutes = await this.#ask(routes, () => judgeRoutes({ view, nowMs, edge }, failing));
+    const failing = new Set(
+      [...ofNodes, ...ofServices].flatMap(({ problem }) => problem?.id ?? []),
+    );
+    const ofRoutes = await this.#ask(routes, () => judgeRoutes({ ...moment, view, edge }, failing));
     const symptoms = [ofNodes, this.#ofBackups, ofServices, ofRoutes, judgeAlerts(view)].flat();
     const stored = problemRecords.all(store.view);
-    const moment = { monotonicMs, nowMs, leadsForMs: monotonicMs - this.#startedMs };
-    const { open, sightings } = track(
-      { open: stored, sightings: this.#sightings },
-      symptoms,
-      moment,
-    );
+    // After --force-new-cluster, the leader knows at once that no manager is missing.
+    const kept = stored.filter(({ id }) => id !== ids.majority || voters().length !== 1);
+    const { open, sightings } = track({ open: kept, sightings: this.#sightings }, symptoms, moment);
     this.#sightings = sightings;
     const restMs = Math.min(restMsMax, restFactor * (clock.monotonic() - monotonicMs));
     await this.#save(stored, open);

@@ -7,11 +7,14 @@ import {
   setDaemonGone,
   setDown,
   setRestarting,
+  setShutDown,
 } from '#manager/dispatcher/node-writes';
 import type { Store } from '#manager/store/types';
 import { putOrigin } from '#manager/takeover/origins';
 import {
   Certificate,
+  Cluster,
+  ClusterSpec,
   Network,
   NetworkSpec,
   NodeCondition,
@@ -52,6 +55,54 @@ test('node problems: a daemon is killed → its 15 s count, so it is listed soon
   await cluster.store.update((tx) => setDown(tx, 'n1'));
   await pass(cluster, 10);
   assert.deepEqual(list(), ['warning node-down n1']);
+});
+
+test('node problems: a link flaps → one problem with the count, also under a new leader, until a calm', async (t) => {
+  const [cluster, { list, begun, restart }] = await started(t);
+  const flap = async (times: number): Promise<void> => {
+    for (let count = 0; count < times; count++) {
+      await cluster.store.update((tx) => [setDown(tx, 'n1'), setShutDown(tx, 'n2', 0)]);
+      await pass(cluster, 2);
+      await cluster.store.update((tx) =>
+        ['n1', 'n2'].map((id) => registerNode(tx, id, undefined, '')),
+      );
+      await pass(cluster, 50);
+    }
+  };
+  await flap(2);
+  assert.deepEqual(begun, []);
+  await flap(2);
+  const { cause, remedy } = openProblems(cluster.store.view)[0] ?? {};
+  assert.match(`${cause} ${remedy}`, /lost 4 times within 10 minutes .*--dispatcher-heartbeat/);
+  await restart();
+  await pass(cluster, 50);
+  await flap(2);
+  await pass(cluster, 40);
+  assert.deepEqual([list(), begun.length], [['warning node-unsteady n1'], 1]);
+  await pass(cluster, 30);
+  assert.deepEqual(list(), []);
+});
+
+test('node problems: a manager is down in a swarm with autolock → the remedy is to unlock it', async (t) => {
+  const [cluster] = await started(t);
+  const spec = ClusterSpec.create({ encryptionConfig: { autoLockManagers: true } });
+  await cluster.store.update((tx) => tx.create('cluster', Cluster.create({ id: 'c', spec })));
+  await changeNode(cluster.store, 'n1', { role: NodeRole.MANAGER });
+  await cluster.store.update((tx) => ['n1', 'n2'].map((id) => setDown(tx, id)));
+  await pass(cluster, 20);
+  const commands = openProblems(cluster.store.view).map(({ command }) => command);
+  assert.deepEqual(commands, ['shoal swarm unlock', 'shoal doctor']);
+});
+
+test('node problems: the last manager forces a new cluster → the problem of the majority ends at once', async (t) => {
+  const [cluster, { list, voters, restart }] = await started(t);
+  voters.push(...['n1', 'n2', 'n3'].map((nodeId) => ({ nodeId, reachable: nodeId !== 'n3' })));
+  await pass(cluster, 20);
+  assert.deepEqual(list(), ['critical no-spare-manager']);
+  voters.length = 1;
+  await restart();
+  await pass(cluster, 1);
+  assert.deepEqual(list(), []);
 });
 
 test('node problems: a node of Docker has not joined in a takeover → none, until it has and is lost', async (t) => {

@@ -3,7 +3,7 @@
 import { unlessInvalid } from '#lib/errors';
 import { certificateInfo, type Validity } from '#lib/tls/certificate';
 import { restartMsOf } from '#manager/dispatcher/node-writes';
-import { hint } from '#manager/explain/finding';
+import { type Hint, hint } from '#manager/explain/finding';
 import type { ReadTx } from '#manager/store/types';
 import { originOf } from '#manager/takeover/origins';
 import {
@@ -14,15 +14,19 @@ import {
   ProblemSeverity,
 } from '#proto/gen/swarm';
 import { lacks, obstacleFor } from '#proto/model/manager-abilities';
+import { isDown } from '#proto/model/node/basics';
 import { gatewayClaims, nodeClashes } from '#proto/model/node/claims';
 import { clashKind } from '#proto/model/node/clashes';
-import { rebootMarkOf } from '#proto/model/node/reboot';
+import { problemRecords } from '#proto/model/problems';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { judgeConditions } from './conditions.ts';
+import { isRebooting, type Unsteadiness } from './losses.ts';
 import {
   ids,
   minuteMs,
   ofNode,
+  returnsMin,
+  returnsWithinMs,
   type Symptom,
   symptom,
   theSwarm,
@@ -38,6 +42,13 @@ export interface Voter {
   readonly reachable: boolean;
 }
 
+export interface NodeFacts {
+  readonly view: ReadTx;
+  readonly voters: readonly Voter[];
+  readonly nowMs: number;
+  unsteadinessOf(node: Node, listedCalmMs: number): Unsteadiness | undefined;
+}
+
 /** Shorter than the patience with services, so that the node is listed before what it causes. */
 const lostMs = 10_000;
 /** For `shoal node reboot`, which waits about as long for a machine itself. */
@@ -48,14 +59,6 @@ export const announcedStopMs = 5 * minuteMs;
 const promotionMs = 2 * minuteMs;
 /** A node renews its certificate after at most 80% of its life. */
 const certificateLeftMin = 0.1;
-
-export function isRebooting({ spec }: Node): boolean {
-  return rebootMarkOf(spec?.annotations?.labels)?.kind === 'open';
-}
-
-function isDown({ status }: Node): boolean {
-  return status?.state === NodeStatusState.DOWN;
-}
 
 /** A user has emptied the worker and turned it off. Managers are often drained for good. */
 export function isRetired(node: Node): boolean {
@@ -73,7 +76,7 @@ function patienceWith(node: Node): number {
   if (node.status?.shutdownAt !== undefined) return announcedStopMs;
   // After this time the node is down, and its tasks are replaced.
   const restartMs = restartMsOf(node);
-  return restartMs === undefined ? lostMs : restartMs + lostMs / 2;
+  return restartMs === undefined ? lostMs : Math.min(restartMs + lostMs / 2, plannedRebootMs);
 }
 
 /** A takeover stores Docker's nodes as down, with Docker's description, until `shoald` joins. */
@@ -82,8 +85,16 @@ function isStillDockers(view: ReadTx, { id, status, description }: Node): boolea
   return isUnseen && originOf(view, id).digest !== '';
 }
 
-function lossOf(node: Node, isUnreachable: boolean): Verdict | undefined {
-  const hints = [hint('Check the machine and its network. There, run', 'doctor')];
+function lossHint(view: ReadTx, { role }: Node): Hint {
+  const check = 'Check the machine and its network';
+  const isLocking = view.cluster.all()[0]?.spec?.encryptionConfig?.autoLockManagers === true;
+  return isLocking && role === NodeRole.MANAGER
+    ? hint(`${check}. After a restart, the manager is locked. There, run`, 'swarm', 'unlock')
+    : hint(`${check}. There, run`, 'doctor');
+}
+
+function lossOf(view: ReadTx, node: Node, isUnreachable: boolean): Verdict | undefined {
+  const hints = [lossHint(view, node)];
   const common = { severity: WARNING, hints, patienceMs: patienceWith(node) };
   if (node.status?.state === NodeStatusState.DOWN) {
     const { message } = node.status;
@@ -104,11 +115,32 @@ function lossOf(node: Node, isUnreachable: boolean): Verdict | undefined {
   return { ...common, kind: 'reboot-unfinished', cause, hints: [resume] };
 }
 
-function judgePresence(node: Node, isUnreachable: boolean): Symptom[] {
+function unsteadyVerdict({ count, calmMs }: Unsteadiness, loss: Verdict | undefined): Verdict {
+  const often = `${count} times within ${returnsWithinMs / minuteMs} minutes`;
+  const cause = `was lost ${count < returnsMin ? 'repeatedly' : often}`;
+  if (loss !== undefined)
+    return { ...loss, cause: `${loss.cause}; it ${cause}`, calmMs, patienceMs: 0 };
+  const help =
+    'Check its cable, switch, power and load. On a slow link, give nodes more time with ' +
+    '"shoal swarm update --dispatcher-heartbeat"';
+  return {
+    kind: 'node-unsteady',
+    severity: WARNING,
+    cause,
+    hints: [hint(help)],
+    calmMs,
+    patienceMs: 0,
+  };
+}
+
+function judgePresence(facts: NodeFacts, node: Node, isUnreachable: boolean): Symptom[] {
+  if (isRetired(node)) return [];
   const id = ids.node(node.id);
-  const loss = isRetired(node) ? undefined : lossOf(node, isUnreachable);
-  if (loss !== undefined) return [symptom(id, ofNode(node), loss)];
-  const isKnown = node.status?.state === NodeStatusState.READY || isRetired(node);
+  const loss = lossOf(facts.view, node, isUnreachable);
+  const unsteadiness = facts.unsteadinessOf(node, problemRecords.get(facts.view, id)?.calmMs ?? 0);
+  const verdict = unsteadiness === undefined ? loss : unsteadyVerdict(unsteadiness, loss);
+  if (verdict !== undefined) return [symptom(id, ofNode(node), verdict)];
+  const isKnown = node.status?.state === NodeStatusState.READY;
   return isKnown ? [] : [undecided(id)];
 }
 
@@ -143,7 +175,7 @@ function judgeMajority(voters: readonly Voter[]): Symptom[] {
   const [first] = missing;
   if (first === undefined || reached > Math.floor(voters.length / 2) + 1) return [];
   return [
-    symptom('majority', theSwarm, {
+    symptom(ids.majority, theSwarm, {
       kind: 'no-spare-manager',
       severity: CRITICAL,
       cause: `${reached} of ${voters.length} managers are reachable: if one more fails, the swarm has no leader`,
@@ -188,10 +220,11 @@ function judgeClashes(view: ReadTx): Symptom[] {
   );
 }
 
-export function judgeNodes(view: ReadTx, voters: readonly Voter[], nowMs: number): Symptom[] {
+export function judgeNodes(facts: NodeFacts): Symptom[] {
+  const { view, voters, nowMs } = facts;
   const nodes = view.node.all().filter((node) => !isStillDockers(view, node));
   const unreachable = new Set(voters.flatMap((one) => (one.reachable ? [] : one.nodeId)));
-  const presence = nodes.flatMap((node) => judgePresence(node, unreachable.has(node.id)));
+  const presence = nodes.flatMap((node) => judgePresence(facts, node, unreachable.has(node.id)));
   const present = nodes.filter((node) => !isRetired(node));
   return [
     ...presence,

@@ -15,14 +15,18 @@ interface Remembered {
   readonly atMs: number;
 }
 
+export function hasShortHistory(view: ReadTx, serviceId: string): boolean {
+  const limit = historyLimit(view.service.get(serviceId), view.cluster.all()[0]);
+  return limit <= tasksPerSlot;
+}
+
 export class ReapedTasks {
   /** By the id of the service, and then by slot or node. */
   readonly #services = new Map<string, Map<number | string, Remembered>>();
 
   /** `view` is the state without the task. */
   add(view: ReadTx, task: Task, atMs: number): void {
-    const limit = historyLimit(view.service.get(task.serviceId), view.cluster.all()[0]);
-    if (limit > tasksPerSlot || task.desiredState === TaskState.REMOVE) return;
+    if (!hasShortHistory(view, task.serviceId) || task.desiredState === TaskState.REMOVE) return;
     const slots = this.#services.get(task.serviceId) ?? new Map<number | string, Remembered>();
     const key = task.slot || task.nodeId;
     slots.set(key, { tasks: [...(slots.get(key)?.tasks ?? []), task].slice(-tasksPerSlot), atMs });

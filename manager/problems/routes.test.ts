@@ -11,9 +11,11 @@ import {
   Annotations,
   HostCertificate,
   HostCertificateIssuer,
+  NodeCondition,
   NodeDescription,
   type Problem,
   type RouteStatus,
+  UpdateConfig,
 } from '#proto/gen/swarm';
 import { hostCertificates } from '#proto/model/edge/certificates';
 import { openProblems, severityText } from '#proto/model/problems';
@@ -31,19 +33,33 @@ const bad = { ...good, errors: 20 };
 type Report = Partial<EdgeTraffic> | undefined;
 
 class Site extends TestCluster {
-  readonly traffic = new TrafficTotals({ clock: this.clock });
+  #keeper: ProblemKeeper | undefined;
+  unheard: string[] = [];
+  traffic = new TrafficTotals({ clock: this.clock });
   faults: BackendFault[] = [];
   proxyProblem = '';
   /** The kinds of all problems that have been open. */
   readonly seen = new Set<string>();
   readonly edge: EdgeObservations = {
     recentOf: (id) => this.traffic.recentOf(id),
-    troubledRoutes: () => this.traffic.troubledRoutes(),
+    troubledServices: () => this.traffic.troubledServices(),
+    historyOf: (id, route) => this.traffic.historyOf(id, route),
+    silentNodes: () => this.unheard,
     statusOf: () => {
       const { faults, proxyProblem: problem } = this;
       return { faults, problem, isFailing: problem !== '', routeProblems: new Map() };
     },
   };
+
+  /** Starts a keeper that knows no traffic, as a new leader does. */
+  async lead(t: TestContext): Promise<void> {
+    const { store, clock, edge } = this;
+    await this.#keeper?.stop();
+    this.traffic = new TrafficTotals({ clock });
+    this.#keeper = new ProblemKeeper({ store, clock, edge, log: nullLogger, voters: () => [] });
+    this.#keeper.start();
+    t.after(() => this.#keeper?.stop());
+  }
 
   get problems(): Problem[] {
     return openProblems(this.store.view);
@@ -102,12 +118,10 @@ class Site extends TestCluster {
 
 async function started(t: TestContext): Promise<Site> {
   const site = new Site();
-  const { store, clock, edge } = site;
-  const keeper = new ProblemKeeper({ store, clock, edge, log: nullLogger, voters: () => [] });
-  t.after(() => Promise.all([site.stop(), keeper.stop()]));
+  t.after(() => site.stop());
   await site.addNodes('n1');
   await site.describeNode({ secretEnv: true });
-  keeper.start();
+  await site.lead(t);
   await site.deploy('web', 2, host);
   await site.serve(30);
   return site;
@@ -118,7 +132,7 @@ const breakages: readonly (readonly [string, (second: number) => Report, string]
   ['a tenth of the requests fail', () => ({ ...good, errors: 2 }), 'route-errors'],
   ['a request every 4 s fails', (s) => (s % 4 ? {} : { requests: 1, errors: 1 }), 'route-errors'],
   ['clients give up', () => ({ abandoned: 4, waiting: 4 }), 'route-hangs'],
-  ['clients wait without a timeout', () => ({ waiting: 8 }), 'route-hangs'],
+  ['requests find no task', () => ({ ...bad, revision: 0 }), 'route-errors'],
 ];
 for (const [situation, report, kind] of breakages) {
   test(`route problems: ${situation} → listed within 28 s, also by route ls, until it is mended`, async (t) => {
@@ -137,10 +151,12 @@ for (const [situation, report, kind] of breakages) {
 
 const polls = { requests: 50, latencyMs: 50 * 50_000, waiting: 50 };
 const harmless: readonly (readonly [string, (second: number) => Report])[] = [
-  ['bursts of 14 s at any phase', (s) => (s % 42 < 14 ? bad : good)],
-  ['bursts on a route that is idle otherwise', (s) => (s % 40 < 2 ? bad : {})],
+  ['a single burst of 14 s', (s) => (s < 14 ? bad : good)],
+  ['a burst and stray failures', (s) => (s < 14 ? bad : { ...good, errors: s % 40 ? 0 : 4 })],
+  ['three updates take 2 s each', (s) => (s % 70 === 60 ? bad : good)],
   ['one request in a hundred fails', () => ({ requests: 100, errors: 1 })],
-  ['requests find no task', () => ({ ...bad, revision: 0 })],
+  ['long polls begin after quick answers', (s) => (s < 10 ? good : { waiting: 6 })],
+  ['visitors leave their long polls', (s) => (s % 50 ? { abandoned: 1, waiting: 50 } : polls)],
   ['long polls of 50 s from the start', (s) => (s % 50 === 48 ? polls : { waiting: 50 })],
   ['slow answers after one quick one', (s) => (s ? { waiting: s < 60 ? 8 : 0 } : { requests: 1 })],
   ['one export takes minutes', (s) => (s < 10 ? good : { waiting: 1 })],
@@ -153,6 +169,83 @@ for (const [situation, report] of harmless) {
     assert.deepEqual([...site.seen], []);
   });
 }
+
+for (const [burst, cycle] of [
+  [10, 22],
+  [14, 42],
+  [16, 150],
+] as const) {
+  test(`route problems: errors for ${burst} of each ${cycle} s → one problem, also under a new leader, until a calm`, async (t) => {
+    const site = await started(t);
+    const report = (second: number): Report => (second % cycle < burst ? bad : good);
+    await site.serve(300, good);
+    await site.serve(4 * cycle, report);
+    const [first] = site.problems;
+    assert.match(first?.cause ?? '', /\d+% of the requests fail/);
+    await site.lead(t);
+    await site.serve(4 * cycle, report);
+    await site.serve(10, good);
+    assert.deepEqual(
+      [site.list, site.problems[0]?.since],
+      [['critical route-errors'], first?.since],
+    );
+    await site.serve(cycle + 60, good);
+    assert.deepEqual(site.list, []);
+  });
+}
+
+test('route problems: no requests, a new leader, or a node that does not report → the problem stays', async (t) => {
+  const site = await started(t);
+  await site.serve(30, bad);
+  const { since } = must(site.problems[0], 'it is listed');
+  await site.serve(120);
+  await site.lead(t);
+  await site.serve(120);
+  site.unheard = ['n2'];
+  await site.serve(60, good);
+  assert.deepEqual(site.problems[0]?.since, since);
+  site.unheard = [];
+  await site.serve(30, good);
+  assert.deepEqual(site.list, []);
+});
+
+for (const [name, kind] of [
+  ['web', 'route-down'],
+  ['db', 'route-errors'],
+] as const) {
+  test(`route problems: an update of ${name} hangs → listed within 90 s, with the task as the cause`, async (t) => {
+    const site = await started(t);
+    await site.deploy('db', 1);
+    await site.updateService('web', { replicas: 1 });
+    await site.serve(30, good);
+    site.behave = () => 'slow';
+    await site.updateService(name, { image: 'hangs', spec: { update: UpdateConfig.create() } });
+    await site.serve(60, bad);
+    assert.deepEqual([...site.seen], []);
+    await site.serve(30, bad);
+    assert.deepEqual(site.list, ['critical missing-replicas', `< critical ${kind}`]);
+    assert.match(site.problems[0]?.cause ?? '', /^no task is ready; task \w+\.\d on n1: the /);
+    site.behave = () => 'healthy';
+    await site.serve(30, good);
+    assert.deepEqual(site.list, []);
+  });
+}
+
+test('route problems: requests fail while a new database starts → its start is the cause within 90 s', async (t) => {
+  const site = await started(t);
+  site.behave = () => 'slow';
+  await site.deploy('db', 1);
+  await site.serve(90, bad);
+  assert.deepEqual(site.list, ['critical missing-replicas', '< critical route-errors']);
+});
+
+test('route problems: requests fail on a full disk → they follow from that', async (t) => {
+  const site = await started(t);
+  const conditions = [NodeCondition.create({ type: 'disk-full', refusesTasks: true })];
+  await site.describeNode({ conditions });
+  await site.serve(30, bad);
+  assert.deepEqual(site.list, ['critical disk-full', '< critical route-errors']);
+});
 
 test('route problems: errors while the database of the stack starts → none; if it fails, they follow from that', async (t) => {
   const site = await started(t);
@@ -244,7 +337,10 @@ test('route problems: sound routes with traffic → no task is read', async (t) 
   await site.serve(10, good);
   const { view } = site.store;
   const reads = t.mock.method(view.task, 'where');
-  assert.deepEqual(judgeRoutes({ view, nowMs: site.clock.now(), edge: site.edge }, new Set()), []);
+  assert.deepEqual(
+    judgeRoutes({ view, nowMs: site.clock.now(), edge: site.edge, leadsForMs: 0 }, new Set()),
+    [],
+  );
   assert.equal(reads.mock.callCount(), 0);
 });
 

@@ -3,9 +3,9 @@
  * tasks of a service only if something speaks against one of its routes.
  */
 
-import { groupBy } from '#lib/collections';
 import { closureOf } from '#manager/edge/closed-routes';
 import { isReady } from '#manager/edge/readiness';
+import type { Period } from '#manager/edge/route-history';
 import {
   certificateProblemId,
   type EdgeObservations,
@@ -16,18 +16,16 @@ import {
   type TaskFault,
   unservedText,
 } from '#manager/edge/route-status';
-import type { RouteHistory } from '#manager/edge/traffic';
-import { hint } from '#manager/explain/finding';
-import { hasEnded, isActive, reportedAtMs } from '#manager/orchestrator/task';
+import { type Hint, hint } from '#manager/explain/finding';
 import type { ReadTx } from '#manager/store/types';
 import { BackendFaultKind } from '#proto/gen/shoal';
 import {
   type EdgeNodeStatus,
   HostCertificateIssuer,
   NodeStatusState,
+  type Problem,
   ProblemSeverity,
   type Service,
-  type Task,
 } from '#proto/gen/swarm';
 import { certificateOf, certificateProblemOf } from '#proto/model/edge/certificates';
 import { routeTitle } from '#proto/model/edge/route-titles';
@@ -40,29 +38,34 @@ import {
 } from '#proto/model/edge/routes';
 import { whyRouteWaits } from '#proto/model/edge/wait-reasons';
 import { servicesThatWait } from '#proto/model/edge/waits';
-import { problemRecords } from '#proto/model/problems';
+import { isOfKind, problemRecords } from '#proto/model/problems';
 import { isStandby } from '#proto/model/release/release';
-import { isJob } from '#proto/model/revision/iteration';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
+import { isScaledToZero } from '#proto/model/scaling/replicas';
 import { msOfTimestamp, rfc3339 } from '#proto/model/time';
-import { judgeTraffic } from './route-traffic.ts';
+import { hasRecovered, lastFailureMs, lastingFailure, returningFailure } from './route-traffic.ts';
+import { type StackState, stackStates } from './stacks.ts';
 import {
   ids,
   minuteMs,
   ofNode,
   ofService,
+  outageMs,
   type ProblemObject,
   type Symptom,
   symptom,
+  taskWords,
   theSwarm,
   undecided,
   type Verdict,
 } from './symptom.ts';
+import { isInherited } from './track.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
 
 /** A node has watched the task for several seconds before it reports it. */
 const faultPatienceMs = 9_000;
+/** A new daemon needs this long to suspect and probe its tasks again. */
+const probeAgainMs = 15_000;
 /** The leader renews a certificate when a third of its life is left. */
 const certificateLeftMin = 0.1;
 /** Only a person renews a certificate from a secret. */
@@ -76,67 +79,38 @@ export interface RouteFacts {
   readonly view: ReadTx;
   readonly nowMs: number;
   readonly edge: EdgeObservations;
-}
-
-/** An application fails while its database is away, and is not at fault if that is planned. */
-interface StackState {
-  /** The symptom ids of the services that should have a ready task, and have none. */
-  readonly absent: readonly string[];
-  /** How long each of the others has had one. */
-  readonly upMs: number;
+  /** How long this manager has been the leader. */
+  readonly leadsForMs: number;
 }
 
 /** What is read once in a round. */
 interface Round extends RouteFacts {
   readonly failing: ReadonlySet<string>;
   readonly faults: ReadonlyMap<string, readonly TaskFault[]>;
-  readonly histories: ReadonlyMap<string, readonly RouteHistory[]>;
   readonly rivals: ReturnType<typeof routingOf>['rivals'];
-  stateOf(stack: string): StackState;
+  stateOf(service: Service): StackState;
 }
 
 function ofRoute(service: Service, objectName: string): ProblemObject {
   return { ...ofService(service), objectType: 'route', objectName };
 }
 
-function stackStateOf(
-  { view, nowMs }: RouteFacts,
-  services: readonly Service[],
-  failing: ReadonlySet<string>,
-): StackState {
-  const starts = (task: Task): boolean => isActive(task) && !hasEnded(task);
-  const absent: string[] = [];
-  let upMs = Number.POSITIVE_INFINITY;
-  for (const { id } of services.filter(({ spec }) => !isJob(spec))) {
-    const tasks = view.task.where('service', id);
-    const ages = tasks.flatMap((task) => (isReady(view, task) ? nowMs - reportedAtMs(task) : []));
-    const ageMs = Math.max(...ages);
-    if (ageMs >= 0) upMs = Math.min(upMs, ageMs);
-    const isMissed = ages.length === 0 && (failing.has(ids.tasks(id)) || tasks.some(starts));
-    if (isMissed) absent.push(ids.tasks(id));
-  }
-  return { absent, upMs };
-}
-
-/** Reads each stack once, and only on demand. The services outside stacks are unrelated. */
-function stackStates(facts: RouteFacts, failing: ReadonlySet<string>): Round['stateOf'] {
-  let stacks: ReadonlyMap<string | undefined, readonly Service[]> | undefined;
-  const states = new Map([['', stackStateOf(facts, [], failing)]]);
-  return (stack) => {
-    stacks ??= groupBy(facts.view.service.all(), (service) => ofService(service).stack);
-    const state = states.get(stack) ?? stackStateOf(facts, stacks.get(stack) ?? [], failing);
-    states.set(stack, state);
-    return state;
-  };
-}
-
-function faultVerdict(name: string, faults: readonly TaskFault[], ready: number): Verdict {
-  const [{ task, kind, port, hostname }] = faults as [TaskFault];
+function faultVerdict(
+  view: ReadTx,
+  name: string,
+  faults: readonly TaskFault[],
+  ready: number,
+): Verdict {
+  const [{ task, kind, port }] = faults as [TaskFault];
   const more = faults.length > 1 ? ` and ${faults.length - 1} more` : '';
-  const which = `task ${name}.${task.slot || task.nodeId} on ${hostname}${more}`;
+  const which = `${taskWords(view, task)}${more}`;
   const isPartial = faults.length < ready;
   const others = isPartial ? '; the other tasks get the requests' : '';
-  const common = { severity: isPartial ? WARNING : CRITICAL, patienceMs: faultPatienceMs };
+  const common = {
+    severity: isPartial ? WARNING : CRITICAL,
+    patienceMs: faultPatienceMs,
+    deadlineMs: outageMs,
+  };
   if (kind === BackendFaultKind.TLS) {
     const cause = `${which}: port ${port} expects HTTPS, but routes send plain HTTP${others}`;
     const hints = [
@@ -150,10 +124,6 @@ function faultVerdict(name: string, faults: readonly TaskFault[], ready: number)
   return { ...common, kind: 'route-hangs', cause, hints, rootId: ids.node(task.nodeId) };
 }
 
-function isScaledToZero(service: Service): boolean {
-  return service.spec?.replicated !== undefined && desiredReplicas(service) === 0;
-}
-
 /** The routes of a service share their options. Those of the fallback come last. */
 function hasClosedRoute(view: ReadTx, service: Service): boolean {
   const routes = routesOf(service.spec);
@@ -162,57 +132,118 @@ function hasClosedRoute(view: ReadTx, service: Service): boolean {
 }
 
 function closedVerdict(
-  { view, failing }: Round,
+  { view }: Round,
   service: Service,
   route: ServiceRoute,
-): Verdict | 'undecided' | undefined {
+): Verdict | undefined {
   const closure = closureOf(view, service, route);
   if (closure === undefined) return undefined;
   const { cause, help, login } = closure;
-  const verdict = { kind: 'route-closed', severity: CRITICAL, cause, hints: [hint(...help)] };
-  if (login === undefined || isScaledToZero(login)) return verdict;
-  const rootId = ids.tasks(login.id);
-  // A planned start or restart of the login service does not count.
-  return failing.has(rootId) ? { ...verdict, rootId } : 'undecided';
+  // A planned restart of the login service is an excuse, until the deadline.
+  const excuse = login && { rootId: ids.tasks(login.id), deadlineMs: outageMs };
+  return { kind: 'route-closed', severity: CRITICAL, cause, hints: [hint(...help)], ...excuse };
 }
 
+function readOutput(service: Service): Hint {
+  return hint('Read its output', 'service', 'logs', '--tail', '20', ofService(service).objectName);
+}
+
+/** What is wrong with the route at this moment. */
 function verdictOn(
   round: Round,
   service: Service,
   route: ServiceRoute,
-): Verdict | 'undecided' | undefined {
+  periods: readonly Period[],
+): Verdict | undefined {
   const { view, failing } = round;
   const { key } = route;
-  const { objectName: name, stack = '' } = ofService(service);
-  const down = { kind: 'route-down', severity: CRITICAL, hints: [seeRoutes] };
+  const { objectName: name } = ofService(service);
+  const down = { kind: 'route-down', severity: CRITICAL, hints: [seeRoutes] } as const;
   if (round.rivals.get(service.id)?.has(key)) return { ...down, cause: rivalErrorOf(route) };
   const closed = closedVerdict(round, service, route);
   if (closed !== undefined) return closed;
-  const rootId = ids.tasks(service.id);
+  const ownId = ids.tasks(service.id);
   const ready = view.task
     .where('service', service.id)
     .filter((task) => isReady(view, task) && !isStandby(service, task))
     .filter((task) => portFor(task, key) !== undefined);
+  const { causes, upMs } = round.stateOf(service);
+  const traffic = lastingFailure(periods, upMs);
   if (ready.length === 0) {
-    // A planned start or restart of a replica does not count against its routes.
-    if (!failing.has(rootId)) return 'undecided';
-    return { ...down, cause: `no task of ${name} is ready`, rootId };
+    // A sound service has no task for a route that an update is adding.
+    const patienceMs = failing.has(ownId) ? undefined : Number.POSITIVE_INFINITY;
+    const cause = `no task of ${name} is ready`;
+    return { ...down, cause, rootId: ownId, patienceMs, deadlineMs: traffic?.deadlineMs };
   }
   const faults = (round.faults.get(service.id) ?? []).filter(
     ({ task, port }) => ready.includes(task) && portFor(task, key) === port,
   );
-  const history = round.histories.get(service.id)?.find(({ route }) => route === key);
-  const { absent, upMs } = round.stateOf(stack);
-  const traffic = history && judgeTraffic(history, upMs);
   if (traffic === undefined && faults.length === 0) return undefined;
-  if (faults[0]?.kind === BackendFaultKind.TLS) return faultVerdict(name, faults, ready.length);
-  const failed = [rootId, ...absent].find((id) => failing.has(id));
-  if (failed === undefined && absent.length > 0) return 'undecided';
-  if (traffic === undefined || faults.length > 0) {
-    return { ...faultVerdict(name, faults, ready.length), ...(failed && { rootId: failed }) };
-  }
-  const hints = [hint('Read its output', 'service', 'logs', '--tail', '20', name)];
-  return { ...traffic, severity: CRITICAL, hints, rootId: failed };
+  const rootId = [ownId, ...causes()].find((id) => failing.has(id));
+  const ofTraffic = traffic && {
+    ...traffic,
+    severity: CRITICAL,
+    hints: [readOutput(service)],
+    rootId,
+  };
+  // A task that gets no requests any more does not explain the failures of the others.
+  const isUnexplained = faults.length < ready.length && traffic?.deadlineMs === 0;
+  if (faults.length === 0 || isUnexplained) return ofTraffic;
+  const ofFaults = faultVerdict(view, name, faults, ready.length);
+  return rootId === undefined || faults[0]?.kind === BackendFaultKind.TLS
+    ? ofFaults
+    : { ...ofFaults, rootId };
+}
+
+/**
+ * Failures in bursts are one problem, which ends after its calm. Only a listed problem counts as its
+ * root, so that the cause of each burst does not begin and end with that burst.
+ */
+function burstsVerdict(
+  round: Round,
+  service: Service,
+  periods: readonly Period[],
+  listed: Problem | undefined,
+): Verdict | undefined {
+  const found = returningFailure(periods);
+  const calmMs = Math.max(found?.calmMs ?? 0, listed?.calmMs ?? 0);
+  // A new leader has seen too few bursts to tell them from stray failures.
+  const isUnseen = listed !== undefined && isInherited(listed, round);
+  const failedMs = Math.min(lastFailureMs(periods, isUnseen), round.leadsForMs);
+  if (found === undefined && failedMs >= calmMs) return undefined;
+  const rootId = [ids.tasks(service.id), ...round.stateOf(service).causes()].find(
+    (id) => round.failing.has(id) && problemRecords.get(round.view, id) !== undefined,
+  );
+  return {
+    kind: 'route-errors',
+    cause: 'requests have failed in bursts, which may return',
+    isCalm: lastingFailure(periods, 0) === undefined,
+    ...found,
+    severity: CRITICAL,
+    hints: [readOutput(service)],
+    rootId,
+    calmMs,
+    deadlineMs: 0,
+  };
+}
+
+/** A listed problem that no longer shows stays until the requests prove that it is gone. */
+function judgeRecovery(
+  round: Round,
+  service: Service,
+  periods: readonly Period[],
+  listed: Problem,
+): Symptom[] {
+  const isOfRequests = isOfKind(listed, 'route-errors', 'route-hangs');
+  const unseenMs = isOfRequests && isInherited(listed, round) ? round.leadsForMs : Infinity;
+  const failedMs = Math.min(lastFailureMs(periods, true), unseenMs);
+  // The failures may go on at a node that does not report.
+  const isUnheard = isOfRequests && round.edge.silentNodes().length > 0;
+  if (isUnheard) return [undecided(listed.id, probeAgainMs)];
+  const { upMs } = round.stateOf(service);
+  const quietMs = isOfRequests ? minuteMs : 0;
+  if (hasRecovered(periods, { failedMs, upMs, quietMs })) return [];
+  return [{ id: listed.id, problem: { ...listed, isCalm: true }, patienceMs: 0 }];
 }
 
 /**
@@ -223,10 +254,10 @@ function unlessWaiting(
   { view, nowMs }: Round,
   service: Service,
   route: ServiceRoute,
-  verdict: Verdict | 'undecided' | undefined,
-): Verdict | 'undecided' | undefined {
+  verdict: Verdict | undefined,
+): Verdict | undefined {
   const cause = whyRouteWaits(view, route, nowMs);
-  if (cause === undefined || verdict === 'undecided') return verdict;
+  if (cause === undefined) return verdict;
   const rootId = certificateProblemId(ofService(service).stack ?? '', route.host);
   const usual = { rootId, patienceMs: unreachablePatienceMs };
   return {
@@ -238,16 +269,18 @@ function unlessWaiting(
   };
 }
 
-function judgeService(round: Round, service: Service): Symptom[] {
-  if (isScaledToZero(service)) return [];
-  return routesOf(service.spec).flatMap((route) => {
-    const id = routeProblemId(service.id, route.key);
-    const verdict = unlessWaiting(round, service, route, verdictOn(round, service, route));
-    if (verdict === 'undecided') return undecided(id);
-    return verdict === undefined
-      ? []
-      : symptom(id, ofRoute(service, routeTitle(route.key)), verdict);
-  });
+function judgeRoute(round: Round, service: Service, route: ServiceRoute): Symptom[] {
+  const id = routeProblemId(service.id, route.key);
+  const listed = problemRecords.get(round.view, id);
+  const periods = round.edge.historyOf(service.id, route.key);
+  const present = verdictOn(round, service, route, periods);
+  const bursts = burstsVerdict(round, service, periods, listed);
+  // A burst that has become an outage is named as such.
+  const isOutage = present?.deadlineMs === 0 || present?.kind === 'route-closed';
+  const worst = isOutage ? { ...present, calmMs: bursts?.calmMs ?? 0 } : (bursts ?? present);
+  const verdict = unlessWaiting(round, service, route, worst);
+  if (verdict === undefined) return listed ? judgeRecovery(round, service, periods, listed) : [];
+  return [symptom(id, ofRoute(service, routeTitle(route.key)), verdict)];
 }
 
 function judgeCertificate({ view, nowMs }: RouteFacts, host: string, owner: Service): Symptom[] {
@@ -295,22 +328,26 @@ function judgeProxy({ view, edge }: RouteFacts, { nodeId, problem }: EdgeNodeSta
 function judgeProxies(facts: RouteFacts): Symptom[] {
   const nodes = edgeNodesOf(facts.view, facts.edge);
   if (nodes.length > 0) return nodes.flatMap((node) => judgeProxy(facts, node));
-  const verdict = { kind: 'proxy', severity: CRITICAL, cause: unservedText, hints: [seeRoutes] };
+  const verdict: Verdict = {
+    kind: 'proxy',
+    severity: CRITICAL,
+    cause: unservedText,
+    hints: [seeRoutes],
+  };
   return [symptom('proxy', theSwarm, verdict)];
 }
 
-/** `failing` has the ids of the symptoms of services. */
+/** `failing` has the ids of the symptoms of nodes and services. */
 export function judgeRoutes(facts: RouteFacts, failing: ReadonlySet<string>): Symptom[] {
   const { view, edge } = facts;
   const { hosts, fallback, rivals } = routingOf(view);
   if (hosts.size === 0 && fallback === undefined) return [];
-  const histories = groupBy(edge.troubledRoutes(), ({ serviceId }) => serviceId);
   const faults = faultsOf(view, edge);
-  const stateOf = stackStates(facts, failing);
-  const round = { ...facts, failing, faults, histories, rivals, stateOf };
+  const stateOf = stackStates(view, facts.nowMs);
+  const round = { ...facts, failing, faults, rivals, stateOf };
   const listed = problemRecords.all(view).filter(({ objectType }) => objectType === 'route');
   const suspects = new Set([
-    ...[...histories.keys(), ...faults.keys(), ...rivals.keys()],
+    ...[...edge.troubledServices(), ...faults.keys(), ...rivals.keys()],
     ...listed.map(({ serviceId }) => serviceId),
     ...servicesThatWait(view).map(({ id }) => id),
   ]);
@@ -318,9 +355,12 @@ export function judgeRoutes(facts: RouteFacts, failing: ReadonlySet<string>): Sy
     suspects.has(id) || (failing.size > 0 && failing.has(ids.tasks(id)));
   const services = view.service
     .all()
-    .filter((one) => isRoutedService(one) && (isSuspect(one) || hasClosedRoute(view, one)));
+    .filter((one) => isRoutedService(one) && !isScaledToZero(one))
+    .filter((one) => isSuspect(one) || hasClosedRoute(view, one));
   return [
-    ...services.flatMap((service) => judgeService(round, service)),
+    ...services.flatMap((one) =>
+      routesOf(one.spec).flatMap((route) => judgeRoute(round, one, route)),
+    ),
     ...[...hosts].flatMap(([host, [owner]]) => (owner ? judgeCertificate(facts, host, owner) : [])),
     ...judgeProxies(facts),
   ];

@@ -17,41 +17,44 @@ import { readHomes } from '#manager/scheduler/volumes/homes';
 import { awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
 import { slotKey } from '#manager/store/types';
 import {
+  NodeStatusState,
+  type Problem,
   ProblemSeverity,
   ReleaseVerdictResult,
   type Service,
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import type { Timeline } from '#proto/model/clocks/timeline';
-import { problemRecords } from '#proto/model/problems';
+import type { ProblemKind } from '#proto/model/problem-kinds';
+import { isOfKind, problemRecords } from '#proto/model/problems';
 import { isJob } from '#proto/model/revision/iteration';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { msOfDuration } from '#proto/model/time';
+import { fullDisksOf } from './conditions.ts';
 import { isAway } from './nodes.ts';
+import { outageDeadlineMs, type ServiceFacts } from './outages.ts';
+import { hasShortHistory } from './reaped.ts';
+import { judgeSchedule } from './schedules.ts';
 import {
   ids,
   minuteMs,
   ofService,
   type Symptom,
   symptom,
+  taskWords,
   undecided,
   type Verdict,
 } from './symptom.ts';
+import { isInherited } from './track.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
-
-export interface ServiceFacts extends Scope {
-  /** Tells the age of stored times, also after a clock was set. */
-  readonly timeline: Pick<Timeline, 'msOf'>;
-}
 
 /** A task may pull a large image. An update gives it the same time. */
 export const slowStartMs = 10 * minuteMs;
 /** For a task that waits for a job that runs, such as a migration, or for a copy of its volume. */
-export const longWorkMs = 6 * 60 * minuteMs;
+export const longWorkMs = 60 * minuteMs;
 /** After this time, the revision before a failed update counts as the wanted one. */
 export const abortedShownMs = 24 * 60 * minuteMs;
 /** A registry may be away, and a quiet release may need time for its requests. */
@@ -81,16 +84,18 @@ function onlyUnavailable({ refusals = [] }: Finding): string[] {
   return nodes.slice(0, onlyCount).map(({ id }) => id);
 }
 
-/** The node whose absence the tasks suffer from, or else a service that they wait for. */
+/** The absent node that the tasks suffer from, a service that they wait for, or a full disk. */
 function rootOf(scope: Scope, { finding, tasks }: Explained): string | undefined {
   const own = tasks.slice(0, listedMax).flatMap((task) => nodesOf(scope, task));
   const away = [...own, ...onlyUnavailable(finding)]
     .flatMap((id) => scope.view.node.get(id) ?? [])
     .find((node) => isAway(node));
-  return away === undefined ? finding.awaited && ids.tasks(finding.awaited.id) : ids.node(away.id);
+  if (away !== undefined) return ids.node(away.id);
+  if (finding.awaited !== undefined) return ids.tasks(finding.awaited.id);
+  return fullDisksOf(scope.view, own)[0];
 }
 
-function kindOf({ service }: Scope, { kind, isLoop, isOutOfMemory }: Finding): string {
+function kindOf({ service }: Scope, { kind, isLoop, isOutOfMemory }: Finding): ProblemKind {
   if (kind === 'volume') return 'waits-for-data';
   if (isOutOfMemory) return 'out-of-memory';
   if (isJob(service.spec) && (kind === 'failing' || kind === 'ended')) return 'job-failed';
@@ -139,10 +144,10 @@ function isBusy(facts: ServiceFacts, awaited: Service | undefined): boolean {
 }
 
 function isTrouble(facts: ServiceFacts, { finding, tasks }: Explained): boolean {
-  if (isIntervalJob(facts, finding)) return false;
+  const isLate = tasks.some((task) => facts.nowMs > lateAtMs(facts, facts.service, task));
+  if (isIntervalJob(facts, finding)) return isLate;
   if (finding.needsAction || finding.isOutOfMemory) return true;
   if (finding.kind === 'ended') return false;
-  const isLate = tasks.some((task) => facts.nowMs > lateAtMs(facts, facts.service, task));
   return isLate && !isBusy(facts, finding.awaited);
 }
 
@@ -171,20 +176,49 @@ function dataHint(scope: Scope, { hints = [] }: Finding): Hint {
   return { ...explain, text };
 }
 
-/** A listed problem stays until the tasks run. If it was a wait, it names what they do now. */
-function judgeRecovery(scope: Scope, ofTasks: readonly Explained[]): Symptom[] {
+/** Whether a listed failure may go on, although the stored tasks do not show it. */
+function mayGoOn(facts: ServiceFacts, listed: Problem): boolean {
+  const { view, service } = facts;
+  if (!isOfKind(listed, 'job-failed', 'out-of-memory', 'crash-loop')) return false;
+  const open = view.task.where('service', service.id).filter(isOpen);
+  // The run of a job that follows a failed one may fail, too.
+  if (isJob(service.spec)) return open.length > 0;
+  const isUnheard = ({ nodeId }: Task): boolean =>
+    view.node.get(nodeId)?.status?.state !== NodeStatusState.READY;
+  // Only the former leader knew the crashes that the history has dropped.
+  const isForgotten = hasShortHistory(view, service.id) && isInherited(listed, facts);
+  return open.some(isUnheard) || (isForgotten && open.length > 0);
+}
+
+/**
+ * Judges tasks that are on their way. They have time, unless none is ready. A listed problem stays
+ * until they run; if it was a wait, it names what they do now.
+ */
+function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom[] {
   const { view, service } = scope;
   const id = ids.tasks(service.id);
-  const starting = ofTasks.find(({ finding }) => !['ended', 'failing'].includes(finding.kind));
-  const { kind, severity = WARNING, rootId } = problemRecords.get(view, id) ?? {};
-  if (starting && (kind === 'missing-replicas' || kind === 'waits-for-data')) {
-    const verdict = { severity, rootId, cause: causeOf(starting), hints: [explainHint(scope)] };
-    return [symptom(id, ofService(service), { ...verdict, kind: 'missing-replicas' })];
-  }
-  // The run of a job that follows a failed one may fail, too.
-  const mayRecur = isJob(service.spec) && (kind === 'job-failed' || kind === 'out-of-memory');
-  const isRetried = mayRecur && view.task.where('service', service.id).some(isOpen);
-  return starting || isRetried ? [undecided(id)] : [];
+  const listed = problemRecords.get(view, id);
+  const starting = ofTasks.find(
+    ({ finding }) => !['ended', 'failing'].includes(finding.kind) && !finding.isCleanExit,
+  );
+  if (starting === undefined) return listed && mayGoOn(scope, listed) ? [undecided(id)] : [];
+  const deadlineMs = outageDeadlineMs(scope);
+  const isDown = deadlineMs !== undefined;
+  const wasWait = isOfKind(listed, 'missing-replicas', 'waits-for-data');
+  if (!wasWait && !isDown) return [undecided(id)];
+  const [task] = starting.tasks;
+  const which = isDown && task ? `no task is ready; ${taskWords(view, task)}: ` : '';
+  return [
+    symptom(id, ofService(service), {
+      kind: kindOf(scope, starting.finding),
+      severity: isDown ? CRITICAL : (listed?.severity ?? WARNING),
+      cause: `${which}${causeOf(starting)}`,
+      hints: [explainHint(scope)],
+      rootId: rootOf(scope, starting) ?? listed?.rootId,
+      patienceMs: wasWait ? 0 : Number.POSITIVE_INFINITY,
+      deadlineMs,
+    }),
+  ];
 }
 
 function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Symptom[] {
@@ -195,7 +229,7 @@ function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Sympto
   );
   const troubles = ofTasks.filter((one) => isTrouble(scope, one));
   const [worst] = troubles;
-  if (worst === undefined) return judgeRecovery(scope, ofTasks);
+  if (worst === undefined) return judgeStart(scope, ofTasks);
   const { finding, tasks } = worst;
   const explain = explainHint(scope);
   const count = tasks.length > 1 ? `${tasks.length} tasks: ` : '';
@@ -211,6 +245,7 @@ function judgeTasks(scope: ServiceFacts, findings: readonly Explained[]): Sympto
       rootId: rootOf(scope, worst),
       // A run that was given up stays failed, and the next one may begin at once.
       patienceMs: isJob(service.spec) && finding.kind === 'ended' ? 0 : undefined,
+      deadlineMs: outageDeadlineMs(scope),
     }),
   ];
 }
@@ -224,7 +259,7 @@ function rolloutVerdict(
   if (kind === 'release') {
     const isUndecided = service.release?.verdict?.result === ReleaseVerdictResult.UNDECIDED;
     const cause = `its release gets no verdict: ${reason}`;
-    const verdict = { ...common, kind: 'release-stalled', cause, patienceMs: stalledMs };
+    const verdict: Verdict = { ...common, kind: 'release-stalled', cause, patienceMs: stalledMs };
     return needsAction && isUndecided ? verdict : undefined;
   }
   if (isPaused(service)) return { ...common, kind: 'update-paused', cause: reason };
@@ -256,5 +291,6 @@ function judgeFollowing({ service }: Scope, findings: readonly Explained[]): Sym
 export async function judgeService(scope: ServiceFacts): Promise<Symptom[]> {
   if (scope.service.isHeld || scope.service.pendingDelete) return [];
   const findings = await findingsOf(scope);
-  return [judgeTasks, judgeRollout, judgeFollowing].flatMap((judge) => judge(scope, findings));
+  const judges = [judgeTasks, judgeRollout, judgeFollowing, judgeSchedule];
+  return judges.flatMap((judge) => judge(scope, findings));
 }

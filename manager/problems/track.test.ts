@@ -10,7 +10,12 @@ import { goneMs, newLeaderMs, rewordMs, type Tracked, track } from './track.ts';
 const stepMs = 3_000;
 
 function seen(id: string, change: Partial<Verdict> = {}): Symptom {
-  const verdict = { kind: 'kind', severity: ProblemSeverity.WARNING, cause: 'cause', ...change };
+  const verdict: Verdict = {
+    kind: 'proxy',
+    severity: ProblemSeverity.WARNING,
+    cause: 'cause',
+    ...change,
+  };
   return symptom(id, theSwarm, verdict);
 }
 
@@ -63,6 +68,27 @@ test('track: what follows from planned work → no problem, unless that work is 
   const overdue = new Leader();
   assert.deepEqual(overdue.see(310_000, ...both, route), ['db<node', 'node', 'route<node']);
   assert.deepEqual(overdue.see(15_000, ...both.slice(1), route), ['db', 'route<db']);
+});
+
+test('track: any excuses → a symptom with a deadline is listed then, and so is its root', () => {
+  const excuse = fc.record({
+    patienceMs: fc.constantFrom(10_000, 900_000, Number.POSITIVE_INFINITY),
+    rootId: fc.constantFrom('', 'db', 'node'),
+  });
+  const rounds = fc.array(fc.tuple(excuse, excuse), { minLength: 11, maxLength: 11 });
+  fc.assert(
+    fc.property(rounds, (excuses) => {
+      const leader = new Leader();
+      const node = seen('node', { patienceMs: 900_000 });
+      for (const [own, { patienceMs }] of excuses) {
+        const route = seen('route', { ...own, deadlineMs: 10 * stepMs });
+        leader.see(stepMs, node, seen('db', { patienceMs }), route);
+      }
+      const route = leader.tracked.open.find(({ id }) => id === 'route');
+      assert.equal(route?.rootId, excuses.at(-1)?.[0].rootId);
+    }),
+    { numRuns: runs(200) },
+  );
 });
 
 test('track: planned work ends, but its symptom stays → it gets the usual patience from then on', () => {

@@ -1,12 +1,12 @@
 /**
  * Decides when symptoms become problems, and when problems end. Pure. A problem begins when its
- * symptom has lasted, and never before the problem that it follows from. It ends when its symptom
- * has been gone for a while, so that one that comes and goes is a single problem.
+ * symptom has lasted, and never before the problem that it follows from. At its deadline, both begin.
+ * It ends when its symptom has been gone for a while.
  */
 import type { Problem } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import { timestampOfMs } from '#proto/model/time';
-import { type Symptom, usualPatienceMs } from './symptom.ts';
+import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
+import { returnsWithinMs, type Symptom, usualPatienceMs } from './symptom.ts';
 
 export const goneMs = 8_000;
 /** A new leader has not heard from all nodes yet, so what it does not see may still be there. */
@@ -25,6 +25,8 @@ interface Sighting {
   /** When it has lasted long enough, with this patience. */
   readonly dueMs: number;
   readonly patienceMs: number;
+  /** The earliest deadline since it last had none. */
+  readonly overdueMs: number;
   readonly lastMs: number;
   readonly wordedMs: number;
   /** The last symptom that it followed from while that was no problem yet, such as planned work. */
@@ -44,6 +46,14 @@ export interface Moment {
 export interface Tracked {
   readonly open: readonly Problem[];
   readonly sightings: Sightings;
+}
+
+/** Whether a former leader has listed the problem, and this one may not have seen it return yet. */
+export function isInherited(
+  { since }: Problem,
+  { nowMs, leadsForMs }: Omit<Moment, 'monotonicMs'>,
+): boolean {
+  return leadsForMs < returnsWithinMs && nowMs - msOfTimestamp(since) > leadsForMs;
 }
 
 /** The time of planned work does not count against the shorter patience with what follows it. */
@@ -71,10 +81,18 @@ function sight(
 ): Map<string, Sighting> {
   const sightings = new Map([...before].filter(([, { lastMs }]) => atMs - lastMs < goneMs));
   for (const one of symptoms) {
-    const { id, problem, patienceMs } = one;
-    const { firstMs = atMs, wordedMs = never, excuse } = before.get(id) ?? {};
-    const times = { firstMs: problem && firstMs, dueMs: dueMsOf(before.get(id), one, atMs) };
-    sightings.set(id, { ...times, patienceMs, lastMs: atMs, wordedMs, excuse });
+    const { id, problem, patienceMs, deadlineMs, lingersMs = 0 } = one;
+    const last = before.get(id);
+    const { firstMs = atMs, overdueMs = Infinity, lastMs = atMs, wordedMs = never } = last ?? {};
+    sightings.set(id, {
+      firstMs: problem && firstMs,
+      dueMs: dueMsOf(last, one, atMs),
+      patienceMs,
+      overdueMs: deadlineMs === undefined ? Infinity : Math.min(overdueMs, atMs + deadlineMs),
+      lastMs: Math.max(lastMs, atMs + lingersMs),
+      wordedMs,
+      excuse: last?.excuse,
+    });
   }
   return sightings;
 }
@@ -120,7 +138,8 @@ export function track(before: Tracked, symptoms: readonly Symptom[], moment: Mom
     // What planned work has caused needs a moment to recover after that work.
     const { id: excuseId = '', atMs: excusedMs = never } = sighting.excuse ?? {};
     const isRecovering = !byId.get(excuseId)?.problem && atMs - excusedMs < usualPatienceMs;
-    if (hasLasted(problem) && !excuse && !isRecovering) ripe.push(problem);
+    if (atMs >= sighting.overdueMs) ripe.push(problem, ...roots);
+    else if (hasLasted(problem) && !excuse && !isRecovering) ripe.push(problem);
   }
   ripe.sort((a, b) => Number(a.rootId !== '') - Number(b.rootId !== '') || b.severity - a.severity);
   for (const problem of ripe) {

@@ -444,6 +444,8 @@ export interface AlertLedger {
   /** When the announced problems were last all named. */
   readonly remindedAt: Timestamp | undefined;
   readonly deliveredAt: Timestamp | undefined;
+  /** The ids of the critical problems that a message has covered, also as followers of their root. */
+  readonly critical: readonly string[];
 }
 export declare const AlertLedger: MessageType<AlertLedger>;
 export declare function createAlertLedger(init?: Partial<AlertLedger>): AlertLedger;
@@ -574,6 +576,10 @@ export interface Problem {
   readonly command: string;
   /** The problem that this one follows from, such as a lost node. That one has no root itself. */
   readonly rootId: string;
+  /** For a fault that comes and goes: how long it must stay away until the problem ends. */
+  readonly calmMs: number;
+  /** The fault does not show at the moment, but is not known to be over. */
+  readonly isCalm: boolean;
 }
 export declare const Problem: MessageType<Problem>;
 export declare function createProblem(init?: Partial<Problem>): Problem;
@@ -4629,6 +4635,8 @@ export interface JobSchedule {
   /** The last due time without a run, and the reason. */
   readonly skippedAt: Timestamp | undefined;
   readonly skipReason: string;
+  /** Whether each of the last due times was skipped, newest first. Ends with the oldest kept skip. */
+  readonly recentSkips: readonly boolean[];
 }
 export declare const JobSchedule: MessageType<JobSchedule>;
 export declare function createJobSchedule(init?: Partial<JobSchedule>): JobSchedule;

@@ -477,13 +477,14 @@ export function readAlertMessage(r, end) {
 export const AlertMessage = messageType('docker.swarmkit.v1.AlertMessage', createAlertMessage, writeAlertMessage, readAlertMessage);
 
 export function createAlertLedger(init) {
-  return { announced: emptyList, pending: undefined, remindedAt: undefined, deliveredAt: undefined, ...init };
+  return { announced: emptyList, pending: undefined, remindedAt: undefined, deliveredAt: undefined, critical: emptyList, ...init };
 }
 export function writeAlertLedger(m, w) {
   if (m.announced !== emptyList) for (const v of m.announced) writeProblem(v, w.uint32(10).fork()).ldelim();
   if (m.pending !== undefined) writeAlertMessage(m.pending, w.uint32(18).fork()).ldelim();
   if (m.remindedAt !== undefined) writeTimestamp(m.remindedAt, w.uint32(26).fork()).ldelim();
   if (m.deliveredAt !== undefined) writeTimestamp(m.deliveredAt, w.uint32(34).fork()).ldelim();
+  if (m.critical !== emptyList) for (const v of m.critical) w.uint32(42).string(v);
   return w;
 }
 export function readAlertLedger(r, end) {
@@ -505,6 +506,10 @@ export function readAlertLedger(r, end) {
       }
       case 4: {
         m.deliveredAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.critical = withElement(m.critical, r.string());
         break;
       }
       default:
@@ -806,7 +811,7 @@ export function readMuteAlertsResponse(r, end) {
 export const MuteAlertsResponse = messageType('docker.swarmkit.v1.MuteAlertsResponse', createMuteAlertsResponse, writeMuteAlertsResponse, readMuteAlertsResponse);
 
 export function createProblem(init) {
-  return { id: '', kind: '', severity: 0, objectType: '', objectName: '', nodeId: '', serviceId: '', stack: '', since: undefined, cause: '', remedy: '', command: '', rootId: '', ...init };
+  return { id: '', kind: '', severity: 0, objectType: '', objectName: '', nodeId: '', serviceId: '', stack: '', since: undefined, cause: '', remedy: '', command: '', rootId: '', calmMs: 0, isCalm: false, ...init };
 }
 export function writeProblem(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -822,6 +827,8 @@ export function writeProblem(m, w) {
   if (m.remedy !== '') w.uint32(90).string(m.remedy);
   if (m.command !== '') w.uint32(98).string(m.command);
   if (m.rootId !== '') w.uint32(106).string(m.rootId);
+  if (m.calmMs !== 0) w.uint32(112).uint32(m.calmMs);
+  if (m.isCalm !== false) w.uint32(120).bool(m.isCalm);
   return w;
 }
 export function readProblem(r, end) {
@@ -879,6 +886,14 @@ export function readProblem(r, end) {
       }
       case 13: {
         m.rootId = r.string();
+        break;
+      }
+      case 14: {
+        m.calmMs = r.uint32();
+        break;
+      }
+      case 15: {
+        m.isCalm = r.bool();
         break;
       }
       default:
@@ -12812,7 +12827,7 @@ export function readJobStatus(r, end) {
 export const JobStatus = messageType('docker.swarmkit.v1.JobStatus', createJobStatus, writeJobStatus, readJobStatus);
 
 export function createJobSchedule(init) {
-  return { decidedUntil: undefined, finishedAt: undefined, completedTasks: 0, failedTasks: 0, skippedAt: undefined, skipReason: '', ...init };
+  return { decidedUntil: undefined, finishedAt: undefined, completedTasks: 0, failedTasks: 0, skippedAt: undefined, skipReason: '', recentSkips: emptyList, ...init };
 }
 export function writeJobSchedule(m, w) {
   if (m.decidedUntil !== undefined) writeTimestamp(m.decidedUntil, w.uint32(10).fork()).ldelim();
@@ -12821,6 +12836,11 @@ export function writeJobSchedule(m, w) {
   if (m.failedTasks !== 0) writeUint64(w.uint32(32), m.failedTasks);
   if (m.skippedAt !== undefined) writeTimestamp(m.skippedAt, w.uint32(42).fork()).ldelim();
   if (m.skipReason !== '') w.uint32(50).string(m.skipReason);
+  if (m.recentSkips.length > 0) {
+    w.uint32(58).fork();
+    for (const v of m.recentSkips) w.bool(v);
+    w.ldelim();
+  }
   return w;
 }
 export function readJobSchedule(r, end) {
@@ -12850,6 +12870,13 @@ export function readJobSchedule(r, end) {
       }
       case 6: {
         m.skipReason = r.string();
+        break;
+      }
+      case 7: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.recentSkips = withElement(m.recentSkips, r.bool());
+        } else m.recentSkips = withElement(m.recentSkips, r.bool());
         break;
       }
       default:

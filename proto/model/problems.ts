@@ -1,11 +1,17 @@
 /** The open problems of the swarm. The leader writes them, and every view of health reads them. */
 import { withoutStorageDetail } from '#lib/restic/problems';
 import { Problem } from '#proto/gen/swarm';
+import type { ProblemKind } from './problem-kinds.ts';
 import { type ResourceView, StoredKind } from './stored/stored-kind.ts';
 import { msOfTimestamp, rfc3339 } from './time.ts';
 
 /** The key is the problem's id. */
 export const problemRecords = new StoredKind('shoal.problem', Problem);
+
+/** A stored kind is any string, because a newer leader may have written it. */
+export function isOfKind(problem: Problem | undefined, ...kinds: readonly ProblemKind[]): boolean {
+  return kinds.some((kind) => kind === problem?.kind);
+}
 
 const severityTexts = ['advice', 'warning', 'critical'] as const;
 

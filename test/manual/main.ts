@@ -1,4 +1,4 @@
-/** `npm run docs`: writes the references of commands, daemon options, labels and routes. */
+/** `npm run docs`: writes the generated parts of the reference. */
 import { writeFileSync } from 'node:fs';
 import { referencePages } from './pages.ts';
 

@@ -25,7 +25,9 @@ export function watch(t: TestContext, { store, clock }: { store: Store; clock: C
   const [voters, begun]: [Voter[], string[]] = [[], []];
   const edge = {
     statusOf: () => undefined,
-    troubledRoutes: () => [],
+    troubledServices: () => [],
+    historyOf: () => [],
+    silentNodes: () => [],
     recentOf: () => ({ periodMs: 0, totals: [] }),
   };
   const deps = { store, clock, log: nullLogger, edge, voters: () => voters };

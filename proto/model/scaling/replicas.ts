@@ -42,3 +42,7 @@ export function withAutoscaling(
     autoscale: AutoscaleStatus.create({ ...kept, replicas }),
   };
 }
+
+export function isScaledToZero(service: Service): boolean {
+  return service.spec?.replicated !== undefined && desiredReplicas(service) === 0;
+}

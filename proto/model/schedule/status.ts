@@ -8,6 +8,9 @@ import { settings } from '../settings/table.ts';
 import { msOfTimestamp, timestampOfMs } from '../time.ts';
 import { hasSchedule, scheduleOf } from './schedule.ts';
 
+/** Enough to tell how often a job skips its runs. */
+const dueTimesKept = 10;
+
 export function newJobStatus(spec: ServiceSpec, nowMs: number): JobStatus | undefined {
   if (!isJob(spec)) return undefined;
   const first = firstIteration(nowMs);
@@ -35,6 +38,7 @@ export function updatedJobStatus(
     ...(jobStatus?.schedule ?? JobSchedule.create()),
     // A forced run replaces `lastExecution`, so note here what only that says.
     decidedUntil: timestampOfMs(isSame ? decidedUntilMs(service) : nowMs),
+    ...(!isSame && { recentSkips: [] }),
   };
   if (isForced) return { ...nextRun(jobStatus, nowMs), schedule: unfinished(schedule) };
   return { ...(jobStatus ?? JobStatus.create()), schedule };
@@ -48,7 +52,11 @@ export function withRun(service: Service, nowMs: number): Service {
     ...service,
     jobStatus: {
       ...nextRun(jobStatus, nowMs),
-      schedule: { ...schedule, decidedUntil: timestampOfMs(nowMs) },
+      schedule: {
+        ...schedule,
+        decidedUntil: timestampOfMs(nowMs),
+        recentSkips: skipsWith(schedule, false),
+      },
     },
   };
 }
@@ -70,6 +78,7 @@ export function withSkippedRun(
     decidedUntil: timestampOfMs(nowMs),
     skippedAt: timestampOfMs(skip.dueMs),
     skipReason: skip.reason,
+    recentSkips: skipsWith(status.schedule, true),
   };
   return { ...service, jobStatus: { ...status, schedule } };
 }
@@ -122,6 +131,11 @@ export function decidedUntilMs({ jobStatus, meta }: Service): number {
 /** The first due time that is not decided. It is in the past while a run waits in the queue. */
 export function nextDueMs(service: Service): number | undefined {
   return scheduleOf(service.spec)?.times.next(decidedUntilMs(service));
+}
+
+function skipsWith(schedule: JobSchedule | undefined, isSkipped: boolean): boolean[] {
+  const skips = [isSkipped, ...(schedule?.recentSkips ?? [])].slice(0, dueTimesKept);
+  return skips.slice(0, skips.lastIndexOf(true) + 1);
 }
 
 function scheduleFrom(nowMs: number): JobSchedule {

@@ -41,6 +41,8 @@ const name = 'ailing';
 const listedWithinMs = { node: 21_000, loop: 32_000 };
 /** Long enough for those times, also if the lost node was the leader. */
 const lastingMs = 40_000;
+/** A run does not wait for a longer calm. */
+const awaitedCalmMsMax = 60_000;
 const lookPeriodMs = 1_000;
 /** The program runs for 0.7 s, and is restarted after 2 s. */
 const crashGapMsMax = 4_000;
@@ -159,11 +161,14 @@ function hasCrashed(cluster: SimCluster, { id }: Service): boolean {
 }
 
 /** Whether the problem may outlast the faults, because only a user or a long calm ends it. */
-function isStillTrue(cluster: SimCluster, { kind, serviceId }: Problem): boolean {
+function isStillTrue(cluster: SimCluster, { kind, serviceId, calmMs }: Problem): boolean {
   const { view } = cluster;
+  if (kind === 'node-unsteady') return cluster.faultsSince(cluster.nowMs - calmMs).length > 0;
   if (kind === 'backup') return trackedVolumes.all(view).some((it) => it.backupError !== '');
   const service = view.service.get(serviceId);
   if (service === undefined) return false;
+  if (calmMs > awaitedCalmMsMax) return true;
+  if (kind === 'runs-skipped') return service.jobStatus?.schedule?.skippedAt !== undefined;
   if (kind === 'update-paused') return isPaused(service);
   if (kind === 'update-aborted') {
     return service.updateStatus?.state === UpdateStatusUpdateState.ROLLBACK_COMPLETED;
@@ -219,7 +224,11 @@ function start(cluster: SimCluster): Behaviour {
     tearDown: () => removeAll(cluster, name),
     leftover: () =>
       (findService(cluster, name) && `the service ${name} exists`) ??
-      textOf(listed(cluster).find((one) => one.kind !== 'backup' || !isStillTrue(cluster, one))),
+      textOf(
+        listed(cluster).find(
+          (one) => !['backup', 'node-unsteady'].includes(one.kind) || !isStillTrue(cluster, one),
+        ),
+      ),
   };
 }
 

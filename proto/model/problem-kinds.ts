@@ -1,0 +1,69 @@
+/** The kinds of problems and of advice. `npm run docs` writes the reference from these tables. */
+import type { ConditionType } from './node/conditions.ts';
+
+/** The meanings are in Markdown, with links from `docs/reference/`. */
+export const problemKinds = {
+  'no-leader': 'the managers have no majority. The other problems are the last that were known',
+  'no-spare-manager': 'one more lost manager ends the majority',
+  'node-down': 'the leader does not hear from the node',
+  'node-unsteady': 'the node is up, but was lost three times within 10 minutes',
+  'manager-unreachable': 'the leader does not reach the manager, so that has no vote',
+  'node-certificate': 'a node has not renewed its certificate, and a tenth of its life is left',
+  'reboot-unfinished': 'a node is still drained for `shoal node reboot`',
+  'drain-stuck':
+    'for a minute, a task or a volume has been unable to leave a drained node. The task runs on',
+  'promotion-waits':
+    'a node should be a manager, but its version is too old, or it has had no vote for 2 minutes',
+  'address-clash': "a machine uses [addresses of a node's gateway block](networks.md#addresses)",
+  'missing-replicas':
+    'a task fits on no node, is rejected, is not restarted, or has [waited too long](#planned-work)',
+  'crash-loop':
+    'a replica has crashed twice within 10 minutes. It ends when the replica has run twice as ' +
+    'long as last time: at least a minute, and at most 10',
+  'out-of-memory': 'the kernel has killed a task at its limit. It ends like a crash loop',
+  'waits-for-data': 'a replica waits for the node that has its volumes, or for their copy',
+  'job-failed': 'a run of a job has failed, and no later one has succeeded',
+  'runs-skipped': 'a scheduled job has missed three of its last ten due times',
+  'update-paused': 'an update or a release has failed, and waits for you',
+  'update-aborted':
+    'an update or a release was rolled back. It is listed until the next update or ' +
+    '`stack rollback`, for at most a day',
+  'release-stalled': 'for an hour, a [release](releases.md) has had no verdict',
+  'tag-not-followed': 'for an hour, the tag of an image could not be followed',
+  'route-down': 'no task of the route is ready, or another service has its host',
+  'route-closed':
+    'a route answers 503 because a protection cannot be applied: a label or the secret with its ' +
+    'users is invalid, its login service has no usable route or no ready task, or a node runs 0.3.0',
+  'route-waits':
+    'a host stays behind the fallback because of a fault, or has waited for 15 minutes. The ' +
+    'fallback still serves it',
+  'route-errors':
+    'over 5% of the [requests](#failing-requests) fail or get a status from 500, or a task ' +
+    'expects HTTPS',
+  'route-hangs':
+    'over 20% of the requests get no answer before their clients give up, or a task does not ' +
+    "answer a node's probe",
+  proxy: 'a node does not serve its routes',
+  certificate:
+    "a route's certificate cannot be ordered or read, or a tenth of its life is left; for one " +
+    'from a secret, 14 days',
+  backup: '`shoal backup status` warns: for example, a backup has failed or is 10 minutes late',
+  'backup-damaged': 'a backup target is damaged',
+  'alerts-failing': '[alerts or heartbeats](alerts.md#if-messages-do-not-arrive) do not arrive',
+  'not-judged': 'a bug keeps the leader from judging an object. Its earlier problems stay listed',
+} as const;
+
+export const adviceKinds = {
+  'few-managers': 'the swarm has fewer than three managers',
+  'no-alerts': 'the swarm has no [receiver of alerts](alerts.md)',
+  'no-backup': 'a service writes to a volume that has no scheduled backup',
+  'node-retired': 'a worker is drained and down',
+  'reboot-required': 'a node needs a reboot after an update',
+  'address-clash': 'a machine uses other [addresses of the swarm](networks.md#addresses)',
+  'result-unknown': 'a job has ended, but its runtime has lost the exit code',
+  'not-signed': "a rule for signatures covers a service's image, which has no verified one",
+  'no-cosign': 'the swarm requires signatures, and a manager lacks cosign',
+} as const;
+
+export type ProblemKind = keyof typeof problemKinds | ConditionType;
+export type AdviceKind = keyof typeof adviceKinds;
