@@ -16,4 +16,34 @@ export const mutants: readonly Mutant[] = [
     search: 'return isKnown ? [] : [undecided(id)];',
     replace: 'return [undecided(id)];',
   },
+  {
+    ...{ by, needs: ['clients'], path: 'manager/problems/track.ts' },
+    name: 'a start that hangs excuses failing requests',
+    search: 'if (atMs >= sighting.overdueMs) ripe',
+    replace: 'if (false) ripe',
+  },
+  {
+    ...{ by, needs: ['clients'], path: 'manager/problems/route-traffic.ts' },
+    name: 'each burst of failing requests is judged alone',
+    search: 'bursts.length < returnsMin',
+    replace: 'true',
+  },
+  {
+    ...{ by, needs: ['clients'], path: 'manager/problems/routes.ts' },
+    name: 'a new leader forgets that failing requests come in bursts',
+    search: 'Math.max(found?.calmMs ?? 0, listed?.calmMs ?? 0)',
+    replace: 'found?.calmMs ?? 0',
+  },
+  {
+    ...{ by, needs: ['clients'], path: 'agent/edge/backend-watch.ts' },
+    name: 'long polls count as failing requests',
+    search: 'answers: undefined,',
+    replace: 'answers: SILENT,',
+  },
+  {
+    ...{ by, needs: ['clients'], path: 'manager/explain/failures.ts' },
+    name: 'a worker that exits after its run counts as failing',
+    search: 'return ranMs >= realRunMsMin;',
+    replace: 'return false;',
+  },
 ];

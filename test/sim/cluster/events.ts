@@ -18,6 +18,8 @@ export interface ClusterEvents {
   proxy(host: SimHost, desired: EdgeDesired): void;
   /** A daemon has written these bytes to a file. */
   write(host: SimHost, path: string, bytes: Uint8Array): void;
+  /** The receiver of alerts has got this JSON. */
+  alert(body: string): void;
   /** A daemon has logged a line above the level `debug`. */
   log(host: SimHost, level: string, message: string, fields: object): void;
 }
@@ -29,6 +31,7 @@ export class Events {
     effect: new Set(),
     proxy: new Set(),
     write: new Set(),
+    alert: new Set(),
     log: new Set(),
   };
 

@@ -1,5 +1,6 @@
 /** What a simulated host gives to its daemon in place of Linux. */
 import type { NetworkInterfaceInfo } from 'node:os';
+import type { AlertNetwork } from '#lib/alerts/network';
 import type { Disk } from '#lib/disk/disk';
 import type { Repositories } from '#lib/restic/types';
 import type { EdgeDesired, EdgeProxy } from '#machine/edge/types';
@@ -131,6 +132,16 @@ function procNetOf({ address, deps }: SimHost, name: string): string {
   return name === 'protocols' ? 'SCTP 1\n' : '';
 }
 
+function receiverOf({ deps }: SimHost): AlertNetwork {
+  return {
+    call: async ({ body = '' }) => {
+      deps.events.emit('alert', body);
+      return { status: 200 };
+    },
+    mail: () => Promise.reject(new Error('a simulated host sends no mail')),
+  };
+}
+
 export function hostDeps(host: SimHost, process: SimProcess) {
   const { world, stacks, events } = host.deps;
   const before: Boundary['before'] = (what, args) => events.emit('effect', host, what, args);
@@ -147,6 +158,7 @@ export function hostDeps(host: SimHost, process: SimProcess) {
     edgeProxy: proxyOf(host, process),
     transport: stacks.transport(host.address, process),
     openProbe: probesOf(host, process),
+    alertNetwork: receiverOf(host),
     placeResolver: memoryResolver(host.names),
     runCommand: async () => ({ code: 0, stdout: '', stderr: '' }),
     startDetached: () => Promise.reject(new Error('a simulated host starts no programs')),

@@ -48,7 +48,10 @@ function applyFaults(cluster: SimCluster, ways: readonly Way[]): void {
 /** Cuts or slows links for a time. `cluster.faults` names the hosts at both of their ends. */
 export async function disturb(
   cluster: SimCluster,
-  what: Pick<LinkFault, 'kind' | 'ways' | 'delayMs'>,
+  {
+    isFixed = false,
+    ...what
+  }: Pick<LinkFault, 'kind' | 'ways' | 'delayMs'> & { isFixed?: boolean },
   durationMs: number,
   detail: string,
 ): Promise<void> {
@@ -56,7 +59,7 @@ export async function disturb(
   historyOf(cluster).push(fault);
   applyFaults(cluster, fault.ways);
   const hosts = cluster.hosts.filter((host) => fault.ways.some((way) => way.includes(host)));
-  await cluster.fault(fault.kind, hosts, durationMs, { detail: ` (${detail})` });
+  await cluster.fault(fault.kind, hosts, durationMs, { detail: ` (${detail})`, isFixed });
   fault.untilMs = cluster.nowMs;
   applyFaults(cluster, fault.ways);
 }
