@@ -4,15 +4,16 @@
  */
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
 import type { StatusJson, SwarmProblemJson } from '#services/api-types/status';
 import { launchBrowser } from '#test/support/browser';
-import { Load } from '../../edge/client.ts';
+import { ask, Load } from '../../edge/client.ts';
 import { mustRun } from '../../support/command.ts';
 import { waitFor } from '../../support/wait.ts';
 import { postingWriter } from '../clients/curl.ts';
@@ -86,6 +87,7 @@ function bundleFile(leftMs: number): string {
 }
 
 let hanging: Load | undefined;
+let visitors: NodeJS.Timeout | undefined;
 
 /** These do not disturb each other. */
 const sideBySide: Readonly<Record<string, Breakage>> = {
@@ -132,6 +134,23 @@ const sideBySide: Readonly<Record<string, Breakage>> = {
       hanging = new Load([client, client]);
     },
     mend: () => lab.cli('service update --env-rm HANG_EVERY slow').then(() => hanging?.stop()),
+  },
+  'a stop-first update whose task never listens': {
+    problems: [
+      { kind: 'missing-replicas', object: 'late', cause: /no task is ready; task late\.1/ },
+      { kind: 'route-down', object: 'late.test', cause: /no task of late is ready/ },
+    ],
+    harm: async () => {
+      await lab.createApp('late', '--route late.test:8080 --mount src=up,dst=/up');
+      const client = {
+        gate: lab.gate('m1', 443),
+        host: 'late.test',
+        ca: await lab.cli('route ca'),
+      };
+      visitors = setInterval(() => ask(client).catch(() => undefined), 500);
+      await update('--env-add LISTEN_AFTER_MS=86400000 late');
+    },
+    mend: () => lab.cli('service update --env-rm LISTEN_AFTER_MS late'),
   },
   'a certificate that expires in a week': {
     problems: [{ kind: 'certificate', object: 'old.test', cause: /expires at/ }],
@@ -228,6 +247,100 @@ async function appearsAndEnds(t: TestContext, { problems, harm, mend }: Breakage
   }
 }
 
+function awaitNoProblem(): Promise<unknown> {
+  return waitFor('all is well', longMs, async () => {
+    const { Problems } = await lab.get<StatusJson>('m1', '/shoal/v1/status?only=problems');
+    return Problems.length === 0 || assert.fail(JSON.stringify(Problems));
+  });
+}
+
+/** The status of the balancer's check; `000` without an answer. */
+async function healthOf(host: string): Promise<string> {
+  const curl = 'curl -sm3 --noproxy * -o /dev/null -w %{http_code}'.split(' ');
+  return (await lab.exec('switch', ...curl, `http://${lab.address(host)}/.shoal/health`)).stdout;
+}
+
+async function flappingLink(t: TestContext): Promise<void> {
+  clearInterval(visitors);
+  await lab.cli('service rm late notes slow old');
+  const { host } = await lab.placeOf('shop_db');
+  const earlier = receiver.alerts().length;
+  let isMended = false;
+  const flap = async (): Promise<void> => {
+    while (!isMended) {
+      await lab.lab('partition', host);
+      await sleep(10_000);
+      await lab.lab('heal');
+      await sleep(12_000);
+    }
+  };
+  const [startMs, flapping] = [performance.now(), flap()];
+  try {
+    const unsteady = { kind: 'node-unsteady', object: host, cause: /was lost \d+ times/ };
+    await waitFor('the node is unsteady', longMs, () => find(unsteady));
+    await waitFor('an alert about the orders', longMs, async () =>
+      receiver
+        .alerts()
+        .slice(earlier)
+        .some(({ Text }) => Text.includes(`route ${domain}`)),
+    );
+    t.diagnostic(`alerted after ${((performance.now() - startMs) / 1000).toFixed(0)} s`);
+    const ended = receiver
+      .alerts()
+      .slice(earlier)
+      .flatMap(({ Ended }) => Ended);
+    assert.ok(ended.every(({ Object: { Name } }) => Name !== host && Name !== domain));
+  } finally {
+    isMended = true;
+    await flapping;
+  }
+}
+
+async function blockedTunnel(): Promise<void> {
+  const rule = 'chain in { type filter hook input priority -10; udp dport 4789 drop; }';
+  await lab.mustExec('m3', 'nft', `table inet blocked { ${rule}; }`);
+  try {
+    const silent = { kind: 'network', object: 'm3', cause: /do not reach/ };
+    const problem = await waitFor('the tunnel is listed', longMs, () => find(silent));
+    await awaitAlert('Begun', problem);
+    assert.equal(await healthOf('m3'), '503');
+    await lab.lab('stop', 'm3');
+    await lab.lab('start', 'm3');
+    // Longer than a new leader keeps a problem without seeing it.
+    await sleep(60_000);
+    assert.equal((await find(silent)).Since, problem.Since);
+  } finally {
+    await lab.mustExec('m3', 'nft', 'delete table inet blocked');
+  }
+  await awaitNoProblem();
+}
+
+async function hungProxy(): Promise<void> {
+  const worker = (await lab.mustExec('m2', 'pgrep', '--newest', '--exact', 'haproxy')).trim();
+  await lab.mustExec('m2', 'kill', '-STOP', worker);
+  assert.equal(await healthOf('m2'), '000');
+  await waitFor('m2 serves again', longMs, async () => (await healthOf('m2')) === '200');
+  await awaitNoProblem();
+}
+
+async function removedNode(): Promise<void> {
+  const host = (await lab.placeOf('shop_db')).host === 'w1' ? 'w2' : 'w1';
+  assert.equal(await healthOf(host), '200');
+  await lab.powerOff(host);
+  await lab.cli(`node rm --force ${host}`);
+  await lab.lab('power-on', host);
+  await waitFor(
+    `${host} has deleted its keys`,
+    deadlineMs,
+    async () => !existsSync(lab.path(host, 'data', 'worker', 'edge')),
+  );
+  await waitFor(
+    `${host} has closed its ports`,
+    deadlineMs,
+    async () => (await healthOf(host)) === '000',
+  );
+}
+
 describe('breakages', () => {
   let dashboard: ChildProcessWithoutNullStreams;
   let browser: Browser;
@@ -254,6 +367,7 @@ describe('breakages', () => {
   });
   after(async () => {
     posts.stop();
+    clearInterval(visitors);
     dashboard?.kill();
     await Promise.all([browser?.close(), hanging?.stop()]);
     await lab.down();
@@ -310,8 +424,15 @@ describe('breakages', () => {
       mend: () => lab.powerOn('m2'),
     }));
 
+  test('a tunnel is blocked, and the daemon restarts → the problem stays', blockedTunnel);
+  test('HAProxy hangs → it is replaced', hungProxy);
+  test(
+    "the link of the database's node flaps → the node and the orders are announced",
+    flappingLink,
+  );
+  test('a removed node returns → it takes no clients', removedNode);
+
   test('two of three managers are lost → status says that there is no leader, and what to do', async () => {
-    await waitFor('all is well', longMs, async () => (await listed()).length === 0);
     for (const host of ['m2', 'm3']) await lab.lab('power-off', host);
     const [first] = await waitFor('no leader', deadlineMs, async () => {
       const problems = await listed();
