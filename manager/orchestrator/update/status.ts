@@ -125,8 +125,10 @@ export function waitingPatch(
 ): ServicePatch | undefined {
   if (status === undefined) return undefined;
   const wait = awaited === undefined ? '' : sentenceOf(awaited) + note;
-  const next = described({ ...updateReasonOf(status), wait, waitCode: awaited?.code ?? '' });
-  return next.message === status.message ? undefined : { updateStatus: { ...status, ...next } };
+  const reason = updateReasonOf(status);
+  if (wait === reason.wait) return undefined;
+  const next = described({ ...reason, wait, waitCode: awaited?.code ?? '' });
+  return { updateStatus: { ...status, ...next } };
 }
 
 /** Adds to the status that an old task was stopped first. The note outlasts the update. */
