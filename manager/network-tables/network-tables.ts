@@ -26,7 +26,7 @@ import { NodeStatusState } from '#proto/gen/swarm';
 import { requestsDrainMs } from '#proto/model/edge/drain';
 import { lacksOf } from '#proto/model/node/conditions';
 import { isKernelCode } from '#proto/model/reasons/kernel-features';
-import { legacyLack } from '#proto/model/reasons/legacy-nodes';
+import { legacyLack } from '#proto/model/reasons/legacy';
 import { type DrainProgress, Drains } from './drains.ts';
 import { inheritanceOf } from './inheritance.ts';
 import {

@@ -1,7 +1,7 @@
 /** The codes of the daemon's warnings. */
 
 import type { CodedWarning } from '#proto/model/reasons/lacks';
-import { legacyLack } from '#proto/model/reasons/legacy-nodes';
+import { legacyLack } from '#proto/model/reasons/legacy';
 import type { DaemonInfo } from './types.ts';
 
 /** Each warning once, although the API has those of the swarm in two lists. */

@@ -181,3 +181,18 @@ test('tidy: files import each other, if only for a type → a finding; a diamond
   assert.match(found("import type { B } from './b.ts';"), /cycle: lib.b.ts → lib.c.ts → lib.b.ts$/);
   assert.equal(found(''), '');
 });
+
+test('tidy: a decision by the words of a sentence → refused outside the reader of older ones', () => {
+  for (const code of [
+    'status?.err.endsWith(note)',
+    "(Status.Err ?? '').startsWith('waiting')",
+    "/^waiting/.exec(\n  status?.err ?? '',\n)",
+    'sentence.test(lack)',
+    "messageOf(error).includes('out of sequence')",
+    "error.message === 'page not found'",
+  ]) {
+    assert.match(messages('manager/explain/a.ts', head + code).join(), /decide by a code/, code);
+    assert.deepEqual(messages('proto/model/reasons/legacy.ts', head + code), []);
+  }
+  assert.deepEqual(messages('manager/explain/a.ts', `${head}err === '' || reason === 'full'`), []);
+});

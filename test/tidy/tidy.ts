@@ -6,6 +6,7 @@ import { checkLinks, type Manual } from './links.ts';
 import { checkPatterns } from './patterns.ts';
 import { checkSize } from './sizes.ts';
 import type { Finding, Source } from './source.ts';
+import { checkTexts } from './texts.ts';
 
 export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
   return [
@@ -14,6 +15,7 @@ export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
       ...checkImports(source),
       ...checkBans(source),
       ...checkPatterns(source),
+      ...checkTexts(source),
     ]),
     ...checkCycles(sources),
     ...checkHostAccess(sources),

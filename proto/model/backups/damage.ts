@@ -4,7 +4,7 @@ import { damageIn, damageText, repairCommand } from '#lib/restic/damage';
 import type { Damage } from '#lib/restic/types';
 import { printable } from '#lib/text/printable';
 import { type BackupTarget, TargetCheck, TargetDamage, TargetDamageKind } from '#proto/gen/swarm';
-import { legacyDamage } from '../reasons/legacy-nodes.ts';
+import { legacyDamage } from '../reasons/legacy.ts';
 import type { ResourceView, ResourceWriter } from '../stored/stored-kind.ts';
 import { timestampOfMs } from '../time.ts';
 import { backupTargets, putTarget } from './targets.ts';

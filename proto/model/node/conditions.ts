@@ -13,7 +13,7 @@ import {
 } from '#proto/gen/swarm';
 import { isKernelCode, kernelFeatures } from '../reasons/kernel-features.ts';
 import { isLackCode, type Lack, type LackCode, summaryOf } from '../reasons/lacks.ts';
-import { legacyLack } from '../reasons/legacy-nodes.ts';
+import { legacyLack } from '../reasons/legacy.ts';
 import { cloneConditions } from './clones.ts';
 import type { Feature } from './features.ts';
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { conditionIdOf } from '../node/conditions.ts';
 import { isKernelCode, kernelFeatures } from './kernel-features.ts';
 import * as lacks from './lacks.ts';
-import { legacyLack } from './legacy-nodes.ts';
+import { legacyLack } from './legacy.ts';
 
 test('lacks: an older manager has dropped the code → the same problem from the sentence', () => {
   const peer = { nodeId: 'id', hostname: 'w1', address: '192.0.2.1' };

@@ -3,7 +3,7 @@
  * the details of a gRPC error, and in the header `Shoal-Refused` of the HTTP API.
  */
 import { isShoalError } from '#lib/errors';
-import { legacyRefusal } from './legacy-nodes.ts';
+import { legacyRefusal } from './legacy.ts';
 
 export type RefusalCode =
   | 'being-removed'
