@@ -337,3 +337,21 @@ test('problems: the daemon beside a crash loop restarts → the loop stays liste
   await pass(cluster, 100);
   assert.deepEqual(list(), ['critical crash-loop web']);
 });
+
+test('problems: a new leader does not know the crashes of a loop → it stays listed until an update', async (t) => {
+  const [cluster, { list, restart }] = await started(t);
+  const spec = ClusterSpec.create({ orchestration: { taskHistoryRetentionLimit: 1 } });
+  await cluster.store.update((tx) => tx.create('cluster', Cluster.create({ id: 'c', spec })));
+  await cluster.createService('web', { replicas: 1 });
+  for (let crashes = 0; crashes < 2; crashes++) {
+    await pass(cluster, 100);
+    await crash(cluster, 'boom');
+  }
+  await pass(cluster, 30);
+  await restart();
+  await pass(cluster, 60);
+  assert.deepEqual(list(), ['critical crash-loop web']);
+  await cluster.updateService('web', { image: 'next' });
+  await pass(cluster, 30);
+  assert.deepEqual(list(), []);
+});

@@ -31,7 +31,7 @@ import { isJob } from '#proto/model/revision/iteration';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
-import { msOfDuration } from '#proto/model/time';
+import { msOfDuration, msOfTimestamp } from '#proto/model/time';
 import { fullDisksOf } from './conditions.ts';
 import { isAway } from './nodes.ts';
 import { outageDeadlineMs, type ServiceFacts } from './outages.ts';
@@ -185,9 +185,10 @@ function mayGoOn(facts: ServiceFacts, listed: Problem): boolean {
   if (isJob(service.spec)) return open.length > 0;
   const isUnheard = ({ nodeId }: Task): boolean =>
     view.node.get(nodeId)?.status?.state !== NodeStatusState.READY;
+  const isUpdated = msOfTimestamp(service.updateStatus?.startedAt) > msOfTimestamp(listed.since);
   // Only the former leader knew the crashes that the history has dropped.
   const isForgotten = hasShortHistory(view, service.id) && isInherited(listed, facts);
-  return open.some(isUnheard) || (isForgotten && open.length > 0);
+  return open.some(isUnheard) || (isForgotten && !isUpdated && open.length > 0);
 }
 
 /**

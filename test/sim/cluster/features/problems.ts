@@ -16,6 +16,7 @@ import {
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
 import { problemRecords } from '#proto/model/problems';
+import { isBetweenRuns } from '#proto/model/schedule/status';
 import { observedState } from '#proto/model/task-state';
 import { durationOfMs } from '#proto/model/time';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
@@ -168,7 +169,9 @@ function isStillTrue(cluster: SimCluster, { kind, serviceId, calmMs }: Problem):
   const service = view.service.get(serviceId);
   if (service === undefined) return false;
   if (calmMs > awaitedCalmMsMax) return true;
-  if (kind === 'runs-skipped') return service.jobStatus?.schedule?.skippedAt !== undefined;
+  if (kind === 'runs-skipped') {
+    return service.jobStatus?.schedule?.skippedAt !== undefined || !isBetweenRuns(service);
+  }
   if (kind === 'update-paused') return isPaused(service);
   if (kind === 'update-aborted') {
     return service.updateStatus?.state === UpdateStatusUpdateState.ROLLBACK_COMPLETED;
