@@ -20,7 +20,7 @@ import { isBetweenRuns } from '#proto/model/schedule/status';
 import { observedState } from '#proto/model/task-state';
 import { durationOfMs } from '#proto/model/time';
 import { trackedVolumes } from '#proto/model/volumes/tracked';
-import type { SimCluster } from '../cluster.ts';
+import type { Outcome, SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
 import { Leadership } from '../support/leadership.ts';
@@ -186,7 +186,7 @@ function textOf(problem: Problem | undefined): string | undefined {
   return problem && `${problem.kind} of ${problem.objectName} is listed: ${problem.cause}`;
 }
 
-function deployAiling(cluster: SimCluster, random: Random, tag: number): Promise<unknown> {
+function deployAiling(cluster: SimCluster, random: Random, tag: number): Promise<Outcome<unknown>> {
   const condition = RestartPolicyRestartCondition.ANY;
   const restart = RestartPolicy.create({ condition, delay: durationOfMs(2_000) });
   return deploy(cluster, random, specOf(name, { image: `${name}:${tag}`, task: { restart } }));
@@ -206,7 +206,7 @@ function start(cluster: SimCluster): Behaviour {
       if (cluster.isCalm) calmMs += lookPeriodMs;
       if (findService(cluster, name) === undefined) return;
     }
-    await deployAiling(cluster, random, 2);
+    while ((await deployAiling(cluster, random, 2)).error) await cluster.sleep(lookPeriodMs);
   };
   const outage = async (random: Random): Promise<void> => {
     const host = victimOf(cluster, random);
