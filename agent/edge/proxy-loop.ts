@@ -168,7 +168,7 @@ export class ProxyLoop {
     const change = isWanted ? this.#serve(plan, keys, isDue) : this.#clear();
     const outcome = await change.catch((error: unknown) => this.#failed(plan, error));
     if (!deepEqual(outcome.omissions, this.#outcome?.omissions ?? [])) {
-      for (const reason of outcome.omissions) this.#deps.log.warn(reason);
+      for (const { message } of outcome.omissions) this.#deps.log.warn(message);
     }
     this.#outcome = outcome;
     this.#deps.onOutcome(outcome, keys);

@@ -1,5 +1,6 @@
 /** Turns the result of the proxy's last change into a report and a condition of the node. Pure. */
 import { printable } from '#lib/text/printable';
+import type { Omission } from '#machine/edge/types';
 import type { NodeCondition } from '#proto/gen/swarm';
 import { routeProblemsMax } from '#proto/model/edge/report-limits';
 import { routeKey } from '#proto/model/edge/route';
@@ -11,8 +12,7 @@ export interface Outcome {
   readonly plan: EdgePlan;
   /** Why the proxy has refused the plan; undefined if it has applied it. */
   readonly failure: string | undefined;
-  /** The proxy's reasons for leaving out single routes or certificates. */
-  readonly omissions: readonly string[];
+  readonly omissions: readonly Omission[];
 }
 
 /** `takenPorts` describes containers that get the requests which are meant for the proxy. */
@@ -38,14 +38,14 @@ export function statusOf(
   };
 }
 
-/** A reason of the proxy begins with the quoted route, or the host of the certificate. */
 function omissionsByRoute({ plan, omissions }: Outcome): [string, string][] {
-  return omissions.slice(0, routeProblemsMax).flatMap((text) => {
-    const [, kind, name] = /^(route|the certificate of) "([^"]+)"/.exec(text) ?? [];
-    return plan.routes
-      .filter((route) => name === (kind === 'route' ? routeKey(route) : route.host))
-      .map((route): [string, string] => [routeKey(route), text]);
-  });
+  return omissions
+    .slice(0, routeProblemsMax)
+    .flatMap(({ route, host, message }) =>
+      plan.routes
+        .filter((one) => routeKey(one) === route || one.host === host)
+        .map((one): [string, string] => [routeKey(one), message]),
+    );
 }
 
 /** An unreachable task is not a condition: its path often comes within a second. */

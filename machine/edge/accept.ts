@@ -7,7 +7,13 @@ import { blockAround, formatIpBlock, parseIpBlock } from '#lib/ip/ip-block';
 import { RouteOptions } from '#proto/gen/shoal';
 import { isFallback } from '#proto/model/edge/fallback';
 import * as values from '#proto/model/edge/option-values';
-import { backendWeightMax, type EdgeBackend, type EdgeDesired, type EdgeRoute } from './types.ts';
+import {
+  backendWeightMax,
+  type EdgeBackend,
+  type EdgeDesired,
+  type EdgeRoute,
+  type Omission,
+} from './types.ts';
 
 const hostLengthMax = 253;
 /** A command must fit into one buffer of HAProxy. */
@@ -26,28 +32,30 @@ const challengeAnswerPattern = /^[\w.-]{1,512}$/;
 
 /** The parts of `EdgeDesired` that are safe to write. Certificates have their own check. */
 export interface Accepted extends Omit<EdgeDesired, 'certificates'> {
-  readonly problems: readonly string[];
+  readonly problems: readonly Omission[];
 }
 
 export function accept(desired: EdgeDesired, hasLua: boolean): Accepted {
-  const problems: string[] = [];
+  const problems: Omission[] = [];
+  const omit = (route: string, text: string): void =>
+    void problems.push({ route, message: `route ${quoted(route)} ${text}` });
   const routes = new Map<string, EdgeRoute>();
   for (const route of desired.routes) {
     const key = route.host + route.path;
     const problem = routeProblem(route) ?? (routes.has(key) ? 'it is listed twice' : undefined);
     if (problem !== undefined) {
-      problems.push(`route ${quoted(key)} is not served: ${problem}`);
+      omit(key, `is not served: ${problem}`);
       continue;
     }
     const backends = route.backends.filter((backend) => {
       const reason = backendProblem(backend);
       if (reason === undefined) return true;
-      problems.push(`route ${quoted(key)} leaves out task ${quoted(backend.taskId)}: ${reason}`);
+      omit(key, `leaves out task ${quoted(backend.taskId)}: ${reason}`);
       return false;
     });
     const { options } = route;
     const closure = options && optionsProblem(options, desired.usersKey !== '', hasLua);
-    if (closure !== undefined) problems.push(`route ${quoted(key)} is closed: ${closure}`);
+    if (closure !== undefined) omit(key, `is closed: ${closure}`);
     const isClosed = closure !== undefined || options?.isClosed === true;
     const hasAll = !isClosed && backends.length === route.backends.length;
     routes.set(key, {
@@ -58,13 +66,15 @@ export function accept(desired: EdgeDesired, hasLua: boolean): Accepted {
   }
   const challenges = [...desired.challenges].filter(([token, answer]) => {
     if (challengeTokenPattern.test(token) && challengeAnswerPattern.test(answer)) return true;
-    problems.push(`challenge ${quoted(token)} is not answered: it is not in base64url`);
+    problems.push({
+      message: `challenge ${quoted(token)} is not answered: it is not in base64url`,
+    });
     return false;
   });
   const trustedProxies = desired.trustedProxies.flatMap((text) => {
     const block = blockAround(text.includes('/') ? text : `${text}/${isIPv4(text) ? 32 : 128}`);
     if (block !== undefined) return [formatIpBlock(block)];
-    problems.push(`proxy ${quoted(text)} is not trusted: it is not a CIDR block`);
+    problems.push({ message: `proxy ${quoted(text)} is not trusted: it is not a CIDR block` });
     return [];
   });
   return {

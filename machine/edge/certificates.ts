@@ -10,7 +10,7 @@ import { generateKey, publicKeyDer } from '#lib/tls/keys';
 import { dersOf, pemOf } from '#lib/tls/pem';
 import { isHost, quoted } from './accept.ts';
 import { certificateDirectory, certificateFile } from './config.ts';
-import type { EdgeDesired } from './types.ts';
+import type { EdgeDesired, Omission } from './types.ts';
 
 const dayMs = 86_400_000;
 const defaultLifetimeMs = 3650 * dayMs;
@@ -101,9 +101,11 @@ export class CertificateFiles {
     return new Map(usable.map(([host, { digest }]) => [host, digest]));
   }
 
-  problems(): string[] {
+  problems(): Omission[] {
     return [...this.#entries].flatMap(([host, { problem }]) =>
-      problem === undefined ? [] : `the certificate of ${quoted(host)} is not served: ${problem}`,
+      problem === undefined
+        ? []
+        : { host, message: `the certificate of ${quoted(host)} is not served: ${problem}` },
     );
   }
 

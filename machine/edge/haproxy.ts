@@ -35,7 +35,14 @@ import { probeTask } from './probe.ts';
 import { type MachineSettings, Program, programPaths, readMachineSettings } from './program.ts';
 import { slotName, slotOf } from './slots.ts';
 import { requireFreePorts } from './taken-ports.ts';
-import type { BackendTraffic, EdgeDesired, EdgeProxy, ProbeResult, ProbeTarget } from './types.ts';
+import type {
+  BackendTraffic,
+  EdgeDesired,
+  EdgeProxy,
+  Omission,
+  ProbeResult,
+  ProbeTarget,
+} from './types.ts';
 import { Workers } from './workers.ts';
 
 /** An adopted process is not a child, so nothing reports its end. */
@@ -102,7 +109,7 @@ export class Haproxy implements EdgeProxy {
     return this.#program.version();
   }
 
-  apply(desired: EdgeDesired): Promise<readonly string[]> {
+  apply(desired: EdgeDesired): Promise<readonly Omission[]> {
     keepHeapTight('routes', desired.routes.length >= manyRoutes);
     return this.#inTurn(async (isRunning) => {
       if (desired.routes.length === 0 && desired.challenges.size === 0) {
@@ -213,7 +220,7 @@ export class Haproxy implements EdgeProxy {
     accepted: Accepted,
     settings: Settings,
     program: string,
-  ): Promise<string[]> {
+  ): Promise<Omission[]> {
     const served = this.#served;
     const digest = settingsDigest(settings);
     await this.#setServed(undefined);
@@ -235,7 +242,7 @@ export class Haproxy implements EdgeProxy {
     } catch (error) {
       const worker = this.#served?.worker;
       if (worker === undefined || worker !== (await this.#master.currentWorker())) throw error;
-      return [messageOf(error)];
+      return [{ message: messageOf(error) }];
     }
   }
 

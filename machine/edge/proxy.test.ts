@@ -60,7 +60,7 @@ test('accept: syntax in an option, or a login without Lua → the route is close
     assert.deepEqual(routes, [
       routeOf('a', [], { options: RouteOptions.create({ isClosed: true }) }),
     ]);
-    return problems.join();
+    return problems.map(({ message }) => message).join();
   };
   for (const given of cases)
     assert.match(closedBy(given, true), /"a" is closed: its option \S+ is/);

@@ -73,6 +73,14 @@ export interface ProbeTarget
 export type ProbeResult = 'answers' | 'silent' | 'tls' | 'unreachable';
 
 /** The proxy outlives the daemon: a new daemon takes it over without disturbing a connection. */
+/** Something that the proxy has left out or closed. */
+export interface Omission {
+  readonly message: string;
+  /** The key of the route, or the host of the certificate, if it concerns one. */
+  readonly route?: string;
+  readonly host?: string;
+}
+
 export interface EdgeProxy {
   /** Empty if the program is not installed. */
   version(): Promise<string>;
@@ -83,7 +91,7 @@ export interface EdgeProxy {
    * as a taken port. Protected routes that it could not change are closed then. Resolves to the
    * problems of single routes or certificates, which it left out or closed.
    */
-  apply(desired: EdgeDesired): Promise<readonly string[]>;
+  apply(desired: EdgeDesired): Promise<readonly Omission[]>;
   /** Whether a process of the proxy may accept requests. */
   isRunning(): Promise<boolean>;
   /** Those of the tasks that have a request in flight, also in a worker from before a reload. */

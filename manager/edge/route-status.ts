@@ -77,6 +77,7 @@ export function edgeNodesOf(
       nodeId: node.id,
       hostname: hostnameOf(node),
       problem: nodeProblemOf(node, observed),
+      isDown: isDown(node),
     }),
   );
 }
@@ -176,6 +177,7 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
       readyBackends: backends.filter((task) => !isFaulty(task)).length,
       certificate: certificateStatusOf(view, host),
       error: problems.filter((problem) => problem !== '').join('; '),
+      isWaiting: waiting !== undefined,
       traffic: recent === undefined ? [] : trafficOf(recent, key),
     };
   });

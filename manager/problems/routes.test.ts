@@ -432,6 +432,7 @@ test('route problems: a host waits behind the fallback → shown at once, and a 
   await site.run(600_000, 30_000);
   const route = site.routes.find((one) => one.host === host);
   assert.equal(route?.error, 'waits behind the fallback: its certificate has not been issued yet');
+  assert.equal(route?.isWaiting, true);
   assert.deepEqual(site.list, []);
   await site.run(600_000, 30_000);
   assert.deepEqual(site.list, ['warning route-waits']);

@@ -3810,6 +3810,8 @@ export interface RouteStatus {
   readonly traffic: readonly RouteTraffic[];
   /** The names of the route's options, such as `allow` for the label `shoal.route.allow`. */
   readonly options: readonly string[];
+  /** The fallback still serves it, and `error` says why. */
+  readonly isWaiting: boolean;
 }
 export declare const RouteStatus: MessageType<RouteStatus>;
 export declare function createRouteStatus(init?: Partial<RouteStatus>): RouteStatus;
@@ -3846,6 +3848,7 @@ export interface EdgeNodeStatus {
   readonly hostname: string;
   /** Why the node does not serve all routes; empty if it does. */
   readonly problem: string;
+  readonly isDown: boolean;
 }
 export declare const EdgeNodeStatus: MessageType<EdgeNodeStatus>;
 export declare function createEdgeNodeStatus(init?: Partial<EdgeNodeStatus>): EdgeNodeStatus;

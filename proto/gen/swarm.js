@@ -10390,7 +10390,7 @@ export function readListRoutesResponse(r, end) {
 export const ListRoutesResponse = messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
 
 export function createRouteStatus(init) {
-  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, options: emptyList, ...init };
+  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, options: emptyList, isWaiting: false, ...init };
 }
 export function writeRouteStatus(m, w) {
   if (m.host !== '') w.uint32(10).string(m.host);
@@ -10405,6 +10405,7 @@ export function writeRouteStatus(m, w) {
   if (m.error !== '') w.uint32(82).string(m.error);
   if (m.traffic !== emptyList) for (const v of m.traffic) writeRouteTraffic(v, w.uint32(90).fork()).ldelim();
   if (m.options !== emptyList) for (const v of m.options) w.uint32(98).string(v);
+  if (m.isWaiting !== false) w.uint32(104).bool(m.isWaiting);
   return w;
 }
 export function readRouteStatus(r, end) {
@@ -10458,6 +10459,10 @@ export function readRouteStatus(r, end) {
       }
       case 12: {
         m.options = withElement(m.options, r.string());
+        break;
+      }
+      case 13: {
+        m.isWaiting = r.bool();
         break;
       }
       default:
@@ -10547,12 +10552,13 @@ export function readRouteTraffic(r, end) {
 export const RouteTraffic = messageType('docker.swarmkit.v1.RouteTraffic', createRouteTraffic, writeRouteTraffic, readRouteTraffic);
 
 export function createEdgeNodeStatus(init) {
-  return { nodeId: '', hostname: '', problem: '', ...init };
+  return { nodeId: '', hostname: '', problem: '', isDown: false, ...init };
 }
 export function writeEdgeNodeStatus(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
   if (m.hostname !== '') w.uint32(18).string(m.hostname);
   if (m.problem !== '') w.uint32(26).string(m.problem);
+  if (m.isDown !== false) w.uint32(32).bool(m.isDown);
   return w;
 }
 export function readEdgeNodeStatus(r, end) {
@@ -10570,6 +10576,10 @@ export function readEdgeNodeStatus(r, end) {
       }
       case 3: {
         m.problem = r.string();
+        break;
+      }
+      case 4: {
+        m.isDown = r.bool();
         break;
       }
       default:

@@ -188,7 +188,9 @@ test('edge: a container publishes port 443 → the routes name it', async (t) =>
 
 test('edge: the proxy leaves out a certificate → only its route has the reason', async (t) => {
   const world = await servingWorld(t);
-  world.proxy.problems = [`the certificate of "${host}" is not served: it is damaged`];
+  world.proxy.problems = [
+    { host, message: `the certificate of "${host}" is not served: it is damaged` },
+  ];
   await world.setTasks([ready]);
   assert.match(world.route().error, /node w1: the certificate of "shop.test" is not served/);
   assert.doesNotMatch(world.leader.statusOf('n1')?.problem ?? host, /shop/);

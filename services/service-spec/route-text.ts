@@ -1,6 +1,7 @@
 /** Describes routes in words, for the command line and the dashboard. */
-import { fallbackHosts, isFallback, waitingPrefix } from '#proto/model/edge/fallback';
+import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
 import { routeTitle } from '#proto/model/edge/route-titles';
+import { legacyRouteWaits } from '#proto/model/reasons/legacy';
 import type { EdgeNodeJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
 
 /** The nodes that are named for one problem. */
@@ -16,8 +17,8 @@ export function isFallbackRoute({ Host }: RouteJson): boolean {
 }
 
 /** Whether the fallback still serves it. */
-export function isWaiting({ Error: error = '' }: RouteJson): boolean {
-  return error.startsWith(waitingPrefix);
+export function isWaiting(route: RouteJson): boolean {
+  return route.Waiting ?? legacyRouteWaits(route.Error);
 }
 
 export function optionsText(route: RouteJson): string {

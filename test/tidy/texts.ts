@@ -36,11 +36,6 @@ const exemptions: Readonly<Record<string, readonly string[]>> = {
     'services/cli/wait/release.ts',
     'services/service-spec/release-text.ts',
   ],
-  'the list of routes has no codes': [
-    'services/cli/commands/route/addresses.ts',
-    'services/cli/commands/route/fallback/checks.ts',
-    'services/service-spec/route-text.ts',
-  ],
 };
 
 const name = String.raw`\b(?:[eE]rr|[eE]rror|[mM]essage|reason|lack|summary|[pP]roblem)`;

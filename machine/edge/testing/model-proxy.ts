@@ -8,6 +8,7 @@ import type {
   EdgeDesired,
   EdgeProxy,
   EdgeRoute,
+  Omission,
   ProbeResult,
   ProbeTarget,
 } from '../types.ts';
@@ -18,7 +19,7 @@ export class ModelProxy implements EdgeProxy {
   /** While it is set, a proxy that does not run cannot start, as with a taken port. */
   startFailure: string | undefined;
   /** What `apply` resolves to. */
-  problems: readonly string[] = [];
+  problems: readonly Omission[] = [];
   /** Undefined while the proxy does not run. */
   served: EdgeDesired | undefined;
   applyCount = 0;
@@ -36,7 +37,7 @@ export class ModelProxy implements EdgeProxy {
     return this.installedVersion;
   }
 
-  async apply(desired: EdgeDesired): Promise<readonly string[]> {
+  async apply(desired: EdgeDesired): Promise<readonly Omission[]> {
     this.applyCount += 1;
     if (desired.routes.length === 0 && desired.challenges.size === 0) {
       this.served = undefined;

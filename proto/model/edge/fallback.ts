@@ -9,6 +9,3 @@ export const fallbackHosts = { http: '*:80', https: '*:443' } as const;
 export function isFallback({ host }: { readonly host: string }): boolean {
   return host === fallbackHosts.http || host === fallbackHosts.https;
 }
-
-/** Begins the error of a route that the fallback still serves. */
-export const waitingPrefix = 'waits behind the fallback: ';

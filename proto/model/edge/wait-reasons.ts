@@ -12,7 +12,6 @@ import { observedState } from '../task-state.ts';
 import { msOfTimestamp } from '../time.ts';
 import { acmeSettingsOf, isPrivateName } from './acme-settings.ts';
 import { certificateOf } from './certificates.ts';
-import { waitingPrefix } from './fallback.ts';
 import { loginRouteOf, waitingLogin } from './login-route.ts';
 import { optionsOf } from './options.ts';
 import { isWildcard, type Route, wildcardOver } from './route.ts';
@@ -123,5 +122,5 @@ export function whyRouteWaits(
   const obstacle = isHostWaiting(view, host)
     ? record && hostObstacle(view, record, nowMs)
     : route && routeObstacle(view, route);
-  return `${waitingPrefix}${obstacle || 'it is about to move'}`;
+  return `waits behind the fallback: ${obstacle || 'it is about to move'}`;
 }

@@ -100,6 +100,14 @@ export function legacyLack(message: string): Lack {
   return { code: 'other', subject: message.split(': ', 1)[0] ?? message, peerId: '', message };
 }
 
+export function legacyRouteWaits(error = ''): boolean {
+  return error.startsWith('waits behind the fallback: ');
+}
+
+export function legacyEdgeNodeIsDown(problem = ''): boolean {
+  return problem === 'the node is down';
+}
+
 const refusalSentences = [
   [/page not found/, 'unknown-path'],
   [/no such image/i, 'no-image'],

@@ -52,6 +52,7 @@ function routeJson(route: RouteStatus) {
     ...ifSet('Certificate', route.certificate && certificateJson(route.certificate)),
     // What keeps the route from working as asked.
     ...ifSet('Error', route.error),
+    ...(route.isWaiting && { Waiting: true }),
     /** The requests of the last minute, by revision. */
     Traffic: route.traffic.map(trafficJson),
   };
@@ -61,10 +62,11 @@ export function routesJson(routes: readonly RouteStatus[], nodes: readonly EdgeN
   return {
     Routes: routes.map(routeJson),
     /** The nodes that should serve routes. */
-    Nodes: nodes.map(({ nodeId, hostname, problem }) => ({
+    Nodes: nodes.map(({ nodeId, hostname, problem, isDown }) => ({
       ID: nodeId,
       Hostname: hostname,
       ...ifSet('Problem', problem),
+      ...(isDown && { Down: true }),
     })),
   };
 }

@@ -171,9 +171,10 @@ test('edge: more routes than slots → one reload, and all are served', options,
 
 test('edge: certificates → changed without a reload, bad ones left out', options, async (t) => {
   const edge = await Edge.open(t);
-  const apply = (pairs: Record<string, { chain: string; key: string }>): Promise<unknown> => {
+  const apply = async (pairs: Record<string, { chain: string; key: string }>): Promise<unknown> => {
     const certificates = new Map(Object.entries(pairs));
-    return edge.proxy.apply(desiredOf([routeOf('a.test')], { certificates }));
+    const omissions = await edge.proxy.apply(desiredOf([routeOf('a.test')], { certificates }));
+    return omissions.map(({ message }) => message);
   };
   const names = (): Promise<string[]> =>
     Promise.all(['a.test', 'x.b.test'].map((name) => edge.commonNameFor(name)));

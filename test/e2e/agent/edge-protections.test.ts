@@ -151,7 +151,7 @@ test('users: the right password → the task learns the user; all else → 401',
   const keyless = await edge.proxy.apply(
     serving([routeWith('a.test', app.backend, { users })], { usersKey: '' }),
   );
-  assert.match(keyless.join(), /"a.test" is closed: this node lacks the key/);
+  assert.match(keyless[0]?.message ?? '', /"a.test" is closed: this node lacks the key/);
   assert.equal(await edge.who('a.test/', { headers: basic('jörg #1:x') }), 503);
 });
 

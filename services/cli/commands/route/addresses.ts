@@ -1,10 +1,10 @@
 /** Tells the user where services with routes answer, after a command has made them. */
 import { visible } from '#lib/text/visible';
-import { isFallback, waitingPrefix } from '#proto/model/edge/fallback';
+import { isFallback } from '#proto/model/edge/fallback';
 import { routeLabel } from '#proto/model/edge/route';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { routeName } from '#services/service-spec/route-text';
+import { isWaiting, routeName } from '#services/service-spec/route-text';
 import { ApiError, filtersParameter, hasStatus } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import type { WaitFlags } from '../../wait/wait.ts';
@@ -14,7 +14,7 @@ export function routesText({ Labels }: ServiceSpecJson): string {
 }
 
 function notesOn(all: readonly RouteJson[], hasWaited: boolean): string[] {
-  const waiting = all.filter((route) => route.Error?.startsWith(waitingPrefix));
+  const waiting = all.filter(isWaiting);
   const routes = all.filter((it) => !waiting.includes(it) && !isFallback({ host: it.Host }));
   const isOwn = routes.some(({ Certificate }) => Certificate?.Issuer === 'swarm');
   const authority =
