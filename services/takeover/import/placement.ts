@@ -18,6 +18,7 @@ import {
 import { logDrivers } from '#proto/model/logging/log-driver';
 import { attachmentsOf } from '#proto/model/network';
 import { hostnameOf, isDown } from '#proto/model/node/basics';
+import { sentenceOf } from '#proto/model/reasons/sentences';
 import { isJob } from '#proto/model/revision/iteration';
 import { isGlobal } from '#proto/model/spec-defaults';
 import { isActive, observedState } from '#proto/model/task-state';
@@ -106,7 +107,7 @@ function* tiedFindings(placing: Placing, replica: Replica): Generator<Finding> {
 function* looseFindings(placing: Placing): Generator<Finding> {
   const { service, pipeline, nodes } = placing;
   if ([...nodes.values()].some((info) => pipeline.passes(info))) return;
-  const problem = `Shoal would not start its tasks again: ${pipeline.explain()}`;
+  const problem = `Shoal would not start its tasks again: ${sentenceOf(pipeline.explain())}`;
   const remedy = 'Make a suitable node active, or change the placement';
   yield blocks(subjectOf('service', service), problem, remedy);
 }
