@@ -84,6 +84,7 @@ async function withBackend(
           volumes: { links: { areShared: async () => false } },
           networks: {
             warnings: [],
+            unchecked: [],
             hostNetworks: { read: async () => [] },
             suspend: async () => void calls.push('suspend'),
             settle: async () => void calls.push('settle'),
