@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, type TestContext, test } from 'node:test';
@@ -265,6 +265,10 @@ async function flappingLink(t: TestContext): Promise<void> {
   await lab.cli('service rm late notes slow old');
   const { host } = await lab.placeOf('shop_db');
   const earlier = receiver.alerts().length;
+  // The other clients are patient, and their orders outlast each cut.
+  const ca = await lab.cli('route ca');
+  const order = { gate: lab.gate('m1', 443), host: domain, ca, path: '/orders', body: 'tea' };
+  visitors = setInterval(() => ask({ ...order, patienceMs: 2_000 }).catch(() => undefined), 500);
   let isMended = false;
   const flap = async (): Promise<void> => {
     while (!isMended) {
@@ -325,15 +329,13 @@ async function hungProxy(): Promise<void> {
 
 async function removedNode(): Promise<void> {
   const host = (await lab.placeOf('shop_db')).host === 'w1' ? 'w2' : 'w1';
-  assert.equal(await healthOf(host), '200');
+  // The file is encrypted. A single key with its certificate takes more than this.
+  const hasKeys = (): boolean => statSync(lab.path(host, 'data', 'worker', 'edge')).size > 500;
+  assert.deepEqual([await healthOf(host), hasKeys()], ['200', true]);
   await lab.powerOff(host);
   await lab.cli(`node rm --force ${host}`);
   await lab.lab('power-on', host);
-  await waitFor(
-    `${host} has deleted its keys`,
-    deadlineMs,
-    async () => !existsSync(lab.path(host, 'data', 'worker', 'edge')),
-  );
+  await waitFor(`${host} has deleted its keys`, deadlineMs, async () => !hasKeys());
   await waitFor(
     `${host} has closed its ports`,
     deadlineMs,
