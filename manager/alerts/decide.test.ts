@@ -126,6 +126,13 @@ test('alerts: a fault that comes and goes → not told in a pause, but as soon a
   assert.deepEqual(leader.run(1, [problem('a')]), ['+a']);
 });
 
+test('alerts: requests fail while leaders keep changing → told by the next one', () => {
+  const leader = new Leader();
+  leader.memory = undefined;
+  const open = [problem('a', '', { kind: 'route-errors' }), problem('b')];
+  assert.deepEqual(leader.run(gapMs, open), ['+a']);
+});
+
 test('alerts: 2,000 roots with long causes → one message each way, which fits into a log entry', () => {
   const leader = new Leader();
   const many = (prefix: string): Problem[] =>

@@ -9,6 +9,7 @@ import {
   type Problem,
   ProblemSeverity,
 } from '#proto/gen/swarm';
+import { isOfKind } from '#proto/model/problems';
 import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { cut } from './text.ts';
 
@@ -123,9 +124,13 @@ function waitsFor(news: News, before: Memory | undefined, atMs: number): Map<str
   const waits = new Map<string, Wait>();
   const add = (key: string, waitMs: number, mayJoin: boolean): void =>
     void waits.set(key, before?.waits.get(key) ?? { dueMs: atMs + waitMs, mayJoin });
-  for (const { id, rootId } of [...news.begun, ...news.worse]) {
+  for (const problem of [...news.begun, ...news.worse]) {
+    const { id, rootId } = problem;
     const mayRecover = before === undefined || (rootId === '' && before.followers.has(id));
-    add(`begin/${id}`, mayRecover ? recoverMs : collectMs, !mayRecover);
+    // A new leader marks these as calm unless it sees failures itself, so they need not wait long.
+    const isChecked = before === undefined && isOfKind(problem, 'route-errors', 'route-hangs');
+    const usualMs = mayRecover ? recoverMs : collectMs;
+    add(`begin/${id}`, isChecked ? gapMs : usualMs, !mayRecover);
   }
   for (const { id } of news.ended) add(`end/${id}`, endMs, true);
   return waits;

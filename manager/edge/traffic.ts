@@ -13,7 +13,6 @@ import {
   sumOf,
   type TrafficCounts,
 } from '#proto/model/edge/traffic-counts';
-import { isScaledToZero } from '#proto/model/scaling/replicas';
 import {
   bucketMs,
   latencyMsMax,
@@ -64,10 +63,9 @@ export class TrafficTotals implements Omit<TrafficSource, 'silentNodes'> {
     const nowMs = this.#clock.monotonic();
     const bucket = this.#bucketAt(nowMs);
     for (const entry of entries.slice(0, trafficEntriesMax)) {
-      const service = view.service.get(entry.serviceId);
-      if (service === undefined || !isPlausible(entry)) continue;
-      if (!routesOf(service.spec).some(({ key }) => key === entry.route)) continue;
-      if (!isScaledToZero(service)) this.#histories.add(service.id, entry.route, entry, bucket);
+      const routes = routesOf(view.service.get(entry.serviceId)?.spec);
+      if (!isPlausible(entry) || !routes.some(({ key }) => key === entry.route)) continue;
+      this.#histories.add(entry.serviceId, entry.route, entry, bucket);
       const counter = this.#counterFor(entry);
       if (counter === undefined) continue;
       counter.buckets.set(bucket, followedBy(counter.buckets.get(bucket) ?? noCounts, entry));

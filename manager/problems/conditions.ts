@@ -15,8 +15,9 @@ import {
   unreadyNodes,
 } from '#proto/model/node/conditions';
 import { usedFeatures } from '#proto/model/node/features';
+import { problemRecords } from '#proto/model/problems';
 import { msOfTimestamp } from '#proto/model/time';
-import { minuteMs, ofNode, type Symptom, symptom, undecided } from './symptom.ts';
+import { ids, minuteMs, ofNode, type Symptom, symptom, undecided } from './symptom.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
 
@@ -32,7 +33,20 @@ function isLongDown({ status, meta }: Node, nowMs: number): boolean {
   return !meta?.updatedAt || Math.abs(nowMs - msOfTimestamp(meta.updatedAt)) > peerReturnMs;
 }
 
-function judgeCondition(node: Node, condition: Condition, unready: readonly Node[]): Symptom[] {
+/** A route into the gateway block of either node takes the packets of their tunnel. */
+function clashBehind(view: ReadTx, node: Node, condition: Condition): string | undefined {
+  if (!isSilence(condition)) return undefined;
+  return [node, view.node.get(condition.peerId)]
+    .map((one) => ids.clash(one?.gatewaySubnet ?? ''))
+    .find((id) => problemRecords.get(view, id) !== undefined);
+}
+
+function judgeCondition(
+  view: ReadTx,
+  node: Node,
+  condition: Condition,
+  unready: readonly Node[],
+): Symptom[] {
   const { type, message, refusesTasks } = condition;
   if (type === 'reboot-required') return [];
   const id = conditionIdOf(node.id, condition);
@@ -49,6 +63,7 @@ function judgeCondition(node: Node, condition: Condition, unready: readonly Node
       cause: message,
       hints,
       patienceMs,
+      rootId: clashBehind(view, node, condition),
     }),
   ];
 }
@@ -68,7 +83,7 @@ export function judgeConditions(
     const reported = conditionsOf(node, isUsed).filter(matters);
     const unconfirmed = node.description?.unconfirmed.filter(matters) ?? [];
     return [
-      ...reported.flatMap((one) => judgeCondition(node, one, unready)),
+      ...reported.flatMap((one) => judgeCondition(view, node, one, unready)),
       ...unconfirmed.map((one) => undecided(conditionIdOf(node.id, one))),
     ];
   });

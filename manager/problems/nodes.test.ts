@@ -223,4 +223,8 @@ test('node problems: a node gets a route into the block of another → listed; t
   await route('10.240.1.0/24');
   await pass(cluster, 30);
   assert.deepEqual(list(), ['warning address-clash n2']);
+  const lacks = ['Containers here do not reach those of node n2: nothing answers from 192.0.2.2'];
+  await changeNode(cluster.store, 'n1', { description: NodeDescription.create({ lacks }) });
+  await pass(cluster, 70);
+  assert.deepEqual(list(), ['warning address-clash n2', '< warning network n1']);
 });

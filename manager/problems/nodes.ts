@@ -210,7 +210,7 @@ function judgePromotion(view: ReadTx, node: Node, voters: readonly Voter[]): Sym
 
 function judgeClashes(view: ReadTx): Symptom[] {
   return nodeClashes(view, gatewayClaims(view)).map(({ node, claim, cause, remedy }) =>
-    symptom(`${clashKind}/${claim.subnet}`, ofNode(node), {
+    symptom(ids.clash(claim.subnet), ofNode(node), {
       kind: clashKind,
       severity: WARNING,
       cause,

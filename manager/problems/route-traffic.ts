@@ -38,7 +38,7 @@ type Failure = (typeof failures)[number];
 
 export type TrafficVerdict = Pick<
   Verdict,
-  'kind' | 'cause' | 'patienceMs' | 'deadlineMs' | 'calmMs' | 'isCalm'
+  'kind' | 'cause' | 'patienceMs' | 'deadlineMs' | 'calmMs'
 >;
 
 /** Periods and bursts are newest first. */
@@ -136,7 +136,7 @@ function judgeBursts(all: readonly Period[], failure: Failure, windowMs: number)
   const calmMs = calmMsAfter(pauses);
   if (share <= failure.shareMax || newest.endedMs >= calmMs) return [];
   const cause = `in ${bursts.length} bursts, ${Math.ceil(100 * share)}% of the requests ${failure.text}`;
-  return [{ kind: failure.kind, cause, calmMs, isCalm: !goesOn(periods, newest) }];
+  return [{ kind: failure.kind, cause, calmMs }];
 }
 
 /** The failure that goes on now. What is older than `upMs` has an excuse, until its deadline. */

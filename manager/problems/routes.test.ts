@@ -225,6 +225,7 @@ for (const [name, kind] of [
     await site.serve(30, bad);
     assert.deepEqual(site.list, ['critical missing-replicas', `< critical ${kind}`]);
     assert.match(site.problems[0]?.cause ?? '', /^no task is ready; task \w+\.\d on n1: the /);
+    assert.equal(site.problems[0]?.command, `shoal service rollback ${name}`);
     site.behave = () => 'healthy';
     await site.serve(30, good);
     assert.deepEqual(site.list, []);
@@ -245,6 +246,32 @@ test('route problems: requests fail on a full disk → they follow from that', a
   await site.describeNode({ conditions });
   await site.serve(30, bad);
   assert.deepEqual(site.list, ['critical disk-full', '< critical route-errors']);
+});
+
+test('route problems: a service is scaled to 0 → listed only if requests keep coming', async (t) => {
+  const site = await started(t);
+  await site.updateService('web', { replicas: 0 });
+  await site.serve(120);
+  assert.deepEqual([...site.seen], []);
+  await site.serve(90, { ...bad, revision: 0 });
+  assert.deepEqual(site.list, ['warning route-down']);
+});
+
+test('route problems: bursts, a pause, and then an outage → the cause says what holds now', async (t) => {
+  const site = await started(t);
+  await site.serve(120, (second) => (second % 30 < 10 ? bad : good));
+  assert.match(site.problems[0]?.cause ?? '', /^in 4 bursts, .*; none fails at the moment$/);
+  await site.serve(30, { abandoned: 4 });
+  assert.match(site.problems[0]?.cause ?? '', /^\d+% of the requests get no answer/);
+});
+
+test('route problems: a disk fills long after requests began to fail → two causes', async (t) => {
+  const site = await started(t);
+  await site.serve(150, bad);
+  const conditions = [NodeCondition.create({ type: 'disk-full', refusesTasks: true })];
+  await site.describeNode({ conditions });
+  await site.serve(30, bad);
+  assert.deepEqual(site.list, ['critical route-errors', 'critical disk-full']);
 });
 
 test('route problems: errors while the database of the stack starts → none; if it fails, they follow from that', async (t) => {

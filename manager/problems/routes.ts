@@ -1,6 +1,6 @@
 /**
- * Judges routes by what their clients get, and by their certificates and proxies. Pure. It reads the
- * tasks of a service only if something speaks against one of its routes.
+ * Judges routes by what their clients get. Pure. It reads the tasks of a service only if something
+ * speaks against one of its routes.
  */
 
 import { closureOf } from '#manager/edge/closed-routes';
@@ -8,26 +8,15 @@ import { isReady } from '#manager/edge/readiness';
 import type { Period } from '#manager/edge/route-history';
 import {
   certificateProblemId,
-  type EdgeObservations,
-  edgeNodesOf,
   faultsOf,
   rivalErrorOf,
   routeProblemId,
   type TaskFault,
-  unservedText,
 } from '#manager/edge/route-status';
 import { type Hint, hint } from '#manager/explain/finding';
 import type { ReadTx } from '#manager/store/types';
 import { BackendFaultKind } from '#proto/gen/shoal';
-import {
-  type EdgeNodeStatus,
-  HostCertificateIssuer,
-  NodeStatusState,
-  type Problem,
-  ProblemSeverity,
-  type Service,
-} from '#proto/gen/swarm';
-import { certificateOf, certificateProblemOf } from '#proto/model/edge/certificates';
+import { type Problem, ProblemSeverity, type Service } from '#proto/gen/swarm';
 import { routeTitle } from '#proto/model/edge/route-titles';
 import {
   isRoutedService,
@@ -41,24 +30,29 @@ import { servicesThatWait } from '#proto/model/edge/waits';
 import { isOfKind, problemRecords } from '#proto/model/problems';
 import { isStandby } from '#proto/model/release/release';
 import { isScaledToZero } from '#proto/model/scaling/replicas';
-import { msOfTimestamp, rfc3339 } from '#proto/model/time';
+import {
+  judgeCertificate,
+  judgeProxies,
+  ofRoute,
+  type RouteFacts,
+  seeRoutes,
+  unreachablePatienceMs,
+} from './edge.ts';
 import { hasRecovered, lastFailureMs, lastingFailure, returningFailure } from './route-traffic.ts';
+import { undoHint } from './services.ts';
 import { type StackState, stackStates } from './stacks.ts';
 import {
   ids,
   minuteMs,
-  ofNode,
   ofService,
   outageMs,
-  type ProblemObject,
   type Symptom,
   symptom,
   taskWords,
-  theSwarm,
   undecided,
   type Verdict,
 } from './symptom.ts';
-import { isInherited } from './track.ts';
+import { isInherited, isYoung } from './track.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
 
@@ -66,22 +60,6 @@ const { WARNING, CRITICAL } = ProblemSeverity;
 const faultPatienceMs = 9_000;
 /** A new daemon needs this long to suspect and probe its tasks again. */
 const probeAgainMs = 15_000;
-/** The leader renews a certificate when a third of its life is left. */
-const certificateLeftMin = 0.1;
-/** Only a person renews a certificate from a secret. */
-const secretLeftMsMin = 14 * 24 * 60 * minuteMs;
-/** A host that the leader cannot reach is ordered after 10 minutes, which often succeeds. */
-const unreachablePatienceMs = 15 * minuteMs;
-
-const seeRoutes = hint('See all routes', 'route', 'ls');
-
-export interface RouteFacts {
-  readonly view: ReadTx;
-  readonly nowMs: number;
-  readonly edge: EdgeObservations;
-  /** How long this manager has been the leader. */
-  readonly leadsForMs: number;
-}
 
 /** What is read once in a round. */
 interface Round extends RouteFacts {
@@ -89,10 +67,6 @@ interface Round extends RouteFacts {
   readonly faults: ReadonlyMap<string, readonly TaskFault[]>;
   readonly rivals: ReturnType<typeof routingOf>['rivals'];
   stateOf(service: Service): StackState;
-}
-
-function ofRoute(service: Service, objectName: string): ProblemObject {
-  return { ...ofService(service), objectType: 'route', objectName };
 }
 
 function faultVerdict(
@@ -144,8 +118,19 @@ function closedVerdict(
   return { kind: 'route-closed', severity: CRITICAL, cause, hints: [hint(...help)], ...excuse };
 }
 
-function readOutput(service: Service): Hint {
-  return hint('Read its output', 'service', 'logs', '--tail', '20', ofService(service).objectName);
+/** A change that is under way is the likeliest cause. */
+function failureHint(service: Service): Hint {
+  const { objectName: name } = ofService(service);
+  return undoHint(service) ?? hint('Read its output', 'service', 'logs', '--tail', '20', name);
+}
+
+/** A user has asked for this, so it is a problem only while requests keep coming. */
+function idleVerdict(service: Service, periods: readonly Period[]): Verdict | undefined {
+  const { objectName: name } = ofService(service);
+  if (lastingFailure(periods, 0)?.deadlineMs !== 0) return undefined;
+  const cause = `gets requests, but ${name} is scaled to 0`;
+  const hints = [hint('Remove the route, or start a replica', 'service', 'scale', `${name}=1`)];
+  return { kind: 'route-down', severity: WARNING, cause, hints, deadlineMs: 0 };
 }
 
 /** What is wrong with the route at this moment. */
@@ -167,7 +152,7 @@ function verdictOn(
     .where('service', service.id)
     .filter((task) => isReady(view, task) && !isStandby(service, task))
     .filter((task) => portFor(task, key) !== undefined);
-  const { causes, upMs } = round.stateOf(service);
+  const { absent, nodeFaults, upMs } = round.stateOf(service);
   const traffic = lastingFailure(periods, upMs);
   if (ready.length === 0) {
     // A sound service has no task for a route that an update is adding.
@@ -179,12 +164,18 @@ function verdictOn(
     ({ task, port }) => ready.includes(task) && portFor(task, key) === port,
   );
   if (traffic === undefined && faults.length === 0) return undefined;
-  const rootId = [ownId, ...causes()].find((id) => failing.has(id));
+  const listed = problemRecords.get(view, routeProblemId(service.id, key));
+  // A fault of a node does not explain failures that began long before it.
+  const mayFollow = listed === undefined || listed.rootId !== '' || isYoung(listed, round.nowMs);
+  const ofNodes = mayFollow ? nodeFaults() : [];
+  const rootId = [ownId, ...absent, ...ofNodes].find((id) => failing.has(id));
   const ofTraffic = traffic && {
     ...traffic,
     severity: CRITICAL,
-    hints: [readOutput(service)],
+    hints: [failureHint(service)],
     rootId,
+    // Such a fault is no planned work, and no excuse.
+    ...(traffic.patienceMs === 0 && ofNodes.includes(rootId ?? '') && { deadlineMs: 0 }),
   };
   // A task that gets no requests any more does not explain the failures of the others.
   const isUnexplained = faults.length < ready.length && traffic?.deadlineMs === 0;
@@ -211,16 +202,19 @@ function burstsVerdict(
   const isUnseen = listed !== undefined && isInherited(listed, round);
   const failedMs = Math.min(lastFailureMs(periods, isUnseen), round.leadsForMs);
   if (found === undefined && failedMs >= calmMs) return undefined;
-  const rootId = [ids.tasks(service.id), ...round.stateOf(service).causes()].find(
+  const { absent, nodeFaults } = round.stateOf(service);
+  const rootId = [ids.tasks(service.id), ...absent, ...nodeFaults()].find(
     (id) => round.failing.has(id) && problemRecords.get(round.view, id) !== undefined,
   );
+  const now = lastingFailure(periods, Number.POSITIVE_INFINITY);
+  const { kind = 'route-errors', cause = 'requests have failed in bursts' } =
+    now?.patienceMs === 0 ? now : (found ?? now ?? {});
   return {
-    kind: 'route-errors',
-    cause: 'requests have failed in bursts, which may return',
-    isCalm: lastingFailure(periods, 0) === undefined,
-    ...found,
+    kind,
+    cause: now === undefined ? `${cause}; none fails at the moment` : cause,
+    isCalm: now === undefined,
     severity: CRITICAL,
-    hints: [readOutput(service)],
+    hints: [failureHint(service)],
     rootId,
     calmMs,
     deadlineMs: 0,
@@ -269,72 +263,30 @@ function unlessWaiting(
   };
 }
 
+/** A route that is down or closed in a burst is named as such. */
+function combined(present: Verdict | undefined, bursts: Verdict | undefined): Verdict | undefined {
+  if (present === undefined || bursts === undefined) return present ?? bursts;
+  const { kind, cause, deadlineMs } = present;
+  if (deadlineMs === 0 || kind === 'route-closed')
+    return { ...present, calmMs: bursts.calmMs ?? 0 };
+  return kind === 'route-down' ? { ...bursts, kind, cause } : bursts;
+}
+
 function judgeRoute(round: Round, service: Service, route: ServiceRoute): Symptom[] {
   const id = routeProblemId(service.id, route.key);
   const listed = problemRecords.get(round.view, id);
   const periods = round.edge.historyOf(service.id, route.key);
-  const present = verdictOn(round, service, route, periods);
   const bursts = burstsVerdict(round, service, periods, listed);
-  // A burst that has become an outage is named as such.
-  const isOutage = present?.deadlineMs === 0 || present?.kind === 'route-closed';
-  const worst = isOutage ? { ...present, calmMs: bursts?.calmMs ?? 0 } : (bursts ?? present);
-  const verdict = unlessWaiting(round, service, route, worst);
+  const verdict = isScaledToZero(service)
+    ? idleVerdict(service, periods)
+    : unlessWaiting(
+        round,
+        service,
+        route,
+        combined(verdictOn(round, service, route, periods), bursts),
+      );
   if (verdict === undefined) return listed ? judgeRecovery(round, service, periods, listed) : [];
   return [symptom(id, ofRoute(service, routeTitle(route.key)), verdict)];
-}
-
-function judgeCertificate({ view, nowMs }: RouteFacts, host: string, owner: Service): Symptom[] {
-  const certificate = certificateOf(view, host);
-  if (certificate === undefined) return [];
-  const { issuer, source, notBefore, notAfter, acme, error } = certificate;
-  const isSecret = issuer === HostCertificateIssuer.SECRET;
-  const leftMs = msOfTimestamp(notAfter) - nowMs;
-  const lifeMs = msOfTimestamp(notAfter) - msOfTimestamp(notBefore);
-  const leftMsMin = isSecret ? Math.min(secretLeftMsMin, lifeMs / 3) : certificateLeftMin * lifeMs;
-  const endsSoon = leftMs < leftMsMin;
-  if (!endsSoon && error === '') return [];
-  const expiry = endsSoon && leftMs >= 0 ? `the certificate expires at ${rfc3339(notAfter)}` : '';
-  const causes = [expiry, certificateProblemOf(view, host, nowMs)];
-  const isUnderWay = !endsSoon && acme?.unreachableAt !== undefined && acme.failures === 0;
-  const renew = hint('Store a new certificate', 'secret', 'update', source, 'FILE');
-  const object = ofRoute(owner, host);
-  return [
-    symptom(certificateProblemId(object.stack ?? '', host), object, {
-      kind: 'certificate',
-      severity: leftMs < 0 ? CRITICAL : WARNING,
-      cause: causes.filter((cause) => cause !== '').join(': '),
-      hints: [isSecret ? renew : seeRoutes],
-      patienceMs: isUnderWay ? unreachablePatienceMs : undefined,
-    }),
-  ];
-}
-
-function judgeProxy({ view, edge }: RouteFacts, { nodeId, problem }: EdgeNodeStatus): Symptom[] {
-  const id = `proxy/${nodeId}`;
-  const node = view.node.get(nodeId);
-  if (node?.status?.state !== NodeStatusState.READY) return [undecided(id)];
-  if (problem === '') return edge.statusOf(nodeId) === undefined ? [undecided(id)] : [];
-  return [
-    symptom(id, ofNode(node), {
-      kind: 'proxy',
-      severity: edge.statusOf(nodeId)?.isFailing === false ? WARNING : CRITICAL,
-      cause: `does not serve all routes: ${problem}`,
-      hints: [hint('On that node, run', 'doctor')],
-      rootId: `condition/${nodeId}/edge`,
-    }),
-  ];
-}
-
-function judgeProxies(facts: RouteFacts): Symptom[] {
-  const nodes = edgeNodesOf(facts.view, facts.edge);
-  if (nodes.length > 0) return nodes.flatMap((node) => judgeProxy(facts, node));
-  const verdict: Verdict = {
-    kind: 'proxy',
-    severity: CRITICAL,
-    cause: unservedText,
-    hints: [seeRoutes],
-  };
-  return [symptom('proxy', theSwarm, verdict)];
 }
 
 /** `failing` has the ids of the symptoms of nodes and services. */
@@ -355,8 +307,7 @@ export function judgeRoutes(facts: RouteFacts, failing: ReadonlySet<string>): Sy
     suspects.has(id) || (failing.size > 0 && failing.has(ids.tasks(id)));
   const services = view.service
     .all()
-    .filter((one) => isRoutedService(one) && !isScaledToZero(one))
-    .filter((one) => isSuspect(one) || hasClosedRoute(view, one));
+    .filter((one) => isRoutedService(one) && (isSuspect(one) || hasClosedRoute(view, one)));
   return [
     ...services.flatMap((one) =>
       routesOf(one.spec).flatMap((route) => judgeRoute(round, one, route)),

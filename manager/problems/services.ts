@@ -12,6 +12,7 @@ import type { Explained } from '#manager/explain/placement';
 import { awaitedService } from '#manager/explain/task';
 import { compareAge } from '#manager/orchestrator/slot';
 import { hasEnded, isActive } from '#manager/orchestrator/task';
+import { isRollback } from '#manager/orchestrator/update/config';
 import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
 import { readHomes } from '#manager/scheduler/volumes/homes';
 import { awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
@@ -27,6 +28,7 @@ import {
 } from '#proto/gen/swarm';
 import type { ProblemKind } from '#proto/model/problem-kinds';
 import { isOfKind, problemRecords } from '#proto/model/problems';
+import { openRelease } from '#proto/model/release/release';
 import { isJob } from '#proto/model/revision/iteration';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
@@ -166,6 +168,15 @@ function explainHint(scope: Scope): Hint {
   return hint('See all reasons', 'service', 'explain', serviceName(scope));
 }
 
+/** The way back from a release or an update that is under way. */
+export function undoHint(service: Service): Hint | undefined {
+  const { objectName: name } = ofService(service);
+  const undo = (what: string, verb: string): Hint =>
+    hint(`${what} is under way. If it is the cause, undo it`, 'service', verb, name);
+  if (openRelease(service) !== undefined) return undo('A release', 'abort');
+  return isUnderWay(service) && !isRollback(service) ? undo('An update', 'rollback') : undefined;
+}
+
 /** The remedies of a wait for data can lose that data, so none of them is the command to copy. */
 function dataHint(scope: Scope, { hints = [] }: Finding): Hint {
   const explain = explainHint(scope);
@@ -214,7 +225,7 @@ function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom
       kind: kindOf(scope, starting.finding),
       severity: isDown ? CRITICAL : (listed?.severity ?? WARNING),
       cause: `${which}${causeOf(starting)}`,
-      hints: [explainHint(scope)],
+      hints: [undoHint(service) ?? explainHint(scope)],
       rootId: rootOf(scope, starting) ?? listed?.rootId,
       patienceMs: wasWait ? 0 : Number.POSITIVE_INFINITY,
       deadlineMs,

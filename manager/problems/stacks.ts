@@ -10,8 +10,10 @@ import { conditionsBehindFailures } from './conditions.ts';
 import { ids, ofService } from './symptom.ts';
 
 export interface StackState {
-  /** The ids of the symptoms that would explain failures if they exist, the likeliest first. */
-  causes(): readonly string[];
+  /** The ids that the symptoms of its services without a ready task would have. */
+  readonly absent: readonly string[];
+  /** The ids of the symptoms of its nodes: unsteady ones, full disks and silent tunnels. */
+  nodeFaults(): readonly string[];
   /** The shortest time for which one of the services has had a ready task. */
   readonly upMs: number;
 }
@@ -29,12 +31,8 @@ function stateOf(view: ReadTx, nowMs: number, services: readonly Service[]): Sta
     for (const task of tasks) if (!hasEnded(task)) nodeIds.add(task.nodeId);
   }
   const unsteady = [...nodeIds].map(ids.node).filter((id) => problemRecords.get(view, id)?.calmMs);
-  const causes = (): string[] => [
-    ...absent,
-    ...unsteady,
-    ...conditionsBehindFailures(view, [...nodeIds]),
-  ];
-  return { causes, upMs };
+  const nodeFaults = (): string[] => [...unsteady, ...conditionsBehindFailures(view, [...nodeIds])];
+  return { absent, nodeFaults, upMs };
 }
 
 /** Reads each stack once, and only on demand. A service outside stacks stands alone. */

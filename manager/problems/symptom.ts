@@ -97,6 +97,7 @@ export function undecided(id: string, lingersMs = 0): Symptom {
 
 /** The ids that are needed outside their judges, mostly as roots. */
 export const ids = {
+  clash: (subnet: string): string => `address-clash/${subnet}`,
   majority: 'majority',
   node: (nodeId: string): string => `node/${nodeId}`,
   tasks: (serviceId: string): string => `tasks/${serviceId}`,

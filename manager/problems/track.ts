@@ -15,6 +15,7 @@ export const newLeaderMs = 30_000;
 export const rewordMs = 30_000;
 /** Bounds the state. More problems than this have a common cause, which comes first. */
 export const problemsMax = 2_000;
+const youngMs = 100_000;
 
 const never = Number.NEGATIVE_INFINITY;
 
@@ -54,6 +55,11 @@ export function isInherited(
   { nowMs, leadsForMs }: Omit<Moment, 'monotonicMs'>,
 ): boolean {
   return leadsForMs < returnsWithinMs && nowMs - msOfTimestamp(since) > leadsForMs;
+}
+
+/** Whether its cause may still come to light: a node needs about a minute to find a silent tunnel. */
+export function isYoung({ since }: Problem, nowMs: number): boolean {
+  return nowMs - msOfTimestamp(since) < youngMs;
 }
 
 /** The time of planned work does not count against the shorter patience with what follows it. */
@@ -138,7 +144,10 @@ export function track(before: Tracked, symptoms: readonly Symptom[], moment: Mom
     // What planned work has caused needs a moment to recover after that work.
     const { id: excuseId = '', atMs: excusedMs = never } = sighting.excuse ?? {};
     const isRecovering = !byId.get(excuseId)?.problem && atMs - excusedMs < usualPatienceMs;
-    if (atMs >= sighting.overdueMs) ripe.push(problem, ...roots);
+    // Planned work that begins later, such as a restart, has not caused the problem.
+    const listed = stored.get(id);
+    const causes = listed === undefined || isYoung(listed, nowMs) ? roots : [];
+    if (atMs >= sighting.overdueMs) ripe.push(problem, ...causes);
     else if (hasLasted(problem) && !excuse && !isRecovering) ripe.push(problem);
   }
   ripe.sort((a, b) => Number(a.rootId !== '') - Number(b.rootId !== '') || b.severity - a.severity);

@@ -30,7 +30,9 @@ export const problemKinds = {
     '`stack rollback`, for at most a day',
   'release-stalled': 'for an hour, a [release](releases.md) has had no verdict',
   'tag-not-followed': 'for an hour, the tag of an image could not be followed',
-  'route-down': 'no task of the route is ready, or another service has its host',
+  'route-down':
+    'no task of the route is ready, or another service has its host. With 0 replicas, it is a ' +
+    'warning while requests keep coming',
   'route-closed':
     'a route answers 503 because a protection cannot be applied: a label or the secret with its ' +
     'users is invalid, its login service has no usable route or no ready task, or a node runs 0.3.0',
