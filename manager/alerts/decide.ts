@@ -181,7 +181,7 @@ export function decide(given: Facts, before: Memory | undefined, newId: () => st
   const waits = waitsFor(news, before, atMs);
   const followers = new Set(open.flatMap(({ id, rootId }) => (rootId === '' ? [] : id)));
   const memory = { waits, followers, quietUntilMs: before?.quietUntilMs ?? atMs };
-  // Nobody is woken for a fault that does not show. It is announced as soon as it returns.
+  // A fault is not announced during a pause, but as soon as it returns.
   const live = new Map(waits);
   for (const { id, isCalm } of open) if (isCalm) live.delete(`begin/${id}`);
   const remindInMs =

@@ -174,7 +174,7 @@ function verdictOn(
     severity: CRITICAL,
     hints: [failureHint(service)],
     rootId,
-    // Such a fault is no planned work, and no excuse.
+    // A fault of a node is not planned work, so it does not delay the problem.
     ...(traffic.patienceMs === 0 && ofNodes.includes(rootId ?? '') && { deadlineMs: 0 }),
   };
   // A task that gets no requests any more does not explain the failures of the others.

@@ -1,4 +1,4 @@
-/** Half an hour of work that looks like failure and is none. Nobody may be woken for it. */
+/** Runs half an hour of normal work that resembles failure. It must not cause an alert. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
