@@ -18,8 +18,8 @@ import { uncheckedPeers, type Verdicts } from './verdicts.ts';
 
 /** Warnings are part of the node's description, and managers refuse a node whose one is too long. */
 const nodesNamedMax = 5;
-/** The leader waits 10 s for a verification. A path with a small MTU takes up to 4 s to measure. */
-const measureWaitMs = 6_000;
+/** The leader waits 10 s for a verification. A path with a small MTU takes 5.5 s to measure. */
+const measureWaitMs = 7_500;
 const conditionType = 'small-mtu';
 
 export function shortened<T>(warnings: readonly T[], more: (count: number) => T): readonly T[] {

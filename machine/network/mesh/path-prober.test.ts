@@ -47,6 +47,17 @@ test('path search: the full size is lost by accident → tried again, and the pa
   assert.deepEqual(search.verdict, { kind: 'whole' });
 });
 
+test('path search: the link is down for any part of the search → never narrow', () => {
+  const packetsMax = 40;
+  for (let from = 0; from < packetsMax; from++) {
+    for (let to = from; to <= packetsMax; to++) {
+      const search = new PathSearch(1_450);
+      for (let at = 0; search.verdict.kind === 'ask'; at++) search.record(at < from || at >= to);
+      assert.notEqual(search.verdict.kind, 'narrow', `packets ${from} to ${to} are lost`);
+    }
+  }
+});
+
 test('path search: small packets lost, too → silent', () => {
   const search = new PathSearch(1_450);
   for (let count = 0; count < triesMax; count++) search.record(false);
@@ -106,7 +117,7 @@ test('path prober: path loses large packets → warning with the size that works
   assert.equal(clock.pendingCount, 0);
 });
 
-test('path prober: asked to measure → twenty narrowed paths are found within four seconds', async () => {
+test('path prober: asked to measure → twenty narrowed paths are found within six seconds', async () => {
   const { clock, carried, prober, at } = bench();
   const names = Array.from({ length: 20 }, (_, number) => `w${number}`);
   for (const name of names) carried.set(name, 1_450);
@@ -117,7 +128,7 @@ test('path prober: asked to measure → twenty narrowed paths are found within f
   for (const name of names) carried.set(name, 600);
   const measured = prober.measureAll();
   assert.equal(prober.pendingCount, names.length);
-  clock.advance(4_000);
+  clock.advance(5_500);
   assert.deepEqual([prober.warnings.length, prober.pendingCount], [names.length, 0]);
   await measured;
   prober.stop();

@@ -19,47 +19,49 @@ export type PathVerdict =
   /** Not even a small packet arrives, so size is not the reason. */
   | { readonly kind: 'silent' };
 
+/** Yields the sizes to send, and receives whether each was answered. */
+type Steps<T> = Generator<number, T, boolean>;
+
+function* arrives(bytes: number): Steps<boolean> {
+  for (let tries = 0; tries < triesMax; tries++) if (yield bytes) return true;
+  return false;
+}
+
+/** Undefined if small packets arrive and those of the requested size do not. */
+function* tryExtremes(requestedBytes: number): Steps<PathVerdict | undefined> {
+  if (!(yield* arrives(packetBytesMin))) return { kind: 'silent' };
+  return (yield* arrives(requestedBytes)) ? { kind: 'whole' } : undefined;
+}
+
+function* search(requestedBytes: number): Steps<PathVerdict> {
+  const verdict = yield* tryExtremes(requestedBytes);
+  if (verdict !== undefined) return verdict;
+  let [arrived, lost] = [packetBytesMin, requestedBytes];
+  while (lost - arrived > exactBytes) {
+    const bytes = Math.floor((arrived + lost) / 2);
+    if (yield* arrives(bytes)) arrived = bytes;
+    else lost = bytes;
+  }
+  // A link that fails during the search looks like a limit of the size, so the result is confirmed.
+  return (yield* tryExtremes(requestedBytes)) ?? { kind: 'narrow', bytes: arrived };
+}
+
 export class PathSearch {
-  readonly #requestedBytes: number;
-  /** The largest size that arrived; undefined before the first answer. */
-  #arrived: number | undefined;
-  /** The smallest size that did not arrive. */
-  #lost: number | undefined;
-  #size: number;
-  #tries = 0;
-  #wasRepeated = false;
+  readonly #steps: Steps<PathVerdict>;
+  #step: IteratorResult<number, PathVerdict>;
 
   constructor(requestedBytes: number) {
-    this.#requestedBytes = requestedBytes;
-    this.#size = packetBytesMin;
+    this.#steps = search(requestedBytes);
+    this.#step = this.#steps.next();
   }
 
   /** The result, or the size to try next. */
   get verdict(): PathVerdict {
-    if (this.#arrived === undefined && this.#lost !== undefined) return { kind: 'silent' };
-    if (this.#arrived === undefined) return { kind: 'ask', bytes: this.#size };
-    if (this.#arrived >= this.#requestedBytes) return { kind: 'whole' };
-    if (this.#lost !== undefined && this.#lost - this.#arrived <= exactBytes) {
-      return { kind: 'narrow', bytes: this.#arrived };
-    }
-    return { kind: 'ask', bytes: this.#size };
+    return this.#step.done ? this.#step.value : { kind: 'ask', bytes: this.#step.value };
   }
 
   /** Records whether the last packet was answered. */
   record(isAnswered: boolean): void {
-    if (isAnswered) this.#arrived = this.#size;
-    else if (++this.#tries < triesMax) return;
-    else this.#lost = this.#size;
-    this.#tries = 0;
-    // If only the full size was lost, a lossy path is the likelier reason: try that size again.
-    const isClose = this.#requestedBytes - (this.#arrived ?? 0) <= exactBytes;
-    if (isClose && this.#lost === this.#requestedBytes && !this.#wasRepeated) {
-      this.#wasRepeated = true;
-      this.#lost = undefined;
-    }
-    this.#size =
-      this.#lost === undefined
-        ? this.#requestedBytes
-        : Math.floor(((this.#arrived ?? packetBytesMin) + this.#lost) / 2);
+    this.#step = this.#steps.next(isAnswered);
   }
 }
