@@ -117,7 +117,7 @@ export class Master {
   async silentProcesses(): Promise<readonly number[]> {
     const master = (await this.isRunning()) ? this.#process.pid : undefined;
     if (master === undefined) return [];
-    const listed = await this.processes().catch(() => undefined);
+    const listed = await unlessMissing(this.processes(), 'unavailable');
     if (listed === undefined) {
       // Questions to a silent worker use up the master's ten connections, until that worker ends.
       this.#silentWorkers = this.#silentWorkers.filter((pid) => activityOf(pid) !== undefined);
@@ -125,7 +125,7 @@ export class Master {
     }
     // For a worker that has just ended, the answer is empty or a refusal.
     const answers = await Promise.all(
-      listed.workers.map((pid) => this.askWorker('show info', pid).catch(() => undefined)),
+      listed.workers.map((pid) => unlessMissing(this.askWorker('show info', pid), 'unavailable')),
     );
     this.#silentWorkers = listed.workers.filter((_, at) => answers[at] === undefined);
     return this.#silentWorkers;

@@ -1,5 +1,6 @@
 /** A real HAProxy whose processes are stopped. Needs root and the program haproxy. */
 import assert from 'node:assert/strict';
+import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
@@ -43,7 +44,19 @@ async function outlive({ edge, desired }: Serving, pid: number): Promise<void> {
   assert.equal(await edge.who('a.test/'), 'app');
 }
 
-describe('edge', { concurrency: true, skip: process.getuid?.() !== 0 && 'needs root' }, () => {
+const skip = process.getuid?.() !== 0 && 'needs root';
+
+test('edge: the daemon has no file descriptors → HAProxy is not blamed', { skip }, async (t) => {
+  const { control } = await serving(t);
+  const { mock } = t.mock.method(Socket.prototype, 'connect', function (this: Socket) {
+    return this.destroy(Object.assign(new Error('connect EMFILE'), { code: 'EMFILE' }));
+  });
+  const asked = control.silentProcesses().finally(() => mock.restore());
+  await assert.rejects(asked, { code: 'resource_exhausted' });
+  assert.deepEqual(await control.silentProcesses(), []);
+});
+
+describe('edge', { concurrency: true, skip }, () => {
   for (const role of ['master', 'worker'] as const) {
     test(`the ${role} hangs → named as silent, and replaced`, long, async (t) => {
       const world = await serving(t);
