@@ -38,7 +38,7 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
   plugin: feature('needs a driver', 'Choose another driver, or install this one on'),
   networks: feature("needs the swarm's networks", 'Run a current shoald on'),
   routes: feature('has routes', 'Run a current shoald on'),
-  encryption: feature('needs encrypted networks', 'Set up WireGuard; see "shoal doctor" on'),
+  encryption: feature('needs encrypted networks', 'Install WireGuard and wireguard-tools on'),
   macvlan: feature('needs macvlan networks', 'Load the kernel module macvlan on'),
   'image-mounts': feature('needs mounts of type image', 'Run a current shoald on'),
   swap: feature('has swap settings', 'Run a current shoald on'),
@@ -69,7 +69,7 @@ function availability(scope: Scope, _task: Task, filter: Filter): Words[] {
     const name = nodeName(scope, info.node);
     return isUp(info)
       ? [hint(`Let ${name} take tasks`, 'node', 'update', '--availability', 'active', name)]
-      : [hint(`Bring ${name} back: it is ${filter.lacks(info)}; run "shoal doctor" there`)];
+      : [hint(`Bring ${name} back: it is ${filter.lacks(info)}; check the machine and its shoald`)];
   };
   const isUp = (info: NodeInfo): boolean => aliveFilter.lacks(info) === undefined;
   const nearness = (info: NodeInfo): number => Number(isUp(info));
