@@ -5,7 +5,7 @@ import type { Slot } from '#manager/orchestrator/slot';
 import { createdAtMs, reportedAtMs } from '#manager/orchestrator/task';
 import { RestartPolicyRestartCondition, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import { adviceFor, cleanExitAdvice } from '#proto/model/reasons/advice';
+import { adviceFor, cleanExitAdvice, realRunMsMin } from '#proto/model/reasons/advice';
 import type { ReasonCode } from '#proto/model/reasons/sentences';
 import { reasonOf } from '#proto/model/reasons/task';
 import { restartPolicyOf } from '#proto/model/spec-defaults';
@@ -16,8 +16,6 @@ import { type Finding, type Hint, hint, type Scope, serviceName, updateHint } fr
 const ownEnds: readonly TaskState[] = [TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED];
 /** These say nothing about the program. Leaders up to version 0.2.0 reject a task to evict it. */
 const outsideCauses: readonly ReasonCode[] = ['machine-stopped', 'evicted'];
-/** A command that exits with code 0 sooner has not done any work. */
-const realRunMsMin = 10_000;
 /** 128 + SIGKILL. */
 const killedExitCode = 137;
 

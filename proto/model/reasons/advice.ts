@@ -1,6 +1,9 @@
 /** Says what to do about a task that has ended, for waiting commands and for `service explain`. */
 import type { ReasonCode } from './sentences.ts';
 
+/** A command that exits with code 0 sooner has not done any work. */
+export const realRunMsMin = 10_000;
+
 /** For a program that should go on, and exits with code 0. */
 export const cleanExitAdvice =
   'keep the program in the foreground or, if it should end, use the restart condition on-failure';

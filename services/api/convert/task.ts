@@ -3,7 +3,7 @@ import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
 import type { Reason } from '#proto/model/reasons/sentences';
 import { reasonOf, statusFor } from '#proto/model/reasons/task';
 import { observedState, taskStateText } from '#proto/model/task-state';
-import { rfc3339 } from '#proto/model/time';
+import { msOfDuration, rfc3339 } from '#proto/model/time';
 import { errorWithVolumeNote } from '#proto/model/volumes/replica-volumes';
 import { encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
@@ -39,12 +39,14 @@ function statusJson(task: Task) {
   const container = status?.container;
   const ports = status?.portStatus?.ports ?? [];
   const err = errorWithVolumeNote(task);
+  const ranFor = status?.state === TaskState.COMPLETE ? status.ranFor : undefined;
   return {
     Timestamp: rfc3339(status?.timestamp),
     State: taskStateText(observedState(task)),
     ...ifSet('Message', status?.message),
     ...ifSet('Err', err),
-    // Docker's API does not have this field.
+    // Docker's API does not have these two fields.
+    ...ifSet('RanForMs', ranFor && msOfDuration(ranFor)),
     ...ifSet('Reason', err ? reasonJson(reasonOf(task) ?? { code: 'without-data' }) : undefined),
     ...(container === undefined
       ? {}

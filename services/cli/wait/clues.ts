@@ -1,4 +1,5 @@
 /** Decides from successive looks at a service what else a waiting command should read. Pure. */
+import { realRunMsMin } from '#proto/model/reasons/advice';
 import type { TaskJson } from '#services/api-types/cluster';
 import { hasEnded, isGlobal, isJob, slotOf } from '../output/convergence.ts';
 import { failureText, isFailure, withoutIds } from './failures.ts';
@@ -93,6 +94,8 @@ export class Clues {
       if (this.#errors.size === errorsMax) break;
       const hadEnded = this.#hadEnded?.get(task.ID);
       if (hadEnded || task.DesiredState === 'remove' || !isFailure(seen.service, task)) continue;
+      // A worker with a time limit may end while the command waits for other services.
+      if (task.Status.State === 'complete' && (task.Status.RanForMs ?? 0) >= realRunMsMin) continue;
       const error = withoutIds(failureText(task));
       if (this.#errors.has(error) || (hadEnded === undefined && isPast(seen, task))) continue;
       this.#errors.add(error);

@@ -76,6 +76,14 @@ test('a task fails → its last lines on standard error, also with --quiet', asy
   }
 });
 
+test('a worker exits with 0 → reported as a failure only after a short run', async () => {
+  for (const RanForMs of [300, 20_000]) {
+    const ended = { ...task('complete'), Status: { State: 'complete', RanForMs } };
+    const { err } = await deploy(answersOf(service, [ended, task('running', '', 't2')]));
+    assert.equal(/s_web\.1 failed/.test(err), RanForMs === 300, err);
+  }
+});
+
 test('an update is rolled back → the task that it names, and the cause once in the error', async () => {
   const Err = `No such image: ${'a'.repeat(100)}`;
   const Message = `update rolled back due to failure or early termination of task t1: ${Err}`;
