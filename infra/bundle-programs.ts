@@ -23,6 +23,7 @@ type Entry = readonly [name: string, value: string];
 type Entries = readonly Entry[];
 
 const entryOf = (name: string): Entry => [name, `services/${name}/main.ts`];
+const helperOf = (name: string): Entry => [name, `services/helpers/${name}.ts`];
 
 const separateTakeover: Plugin = {
   name: 'separate-takeover',
@@ -102,7 +103,7 @@ export async function bundlePrograms(root: string): Promise<ProgramBundles> {
     return outputFiles.map(({ path, text }) => [basename(path, '.js'), text]);
   };
   const files = new Map<string, string>();
-  for (const [name, code] of await bundle(small.map(entryOf), {})) {
+  for (const [name, code] of await bundle(small.map(helperOf), {})) {
     files.set(join(name, 'main.js'), code);
   }
   const asScript = { ...commonJs, banner: {}, plugins: [separateTakeover] };

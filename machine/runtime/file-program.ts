@@ -23,6 +23,6 @@ export function startFileProgram(root: FileHandle): ChildProcess {
 function programArguments(): string[] {
   const { url } = import.meta;
   if (!url.endsWith('.ts')) return [fileURLToPath(new URL('../files/main.js', url))];
-  const main = fileURLToPath(new URL('../../services/files/main.ts', url));
+  const main = fileURLToPath(new URL('../../services/helpers/files.ts', url));
   return ['--conditions=source', '--import', import.meta.resolve('tsx'), main];
 }

@@ -1,39 +1,22 @@
-/** What a command gets: the daemon, where to print, what is typed, and the time. */
+/** Makes the context of a command from the process and the global options. */
 
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Command } from 'commander';
 import { pause, systemClock } from '#lib/clock';
+import { Client } from '#services/client/client';
+import type { Environment } from '#services/client/contexts';
+import { endpointOf } from '#services/client/endpoint';
 import type { MachineReader } from '#services/doctor/read/machine';
-import { Client } from './client.ts';
-import type { Environment } from './connection/contexts.ts';
-import { endpointOf } from './connection/endpoint.ts';
-import { type Console, systemConsole } from './console.ts';
-import { openOutput } from './output/open.ts';
-import type { Output } from './output/streams.ts';
-import { type RunWith, runWith } from './run-with.ts';
+import { systemConsole } from '#services/terminal/console';
+import type { TerminalContext } from '#services/terminal/context';
+import { openOutput } from '#services/terminal/open';
+import { runWith } from '#services/terminal/run-with';
+import type { Output } from '#services/terminal/streams';
 
-export interface Context extends Output {
-  client(): Client;
-  /** Writes a stream of any length to standard output, which must not be a terminal. */
-  write(chunks: AsyncIterable<Uint8Array>): Promise<void>;
-  nowMs(): number;
-  /** Resolves early, without an error, if the signal aborts. */
-  sleep(ms: number, signal: AbortSignal): Promise<void>;
-  input(): Readable;
-  /** The terminal, for commands that connect the user with a process. */
-  console(): Console;
+export interface Context extends TerminalContext {
   /** Reads this machine, and connects to addresses that the user named or configured. */
   machine(): Promise<MachineReader>;
-  /** Runs a program of the user, such as ssh. */
-  readonly runWith: RunWith;
-  /** A variable of the user's environment, for `--env NAME`. */
-  variable(name: string): string | undefined;
-  /**
-   * Calls `callback` at the first Ctrl-C instead of ending the program; a second Ctrl-C ends it.
-   * Returns a function that removes the callback.
-   */
-  onInterrupt(callback: () => void): () => void;
 }
 
 /** With --stale, answers may be outdated, and each one is marked on standard error. */

@@ -102,7 +102,7 @@ function machineParts(context: Context, version: string): Part[] {
     ),
     part(['system'], async () => {
       const { diskCommand } = await import('./commands/image/disk.ts');
-      const { dialStdioCommand } = await import('./connection/dial-stdio.ts');
+      const { dialStdioCommand } = await import('./commands/dial-stdio.ts');
       return diskCommand(context).addCommand(dialStdioCommand(context));
     }),
     part(['info', 'version', 'events', 'registry'], async () =>

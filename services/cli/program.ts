@@ -1,9 +1,9 @@
 /** The program `shoal`: its global options, and the commands that its arguments need. */
 
 import { type Command, Option } from 'commander';
+import type { Environment } from '#services/client/contexts';
+import { defaultHost } from '#services/client/endpoint';
 import { ShoalCommand } from './command.ts';
-import type { Environment } from './connection/contexts.ts';
-import { defaultHost } from './connection/endpoint.ts';
 import { type Context, makeContext } from './context.ts';
 import { addParts } from './parts.ts';
 import { programParts } from './program-parts.ts';

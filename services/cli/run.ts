@@ -4,9 +4,9 @@
  */
 import { type Command, CommanderError } from 'commander';
 import { messageOf } from '#lib/errors';
-import { ApiError } from './client.ts';
+import { Exit } from '#lib/process/exit';
+import { ApiError } from '#services/client/client';
 import type { Context } from './context.ts';
-import { Exit } from './exit.ts';
 
 /** A quoted or bracketed `docker` command that `shoal` has, too. */
 const dockerAdvice =

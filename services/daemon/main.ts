@@ -13,6 +13,9 @@ import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { readVersion } from '#lib/version';
 import { recordDaemon, resolverFiles } from '#machine/network/resolver/process/files';
+import { loadSettings, type Settings } from '#services/settings/load';
+import { parseCommandLine, type Values } from '#services/settings/options';
+import { usage } from '#services/settings/usage';
 import { Daemon, type DaemonDeps } from './daemon.ts';
 import { claimDataRoot } from './process/data-format.ts';
 import { returnFreeMemory } from './process/free-memory.ts';
@@ -20,9 +23,6 @@ import { claimPidfile, releasePidfile } from './process/pidfile.ts';
 import { prepareRestart } from './process/restart.ts';
 import { askSystemd, ServiceManager, takeSockets } from './process/service-manager.ts';
 import { stopDaemon } from './process/stop-daemon.ts';
-import { loadSettings, type Settings } from './settings/load.ts';
-import { parseCommandLine, type Values } from './settings/options.ts';
-import { usage } from './settings/usage.ts';
 
 /** Exit code 1: the daemon failed to start, or hit a bug. Exit code 2: invalid options. */
 const exitFailed = 1;
@@ -48,7 +48,7 @@ function settingsAdopter(
   const turns = new Limiter(1);
   return (request) =>
     turns.run(async () => {
-      const { adoptIntoFile } = await import('./settings/adopt-file.ts');
+      const { adoptIntoFile } = await import('#services/settings/adopt-file');
       const running = { commandLine, values, environment: process.env };
       const result = await adoptIntoFile(request, running, systemDisk);
       if (!result.isInEffect) restart();

@@ -14,7 +14,10 @@ export function resolverProcessOf(execRoot: string): ResolverProcessSettings {
 
 function installedProgram(execRoot: string): ResolverProgram {
   const isSource = import.meta.url.endsWith('.ts');
-  const main = new URL(`../resolver/main.${isSource ? 'ts' : 'js'}`, import.meta.url);
+  const main = new URL(
+    isSource ? '../helpers/resolver.ts' : '../resolver/main.js',
+    import.meta.url,
+  );
   const path = fileURLToPath(main);
   const loader = isSource ? ['--conditions=source', `--import=${import.meta.resolve('tsx')}`] : [];
   const stamps = [process.execPath, path].map((file) => {

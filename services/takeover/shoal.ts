@@ -1,6 +1,6 @@
 /** The takeover as Shoal's managers keep it: its records, and their copy of Docker's objects. */
 import { StoreSnapshot } from '#proto/gen/swarm';
-import type { Client } from '#services/cli/client';
+import type { Client } from '#services/client/client';
 import type { Comparison } from './node/steps.ts';
 import type { GroupRecord, TakeoverRecord, Versioned } from './record.ts';
 

@@ -25,7 +25,7 @@ const exemptions: Readonly<Record<string, readonly string[]>> = {
     'lib/tls/plain-text.ts',
     'machine/plugins/host/mounts.ts',
     'machine/volumes/plugins/system-paths.ts',
-    'services/cli/connection/dial.ts',
+    'services/client/dial.ts',
   ],
   'it only keeps a text from saying something twice': [
     'manager/relay/engine-logs/call.ts',

@@ -154,7 +154,7 @@ export class StalledOutput {
 function copierArguments(): string[] {
   const { url } = import.meta;
   if (!url.endsWith('.ts')) return [fileURLToPath(new URL('../output/main.js', url))];
-  const main = fileURLToPath(new URL('../../../services/output/main.ts', url));
+  const main = fileURLToPath(new URL('../../../services/helpers/output.ts', url));
   return ['--conditions=source', '--import', import.meta.resolve('tsx'), main];
 }
 

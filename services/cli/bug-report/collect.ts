@@ -5,9 +5,9 @@ import { isObject } from '#lib/objects';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { InfoJson } from '#services/api-types/node';
+import { ApiError, type Client, staleHeader } from '#services/client/client';
 import type { MachineReader } from '#services/doctor/read/machine';
 import type { Finding } from '#services/doctor/types';
-import { ApiError, type Client, staleHeader } from '../client.ts';
 import * as fields from './fields.ts';
 import type { AnyShape } from './shape.ts';
 

@@ -1,5 +1,6 @@
 /** `shoal alert`: what the receiver was told, a test of it, and mutes. */
 import type { Command } from 'commander';
+import { Exit } from '#lib/process/exit';
 import { parseDurationWith } from '#lib/text/duration';
 import { humanDuration } from '#lib/text/human-duration';
 import { visible } from '#lib/text/visible';
@@ -12,7 +13,6 @@ import type {
 } from '#services/api-types/alerts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { Exit } from '../exit.ts';
 import { type FormatFlags, formatOption } from '../output/format-option.ts';
 import { type Column, printList } from '../output/list.ts';
 import { problemText } from './status/render.ts';

@@ -2,11 +2,11 @@
 
 import type { Command } from 'commander';
 import { readTextFile } from '#lib/files/read-text';
+import { withInterrupt } from '#lib/process/exit';
 import { parseDuration } from '#lib/text/duration';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { withInterrupt } from '../exit.ts';
 import { Display } from '../output/progress.ts';
 
 const pollMs = 200;

@@ -3,14 +3,14 @@ import { readFile, stat } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import { unlessMissing } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
-import { hasStatus } from '../client.ts';
+import { hasStatus } from '#services/client/client';
+import { saveFile } from '#services/client/save-file';
+import { isTyped, readSecret } from '#services/terminal/ask';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { saveFile } from '../save-file.ts';
 import { restoreFromTarget, type TargetFlags } from './cluster-from-target.ts';
 import { unlockKeyOption } from './takeover/flags.ts';
 import { loadTakeover } from './takeover/load.ts';
-import { isTyped, readSecret } from './unlock.ts';
 
 interface PassphraseFlags {
   readonly passphraseFile?: string;

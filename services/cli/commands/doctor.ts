@@ -1,18 +1,18 @@
 /** `shoal doctor`: checks this machine, its firewall and its place in the swarm. */
 
 import type { Command } from 'commander';
+import { Exit } from '#lib/process/exit';
 import type { NodeJson, ServiceJson, SwarmJson } from '#services/api-types/cluster';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { NetworkJson, NodeVolumeJson } from '#services/api-types/node';
 import type { StatusJson } from '#services/api-types/status';
 import type { BackupStatusJson } from '#services/api-types/storage';
+import { ApiError, type Client } from '#services/client/client';
 import { reachPeers, reachRegistries } from '#services/doctor/read/reach';
 import { findingsAtEntrance, findingsOf, renderReport } from '#services/doctor/report';
 import type { DaemonInfo, Facts, Finding, SwarmSettings } from '#services/doctor/types';
-import { ApiError, type Client } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { Exit } from '../exit.ts';
 import { type FormatFlags, formatOption } from '../output/format-option.ts';
 import { problemText } from './status/render.ts';
 

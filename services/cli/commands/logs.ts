@@ -1,9 +1,9 @@
 /** The flags of `logs` and `service logs`, and the stream that both print. */
 import type { Command } from 'commander';
+import { type CallOptions, chunksOf } from '#services/client/client';
+import { readFrames, readLines } from '#services/client/frames';
 import { parseTimestamp } from '../../parse/timestamp.ts';
-import { type CallOptions, chunksOf } from '../client.ts';
 import type { Context } from '../context.ts';
-import { readFrames, readLines } from '../output/frames.ts';
 
 export interface LogFlags {
   readonly follow?: boolean;

@@ -5,7 +5,7 @@ import { humanMemory } from '#lib/text/memory';
 import { allowedBy } from '#proto/model/host-access/policy';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { InfoJson, VersionJson } from '#services/api-types/node';
-import { ApiError, type Client, staleHeader } from '../client.ts';
+import { ApiError, type Client, staleHeader } from '#services/client/client';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { renderVersions } from '../output/engine-version.ts';

@@ -1,12 +1,12 @@
 /** The table of tasks that `service ps` and `node ps` print: newest first, failures indented. */
 
 import { groupBy } from '#lib/collections';
+import { ago, capitalize, ellipsis, shortId } from '#lib/text/human';
+import { compareNatural } from '#lib/text/natural';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { Context } from '../context.ts';
 import { hasEnded } from '../output/convergence.ts';
-import { ago, capitalize, ellipsis, shortId } from '../output/human.ts';
 import { type Column, isTable, printList } from '../output/list.ts';
-import { compareNatural } from '../output/natural.ts';
 import { forEachName } from './each.ts';
 
 export interface TaskFlags {

@@ -1,12 +1,10 @@
 /** `swarm unlock-key` and `swarm unlock`: the key that a locked manager needs after a restart. */
 
-import { createInterface } from 'node:readline';
-import { Writable } from 'node:stream';
-import type { ReadStream } from 'node:tty';
 import { decodeLoosely } from '#lib/text/text-file';
 import { unlockKeyIn } from '#proto/model/unlock-key';
 import type { SwarmJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
+import { isTyped, readSecret } from '#services/terminal/ask';
 import type { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 
@@ -42,30 +40,6 @@ async function showKey(context: Context, flags: { rotate?: boolean; quiet?: bool
   }
   if (flags.quiet === true) context.print(`${await unlockKey(context)}\n`);
   else await printUnlockHelp(context);
-}
-
-/** Whether the input comes from a terminal. Messages may be redirected at the same time. */
-export function isTyped(context: Context): boolean {
-  const { isTTY }: { readonly isTTY?: boolean } = context.input() as Partial<ReadStream>;
-  return isTTY === true;
-}
-
-/** Reads one line, without echo on a terminal. */
-export async function readSecret(context: Context, prompt: string): Promise<string> {
-  context.note(prompt);
-  const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const lines = createInterface({
-    input: context.input(),
-    output: nowhere,
-    terminal: isTyped(context),
-  });
-  try {
-    for await (const line of lines) return line.trim();
-    return '';
-  } finally {
-    lines.close();
-    context.note('\n');
-  }
 }
 
 /** Returns at the end of the key's line, because the writer may keep the pipe open. */

@@ -4,9 +4,9 @@
  */
 
 import { groupBy } from '#lib/collections';
+import { compareNatural } from '#lib/text/natural';
 import { isDockerVersion } from '#proto/model/engine-version';
 import type { NodeJson } from '#services/api-types/cluster';
-import { compareNatural } from './natural.ts';
 
 export function versionOf({ Description }: NodeJson): string {
   return Description.Engine?.EngineVersion ?? '';

@@ -1,7 +1,8 @@
 /** Describes backups and the operations on volumes, and shows their progress. */
+
+import { humanSize } from '#lib/text/human';
 import type { BackupJson, OperationJson } from '#services/api-types/storage';
 import type { Context } from '../context.ts';
-import { humanSize } from './human.ts';
 import { Display, pipePeriodMs } from './progress.ts';
 
 export function isEnded({ Phase }: OperationJson): boolean {

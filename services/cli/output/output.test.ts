@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
+import { ago, ellipsis, humanSize, shortId } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { humanMemory } from '#lib/text/memory';
+import { compareNatural } from '#lib/text/natural';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
-import { readFrames } from './frames.ts';
-import { ago, ellipsis, humanSize, shortId } from './human.ts';
+import { readFrames } from '#services/client/frames';
+import { forStream } from '#services/terminal/streams';
+import { renderTable } from '#services/terminal/table';
 import { type Column, renderList } from './list.ts';
-import { compareNatural } from './natural.ts';
 import { meshPorts } from './ports.ts';
 import { renderNode } from './pretty-node.ts';
 import { renderService } from './pretty-service.ts';
-import { forStream } from './streams.ts';
-import { renderTable } from './table.ts';
 
 const secondMs = 1000;
 const hourMs = 3_600_000;

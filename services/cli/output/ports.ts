@@ -1,8 +1,8 @@
 /** The PORTS column of services: ports published on every node, with adjacent ones merged. */
 
 import { isIPv6 } from 'node:net';
+import { compareNatural } from '#lib/text/natural';
 import type { PortStateJson } from '#services/api-types/cluster';
-import { compareNatural } from './natural.ts';
 
 interface PortRange {
   readonly protocol: string;

@@ -1,8 +1,8 @@
 /** `node inspect --pretty`, with docker's fields and headings. */
 import { groupBy } from '#lib/collections';
+import { capitalize, timeText } from '#lib/text/human';
 import { humanMemory } from '#lib/text/memory';
 import type { NodeJson } from '#services/api-types/cluster';
-import { capitalize, timeText } from './human.ts';
 import { block, labelLines, lines, section } from './pretty.ts';
 
 const nanosPerCpu = 1e9;

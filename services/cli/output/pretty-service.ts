@@ -1,5 +1,6 @@
 /** `service inspect --pretty`, with docker's fields and headings. */
 
+import { ago } from '#lib/text/human';
 import { humanMemory } from '#lib/text/memory';
 import { durationText } from '#lib/text/units';
 import { settings } from '#proto/model/settings/table';
@@ -8,7 +9,6 @@ import { zeroTimeText } from '#proto/model/time';
 import type { JobScheduleJson, ServiceJson } from '#services/api-types/cluster';
 import type { ContainerSpecJson, ResourcesJson, UpdateConfigJson } from '#services/api-types/specs';
 import { shmPath } from '../../parse/mount.ts';
-import { ago } from './human.ts';
 import { block, labelLines, lines, section } from './pretty.ts';
 import { prettyFollowing, prettyRelease, prettyRoutes } from './pretty-release.ts';
 

@@ -8,15 +8,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { Client } from '#services/client/client';
 import { fakeReader } from '#services/doctor/testing/machine';
 import type { Machine } from '#services/doctor/types';
-import { Client } from '../client.ts';
+import { openOutput } from '#services/terminal/open';
+import type { RunWith } from '#services/terminal/run-with';
+import type { Stream } from '#services/terminal/screen/live';
 import type { Context } from '../context.ts';
-import { openOutput } from '../output/open.ts';
-import type { Stream } from '../output/terminal/live.ts';
 import { makeProgram } from '../program.ts';
 import { run } from '../run.ts';
-import type { RunWith } from '../run-with.ts';
 
 export interface Seen {
   /** For example `POST /services/create?version=3`, percent-decoded. */

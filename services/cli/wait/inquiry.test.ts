@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Limiter } from '#lib/limiter';
 import { abortable } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
-import type { Client } from '../client.ts';
+import type { Client } from '#services/client/client';
 import { type Answer, type Answers, type Outcome, shoal } from '../testing/shoal.ts';
 import { Inquiry, jobLinesMax, logMsMax } from './inquiry.ts';
 import type { Observation } from './observe.ts';

@@ -10,7 +10,7 @@ import { withEither } from '#lib/signal';
 import { adviceFor, cleanExitAdvice } from '#proto/model/reasons/advice';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ExplanationJson } from '#services/api-types/history';
-import { type Client, hasStatus, path } from '../client.ts';
+import { type Client, hasStatus, path } from '#services/client/client';
 import { isGlobal, slotOf } from '../output/convergence.ts';
 import { type Clue, Clues, followedTasksMax } from './clues.ts';
 import { failureText, isFailure, withoutIds } from './failures.ts';

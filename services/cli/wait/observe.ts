@@ -1,6 +1,6 @@
 /** Reads what a waiting command needs to know about services. */
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { type Client, filtersParameter, path } from '../client.ts';
+import { type Client, filtersParameter, path } from '#services/client/client';
 import { endedSlots, isJob } from '../output/convergence.ts';
 import { updateReasonOf } from './reasons.ts';
 

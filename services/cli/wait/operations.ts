@@ -1,9 +1,9 @@
 /** Waits for moves, backups and restores of volumes, and then for the tasks that use them. */
 import { messageOf } from '#lib/errors';
+import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import type { OperationJson, ReplicaJson } from '#services/api-types/storage';
-import { ApiError, type Client, hasStatus, path } from '../client.ts';
+import { ApiError, type Client, hasStatus, path } from '#services/client/client';
 import type { Context } from '../context.ts';
-import { Exit, interruptedCode, withInterrupt } from '../exit.ts';
 import {
   failureText,
   isEnded,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { ReleaseJson } from '#services/api-types/edge';
-import type { Client } from '../client.ts';
+import type { Client } from '#services/client/client';
 import type { Context } from '../context.ts';
 import { stalledMsMax, type Target, type WaitFlags, waitFor } from './wait.ts';
 

@@ -1,8 +1,8 @@
 /** Reads what the program of a task has written, as short lines that cannot harm a terminal. */
 import { stripVTControlCharacters } from 'node:util';
 import { visibleLines } from '#lib/text/visible';
-import { type Client, chunksOf, path } from '../client.ts';
-import { type LogPiece, readFrames } from '../output/frames.ts';
+import { type Client, chunksOf, path } from '#services/client/client';
+import { type LogPiece, readFrames } from '#services/client/frames';
 
 export const lineLengthMax = 1_000;
 

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { sentenceOf } from '#proto/model/reasons/sentences';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
-import { ApiError, type Client } from '../client.ts';
+import { ApiError, type Client } from '#services/client/client';
 import type { Context } from '../context.ts';
 import { stalledMsMax, type Target, type WaitFlags, waitFor } from './wait.ts';
 

@@ -4,7 +4,7 @@
  */
 import { readlink } from 'node:fs/promises';
 import { type ListeningSocket, plainSocketPath } from '#services/api/http/unix-table';
-import { dockerSocket, type Flags, inheritedSockets, ownSocket } from './flags.ts';
+import { dockerSocket, type Flags, inheritedSockets, ownSocket } from '#services/settings/flags';
 
 export interface InheritedSocket {
   readonly fd: number;

@@ -7,7 +7,7 @@ import { systemDisk } from '#lib/disk/system-disk';
 import type { Random } from '#lib/random';
 import type { EngineInfo } from '#services/api/backend';
 import { pathsOf } from '#services/node/paths';
-import type { Flags } from './flags.ts';
+import type { Flags } from '#services/settings/flags';
 
 /** Node.js names for x86_64 and aarch64. */
 const architectures: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };

@@ -4,9 +4,9 @@ import { NodeRole } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { isPredefined } from '#proto/model/network';
 import { isJob } from '#proto/model/revision/iteration';
-import type { ReportFlags } from '#services/cli/commands/takeover/flags';
-import type { Context } from '#services/cli/context';
+import type { TerminalContext } from '#services/terminal/context';
 import type { Finding } from '../finding.ts';
+import type { ReportFlags } from '../flags.ts';
 import { isIngress } from '../import/networks.ts';
 import {
   counted,
@@ -107,6 +107,6 @@ export function renderCheck(found: Survey, format: ReportFlags['format']): Repor
   return { isBlocked, text };
 }
 
-export async function check(context: Context, flags: ReportFlags): Promise<void> {
+export async function check(context: TerminalContext, flags: ReportFlags): Promise<void> {
   printReport(context, renderCheck(await survey(context, flags), flags.format));
 }

@@ -1,10 +1,10 @@
 /** `shoal takeover finish`: connects the procedure with the operator, shoald and the Engine. */
 import { visible } from '#lib/text/visible';
-import { confirms } from '#services/cli/commands/confirm';
-import type { DockerFlags } from '#services/cli/commands/takeover/flags';
-import type { Context } from '#services/cli/context';
+import { confirms } from '#services/terminal/ask';
+import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
 import { type FinishNode, finishTakeover, requireNothing } from '../finish.ts';
+import type { DockerFlags } from '../flags.ts';
 import { keptAdvice } from '../move/replicas.ts';
 import { readGroups } from '../move/stored.ts';
 import type { Systems } from '../move/systems.ts';
@@ -18,7 +18,7 @@ import { withSystems } from './systems.ts';
 const defaultPort = 2377;
 
 export async function finish(
-  context: Context,
+  context: TerminalContext,
   flags: DockerFlags & { readonly yes?: boolean },
 ): Promise<void> {
   const client = await connectShoal(context);

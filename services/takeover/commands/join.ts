@@ -2,16 +2,12 @@
 import { join as joinPath, resolve } from 'node:path';
 import { taskIdLabel } from '#proto/model/task-name';
 import { parseUnlockKey } from '#proto/model/unlock-key';
-import type { Client } from '#services/cli/client';
-import {
-  type DockerFlags,
-  defaultDockerHost,
-  defaultTakeoverPort,
-} from '#services/cli/commands/takeover/flags';
-import type { Context } from '#services/cli/context';
+import type { Client } from '#services/client/client';
 import { formatHostPort, parseHostPort } from '#services/node/address';
+import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
 import { answerOf } from '../engine.ts';
+import { type DockerFlags, defaultDockerHost, defaultTakeoverPort } from '../flags.ts';
 import {
   type MemberDeps,
   memberDeps,
@@ -61,7 +57,7 @@ function requireMember({ Swarm: { LocalNodeState: state } }: EngineInfo, host: s
 }
 
 async function readLocalEngine(
-  context: Context,
+  context: TerminalContext,
   { engine, info }: { readonly engine: Client; readonly info: EngineInfo },
   flags: DockerFlags,
   deps: MemberDeps,
@@ -87,7 +83,7 @@ async function readLocalEngine(
 }
 
 export async function join(
-  context: Context,
+  context: TerminalContext,
   address: string,
   flags: DockerFlags,
   deps: MemberDeps = memberDeps,

@@ -1,9 +1,9 @@
 /** `shoal takeover move` and `undo`. */
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import type { MoveFlags, UndoFlags } from '#services/cli/commands/takeover/move-flags';
-import type { Context } from '#services/cli/context';
-import { Exit, interruptedCode } from '#services/cli/exit';
+import { Exit, interruptedCode } from '#lib/process/exit';
+import type { TerminalContext } from '#services/terminal/context';
+import type { MoveFlags, UndoFlags } from '../flags.ts';
 import { FailedMove, moveGroups } from '../move/move.ts';
 import { type UndoOptions, undoGroups } from '../move/undo.ts';
 import { withSystems } from './systems.ts';
@@ -30,7 +30,7 @@ function summary(names: readonly string[], where: string): string {
 }
 
 export async function move(
-  context: Context,
+  context: TerminalContext,
   name: string | undefined,
   flags: MoveFlags,
 ): Promise<void> {
@@ -51,7 +51,7 @@ export async function move(
 }
 
 export async function undo(
-  context: Context,
+  context: TerminalContext,
   name: string | undefined,
   flags: UndoFlags,
 ): Promise<void> {

@@ -1,10 +1,10 @@
 /** `shoal takeover plan`: shows the groups, their order, and what the move of each takes. */
 import { groupBy } from '#lib/collections';
+import { humanSize } from '#lib/text/human';
 import { hostnameOf } from '#proto/model/node/basics';
-import type { ReportFlags } from '#services/cli/commands/takeover/flags';
-import type { Context } from '#services/cli/context';
-import { humanSize } from '#services/cli/output/human';
+import type { TerminalContext } from '#services/terminal/context';
 import type { Finding } from '../finding.ts';
+import type { ReportFlags } from '../flags.ts';
 import type { PublishedPort } from '../node/steps.ts';
 import {
   type Estimate,
@@ -159,6 +159,6 @@ export function renderPlan(found: Survey, format: ReportFlags['format']): Report
   return { isBlocked, text };
 }
 
-export async function plan(context: Context, flags: ReportFlags): Promise<void> {
+export async function plan(context: TerminalContext, flags: ReportFlags): Promise<void> {
   printReport(context, renderPlan(await survey(context, flags), flags.format));
 }

@@ -1,9 +1,9 @@
 /** Texts that `check` and `plan` share. Names from Docker are escaped, because anyone may set them. */
 import { groupBy } from '#lib/collections';
+import { Exit } from '#lib/process/exit';
+import { compareNatural } from '#lib/text/natural';
 import { visible } from '#lib/text/visible';
-import type { Context } from '#services/cli/context';
-import { Exit } from '#services/cli/exit';
-import { compareNatural } from '#services/cli/output/natural';
+import type { TerminalContext } from '#services/terminal/context';
 import type { Finding } from '../finding.ts';
 import type { Survey } from './survey.ts';
 
@@ -13,7 +13,7 @@ export interface Report {
 }
 
 /** Ends the command with exit code 1 if anything blocks. */
-export function printReport(context: Context, { text, isBlocked }: Report): void {
+export function printReport(context: TerminalContext, { text, isBlocked }: Report): void {
   context.print(text);
   if (isBlocked) throw new Exit(1);
 }

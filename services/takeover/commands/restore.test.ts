@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { Driver, StoreSnapshot } from '#proto/gen/swarm';
 import { renderUnlockKey } from '#proto/model/unlock-key';
-import type { Context } from '#services/cli/context';
 import { shoal } from '#services/cli/testing/shoal';
 import { openBackup } from '#services/node/recovery/backup-file';
+import type { TerminalContext } from '#services/terminal/context';
 import { readDockerState } from '../state/read-state.ts';
 import { withSample } from '../state/testing/samples.ts';
 import { LogWriter, memberFiles, writeFolder } from '../state/testing/writer.ts';
@@ -20,8 +20,10 @@ describe('cluster restore --from-docker', () => {
     withSample('locked', async ({ dockerRoot, unlockKey = new Uint8Array(0) }) => {
       const unlockKeyFile = join(dockerRoot, 'key');
       await writeFile(unlockKeyFile, renderUnlockKey(unlockKey));
-      const context: Partial<Context> = { nowMs: () => 0, note: () => undefined };
-      const backup = await backupFromDocker(context as Context, dockerRoot, { unlockKeyFile });
+      const context: Partial<TerminalContext> = { nowMs: () => 0, note: () => undefined };
+      const backup = await backupFromDocker(context as TerminalContext, dockerRoot, {
+        unlockKeyFile,
+      });
       const { state } = await openBackup(Buffer.from(backup.content), backup.passphrase);
       const values = StoreSnapshot.decode(state).secrets.map(({ spec }) => spec?.data ?? []);
       assert.ok(values.some((data) => Buffer.from(data).toString() === 'after the snapshot'));

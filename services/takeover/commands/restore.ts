@@ -10,8 +10,8 @@ import { readVersion } from '#lib/version';
 import { StoreSnapshot } from '#proto/gen/swarm';
 import { hostnameOf } from '#proto/model/node/basics';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
-import type { Context } from '#services/cli/context';
 import { sealBackup } from '#services/node/recovery/backup-file';
+import type { TerminalContext } from '#services/terminal/context';
 import type { Finding } from '../finding.ts';
 import { convertState } from '../import/convert.ts';
 import { Folder } from '../state/folder.ts';
@@ -44,7 +44,7 @@ async function swarmDirIn(directory: string): Promise<string> {
 }
 
 /** Prints the findings. Throws if one blocks, unless the operator accepts that. */
-function review(context: Context, all: readonly Finding[], isForced: boolean): void {
+function review(context: TerminalContext, all: readonly Finding[], isForced: boolean): void {
   // The former nodes do not take part in the restored swarm.
   const findings = all.filter(({ kind }) => kind !== 'node');
   const blockers = findings.filter(({ severity }) => severity === 'blocks');
@@ -88,7 +88,7 @@ function adviceFor(store: StoreSnapshot): string {
 
 /** Reads and converts the folder, and shows what differs. It changes nothing. */
 export async function backupFromDocker(
-  context: Context,
+  context: TerminalContext,
   directory: string,
   flags: DockerRestoreFlags,
 ): Promise<DockerBackup> {

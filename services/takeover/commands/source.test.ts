@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { renderUnlockKey } from '#proto/model/unlock-key';
-import type { Context } from '#services/cli/context';
+import type { TerminalContext } from '#services/terminal/context';
 import { connectEngine } from '../engine.ts';
 import { type SampleEngine, withEngine } from '../state/testing/sample-engine.ts';
 import { type Sample, type SampleName, withSample } from '../state/testing/samples.ts';
@@ -18,14 +18,14 @@ interface Listed {
 }
 
 /** `typed` comes from a terminal. */
-function contextOf(notes: string[] = [], typed?: string): Context {
+function contextOf(notes: string[] = [], typed?: string): TerminalContext {
   const input = Object.assign(Readable.from([typed ?? '']), { isTTY: typed !== undefined });
-  const context: Partial<Context> = {
+  const context: Partial<TerminalContext> = {
     note: (text) => notes.push(String(text)),
     sleep: async () => undefined,
     input: () => input,
   };
-  return context as Context;
+  return context as TerminalContext;
 }
 
 function using(

@@ -2,10 +2,10 @@
 import { join, resolve } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { parseUnlockKey } from '#proto/model/unlock-key';
-import type { Client } from '#services/cli/client';
-import { type DockerFlags, defaultDockerHost } from '#services/cli/commands/takeover/flags';
-import type { Context } from '#services/cli/context';
+import type { Client } from '#services/client/client';
+import type { TerminalContext } from '#services/terminal/context';
 import { answerOf, connectEngine } from '../engine.ts';
+import { type DockerFlags, defaultDockerHost } from '../flags.ts';
 import { differences, type Listed, type Listing } from '../state/differences.ts';
 import { readNodeId } from '../state/read-member.ts';
 import { readDockerState } from '../state/read-state.ts';
@@ -118,7 +118,7 @@ async function listingOf(engine: Client): Promise<Listing> {
 
 /** Reads the folder again until it agrees with the API. */
 async function confirmedState(
-  context: Context,
+  context: TerminalContext,
   engine: Client,
   nodeId: string,
   swarmDir: string,
@@ -154,7 +154,7 @@ async function keyOfEngine(engine: Client): Promise<Uint8Array | undefined> {
 }
 
 async function readWithoutEngine(
-  context: Context,
+  context: TerminalContext,
   flags: DockerFlags,
   dockerHost: string,
   why: string,
@@ -191,7 +191,7 @@ async function strangerAt(host: string, dockerRoot: string): Promise<string | un
 
 /** Changes nothing. Throws if this is not Docker's leader, or if the folder cannot be used. */
 export async function readSource(
-  context: Context,
+  context: TerminalContext,
   flags: DockerFlags,
   { isStarted = false, mayBeCopy = false, defaultHost = defaultDockerHost }: SourceOptions = {},
 ): Promise<Source> {

@@ -8,13 +8,13 @@ import { parseInteger } from '#lib/text/units';
 import { portMax } from '#proto/model/limits';
 import { renderUnlockKey } from '#proto/model/unlock-key';
 import type { NodeJson } from '#services/api-types/cluster';
-import type { Client } from '#services/cli/client';
-import { packageKind, runThroughSsh } from '#services/cli/commands/node/through-ssh';
-import { defaultTakeoverPort, type StartFlags } from '#services/cli/commands/takeover/flags';
-import type { Context } from '#services/cli/context';
+import type { Client } from '#services/client/client';
 import { parseHostPort } from '#services/node/address';
+import type { TerminalContext } from '#services/terminal/context';
+import { packageKind, runThroughSsh } from '#services/terminal/through-ssh';
 import { connectShoal } from '../connect-shoal.ts';
 import { answerOf } from '../engine.ts';
+import { defaultTakeoverPort, type StartFlags } from '../flags.ts';
 import { inTime } from '../in-time.ts';
 import {
   type MemberDeps,
@@ -162,7 +162,7 @@ function nextSteps(all: number, waiting: readonly DockerNode[], address: string)
 }
 
 export async function start(
-  context: Context,
+  context: TerminalContext,
   flags: StartFlags,
   deps: MemberDeps = memberDeps,
 ): Promise<void> {

@@ -1,8 +1,9 @@
 /** `shoal takeover status` and `verify`. */
-import type { DockerFlags, FormatFlags } from '#services/cli/commands/takeover/flags';
-import type { Context } from '#services/cli/context';
-import { Exit } from '#services/cli/exit';
-import { printTable } from '#services/cli/output/table';
+
+import { Exit } from '#lib/process/exit';
+import type { TerminalContext } from '#services/terminal/context';
+import { printTable } from '#services/terminal/table';
+import type { DockerFlags, FormatFlags } from '../flags.ts';
 import {
   type GroupStatus,
   intruderText,
@@ -33,7 +34,7 @@ function nextStep(status: Status): string {
   return isDone ? 'Everything runs in Shoal. "shoal takeover finish" disables Docker.\n' : '';
 }
 
-function printStatus(context: Context, status: Status): void {
+function printStatus(context: TerminalContext, status: Status): void {
   printTable(
     context,
     ['GROUP', 'RUNS IN', 'SERVICES', 'CONTAINERS', 'TASKS IN DOCKER', 'TASKS IN SHOAL'],
@@ -59,7 +60,10 @@ function printStatus(context: Context, status: Status): void {
 }
 
 /** Exits with 1 if something runs in both systems, or if that cannot be ruled out. */
-export async function status(context: Context, flags: DockerFlags & FormatFlags): Promise<void> {
+export async function status(
+  context: TerminalContext,
+  flags: DockerFlags & FormatFlags,
+): Promise<void> {
   const found = await withSystems(context, flags, readStatus);
   if (flags.format === 'json') context.print(renderJson(found));
   else printStatus(context, found);
@@ -67,7 +71,7 @@ export async function status(context: Context, flags: DockerFlags & FormatFlags)
 }
 
 export async function verify(
-  context: Context,
+  context: TerminalContext,
   name: string | undefined,
   flags: DockerFlags & FormatFlags,
 ): Promise<void> {
@@ -86,6 +90,9 @@ export async function verify(
 }
 
 /** One sentence for each thing that keeps Docker from being disabled. */
-export async function whatIsLeft(context: Context, flags: DockerFlags): Promise<readonly string[]> {
+export async function whatIsLeft(
+  context: TerminalContext,
+  flags: DockerFlags,
+): Promise<readonly string[]> {
   return leftInDocker(await withSystems(context, flags, readStatus));
 }

@@ -1,16 +1,16 @@
 /** Collects what `check` and `plan` report on: Docker's state, and what its nodes have. Only reads. */
 import { type Clock, systemClock } from '#lib/clock';
 import { hasCode, isShoalError, messageOf } from '#lib/errors';
+import { compareNatural } from '#lib/text/natural';
 import { visible } from '#lib/text/visible';
 import type { StoreSnapshot } from '#proto/gen/swarm';
 import { hostnameOf } from '#proto/model/node/basics';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
-import type { Client } from '#services/cli/client';
-import type { DiscardFlags, DockerFlags } from '#services/cli/commands/takeover/flags';
-import type { Context } from '#services/cli/context';
-import { compareNatural } from '#services/cli/output/natural';
+import type { Client } from '#services/client/client';
+import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
 import type { Finding } from '../finding.ts';
+import type { DiscardFlags, DockerFlags } from '../flags.ts';
 import { nameOf } from '../import/findings.ts';
 import { inTime } from '../in-time.ts';
 import { parkedConstraint } from '../move/parking.ts';
@@ -82,7 +82,7 @@ async function readTakeover(shoal: Client): Promise<Asked> {
 }
 
 /** Throws if there is a shoald that cannot tell. */
-async function findTakeover(context: Context, clock: Clock): Promise<Asked> {
+async function findTakeover(context: TerminalContext, clock: Clock): Promise<Asked> {
   let shoal: Client | undefined;
   try {
     shoal = await inTime('it', shoalAnswerMs, connectShoal(context), clock);
@@ -98,7 +98,7 @@ async function findTakeover(context: Context, clock: Clock): Promise<Asked> {
 }
 
 /** A report would advise to restore a parked service, which may run in Shoal. */
-function noteAbsence(context: Context, absence: string, { services }: StoreSnapshot): void {
+function noteAbsence(context: TerminalContext, absence: string, { services }: StoreSnapshot): void {
   const parked = services.find(({ spec }) =>
     spec?.task?.placement?.constraints.includes(parkedConstraint),
   );
@@ -112,7 +112,7 @@ function noteAbsence(context: Context, absence: string, { services }: StoreSnaps
 
 /** Once a takeover has started, the Engine gives the unlock key and need not lead. */
 async function readDocker(
-  context: Context,
+  context: TerminalContext,
   flags: DockerFlags,
   isStarted: boolean,
 ): Promise<Source> {
@@ -165,7 +165,7 @@ async function surveyNodes(docker: StoreSnapshot, started: Started): Promise<Sur
 }
 
 export async function survey(
-  context: Context,
+  context: TerminalContext,
   flags: DockerFlags & DiscardFlags,
   clock: Clock = systemClock,
 ): Promise<Survey> {

@@ -2,16 +2,16 @@
 import { sleep, systemClock } from '#lib/clock';
 import { messageOf } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
+import { withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import { NodeStatusState, type StoreSnapshot, TaskState } from '#proto/gen/swarm';
-import type { Client } from '#services/cli/client';
-import { confirms } from '#services/cli/commands/confirm';
-import { type DockerFlags, defaultDockerHost } from '#services/cli/commands/takeover/flags';
-import type { MoveFlags } from '#services/cli/commands/takeover/move-flags';
-import type { Context } from '#services/cli/context';
-import { withInterrupt } from '#services/cli/exit';
+import type { Client } from '#services/client/client';
+import { confirms } from '#services/terminal/ask';
+import type { TerminalContext } from '#services/terminal/context';
 import { connectShoal } from '../connect-shoal.ts';
 import { connectEngine } from '../engine.ts';
+import type { MoveFlags } from '../flags.ts';
+import { type DockerFlags, defaultDockerHost } from '../flags.ts';
 import { convertState } from '../import/convert.ts';
 import { inTime } from '../in-time.ts';
 import { apiSwarm } from '../move/api-swarm.ts';
@@ -92,7 +92,7 @@ export function attachedNodesOf(docker: StoreSnapshot, group: Group): string[] {
 type SystemsFlags = DockerFlags & Pick<MoveFlags, 'discardAnonymousVolumes' | 'yes'>;
 
 async function readSurvey(
-  context: Context,
+  context: TerminalContext,
   flags: SystemsFlags,
   shoal: Client,
   fixed: readonly Group[],
@@ -131,7 +131,11 @@ async function connectTwin(host: string, shoal: Client): Promise<Client> {
 }
 
 /** A script cannot answer, so it gets the warning and goes on. */
-async function confirm(context: Context, { yes }: SystemsFlags, text: string): Promise<boolean> {
+async function confirm(
+  context: TerminalContext,
+  { yes }: SystemsFlags,
+  text: string,
+): Promise<boolean> {
   const warning = text.split('\n').map(visible).join('\n');
   if (yes !== true && context.console().hasKeyboard) return confirms(context, warning);
   context.note(`WARNING: ${warning}\n`);
@@ -140,7 +144,7 @@ async function confirm(context: Context, { yes }: SystemsFlags, text: string): P
 
 /** Runs `work`. The Engine is connected at its first use, because it is gone after `finish`. */
 export async function withSystems<T>(
-  context: Context,
+  context: TerminalContext,
   flags: SystemsFlags,
   work: (systems: Systems) => Promise<T>,
 ): Promise<T> {

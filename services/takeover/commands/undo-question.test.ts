@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { PassThrough, Readable } from 'node:stream';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
-import type { Context } from '#services/cli/context';
+import type { TerminalContext } from '#services/terminal/context';
 import { acceptsLosses, answerMs } from './undo-question.ts';
 
 function ask(
@@ -12,7 +12,13 @@ function ask(
   clock = new FakeClock(),
 ): Promise<boolean> {
   const context = { input: () => input, note: () => {}, console: () => ({ hasKeyboard: false }) };
-  return acceptsLosses(context as unknown as Context, isAccepted, ['Replicas'], data, clock);
+  return acceptsLosses(
+    context as unknown as TerminalContext,
+    isAccepted,
+    ['Replicas'],
+    data,
+    clock,
+  );
 }
 
 test('undo without a terminal: an answer, or --yes → obeyed', async () => {

@@ -1,14 +1,14 @@
 /** Asks whether an undo may go on although something is lost. */
 import { createInterface } from 'node:readline/promises';
 import { type Clock, systemClock, within } from '#lib/clock';
-import { confirms } from '#services/cli/commands/confirm';
-import type { Context } from '#services/cli/context';
+import { confirms } from '#services/terminal/ask';
+import type { TerminalContext } from '#services/terminal/context';
 
 /** A script's answer is there at once. Its input may also stay open without one. */
 export const answerMs = 2_000;
 
 /** Undefined if there is no input. */
-async function pipedAnswer(context: Context, clock: Clock): Promise<string | undefined> {
+async function pipedAnswer(context: TerminalContext, clock: Clock): Promise<string | undefined> {
   const lines = createInterface({ input: context.input() });
   try {
     return (await within(clock, answerMs, lines[Symbol.asyncIterator]().next()))?.value;
@@ -23,7 +23,7 @@ function listOf(title: string, items: readonly string[]): string[] {
 
 /** A script that gives no answer accepts the loss of changes, but not that of data. */
 export async function acceptsLosses(
-  context: Context,
+  context: TerminalContext,
   isAccepted: boolean,
   changes: readonly string[],
   data: readonly string[],

@@ -3,8 +3,8 @@ import { isSystemError } from '#lib/disk/problem';
 import { messageOf } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
 import { parseUnlockKey, unlockKeyIn } from '#proto/model/unlock-key';
-import { isTyped, readSecret } from '#services/cli/commands/unlock';
-import type { Context } from '#services/cli/context';
+import { isTyped, readSecret } from '#services/terminal/ask';
+import type { TerminalContext } from '#services/terminal/context';
 import { isLocked } from '../state/read-member.ts';
 
 /** The file may also hold all that `docker swarm unlock-key` prints. */
@@ -25,7 +25,7 @@ async function keyIn(file: string): Promise<Uint8Array> {
  * locked, or if there is neither; the reader of the folder then says what to do.
  */
 export async function askUnlockKey(
-  context: Context,
+  context: TerminalContext,
   swarmDir: string,
   file: string | undefined,
 ): Promise<Uint8Array | undefined> {

@@ -1,8 +1,8 @@
 /** Finds the services whose tag means other images on different nodes. */
 import { groupBy } from '#lib/collections';
+import { shortId } from '#lib/text/human';
 import type { Service } from '#proto/gen/swarm';
 import { normalImageName } from '#proto/model/revision/lists';
-import { shortId } from '#services/cli/output/human';
 import type { Finding } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
 import { differs, subjectOf } from './findings.ts';

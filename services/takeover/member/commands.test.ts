@@ -5,12 +5,12 @@ import { messageOf } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { ContainerSpec, Service, ServiceSpec, StoreSnapshot, TaskSpec } from '#proto/gen/swarm';
 import { renderUnlockKey } from '#proto/model/unlock-key';
-import type { CallOptions, Client } from '#services/cli/client';
-import type { StartFlags } from '#services/cli/commands/takeover/flags';
-import type { Context } from '#services/cli/context';
+import type { CallOptions, Client } from '#services/client/client';
+import type { TerminalContext } from '#services/terminal/context';
 import { join } from '../commands/join.ts';
 import { start } from '../commands/start.ts';
 import type { Finding } from '../finding.ts';
+import type { StartFlags } from '../flags.ts';
 import type { Inventory, NodeSteps } from '../node/steps.ts';
 import type { DockerMember } from '../state/types.ts';
 import type { MemberDeps } from './deps.ts';
@@ -96,11 +96,11 @@ class Machine {
     return { host: this.shoalHost, get, post, close: () => {} } as unknown as Client;
   }
 
-  #context(): Context {
+  #context(): TerminalContext {
     const print = (text: string): void => {
       this.out += text;
     };
-    const runWith: Context['runWith'] = async (_program, args, input) => {
+    const runWith: TerminalContext['runWith'] = async (_program, args, input) => {
       let text = '';
       for await (const chunk of input) text += chunk.toString();
       assert.doesNotMatch(args.join(' '), /SWMKEY/);
@@ -110,7 +110,12 @@ class Machine {
       this.joined.add(id);
       return 0;
     };
-    return { client: () => this.#shoal(), print, note: print, runWith } as unknown as Context;
+    return {
+      client: () => this.#shoal(),
+      print,
+      note: print,
+      runWith,
+    } as unknown as TerminalContext;
   }
 
   #deps(): MemberDeps {

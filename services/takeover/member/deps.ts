@@ -1,7 +1,7 @@
 /** What `start` and `join` use of the other parts of a takeover, and how they print. */
 import { type Clock, systemClock } from '#lib/clock';
 import { visible } from '#lib/text/visible';
-import type { Context } from '#services/cli/context';
+import type { TerminalContext } from '#services/terminal/context';
 import { renderFindings } from '../commands/report-text.ts';
 import { readSource } from '../commands/source.ts';
 import { connectEngine } from '../engine.ts';
@@ -22,11 +22,15 @@ export const memberDeps = {
 export type MemberDeps = typeof memberDeps;
 
 /** Several nodes report at once, so each line names its node. */
-export function progressOf(context: Context, hostname: string): Progress {
+export function progressOf(context: TerminalContext, hostname: string): Progress {
   return (text) => context.note(`${visible(`${hostname}: ${text}`)}\n`);
 }
 
-export function noteFindings(context: Context, title: string, findings: readonly Finding[]): void {
+export function noteFindings(
+  context: TerminalContext,
+  title: string,
+  findings: readonly Finding[],
+): void {
   if (findings.length === 0) return;
   context.note(`${title}\n${renderFindings(findings)}\n`);
 }

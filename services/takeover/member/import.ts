@@ -1,8 +1,8 @@
 /** Brings Docker's state into Shoal: all of it at the first `start`, and its changes at later ones. */
 import { withHolds } from '#manager/takeover/with-holds';
-import type { Client } from '#services/cli/client';
-import type { Context } from '#services/cli/context';
+import type { Client } from '#services/client/client';
 import { formatHostPort } from '#services/node/address';
+import type { TerminalContext } from '#services/terminal/context';
 import type { Finding } from '../finding.ts';
 import type { Inventory, Progress } from '../node/steps.ts';
 import { ShoalTakeover } from '../shoal.ts';
@@ -13,7 +13,7 @@ import type { DockerNode } from './nodes.ts';
 
 /** What `start` has found on this machine. */
 export interface Start {
-  readonly context: Context;
+  readonly context: TerminalContext;
   readonly deps: MemberDeps;
   readonly shoal: Client;
   readonly engine: Client;
@@ -27,7 +27,7 @@ export function blocking(findings: readonly Finding[]): Finding[] {
   return findings.filter(({ severity }) => severity === 'blocks');
 }
 
-function refuseBlocked(context: Context, blockers: readonly Finding[]): void {
+function refuseBlocked(context: TerminalContext, blockers: readonly Finding[]): void {
   if (blockers.length === 0) return;
   noteFindings(context, 'These block the takeover:', blockers);
   throw new Error('nothing was changed: apply the remedies above, then repeat this command');

@@ -2,7 +2,7 @@
 import { type Clock, sleep } from '#lib/clock';
 import { StoreSnapshot } from '#proto/gen/swarm';
 import type { InfoJson } from '#services/api-types/node';
-import type { Client } from '#services/cli/client';
+import type { Client } from '#services/client/client';
 import { formatHostPort } from '#services/node/address';
 import type { Progress } from '../node/steps.ts';
 import type { DockerMember } from '../state/types.ts';

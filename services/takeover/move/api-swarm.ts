@@ -1,7 +1,7 @@
 /** A swarm behind the Engine API, which both Docker and Shoal serve. */
 import { text } from 'node:stream/consumers';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { type Client, filtersParameter, path } from '#services/cli/client';
+import { type Client, filtersParameter, path } from '#services/client/client';
 import { parseExact, stringifyExact } from './exact-json.ts';
 import type { DockerSwarm, Service } from './systems.ts';
 

@@ -3,13 +3,13 @@
  * Shoal, and when it returns. Pure.
  */
 
+import { shortId } from '#lib/text/human';
 import { isSameTarget } from '#machine/containers/mounts';
 import { fullName, repositoryOf } from '#machine/images/match';
 import { isDataPath } from '#proto/model/volumes/data-path';
 import { keeperOf, keptVolumeName } from '#proto/model/volumes/kept';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { isJob } from '#services/cli/output/convergence';
-import { shortId } from '#services/cli/output/human';
 import type { Finding } from '../finding.ts';
 import { blocks } from '../import/findings.ts';
 import type { Comparison, DockerTasks, Inventory, ShoalTask } from '../node/steps.ts';

@@ -1,7 +1,7 @@
 /** Finds out where each group runs, and what needs the operator's attention. Only reads. */
 import { groupBy, sum } from '#lib/collections';
 import { messageOf } from '#lib/errors';
-import { compareNatural } from '#services/cli/output/natural';
+import { compareNatural } from '#lib/text/natural';
 import type { Group } from '../plan/types.ts';
 import type { GroupPhase, GroupRecord, TakeoverRecord } from '../record.ts';
 import { unparked } from './leave-docker.ts';

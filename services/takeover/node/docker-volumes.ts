@@ -1,5 +1,5 @@
 /** Volumes as a Docker Engine lists them, with the fields that the steps read. */
-import type { Client } from '#services/cli/client';
+import type { Client } from '#services/client/client';
 
 type Texts = Readonly<Record<string, string>>;
 

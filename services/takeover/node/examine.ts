@@ -10,7 +10,7 @@ import { dataDirectory } from '#machine/volumes/records';
 import type { LocalVolumes } from '#machine/volumes/volumes';
 import { deepEqual } from '#proto/model/equal';
 import { hasFileSystem } from '#proto/model/validate/volume-options';
-import { type Client, path } from '#services/cli/client';
+import { type Client, path } from '#services/client/client';
 import { type BothLists, copiesOf } from './containers/copies.ts';
 import { type Container, nameOf } from './containers/docker-json.ts';
 import { listContainers } from './containers/source.ts';

@@ -5,12 +5,12 @@
 import type { Clock, Timer } from '#lib/clock';
 import { isShoalError, messageOf, ShoalError } from '#lib/errors';
 import { abortable, withEither } from '#lib/signal';
+import { humanSize } from '#lib/text/human';
 import type { AdoptImage } from '#machine/images/adopt';
 import type { ImageStore, LocalImage } from '#machine/images/image-store';
 import { fullName } from '#machine/images/match';
 import { shortImageName } from '#services/api/convert/image';
-import { type Client, chunksOf, hasStatus, path } from '#services/cli/client';
-import { humanSize } from '#services/cli/output/human';
+import { type Client, chunksOf, hasStatus, path } from '#services/client/client';
 import type { Progress } from './steps.ts';
 
 export const progressPeriodMs = 2_000;

@@ -2,7 +2,7 @@
 import { groupBy } from '#lib/collections';
 import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
 import { isNodeBound } from '#proto/model/volumes/node-bound';
-import type { Client } from '#services/cli/client';
+import type { Client } from '#services/client/client';
 import type { Finding } from '../finding.ts';
 import { listStandalone } from './containers/list.ts';
 import { listContainers } from './containers/source.ts';

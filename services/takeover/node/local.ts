@@ -6,7 +6,7 @@ import type { Logger } from '#lib/log';
 import type { Machine } from '#machine/machine';
 import { usersOf } from '#machine/volumes/volume-users';
 import type { Swarm } from '#services/api/backend';
-import { Client } from '#services/cli/client';
+import { Client } from '#services/client/client';
 import { readTakeoverFile, type TakeoverFile } from '#services/node/takeover/settings-file';
 import { answerOf, connectEngine } from '../engine.ts';
 import { copiesOf, listBoth } from './containers/copies.ts';

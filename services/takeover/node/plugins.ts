@@ -5,7 +5,7 @@
 import { isShoalError } from '#lib/errors';
 import { driverKey } from '#machine/volumes/plugins/drivers';
 import type { PluginVolumes } from '#machine/volumes/plugins/plugin-volumes';
-import type { Client } from '#services/cli/client';
+import type { Client } from '#services/client/client';
 import { isTask } from './containers/docker-json.ts';
 import { listContainers } from './containers/source.ts';
 import { type DockerVolume, isAnonymous, listVolumes } from './docker-volumes.ts';

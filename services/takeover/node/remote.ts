@@ -1,6 +1,6 @@
 /** The steps of any node, as a command reaches them through the shoald on its own machine. */
 import { type ErrorCode, httpStatusOf } from '#lib/errors';
-import { ApiError, type Client, linesOf, path } from '#services/cli/client';
+import { ApiError, type Client, linesOf, path } from '#services/client/client';
 import type { Inventory, NodeSteps, Progress } from './steps.ts';
 
 interface Line<Result> {

@@ -7,7 +7,7 @@ import type { Inheritance } from '#machine/containers/inheritances';
 import type { LocalImage } from '#machine/images/image-store';
 import { taskIdLabel } from '#proto/model/task-name';
 import { hasFileSystem } from '#proto/model/validate/volume-options';
-import { type Client, path } from '#services/cli/client';
+import { type Client, path } from '#services/client/client';
 import { type Container, type ContainerSummary, isTask, isUp } from './containers/docker-json.ts';
 import { listContainers } from './containers/source.ts';
 import { type DockerVolume, isAnonymous, listVolumes } from './docker-volumes.ts';

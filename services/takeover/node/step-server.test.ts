@@ -9,7 +9,7 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { AgentService } from '#proto/gen/shoal';
 import { Harness } from '#services/api/testing/harness';
 import { managerId, workerId } from '#services/api/testing/objects';
-import { Client } from '#services/cli/client';
+import { Client } from '#services/client/client';
 import { remoteSteps } from './remote.ts';
 import { readDeadlineMs, StepServer, turnDeadlineMs } from './step-server.ts';
 import type { Inventory, NodeSteps } from './steps.ts';

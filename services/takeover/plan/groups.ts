@@ -1,7 +1,7 @@
 /** Divides services and stand-alone containers into the groups that move together. Pure. */
 import { addCount, groupBy } from '#lib/collections';
+import { compareNatural } from '#lib/text/natural';
 import type { StoreSnapshot } from '#proto/gen/swarm';
-import { compareNatural } from '#services/cli/output/natural';
 import type { Inventory } from '../node/steps.ts';
 import { type Member, membersOf } from './members.ts';
 import type { Group } from './types.ts';

@@ -1,10 +1,10 @@
 /** `shoal backup check` and `repair`: ask the leader, wait, and say what it has found. */
 import type { BackupsJson, BackupTargetJson } from '#services/api-types/storage';
+import { confirms } from '#services/terminal/ask';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { backupId, backupTime } from '../../output/operations.ts';
 import { type Follower, following, throwAll } from '../../wait/operations.ts';
-import { confirms } from '../confirm.ts';
 import { routeOf, targetsPath } from './target.ts';
 
 interface CheckFlags {

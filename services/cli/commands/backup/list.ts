@@ -1,4 +1,8 @@
 /** `shoal backup ls` lists what the repositories have, and `status` what the managers know. */
+
+import { Exit } from '#lib/process/exit';
+import { ago, humanSize } from '#lib/text/human';
+import { compareNatural } from '#lib/text/natural';
 import type {
   BackupJson,
   BackupStatusJson,
@@ -7,10 +11,7 @@ import type {
 } from '#services/api-types/storage';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { Exit } from '../../exit.ts';
-import { ago, humanSize } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { compareNatural } from '../../output/natural.ts';
 import { backupId, backupTime } from '../../output/operations.ts';
 import { notEmpty } from '../not-empty.ts';
 

@@ -1,14 +1,14 @@
 /** Restores and recovers volumes: says what would be lost, asks, and then restores what it said. */
 import { Option } from 'commander';
+import { capitalize } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import type { OperationJson } from '#services/api-types/storage';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
+import { confirms } from '#services/terminal/ask';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { capitalize } from '../../output/human.ts';
 import { backupId, backupTime, operationText } from '../../output/operations.ts';
 import { type FollowFlags, followOperations, throwAll } from '../../wait/operations.ts';
-import { confirms } from '../confirm.ts';
 import { notEmpty } from '../not-empty.ts';
 import { parseAt } from './at.ts';
 

@@ -1,12 +1,12 @@
 /** `shoal backup target`: names the restic repositories of the swarm. */
 import type { Command } from 'commander';
+import { ago } from '#lib/text/human';
+import { compareNatural } from '#lib/text/natural';
 import type { BackupTargetJson, SavedTargetJson } from '#services/api-types/storage';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ago } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { compareNatural } from '../../output/natural.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 

@@ -1,13 +1,13 @@
 /** `shoal build` and `shoal builder`. */
 import { rm, writeFile } from 'node:fs/promises';
 import type { Command } from 'commander';
+import { humanSize } from '#lib/text/human';
 import { parseBytes, parsePairs } from '#lib/text/units';
+import { filtersParameter } from '#services/client/client';
 import { envEntry } from '#services/parse/env-file';
-import { filtersParameter } from '../../client.ts';
+import { confirms } from '#services/terminal/ask';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { humanSize } from '../../output/human.ts';
-import { confirms } from '../confirm.ts';
 import { sendBuild } from './send.ts';
 import { readSecret } from './sources.ts';
 

@@ -2,10 +2,10 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { ProgressJson, QuestionJson } from '#services/api-types/node';
+import { isUnknownPath, linesOf } from '#services/client/client';
+import { allRegistryHeaders } from '#services/client/registry-auth';
 import type { BuildSettings } from '#services/compose/build/settings';
-import { isUnknownPath, linesOf } from '../../client.ts';
 import type { Context } from '../../context.ts';
-import { allRegistryHeaders } from '../stack/registry-auth.ts';
 import { Extras } from './extras.ts';
 import { type BuildSource, buildSource } from './sources.ts';
 

@@ -3,12 +3,12 @@
 import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import type { Command } from 'commander';
+import { Exit } from '#lib/process/exit';
 import type { ContainerJson } from '#services/api-types/node';
-import { path, type Talk } from '../../client.ts';
+import { path, type Talk } from '#services/client/client';
+import type { TerminalSize } from '#services/terminal/console';
 import { ShoalCommand } from '../../command.ts';
-import type { TerminalSize } from '../../console.ts';
 import type { Context } from '../../context.ts';
-import { Exit } from '../../exit.ts';
 import { connectUser, followSize, requireKeyboard, sizeQuery } from './session.ts';
 
 export interface AttachOptions {

@@ -1,13 +1,12 @@
 /** `shoal exec` and `top`: processes in the running containers of this node. */
 import type { Command } from 'commander';
-import { path } from '../../client.ts';
+import { Exit } from '#lib/process/exit';
+import { path } from '#services/client/client';
+import type { Console, TerminalSize } from '#services/terminal/console';
+import { printTable } from '#services/terminal/table';
 import { ShoalCommand } from '../../command.ts';
-import type { Console, TerminalSize } from '../../console.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';
-import { Exit } from '../../exit.ts';
-
-import { printTable } from '../../output/table.ts';
 import {
   connectUser,
   followSize,

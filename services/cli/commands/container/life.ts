@@ -1,9 +1,9 @@
 /** `shoal start`, `stop`, `kill`, `rm` and the other commands for the state of containers. */
 import type { Command } from 'commander';
-import { path } from '../../client.ts';
+import { Exit } from '#lib/process/exit';
+import { path } from '#services/client/client';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { Exit } from '../../exit.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { attachUser, readContainer } from './attach.ts';
 import { requireKeyboard } from './session.ts';

@@ -1,11 +1,11 @@
 /** `shoal ps`, `logs` and `port`: the containers of this node, their output and their ports. */
 
 import type { Command } from 'commander';
+import { ellipsis, labelsText, secondsAgo, shortId } from '#lib/text/human';
 import type { ContainerSummaryJson } from '#services/api-types/node';
-import { filtersParameter, path } from '../../client.ts';
+import { filtersParameter, path } from '#services/client/client';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ellipsis, labelsText, secondsAgo, shortId } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
 import { imageOf } from '../tasks.ts';

@@ -1,9 +1,9 @@
 /** Builds the API request of `shoal run` and `create` from the flags. Pure. */
 import { parsePairs } from '#lib/text/units';
 import type { MountJson } from '#services/api-types/specs';
+import type { TerminalSize } from '#services/terminal/console';
 import { parseMount } from '../../../parse/mount.ts';
 import { parsePublish } from '../../../parse/port.ts';
-import type { TerminalSize } from '../../console.ts';
 import { hostFieldsOf } from './host-flags.ts';
 
 export interface ContainerFlags {

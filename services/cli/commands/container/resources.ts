@@ -2,13 +2,13 @@
 
 import type { Command } from 'commander';
 import { sum } from '#lib/collections';
+import { shortId } from '#lib/text/human';
 import type { ContainerStatsJson } from '#services/api-types/node';
 import type { UsageJson } from '#services/api-types/tasks';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
+import { printTable } from '#services/terminal/table';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { shortId } from '../../output/human.ts';
-import { printTable } from '../../output/table.ts';
 import { forEachName } from '../each.ts';
 import { addHostFlags, changeableFlags, hostFieldsOf } from './host-flags.ts';
 import { parseRestart } from './request.ts';

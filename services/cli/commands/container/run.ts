@@ -5,12 +5,12 @@
 
 import type { Command } from 'commander';
 import { readTextFile } from '#lib/files/read-text';
+import { Exit } from '#lib/process/exit';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
-import { hasStatus, path } from '../../client.ts';
+import { hasStatus, path } from '#services/client/client';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';
-import { Exit } from '../../exit.ts';
 import { pull } from '../image/registry.ts';
 import { attachUser } from './attach.ts';
 import { accessFlags, addHostFlags, limitFlags } from './host-flags.ts';

@@ -1,7 +1,7 @@
 /** Connects the user with a process in a container: keys, input, output, size of the terminal. */
-import type { Talk } from '../../client.ts';
-import type { Console, TerminalSize } from '../../console.ts';
-import { readFrames } from '../../output/frames.ts';
+import type { Talk } from '#services/client/client';
+import { readFrames } from '#services/client/frames';
+import type { Console, TerminalSize } from '#services/terminal/console';
 
 export interface SessionOptions {
   readonly hasTerminal: boolean;

@@ -1,7 +1,8 @@
 /** The columns of `stats`, as docker shows them. */
+
+import { humanSize } from '#lib/text/human';
 import { humanMemory } from '#lib/text/memory';
 import type { UsageJson } from '#services/api-types/tasks';
-import { humanSize } from '../../output/human.ts';
 
 export const usageHeads = ['CPU %', 'MEM USAGE / LIMIT', 'MEM %', 'NET I/O', 'BLOCK I/O', 'PIDS'];
 

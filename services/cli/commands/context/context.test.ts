@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { pack } from 'tar-stream';
-import { contextPaths } from '../../connection/contexts.ts';
-import { connectionError } from '../../connection/dial.ts';
-import { defaultHost, endpointOf } from '../../connection/endpoint.ts';
-import { writeContext } from '../../connection/save-context.ts';
+import { contextPaths } from '#services/client/contexts';
+import { connectionError } from '#services/client/dial';
+import { defaultHost, endpointOf } from '#services/client/endpoint';
+import { writeContext } from '#services/client/save-context';
 import { shoal } from '../../testing/shoal.ts';
 
 let env = { DOCKER_CONFIG: '' };

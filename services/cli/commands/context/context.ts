@@ -4,7 +4,6 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { messageOf, unlessMissing } from '#lib/errors';
-import { ShoalCommand } from '../../command.ts';
 import {
   type ContextMeta,
   configFolder,
@@ -12,16 +11,17 @@ import {
   missingContext,
   readContextMeta,
   readMetaFile,
-} from '../../connection/contexts.ts';
-import { dialerOf } from '../../connection/dial.ts';
-import { changeDockerConfig, readDockerConfig } from '../../connection/docker-config.ts';
-import { contextNameOf, defaultHost, hostOf } from '../../connection/endpoint.ts';
+} from '#services/client/contexts';
+import { dialerOf } from '#services/client/dial';
+import { changeDockerConfig, readDockerConfig } from '#services/client/docker-config';
+import { contextNameOf, defaultHost, hostOf } from '#services/client/endpoint';
 import {
   isContextName,
   removeContext,
   type StoredContext,
   writeContext,
-} from '../../connection/save-context.ts';
+} from '#services/client/save-context';
+import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';

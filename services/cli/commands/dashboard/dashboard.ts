@@ -1,9 +1,9 @@
 /** `shoal dashboard`: serves the dashboard on loopback and opens it in the browser. */
 import type { Command } from 'commander';
 import { systemRandom } from '#lib/random';
+import { type Client, hasStatus } from '#services/client/client';
 import { pagePath } from '#services/dashboard/protocol';
 import { DashboardProxy } from '#services/dashboard/proxy/proxy';
-import { type Client, hasStatus } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { browserOf, openInBrowser } from './browser.ts';

@@ -1,8 +1,8 @@
 /** `shoal image save`, `load` and `import`. */
 import { createReadStream } from 'node:fs';
+import { saveFile } from '#services/client/save-file';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { saveFile } from '../../save-file.ts';
 import { showMessages } from './messages.ts';
 
 async function load(context: Context, flags: { input?: string; quiet?: boolean }): Promise<void> {

@@ -1,10 +1,10 @@
 /** `shoal system`: shows and frees the disk space of this node. */
 
 import type { Command } from 'commander';
+import { humanSize, shortId } from '#lib/text/human';
 import type { DiskUsageJson } from '#services/api-types/node';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { humanSize, shortId } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { type PruneFlags, pruneSystem } from './prune.ts';
 

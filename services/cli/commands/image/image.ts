@@ -1,11 +1,11 @@
 /** `shoal image`: manages the images of this node. */
 
 import type { Command } from 'commander';
+import { ellipsis, humanSize, secondsAgo, shortId } from '#lib/text/human';
 import type { ImageJson, ImageStepJson, RemovedJson } from '#services/api-types/node';
-import { filtersParameter } from '../../client.ts';
+import { filtersParameter } from '#services/client/client';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ellipsis, humanSize, secondsAgo, shortId } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';

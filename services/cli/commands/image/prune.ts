@@ -1,9 +1,10 @@
 /** The `prune` commands of containers, images, volumes and `system`. */
+
+import { humanSize } from '#lib/text/human';
 import type { InfoJson, RemovedJson } from '#services/api-types/node';
-import { filtersParameter } from '../../client.ts';
+import { filtersParameter } from '#services/client/client';
+import { confirms } from '#services/terminal/ask';
 import type { Context } from '../../context.ts';
-import { humanSize } from '../../output/human.ts';
-import { confirms } from '../confirm.ts';
 
 export interface PruneFlags {
   readonly all?: boolean;

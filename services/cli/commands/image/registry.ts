@@ -1,13 +1,13 @@
 /** `shoal image pull`, `push` and `search`. They use the user's registry logins. */
 
 import { explain } from '#lib/errors';
+import { ellipsis } from '#lib/text/human';
 import type { FoundImageJson } from '#services/api-types/node';
-import { filtersParameter } from '../../client.ts';
+import { filtersParameter } from '#services/client/client';
+import { registryHeaders } from '#services/client/registry-auth';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ellipsis } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { registryHeaders } from '../stack/registry-auth.ts';
 import { showMessages } from './messages.ts';
 import { imagePath, tagParameter } from './names.ts';
 

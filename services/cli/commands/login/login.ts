@@ -4,11 +4,11 @@ import { buffer } from 'node:stream/consumers';
 import type { Command } from 'commander';
 import { dockerHub } from '#lib/credential-helper';
 import { decodeText } from '#lib/text/text-file';
+import { configFile } from '#services/client/docker-config';
+import { type Login, Logins, loginsVariable, serverOf } from '#services/client/logins';
+import { isTyped, readSecret } from '#services/terminal/ask';
 import { ShoalCommand } from '../../command.ts';
-import { configFile } from '../../connection/docker-config.ts';
 import type { Context } from '../../context.ts';
-import { isTyped, readSecret } from '../unlock.ts';
-import { type Login, Logins, loginsVariable, serverOf } from './logins.ts';
 
 interface LoginFlags {
   readonly username?: string;

@@ -1,15 +1,15 @@
 /** `shoal network`: manages the networks of the swarm and checks them on every node. */
 
 import { type Command, Option } from 'commander';
+import { labelsText, shortId } from '#lib/text/human';
+import { compareNatural } from '#lib/text/natural';
 import type { VerifyJson } from '#services/api-types/cluster';
 import type { NetworkJson } from '#services/api-types/node';
-import { filtersParameter, hasStatus, path } from '../../client.ts';
+import { filtersParameter, hasStatus, path } from '#services/client/client';
+import { confirms } from '#services/terminal/ask';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { labelsText, shortId } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { compareNatural } from '../../output/natural.ts';
-import { confirms } from '../confirm.ts';
 import { forEachName } from '../each.ts';
 import type { PruneFlags } from '../image/prune.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';

@@ -4,9 +4,9 @@
  */
 
 import type { NetworkJson } from '#services/api-types/node';
+import { type Client, path } from '#services/client/client';
 import { splitFields } from '../../../parse/fields.ts';
 import { parseNetwork } from '../../../parse/network.ts';
-import { type Client, path } from '../../client.ts';
 
 async function networkId(client: Client, name: string): Promise<string> {
   const network = await client.get<NetworkJson>(path`/networks/${name}`, { scope: 'swarm' });

@@ -1,10 +1,10 @@
 /** Renders the differences that nodes find between their kernels and the network tables. */
 
+import { ago } from '#lib/text/human';
 import { parseDifferences } from '#proto/model/mesh/verification';
 import type { NetworkReportJson, NodeReportJson, VerifyJson } from '#services/api-types/cluster';
+import { printTable } from '#services/terminal/table';
 import type { Context } from '../../context.ts';
-import { ago } from '../../output/human.ts';
-import { printTable } from '../../output/table.ts';
 
 function stateOf(node: NodeReportJson): string {
   if (!node.Current) return 'no answer';

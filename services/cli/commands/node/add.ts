@@ -1,13 +1,14 @@
 /** `shoal node add`: installs shoald on another machine and joins it, through ssh. */
 
 import type { Command } from 'commander';
+import { Exit } from '#lib/process/exit';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
-import type { Client } from '../../client.ts';
+import type { Client } from '#services/client/client';
+import { runThroughSsh, type SshFlags } from '#services/terminal/through-ssh';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { Exit } from '../../exit.ts';
 import { availabilityOption } from '../swarm.ts';
-import { runThroughSsh, type SshFlags, withSshOptions } from './through-ssh.ts';
+import { withSshOptions } from './ssh-options.ts';
 
 const line =
   '$sudo shoal swarm join --token "$token" --availability "$availability" $managers </dev/null';

@@ -5,7 +5,8 @@ import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
-import { ApiError, filtersParameter, path } from '../../client.ts';
+import { ApiError, filtersParameter, path } from '#services/client/client';
+import { confirms } from '#services/terminal/ask';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { failureText, isEnded, type Step, stepOf, successText } from '../../output/operations.ts';
@@ -17,7 +18,6 @@ import {
   throwAll,
 } from '../../wait/operations.ts';
 import { codeOf } from '../../wait/reasons.ts';
-import { confirms } from '../confirm.ts';
 import { beginMove } from '../volume/move.ts';
 import { LeavingTasks } from './leaving-tasks.ts';
 

@@ -1,16 +1,16 @@
 /** `shoal node`: shows and changes the nodes of the swarm. */
 
 import { type Command, Option } from 'commander';
+import { capitalize } from '#lib/text/human';
+import { compareNatural } from '#lib/text/natural';
 import { parsePairs } from '#lib/text/units';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
-import { type Client, path } from '../../client.ts';
+import { type Client, path } from '#services/client/client';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { markedVersion, newestVersion, versionOf } from '../../output/engine-version.ts';
-import { capitalize } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { compareNatural } from '../../output/natural.ts';
 import { renderNode } from '../../output/pretty-node.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';

@@ -3,7 +3,7 @@ import { messageOf } from '#lib/errors';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
-import { type Client, path } from '../../client.ts';
+import { type Client, path } from '#services/client/client';
 import type { Context } from '../../context.ts';
 import { isJob } from '../../output/convergence.ts';
 

@@ -2,8 +2,8 @@
 import { unlessInvalid } from '#lib/errors';
 import { parseConstraint } from '#proto/model/constraint';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import { confirms } from '#services/terminal/ask';
 import type { Context } from '../../context.ts';
-import { confirms } from '../confirm.ts';
 
 function excludes(text: string, role: string): boolean {
   const constraint = unlessInvalid(() => parseConstraint(text));

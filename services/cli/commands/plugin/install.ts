@@ -3,12 +3,12 @@ import { open } from 'node:fs/promises';
 import { explain, unlessMissing } from '#lib/errors';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import type { PluginJson, PrivilegeJson } from '#services/api-types/plugins';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
+import { registryHeaders } from '#services/client/registry-auth';
+import { confirms } from '#services/terminal/ask';
 import type { Context } from '../../context.ts';
-import { confirms } from '../confirm.ts';
 import { packLocal } from '../container/copy-local.ts';
 import { showMessages } from '../image/messages.ts';
-import { registryHeaders } from '../stack/registry-auth.ts';
 
 export interface UpgradeFlags {
   readonly grantAllPermissions?: boolean;

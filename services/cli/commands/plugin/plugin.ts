@@ -1,10 +1,10 @@
 /** `shoal plugin`: manages the volume plugins of this node. */
 import type { Command } from 'commander';
+import { ellipsis } from '#lib/text/human';
 import type { PluginJson } from '#services/api-types/plugins';
-import { linesOf, path } from '../../client.ts';
+import { linesOf, path } from '#services/client/client';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ellipsis } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';

@@ -4,8 +4,8 @@ import { isFallback } from '#proto/model/edge/fallback';
 import { routeLabel } from '#proto/model/edge/route';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { ApiError, filtersParameter, hasStatus } from '#services/client/client';
 import { isWaiting, routeName } from '#services/service-spec/route-text';
-import { ApiError, filtersParameter, hasStatus } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import type { WaitFlags } from '../../wait/wait.ts';
 

@@ -3,12 +3,12 @@ import type { IncomingMessage } from 'node:http';
 import { formatFunctions } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
+import { shortId } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import type { RequestJson, RouteLogJson } from '#services/api-types/edge';
-import { linesOf } from '../../client.ts';
+import { linesOf } from '#services/client/client';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { shortId } from '../../output/human.ts';
 import { reopenStream } from '../../reopen.ts';
 import { addRangeFlags, type LogFlags, rangeQuery } from '../logs.ts';
 

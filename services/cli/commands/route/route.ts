@@ -1,9 +1,11 @@
 /** `shoal route`: shows the routes of the services, and the swarm's authority for them. */
 
 import type { Command } from 'commander';
+import { ellipsis } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { visible } from '#lib/text/visible';
 import type { RouteAuthorityJson, RouteJson, RoutesJson } from '#services/api-types/edge';
+import { filtersParameter, isUnknownPath } from '#services/client/client';
 import {
   issuerText,
   nodeProblems,
@@ -12,11 +14,9 @@ import {
   routeName,
   totalTraffic,
 } from '#services/service-spec/route-text';
-import { filtersParameter, isUnknownPath } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
-import { ellipsis } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { addFallbackCommand } from './fallback/fallback.ts';
 import { addRouteLogsCommand } from './logs.ts';

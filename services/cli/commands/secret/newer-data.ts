@@ -1,8 +1,8 @@
 /** Warns that a rollback returns services to earlier data, but not the name of a secret or config. */
 import type { DataJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { ApiError, type Client, path } from '#services/client/client';
 import { stackLabel } from '#services/service-spec/stack-labels';
-import { ApiError, type Client, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { type DataReference, dataReferences } from './references.ts';
 

@@ -2,15 +2,15 @@
 
 import { isUtf8 } from 'node:buffer';
 import type { Command } from 'commander';
+import { ago, labelsText, timeText } from '#lib/text/human';
+import { compareNatural } from '#lib/text/natural';
 import { parsePairs } from '#lib/text/units';
 import type { DataJson } from '#services/api-types/cluster';
+import { path } from '#services/client/client';
 import type { ReferenceKind } from '../../../parse/reference.ts';
-import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ago, labelsText, timeText } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { compareNatural } from '../../output/natural.ts';
 import { labelLines, lines, section } from '../../output/pretty.ts';
 import { type WaitFlags, waitTimeoutOption } from '../../wait/wait.ts';
 import { changeEach } from '../each.ts';

@@ -1,24 +1,24 @@
 /** `service create`, `update`, `scale`, `rollback` and `rm`. */
 
 import type { Command } from 'commander';
+import { Exit } from '#lib/process/exit';
 import { parseInteger } from '#lib/text/units';
 import { neededBy } from '#proto/model/host-access/policy';
 import { zeroTimeText } from '#proto/model/time';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { type Client, path } from '#services/client/client';
+import { registryHeaders } from '#services/client/registry-auth';
 import { isSameService } from '#services/service-spec/compare';
-import { type Client, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';
-import { Exit } from '../../exit.ts';
 import { checkJob, isJob, rolloutOf } from '../../output/convergence.ts';
 import { type Target, type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { withNetworkIds } from '../network/service-networks.ts';
 import { noteAddresses, routesText } from '../route/addresses.ts';
 import { warnOfNewerData } from '../secret/newer-data.ts';
-import { registryHeaders } from '../stack/registry-auth.ts';
 import { readServiceFlags, type ServiceFlags } from './flags.ts';
 import { missingRemovals } from './lists.ts';
 import { withReplicas } from './mode.ts';

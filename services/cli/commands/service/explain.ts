@@ -2,7 +2,7 @@
 
 import { visible } from '#lib/text/visible';
 import type { ExplanationJson } from '#services/api-types/history';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { problemLines } from '../../output/explanation.ts';

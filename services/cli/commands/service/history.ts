@@ -1,14 +1,15 @@
 /** `service history`: who changed what in a service, and when. */
+
+import { ago, ellipsis } from '#lib/text/human';
 import type { RevisionJson } from '#services/api-types/history';
+import { path } from '#services/client/client';
 import { changeText } from '#services/service-spec/changes';
 import { abortCause, releaseLines } from '#services/service-spec/release-text';
-import { path } from '../../client.ts';
+import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ago, ellipsis } from '../../output/human.ts';
 import { printInspected } from '../../output/inspect.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { printTable } from '../../output/table.ts';
 
 interface HistoryFlags extends ListOptions {
   readonly trunc: boolean;

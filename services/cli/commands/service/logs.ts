@@ -1,11 +1,11 @@
 /** `shoal service logs`: the output of all tasks of a service, or of one task. */
 
+import { shortId } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { type Client, hasStatus, path } from '../../client.ts';
+import { type Client, hasStatus, path } from '#services/client/client';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { shortId } from '../../output/human.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
 
 export interface ServiceLogFlags extends LogFlags {

@@ -2,16 +2,16 @@
 
 import { Option } from 'commander';
 import { messageOf } from '#lib/errors';
+import { Exit } from '#lib/process/exit';
 import type { OneOffEventJson } from '#services/api-types/tasks';
+import { linesOf, path } from '#services/client/client';
+import { registryHeaders } from '#services/client/registry-auth';
 import { withTag } from '#services/service-spec/pinned-image';
-import { linesOf, path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';
-import { Exit } from '../../exit.ts';
 import { attachExec, consoleSizeOf } from '../container/exec.ts';
 import { requireKeyboard } from '../container/session.ts';
-import { registryHeaders } from '../stack/registry-auth.ts';
 import { readCommand, taskHelp } from './inside.ts';
 
 interface Flags {

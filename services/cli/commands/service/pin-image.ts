@@ -8,8 +8,8 @@ import { stackLabel } from '#proto/model/access/roles';
 import { settings } from '#proto/model/settings/table';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { ApiError, hasStatus } from '#services/client/client';
 import { distributionPath, withPinnedImage, withTag } from '#services/service-spec/pinned-image';
-import { ApiError, hasStatus } from '../../client.ts';
 import type { Context } from '../../context.ts';
 
 /** The daemon's answers, so that a command asks once and uses one digest for an image throughout. */

@@ -3,7 +3,7 @@
 import { neededBy } from '#proto/model/host-access/policy';
 import type { Permission } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
-import { type Client, hasStatus } from '../../client.ts';
+import { type Client, hasStatus } from '#services/client/client';
 import type { Context } from '../../context.ts';
 
 /** Undefined if the daemon or its leader is a Docker Engine or an older Shoal. */

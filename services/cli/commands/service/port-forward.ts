@@ -2,13 +2,13 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, isIP, type Server, type Socket } from 'node:net';
 import { hasCode, messageOf } from '#lib/errors';
+import { withInterrupt } from '#lib/process/exit';
 import { portMax } from '#proto/model/limits';
 import type { ChosenJson } from '#services/api-types/tasks';
-import { path, type Talk } from '../../client.ts';
+import { path, type Talk } from '#services/client/client';
+import { readFrames } from '#services/client/frames';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { withInterrupt } from '../../exit.ts';
-import { readFrames } from '../../output/frames.ts';
 import { taskHelp } from './inside.ts';
 
 interface Forward {

@@ -1,15 +1,15 @@
 /** `shoal service rebalance`: moves tasks of services to emptier nodes. */
 
 import { Option } from 'commander';
+import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { parseInteger } from '#lib/text/units';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import type { RebalancePlanJson, TaskMoveJson } from '#services/api-types/scaling';
-import { type Client, path } from '../../client.ts';
+import { type Client, path } from '#services/client/client';
+import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { Exit, interruptedCode, withInterrupt } from '../../exit.ts';
 import { Display } from '../../output/progress.ts';
-import { printTable } from '../../output/table.ts';
 import { changeEach, forEachName } from '../each.ts';
 
 const pollMs = 200;

@@ -2,8 +2,8 @@
 
 import type { DataJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { Client } from '#services/client/client';
 import type { ReferenceKind } from '../../../parse/reference.ts';
-import type { Client } from '../../client.ts';
 import { dataReferences, withDataIds } from '../secret/references.ts';
 
 /** Returns the ids of the objects with these names. Throws for an unknown name. */

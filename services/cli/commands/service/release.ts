@@ -1,7 +1,7 @@
 /** `service promote` and `service abort`: end a step of a release, or the release. */
 
 import type { ServiceJson } from '#services/api-types/cluster';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';

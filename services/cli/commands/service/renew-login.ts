@@ -1,7 +1,7 @@
 /** Sends a registry login to a service that stays as it is. */
 
 import type { ServiceJson } from '#services/api-types/cluster';
-import { hasStatus, path } from '../../client.ts';
+import { hasStatus, path } from '#services/client/client';
 import type { Context } from '../../context.ts';
 import { isJob, rolloutOf } from '../../output/convergence.ts';
 

@@ -1,15 +1,15 @@
 /** `shoal service ls`, `ps` and `inspect`. */
 
+import { shortId } from '#lib/text/human';
+import { compareNatural } from '#lib/text/natural';
 import { entriesOf } from '#proto/model/settings/values';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import { type Client, filtersParameter, path } from '#services/client/client';
 import { isBlueGreen } from '#services/service-spec/release-text';
-import { type Client, filtersParameter, path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { isJob } from '../../output/convergence.ts';
-import { shortId } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { compareNatural } from '../../output/natural.ts';
 import { meshPorts } from '../../output/ports.ts';
 import { nextRunText } from '../../output/progress.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';

@@ -3,15 +3,15 @@
  * with `shoal config update`, unless it belongs to another stack.
  */
 import { ShoalError } from '#lib/errors';
+import { humanSize } from '#lib/text/human';
 import { stackLabel } from '#proto/model/access/roles';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { DataJson } from '#services/api-types/cluster';
 import type { DataSpecJson } from '#services/api-types/specs';
+import { path } from '#services/client/client';
 import { valueChanges } from '#services/service-spec/changes';
 import type { ReferenceKind } from '../../../parse/reference.ts';
-import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
-import { humanSize } from '../../output/human.ts';
 import { announce, type Change } from './announce.ts';
 import { otherStackOf } from './objects.ts';
 import { attemptOn, type Refuse } from './refusals.ts';

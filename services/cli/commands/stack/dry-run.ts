@@ -5,8 +5,8 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { NodeVolumeJson } from '#services/api-types/node';
+import { type CallOptions, Client, hasStatus, path } from '#services/client/client';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
-import { type CallOptions, Client, hasStatus, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { announce } from './announce.ts';
 

@@ -1,9 +1,9 @@
 /** Looks for the external objects of a stack before anything is changed. */
 import type { DataJson } from '#services/api-types/cluster';
+import type { Client } from '#services/client/client';
 import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { ReferenceKind } from '../../../parse/reference.ts';
-import type { Client } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { dataReferences } from '../secret/references.ts';
 import { findNetworks } from './networks.ts';

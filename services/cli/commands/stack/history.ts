@@ -1,9 +1,10 @@
 /** `shoal stack history`: the deployments of a stack, with what each has changed. */
+
+import { ago } from '#lib/text/human';
+import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type FormatFlags, formatOption } from '../../output/format-option.ts';
-import { ago } from '../../output/human.ts';
-import { printTable } from '../../output/table.ts';
 import { detailLines } from '../service/history.ts';
 import { isRollback, type PastDeployment } from './deployments.ts';
 import { requirePast } from './past.ts';

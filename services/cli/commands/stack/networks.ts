@@ -3,9 +3,9 @@
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { NetworkJson } from '#services/api-types/node';
 import type { NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
+import { path } from '#services/client/client';
 import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
-import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { networkIdOrName } from '../network/service-networks.ts';
 import { announce } from './announce.ts';

@@ -1,10 +1,10 @@
 /** The objects of a stack: services, networks, secrets and configs with the label of its name. */
 
+import { compareNatural } from '#lib/text/natural';
 import { stackLabel } from '#proto/model/access/roles';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { NetworkJson } from '#services/api-types/node';
-import type { Client } from '../../client.ts';
-import { compareNatural } from '../../output/natural.ts';
+import type { Client } from '#services/client/client';
 
 export interface StackObjects {
   readonly services: readonly ServiceJson[];

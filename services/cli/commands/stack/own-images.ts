@@ -5,6 +5,7 @@
 
 import { normalImageName } from '#proto/model/revision/lists';
 import type { DistributionJson } from '#services/api-types/node';
+import { ApiError, hasStatus } from '#services/client/client';
 import {
   hasOnlyBuild,
   type PlannedBuild,
@@ -14,7 +15,6 @@ import {
 import type { Loaded } from '#services/compose/load';
 import { imageNameOf } from '#services/compose/model/build';
 import { distributionPath } from '#services/service-spec/pinned-image';
-import { ApiError, hasStatus } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { sendBuild } from '../build/send.ts';
 import { buildSource } from '../build/sources.ts';

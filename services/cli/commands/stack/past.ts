@@ -1,11 +1,11 @@
 /** Reads the deployments of a stack, and marks the changes of the next one. */
 import type { IncomingMessage } from 'node:http';
+import { compareNatural } from '#lib/text/natural';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { RevisionJson } from '#services/api-types/history';
+import { type CallOptions, Client, hasStatus, path } from '#services/client/client';
 import { type DeploymentMark, markHeader, markText } from '#services/service-spec/deployment-mark';
-import { type CallOptions, Client, hasStatus, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
-import { compareNatural } from '../../output/natural.ts';
 import {
   deploymentsOf,
   nextNumber,

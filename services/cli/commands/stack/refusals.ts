@@ -1,10 +1,10 @@
 /** Says where in the Compose files the cause of a refusal stands, in the terms of those files. */
 import { isShoalError, messageOf } from '#lib/errors';
 import { allSettings } from '#proto/model/settings/table';
+import { ApiError, hasStatus } from '#services/client/client';
 import { errorAt } from '#services/compose/document/node';
 import type { Loaded } from '#services/compose/load';
 import { placeOf, type Subject } from '#services/compose/specs/places';
-import { ApiError, hasStatus } from '../../client.ts';
 
 /** Builds the error for a refusal of an object of the files. `field` is a path in its spec. */
 export type Refuse = (subject: Subject, reason: string, field?: string) => Error;

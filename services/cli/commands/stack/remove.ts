@@ -1,9 +1,9 @@
 /** `shoal stack rm`. */
 import { messageOf } from '#lib/errors';
+import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import type { TaskJson } from '#services/api-types/cluster';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
 import type { Context } from '../../context.ts';
-import { Exit, interruptedCode, withInterrupt } from '../../exit.ts';
 import { checkStackName, findStack, inRemovalOrder, stackFilter } from './objects.ts';
 
 const pollMs = 200;

@@ -3,14 +3,14 @@
  * them, and waits as a deployment does.
  */
 import { must } from '#lib/assert';
+import { ago } from '#lib/text/human';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { path } from '#services/client/client';
 import { changeText } from '#services/service-spec/changes';
-import { path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ago } from '../../output/human.ts';
 import { isConnectionLoss, repeatable } from '../../wait/lost-daemon.ts';
 import { type WaitFlags, waitTimeoutOption } from '../../wait/wait.ts';
 import { noteAddresses } from '../route/addresses.ts';

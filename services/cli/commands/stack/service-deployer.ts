@@ -5,12 +5,13 @@ import { normalImageName } from '#proto/model/revision/lists';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { path } from '#services/client/client';
+import { registryHeaders } from '#services/client/registry-auth';
 import { isDataVersion, serviceChanges } from '#services/service-spec/changes';
 import { isSameService } from '#services/service-spec/compare';
 import { withPinnedImage } from '#services/service-spec/pinned-image';
 import { chooseRoutePorts } from '#services/service-spec/route-ports';
 import { imageLabel } from '#services/service-spec/stack-labels';
-import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import type { WaitFlags } from '../../wait/wait.ts';
 import { refuseFileWithoutFallback } from '../route/fallback/stack-file.ts';
@@ -25,7 +26,6 @@ import { DryRunClient } from './dry-run.ts';
 import { withNetworkIds } from './networks.ts';
 import type { OwnImages } from './own-images.ts';
 import { inFileTerms } from './refusals.ts';
-import { registryHeaders } from './registry-auth.ts';
 
 export interface DeployFlags extends ComposeFlags, WaitFlags {
   readonly build?: boolean;

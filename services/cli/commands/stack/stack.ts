@@ -2,15 +2,15 @@
 
 import type { Command } from 'commander';
 import { addCount } from '#lib/collections';
+import { compareNatural } from '#lib/text/natural';
 import { stackLabel } from '#proto/model/access/roles';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import { path } from '#services/client/client';
 import { renderProject } from '#services/compose/render';
-import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { compareNatural } from '../../output/natural.ts';
 import { waitTimeoutOption } from '../../wait/wait.ts';
 import { addTaskLogFlags, printTaskLogs, type ServiceLogFlags } from '../service/logs.ts';
 import { findServices, type ListFlags, printServices } from '../service/show.ts';

@@ -2,7 +2,7 @@
 
 import { dependenciesIn } from '#proto/model/depends-on';
 import type { ServiceJson } from '#services/api-types/cluster';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
 import type { Context } from '../../context.ts';
 import { rolloutOf } from '../../output/convergence.ts';
 import { type Target, type WaitFlags, waitFor } from '../../wait/wait.ts';

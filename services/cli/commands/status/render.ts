@@ -3,7 +3,7 @@ import { humanDuration } from '#lib/text/human-duration';
 import { objectWords, problemWords } from '#lib/text/problem-text';
 import { visible } from '#lib/text/visible';
 import type { StackCountsJson, StatusJson, SwarmProblemJson } from '#services/api-types/status';
-import type { Style } from '../../output/streams.ts';
+import type { Style } from '#services/terminal/streams';
 
 /** More lines would push the first ones off the screen. */
 const followersMax = 5;

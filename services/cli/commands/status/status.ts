@@ -1,13 +1,13 @@
 /** `shoal status`: whether all is well, in one screen and an exit code. */
 import type { Command } from 'commander';
 import { messageOf } from '#lib/errors';
+import { Exit, withInterrupt } from '#lib/process/exit';
 import type { StatusJson } from '#services/api-types/status';
-import { ApiError } from '../../client.ts';
+import { ApiError } from '#services/client/client';
+import { printStyled } from '#services/terminal/streams';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { Exit, withInterrupt } from '../../exit.ts';
 import { type FormatFlags, formatOption } from '../../output/format-option.ts';
-import { printStyled } from '../../output/streams.ts';
 import { clearScreen } from '../container/usage-table.ts';
 import { renderStatus } from './render.ts';
 

@@ -1,7 +1,8 @@
 /** `takeover check` and `takeover plan`, which change nothing. */
 import type { Command } from 'commander';
+import { type ReportFlags } from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
-import { dockerCommand, formatOption, type ReportFlags, unlockKeyOption } from './flags.ts';
+import { dockerCommand, formatOption, unlockKeyOption } from './flags.ts';
 import { loadTakeover } from './load.ts';
 
 const discardText = 'Judge as for a move with this option';

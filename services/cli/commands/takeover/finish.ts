@@ -1,7 +1,8 @@
 /** `shoal takeover finish` */
 import type { Command } from 'commander';
+import { type DockerFlags } from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
-import { type DockerFlags, dockerCommand } from './flags.ts';
+import { dockerCommand } from './flags.ts';
 import { loadTakeover } from './load.ts';
 
 export function finishCommand(context: Context): Command {

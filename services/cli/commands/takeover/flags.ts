@@ -1,33 +1,8 @@
 /** The flags that the commands of a takeover share. */
+
 import { Option } from 'commander';
+import { defaultDockerHost } from '#services/takeover/flags';
 import { ShoalCommand } from '../../command.ts';
-import type { SshFlags } from '../node/through-ssh.ts';
-
-export const defaultDockerHost = 'unix:///var/run/docker.sock';
-/** Shoal's managers listen here while Docker's have 2377. */
-export const defaultTakeoverPort = 2378;
-
-/** Where Docker is. Each is undefined unless the operator has given it. */
-export interface DockerFlags {
-  readonly dockerHost?: string;
-  readonly dockerRoot?: string;
-  readonly unlockKeyFile?: string;
-}
-
-export interface StartFlags extends DockerFlags, SshFlags {
-  readonly ssh?: string;
-  readonly port?: string;
-}
-
-export interface DiscardFlags {
-  readonly discardAnonymousVolumes?: boolean;
-}
-
-export interface FormatFlags {
-  readonly format?: 'json';
-}
-
-export type ReportFlags = DockerFlags & DiscardFlags & FormatFlags;
 
 /** Returns a command with `--docker-host` and `--docker-root`. */
 export function dockerCommand(name: string): ShoalCommand {

@@ -1,14 +1,9 @@
 /** `takeover start` and `takeover join`: bring Shoal up beside Docker on each node. */
 import { type Command, Option } from 'commander';
+import { type DockerFlags, defaultTakeoverPort, type StartFlags } from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
-import { withSshOptions } from '../node/through-ssh.ts';
-import {
-  type DockerFlags,
-  defaultTakeoverPort,
-  dockerCommand,
-  type StartFlags,
-  unlockKeyOption,
-} from './flags.ts';
+import { withSshOptions } from '../node/ssh-options.ts';
+import { dockerCommand, unlockKeyOption } from './flags.ts';
 import { loadTakeover } from './load.ts';
 
 export function startCommand(context: Context): Command {

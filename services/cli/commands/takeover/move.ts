@@ -1,9 +1,15 @@
 /** The commands that move groups between Docker and Shoal, and show where they run. */
 import type { Command } from 'commander';
+import {
+  type DockerFlags,
+  type FormatFlags,
+  type MoveFlags,
+  type UndoFlags,
+} from '#services/takeover/flags';
 import type { Context } from '../../context.ts';
-import { type DockerFlags, dockerCommand, type FormatFlags, formatOption } from './flags.ts';
+import { dockerCommand, formatOption } from './flags.ts';
 import { loadTakeover } from './load.ts';
-import { type MoveFlags, timeoutOption, type UndoFlags } from './move-flags.ts';
+import { timeoutOption } from './move-flags.ts';
 
 const groupText = 'A group, or one of its stacks, services or containers';
 

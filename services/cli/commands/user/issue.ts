@@ -10,10 +10,10 @@ import { parseDuration } from '#lib/text/duration';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import type { IssuedJson } from '#services/api-types/users';
-import type { Json } from '../../client.ts';
-import { configFolder, contextPaths, readContextMeta } from '../../connection/contexts.ts';
-import { dialerOf } from '../../connection/dial.ts';
-import { isContextName, type StoredContext, writeContext } from '../../connection/save-context.ts';
+import type { Json } from '#services/client/client';
+import { configFolder, contextPaths, readContextMeta } from '#services/client/contexts';
+import { dialerOf } from '#services/client/dial';
+import { isContextName, type StoredContext, writeContext } from '#services/client/save-context';
 import type { Context } from '../../context.ts';
 import { exportContext, exportPkcs12, requireOpenssl } from './save.ts';
 

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { Site } from '#services/api/access/testing/site';
-import { Client, type Json } from '../../client.ts';
-import { contextPaths } from '../../connection/contexts.ts';
-import { type ConnectionFlags, defaultHost, endpointOf } from '../../connection/endpoint.ts';
+import { Client, type Json } from '#services/client/client';
+import { contextPaths } from '#services/client/contexts';
+import { type ConnectionFlags, defaultHost, endpointOf } from '#services/client/endpoint';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 let site: Site;

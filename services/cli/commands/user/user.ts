@@ -2,12 +2,12 @@
 
 import type { Command } from 'commander';
 import type { UserJson, UserSpecJson } from '#services/api-types/users';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
+import { confirms } from '#services/terminal/ask';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { printObject } from '../../output/inspect.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { confirms } from '../confirm.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import type { IssueFlags, issue as issueNow } from './issue.ts';

@@ -1,10 +1,10 @@
 /** `shoal volume backup` and `restore`: a volume of any node as a tar archive. */
 import { createReadStream } from 'node:fs';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
+import { saveFile } from '#services/client/save-file';
+import { isTyped } from '#services/terminal/ask';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { saveFile } from '../../save-file.ts';
-import { isTyped } from '../unlock.ts';
 
 interface BackupFlags {
   readonly node?: string;

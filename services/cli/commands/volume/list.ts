@@ -1,10 +1,11 @@
 /** `shoal volume ls`: on a manager the volumes of all nodes, elsewhere those of this node. */
+
+import { ago, labelsText } from '#lib/text/human';
+import { compareNatural } from '#lib/text/natural';
 import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/api-types/node';
-import { filtersParameter } from '../../client.ts';
+import { filtersParameter } from '#services/client/client';
 import type { Context } from '../../context.ts';
-import { ago, labelsText } from '../../output/human.ts';
 import { type Column, isTable, type ListOptions, printList } from '../../output/list.ts';
-import { compareNatural } from '../../output/natural.ts';
 
 interface VolumesJson<T> {
   readonly Volumes?: T[] | null;

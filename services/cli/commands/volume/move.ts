@@ -1,9 +1,10 @@
 /** `shoal volume move`, `operations` and `cancel`. */
+
+import { ago, shortId } from '#lib/text/human';
 import type { OperationJson } from '#services/api-types/storage';
-import { path } from '../../client.ts';
+import { path } from '#services/client/client';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ago, shortId } from '../../output/human.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { bytesText, isEnded, namesText, operationText, stepOf } from '../../output/operations.ts';
 import {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { Client } from '#services/cli/client';
+import { Client } from '#services/client/client';
 import type { Container } from './docker-json.ts';
 import { listStandalone } from './list.ts';
 import { FakeDaemon, named, sample } from './testing/fake-daemon.ts';

@@ -1,6 +1,6 @@
 /** Lists the stand-alone containers of an Engine, and what their move would change. */
 import { type Clock, systemClock } from '#lib/clock';
-import type { Client } from '#services/cli/client';
+import type { Client } from '#services/client/client';
 import type { Finding } from '../../finding.ts';
 import type { PublishedPort, StandaloneContainer } from '../steps.ts';
 import {

@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import { unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { isSocketPath } from '#machine/volumes/node-paths';
-import { type Client, path } from '#services/cli/client';
+import { type Client, path } from '#services/client/client';
 import type { Container, ContainerSummary, Network } from './docker-json.ts';
 import { blocks, type Note } from './findings.ts';
 import type { DockerImage, Source } from './translate.ts';

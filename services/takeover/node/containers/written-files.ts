@@ -7,7 +7,7 @@ import { hasCode, unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { readAtMost } from '#lib/read-at-most';
 import { printable } from '#lib/text/printable';
-import type { Client } from '#services/cli/client';
+import type { Client } from '#services/client/client';
 import type { Container } from './docker-json.ts';
 import { differs, type Note } from './findings.ts';
 

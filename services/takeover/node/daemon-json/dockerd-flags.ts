@@ -1,7 +1,7 @@
 /** Converts the command line of dockerd to the keys of a daemon.json. Pure. */
 import { type Fields, own } from '#lib/objects';
-import { withOptions } from '#services/daemon/settings/daemon-json';
-import { isOptionName, options, type Values } from '#services/daemon/settings/options';
+import { withOptions } from '#services/settings/daemon-json';
+import { isOptionName, options, type Values } from '#services/settings/options';
 
 const longNames: Readonly<Record<string, string>> = {
   b: 'bridge',

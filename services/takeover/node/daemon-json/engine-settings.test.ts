@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { problemsOf } from '#services/daemon/settings/load';
+import { problemsOf } from '#services/settings/load';
 import { readEngineSettings } from './engine-settings.ts';
 import { type SettingsInfo, type Translation, translateSettings } from './translate.ts';
 

@@ -1,9 +1,9 @@
 /** Decides which settings of a Docker Engine Shoal takes over, and explains the others. Pure. */
 import { definedFields, type Fields } from '#lib/objects';
 import type { LeftSetting } from '#services/api/backend';
-import { adopt, type OwnSettings } from '#services/daemon/settings/adoption';
-import { configOf, withOptions } from '#services/daemon/settings/daemon-json';
-import type { OptionName, Values } from '#services/daemon/settings/options';
+import { adopt, type OwnSettings } from '#services/settings/adoption';
+import { configOf, withOptions } from '#services/settings/daemon-json';
+import type { OptionName, Values } from '#services/settings/options';
 import type { Finding } from '../../finding.ts';
 import { isSnap } from '../retire/stop-engine.ts';
 

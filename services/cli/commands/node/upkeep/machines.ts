@@ -1,8 +1,13 @@
 /** `Machines` through the user's ssh. The scripts also work where an older Shoal is installed. */
 import { rebootRequiredFile } from '#proto/model/node/reboot';
 import type { NodeJson } from '#services/api-types/cluster';
+import {
+  packageKind,
+  type RemoteCommand,
+  runScript,
+  type SshFlags,
+} from '#services/terminal/through-ssh';
 import type { Context } from '../../../context.ts';
-import { packageKind, type RemoteCommand, runScript, type SshFlags } from '../through-ssh.ts';
 import type { Facts, Machines, Package } from './types.ts';
 
 export interface LoginFlags extends SshFlags {

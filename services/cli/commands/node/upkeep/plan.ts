@@ -1,5 +1,6 @@
 /** Decides which nodes are upgraded or rebooted, in which order, and what forbids it. Pure. */
 import { sha256Hex } from '#lib/sha256';
+import { compareNatural } from '#lib/text/natural';
 import { isDockerVersion } from '#proto/model/engine-version';
 import { type RebootMark, rebootMarkOf } from '#proto/model/node/reboot';
 import { readStored } from '#proto/model/settings/read';
@@ -7,7 +8,6 @@ import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { isJob } from '../../../output/convergence.ts';
 import { versionOf } from '../../../output/engine-version.ts';
-import { compareNatural } from '../../../output/natural.ts';
 import type { Member, Package } from './types.ts';
 
 /** A command that is repeated later than this reboots all nodes again. */

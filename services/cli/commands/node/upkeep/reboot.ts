@@ -3,11 +3,11 @@
  * and boot id, so a repeated command finds out what is left to do.
  */
 import { messageOf } from '#lib/errors';
+import { Exit } from '#lib/process/exit';
 import { routeLabel } from '#proto/model/edge/route';
 import { type RebootMark, withRebootMark } from '#proto/model/node/reboot';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
-import { Exit } from '../../../exit.ts';
 import {
   batchOf,
   type Counts,

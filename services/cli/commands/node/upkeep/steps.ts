@@ -1,8 +1,8 @@
 /** The steps that upgrades and reboots share: asking the machines, and waiting for results. */
 import { messageOf } from '#lib/errors';
+import { Exit } from '#lib/process/exit';
 import { durationText } from '#lib/text/units';
 import type { NodeJson } from '#services/api-types/cluster';
-import { Exit } from '../../../exit.ts';
 import { versionOf } from '../../../output/engine-version.ts';
 import { type Counts, isSameAs, isUp, majorityProblem, nameOf, shortages } from './plan.ts';
 import type { Member, Upkeep } from './types.ts';

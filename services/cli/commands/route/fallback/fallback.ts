@@ -1,14 +1,14 @@
 /** `shoal route fallback`: puts a running proxy behind the edge, or leaves it as it was. */
 import { messageOf } from '#lib/errors';
+import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import { fallbackPorts } from '#proto/model/edge/option-values';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RevisionJson } from '#services/api-types/history';
 import type { ContainerSpecJson, ServiceSpecJson } from '#services/api-types/specs';
-import { path } from '../../../client.ts';
+import { path } from '#services/client/client';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';
-import { Exit, interruptedCode, withInterrupt } from '../../../exit.ts';
 import { waitFor } from '../../../wait/wait.ts';
 import { sendService, targetOf } from '../../service/change.ts';
 import { DryRunClient } from '../../stack/dry-run.ts';

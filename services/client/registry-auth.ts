@@ -1,13 +1,12 @@
 /** The headers that send the user's registry logins to the daemon. */
 import { dockerHub } from '#lib/credential-helper';
 import { messageOf } from '#lib/errors';
-import type { Context } from '../../context.ts';
-import { Logins, serverOf } from '../login/logins.ts';
+import { Logins, type LoginsContext, serverOf } from './logins.ts';
 
 /** A command reads the logins once, however many images it has. */
-const read = new WeakMap<Context, Promise<Logins>>();
+const read = new WeakMap<LoginsContext, Promise<Logins>>();
 
-function loginsOf(context: Context): Promise<Logins> {
+function loginsOf(context: LoginsContext): Promise<Logins> {
   const logins = read.get(context) ?? Logins.read(context);
   read.set(context, logins);
   return logins;
@@ -24,7 +23,7 @@ function encode(value: object): string {
 
 /** Returns no headers if there was no login at the registry. Throws if it cannot be read. */
 export async function registryHeaders(
-  context: Context,
+  context: LoginsContext,
   image: string,
 ): Promise<Record<string, string>> {
   const login = await (await loginsOf(context)).find(registryOf(image));
@@ -32,7 +31,7 @@ export async function registryHeaders(
 }
 
 /** For a build, which may pull from any registry. It may not need a helper that fails. */
-export async function allRegistryHeaders(context: Context): Promise<Record<string, string>> {
+export async function allRegistryHeaders(context: LoginsContext): Promise<Record<string, string>> {
   const logins = await loginsOf(context);
   const problems = new Set<string>();
   const found = (await logins.servers()).map(async (server) => {

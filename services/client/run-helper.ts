@@ -1,7 +1,6 @@
 /** Runs the user's credential helpers. */
 import { execFile } from 'node:child_process';
 import type { RunHelper } from '#lib/credential-helper';
-import type { Context } from '../../context.ts';
 
 /** A helper may wait while the user unlocks a keychain. */
 const helperDeadlineMs = 120_000;
@@ -17,7 +16,7 @@ function whyNotRun({ code, killed }: { code?: unknown; killed?: boolean | undefi
   return typeof code === 'string' ? `cannot be run: ${code}` : 'was killed';
 }
 
-export function helperRunner({ variable }: Pick<Context, 'variable'>): RunHelper {
+export function helperRunner(variable: (name: string) => string | undefined): RunHelper {
   const options = {
     env: { ...process.env, PATH: variable('PATH') },
     timeout: helperDeadlineMs,

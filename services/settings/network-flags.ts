@@ -1,7 +1,7 @@
 /** The flags for the API on the network: `-H tcp://` and those for TLS. */
 import { isIP } from 'node:net';
 import type { NetworkOptions, TcpAddress } from '#services/api/access/tls/options';
-import { type OptionReader, unusable } from '../settings/option-reader.ts';
+import { type OptionReader, unusable } from './option-reader.ts';
 
 const defaultPort = 2376;
 const portMax = 65_535;

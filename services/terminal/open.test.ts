@@ -1,7 +1,7 @@
 /** Commands in a pipe, on a terminal, and with only one stream on a terminal. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Answers, type Outcome, type RunOptions, shoal } from '../testing/shoal.ts';
+import { type Answers, type Outcome, type RunOptions, shoal } from '#services/cli/testing/shoal';
 
 const Timestamp = '2025-12-31T23:58:00Z';
 const Err = 'task: non-zero exit (1): the 漢字 disk is full';

@@ -5,7 +5,7 @@ import { unlessMissing } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
 import { type Fields, isObject } from '#lib/objects';
 import { jsonProblem } from '#lib/text/json-problem';
-import { saveFile } from '../save-file.ts';
+import { saveFile } from './save-file.ts';
 
 /** The file has more keys, which a change keeps. */
 export interface DockerConfig {

@@ -1,8 +1,8 @@
 /** Writes and removes the contexts of Docker's client. */
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { saveFile } from '../save-file.ts';
 import type { ContextMeta, ContextPaths } from './contexts.ts';
+import { saveFile } from './save-file.ts';
 
 export interface StoredContext {
   readonly meta: ContextMeta;

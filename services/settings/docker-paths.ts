@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isSystemError } from '#lib/disk/problem';
-import type { Flags } from '../process/flags.ts';
+import type { Flags } from './flags.ts';
 import { type OptionReader, unusable } from './option-reader.ts';
 
 const usualPaths = {

@@ -4,8 +4,7 @@
  */
 import { createReadStream } from 'node:fs';
 import { access } from 'node:fs/promises';
-import type { ShoalCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
+import type { TerminalContext } from './context.ts';
 
 export interface SshFlags {
   readonly package?: string;
@@ -17,12 +16,6 @@ export interface RemoteCommand {
   readonly values: Readonly<Record<string, string>>;
   /** Shell commands without single quotes. `$sudo` makes a program run as root. */
   readonly line: string;
-}
-
-export function withSshOptions(command: ShoalCommand): ShoalCommand {
-  return command
-    .option('--package <file>', 'Package to install there: a .deb, or a .tgz of npm')
-    .listOption('--ssh-option <list>', 'Option for ssh, as in its configuration file');
 }
 
 /**
@@ -78,7 +71,7 @@ async function* inputOf(lines: readonly string[], path: string | undefined) {
 
 /** Returns the exit code. The command finds the package in `$folder/shoal.$kind`. */
 export async function runScript(
-  context: Context,
+  context: TerminalContext,
   target: string,
   command: RemoteCommand,
   flags: SshFlags,
@@ -92,7 +85,7 @@ export async function runScript(
 
 /** Returns whether the command has succeeded. Its output goes to the user's terminal. */
 export async function runThroughSsh(
-  context: Context,
+  context: TerminalContext,
   target: string,
   { values, line }: RemoteCommand,
   flags: SshFlags,

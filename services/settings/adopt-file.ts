@@ -7,10 +7,10 @@ import { writeDurable } from '#lib/disk/durable';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { definedFields } from '#lib/objects';
 import type { AdoptedSettings, DockerSettings } from '#services/api/backend';
-import { readConfigFile } from '../process/config-file.ts';
-import type { Environment } from '../process/flags.ts';
 import { adopt, adoptableOptions } from './adoption.ts';
+import { readConfigFile } from './config-file.ts';
 import { configOf, keyOf, parseObject, withOptions } from './daemon-json.ts';
+import type { Environment } from './flags.ts';
 import { type ConfigPaths, loadSettings, problemsOf, usualPaths } from './load.ts';
 import { isOptionName, type Values } from './options.ts';
 

@@ -9,8 +9,8 @@ import { text as textOf } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { messageOf } from '#lib/errors';
 import { isRefusedAs, refusedHeader } from '#proto/model/reasons/refusals';
-import type { Endpoint } from './connection/contexts.ts';
-import { connectionError, dialerOf } from './connection/dial.ts';
+import type { Endpoint } from './contexts.ts';
+import { connectionError, dialerOf } from './dial.ts';
 
 export class ApiError extends Error {
   override readonly name = 'ApiError';

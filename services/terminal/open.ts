@@ -5,7 +5,7 @@ import { forStream, isScreen, type Output, type Streams } from './streams.ts';
 export async function openOutput(streams: Streams, clock: Clock): Promise<Output> {
   const { stdout, stderr, env } = streams;
   if (isScreen(stdout, env) || isScreen(stderr, env)) {
-    return (await import('./terminal/terminal.ts')).terminalOutput(streams, clock);
+    return (await import('./screen/terminal.ts')).terminalOutput(streams, clock);
   }
   return {
     print: (text) => void stdout.write(forStream(text, stdout)),

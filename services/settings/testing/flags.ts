@@ -1,6 +1,7 @@
 /** Reads options as the daemon does, without its disk. */
-import { type Environment, type Flags, flagsOf } from '../../process/flags.ts';
+
 import { mergeOptions, parseConfigFile } from '../daemon-json.ts';
+import { type Environment, type Flags, flagsOf } from '../flags.ts';
 import { OptionReader } from '../option-reader.ts';
 import { parseCommandLine } from '../options.ts';
 

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { systemDisk } from '#lib/disk/system-disk';
 import type { Fields } from '#lib/objects';
-import type { Environment } from '../process/flags.ts';
 import { adoptIntoFile } from './adopt-file.ts';
+import type { Environment } from './flags.ts';
 import { loadSettings } from './load.ts';
 import type { Values } from './options.ts';
 

@@ -3,10 +3,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { explain } from '#lib/errors';
-import { options } from '../settings/options.ts';
-import { flagsFrom } from '../settings/testing/flags.ts';
-import { usage } from '../settings/usage.ts';
 import type { Flags } from './flags.ts';
+import { options } from './options.ts';
+import { flagsFrom } from './testing/flags.ts';
+import { usage } from './usage.ts';
 
 const flags = (...args: string[]) => flagsFrom({ args });
 

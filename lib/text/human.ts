@@ -1,7 +1,7 @@
 /** Formats times and sizes as docker does: `2 minutes ago`, `4.26MB`. */
 
-import { clockSkewMsMax } from '#lib/skew';
-import { humanDuration } from '#lib/text/human-duration';
+import { clockSkewMsMax } from '../skew.ts';
+import { humanDuration } from './human-duration.ts';
 
 /** `2 minutes ago`. A time in the future shows that a clock is wrong, or was. */
 export function ago(nowMs: number, time: string | undefined): string {

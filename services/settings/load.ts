@@ -1,10 +1,10 @@
 /** Reads the settings of shoald from its command line and its config file. Changes nothing. */
 import { existsSync, readFileSync } from 'node:fs';
 import { decodeText } from '#lib/text/text-file';
-import { readConfigFile } from '../process/config-file.ts';
-import { type Environment, type Flags, flagsOf } from '../process/flags.ts';
+import { readConfigFile } from './config-file.ts';
 import { mergeOptions, parseConfigFile } from './daemon-json.ts';
 import { checkPaths } from './docker-paths.ts';
+import { type Environment, type Flags, flagsOf } from './flags.ts';
 import { OptionReader } from './option-reader.ts';
 import type { Values } from './options.ts';
 

@@ -11,10 +11,10 @@ import type { NetworkOptions } from '#services/api/access/tls/options';
 import { parseMetricsAddress } from '#services/metrics/address';
 import { type NatsSettings, natsSettingsOf } from '#services/nats/settings';
 import type { HostPort } from '#services/node/address';
-import { parseHelperRule } from '../settings/credential-helpers.ts';
-import { type ReadFile, readNodeDefaults } from '../settings/node-defaults.ts';
-import { type OptionReader, unusable, withCode } from '../settings/option-reader.ts';
+import { parseHelperRule } from './credential-helpers.ts';
 import { isTcpHost, networkOptionsOf } from './network-flags.ts';
+import { type ReadFile, readNodeDefaults } from './node-defaults.ts';
+import { type OptionReader, unusable, withCode } from './option-reader.ts';
 
 const nsPerMs = 1_000_000;
 const msPerSecond = 1_000;

@@ -13,21 +13,23 @@ import {
 } from '#lib/credential-helper';
 import { messageOf } from '#lib/errors';
 import { type Fields, isObject } from '#lib/objects';
-import { configFolder } from '../../connection/contexts.ts';
+import { configFolder } from './contexts.ts';
 import {
   changeDockerConfig,
   configFile,
   type DockerConfig,
   parseDockerConfig,
   readDockerConfig,
-} from '../../connection/docker-config.ts';
-import type { Context } from '../../context.ts';
+} from './docker-config.ts';
 import { helperRunner } from './run-helper.ts';
 
 export const loginsVariable = 'DOCKER_AUTH_CONFIG';
 
 type Auths = DockerConfig['auths'];
-type LoginsContext = Pick<Context, 'variable' | 'note'>;
+export interface LoginsContext {
+  variable(name: string): string | undefined;
+  note(text: string): void;
+}
 
 /** A login as the API takes it. */
 export interface Login {
@@ -94,7 +96,7 @@ export class Logins {
     this.#config = config;
     this.#ofVariable = authsOfVariable(context);
     this.#context = context;
-    this.#run = helperRunner(context);
+    this.#run = helperRunner(context.variable);
   }
 
   static async read(context: LoginsContext): Promise<Logins> {

@@ -1,5 +1,4 @@
 /** Ends a command early: with a certain exit code, or at Ctrl-C. */
-import type { Context } from './context.ts';
 
 /** Thrown to end the command with a certain exit code, and with the error that caused it, if any. */
 export class Exit extends Error {
@@ -23,7 +22,7 @@ export const interruptedCode = 130;
 
 /** Runs `work` with a signal that Ctrl-C aborts. */
 export async function withInterrupt<T>(
-  context: Context,
+  context: { onInterrupt(callback: () => void): () => void },
   work: (interrupted: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const interruption = new AbortController();

@@ -1,8 +1,8 @@
 /** `shoal system dial-stdio`: the far end of an `ssh://` connection. */
 import type { Command } from 'commander';
+import { connectionError } from '#services/client/dial';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { connectionError } from './dial.ts';
 
 async function dialStdio(context: Context): Promise<void> {
   const client = context.client();

@@ -1,8 +1,8 @@
 /** The standard streams, and what a command can do with them. */
 
 import { visibleLines } from '#lib/text/visible';
-import type { Live, Stream } from './terminal/live.ts';
-import type { Paint } from './terminal/text.ts';
+import type { Live, Stream } from './screen/live.ts';
+import type { Paint } from './screen/text.ts';
 
 export interface Streams {
   readonly stdout: Stream;
