@@ -45,9 +45,9 @@ import { vniOf, vniOption } from '#proto/model/network';
 import { Harness } from '#services/api/testing/harness';
 import { clusterId, makeNode, workerId } from '#services/api/testing/objects';
 import { shoal as cli } from '#services/cli/testing/shoal';
-import { Observer } from '#services/cli/wait/observe';
-import { Watch } from '#services/cli/wait/watch';
 import { Client } from '#services/client/client';
+import { Observer } from '#services/deploy/wait/observe';
+import { Watch } from '#services/deploy/wait/watch';
 import type { GroupPhase, GroupRecord } from './record.ts';
 import { ShoalTakeover } from './shoal.ts';
 

@@ -33,7 +33,7 @@ const exemptions: Readonly<Record<string, readonly string[]>> = {
     'services/cli/commands/route/route.ts',
     'services/cli/commands/service/history.ts',
     'services/cli/run.ts',
-    'services/cli/wait/release.ts',
+    'services/deploy/wait/release.ts',
     'services/service-spec/release-text.ts',
   ],
 };

@@ -5,9 +5,9 @@ import { readTextFile } from '#lib/files/read-text';
 import { withInterrupt } from '#lib/process/exit';
 import { parseDuration } from '#lib/text/duration';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
+import { Display } from '#services/deploy/wait/display';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { Display } from '../output/progress.ts';
 
 const pollMs = 200;
 

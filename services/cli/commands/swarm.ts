@@ -11,6 +11,7 @@ import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import type { StatusJson } from '#services/api-types/status';
 import { path } from '#services/client/client';
+import { noteWithdrawn, requirePolicy } from '#services/deploy/service/policy';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -22,7 +23,6 @@ import {
   withAuthorityRoots,
 } from './cluster-flags.ts';
 import { joinWithWarnings } from './doctor.ts';
-import { noteWithdrawn, requirePolicy } from './service/policy.ts';
 import {
   changedRules,
   checkNodes,

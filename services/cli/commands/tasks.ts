@@ -4,8 +4,8 @@ import { groupBy } from '#lib/collections';
 import { ago, capitalize, ellipsis, shortId } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import { hasEnded } from '#services/deploy/wait/convergence';
 import type { Context } from '../context.ts';
-import { hasEnded } from '../output/convergence.ts';
 import { type Column, isTable, printList } from '../output/list.ts';
 import { forEachName } from './each.ts';
 

@@ -2,8 +2,8 @@
 
 import { humanSize } from '#lib/text/human';
 import type { BackupJson, OperationJson } from '#services/api-types/storage';
+import { Display, pipePeriodMs } from '#services/deploy/wait/display';
 import type { Context } from '../context.ts';
-import { Display, pipePeriodMs } from './progress.ts';
 
 export function isEnded({ Phase }: OperationJson): boolean {
   return Phase === 'succeeded' || Phase === 'failed';

@@ -1,8 +1,8 @@
 /** Waits until a released group runs in Shoal as it ran in Docker. */
 import { settleAll } from '#lib/signal';
-import { Failures } from '#services/cli/wait/failures';
-import { standingOf } from '#services/cli/wait/standing';
-import { deadEndMs } from '#services/cli/wait/watch';
+import { Failures } from '#services/deploy/wait/failures';
+import { standingOf } from '#services/deploy/wait/standing';
+import { deadEndMs } from '#services/deploy/wait/watch';
 import type { Comparison } from '../node/steps.ts';
 import type { GroupRecord } from '../record.ts';
 import type { Claim } from './claim.ts';

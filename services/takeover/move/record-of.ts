@@ -1,6 +1,6 @@
 /** Makes the record of a group that is about to leave Docker. Changes nothing. */
 import { groupBy } from '#lib/collections';
-import { isJob } from '#services/cli/output/convergence';
+import { isJob } from '#services/deploy/wait/convergence';
 import type { PublishedPort } from '../node/steps.ts';
 import type { Group } from '../plan/types.ts';
 import type { Baseline, GroupRecord } from '../record.ts';

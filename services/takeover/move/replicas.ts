@@ -9,7 +9,7 @@ import { fullName, repositoryOf } from '#machine/images/match';
 import { isDataPath } from '#proto/model/volumes/data-path';
 import { keeperOf, keptVolumeName } from '#proto/model/volumes/kept';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
-import { isJob } from '#services/cli/output/convergence';
+import { isJob } from '#services/deploy/wait/convergence';
 import type { Finding } from '../finding.ts';
 import { blocks } from '../import/findings.ts';
 import type { Comparison, DockerTasks, Inventory, ShoalTask } from '../node/steps.ts';

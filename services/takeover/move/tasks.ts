@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '#lib/collections';
 import type { TaskJson } from '#services/api-types/cluster';
-import { hasEnded, hasFailed, isJob, slotOf } from '#services/cli/output/convergence';
+import { hasEnded, hasFailed, isJob, slotOf } from '#services/deploy/wait/convergence';
 import { isParked, replicasOf } from './parking.ts';
 import type { Member } from './view.ts';
 

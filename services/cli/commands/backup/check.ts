@@ -4,7 +4,7 @@ import { confirms } from '#services/terminal/ask';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { backupId, backupTime } from '../../output/operations.ts';
-import { type Follower, following, throwAll } from '../../wait/operations.ts';
+import { type Follower, following, throwAll } from '../await-operations.ts';
 import { routeOf, targetsPath } from './target.ts';
 
 interface CheckFlags {

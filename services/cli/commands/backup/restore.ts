@@ -8,7 +8,7 @@ import { confirms } from '#services/terminal/ask';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { backupId, backupTime, operationText } from '../../output/operations.ts';
-import { type FollowFlags, followOperations, throwAll } from '../../wait/operations.ts';
+import { type FollowFlags, followOperations, throwAll } from '../await-operations.ts';
 import { notEmpty } from '../not-empty.ts';
 import { parseAt } from './at.ts';
 

@@ -6,7 +6,7 @@ import { hasStatus } from '#services/client/client';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { backupId } from '../../output/operations.ts';
-import { type FollowFlags, followOperations, throwAll } from '../../wait/operations.ts';
+import { type FollowFlags, followOperations, throwAll } from '../await-operations.ts';
 import { notEmpty } from '../not-empty.ts';
 
 interface RunFlags extends FollowFlags {

@@ -5,17 +5,13 @@
 
 import type { NetworkJson } from '#services/api-types/node';
 import { type Client, path } from '#services/client/client';
+import { networkIdOrName } from '#services/deploy/service/reference-ids';
 import { splitFields } from '../../../parse/fields.ts';
 import { parseNetwork } from '../../../parse/network.ts';
 
 async function networkId(client: Client, name: string): Promise<string> {
   const network = await client.get<NetworkJson>(path`/networks/${name}`, { scope: 'swarm' });
   return network.Id;
-}
-
-/** If there is no such network, the spec may still contain the name itself. */
-export async function networkIdOrName(client: Client, name: string): Promise<string> {
-  return (await client.find<NetworkJson>(path`/networks/${name}`, { scope: 'swarm' }))?.Id ?? name;
 }
 
 /** Returns the flag's value with the network's id in place of its name. */

@@ -6,6 +6,7 @@ import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
 import { ApiError, filtersParameter, path } from '#services/client/client';
+import { codeOf } from '#services/deploy/wait/reasons';
 import { confirms } from '#services/terminal/ask';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -16,8 +17,7 @@ import {
   following,
   operationsPath,
   throwAll,
-} from '../../wait/operations.ts';
-import { codeOf } from '../../wait/reasons.ts';
+} from '../await-operations.ts';
 import { beginMove } from '../volume/move.ts';
 import { LeavingTasks } from './leaving-tasks.ts';
 

@@ -3,10 +3,10 @@ import { groupBy } from '#lib/collections';
 import type { TaskJson } from '#services/api-types/cluster';
 import type { DrainJson, LeavingTaskJson, ReplicaJson } from '#services/api-types/storage';
 import { filtersParameter, hasStatus } from '#services/client/client';
+import { stalledMsMax } from '#services/deploy/wait/wait';
 import type { Context } from '../../context.ts';
 import type { Step } from '../../output/operations.ts';
-import { type Follower, ReplicaWatch, replicaStep } from '../../wait/operations.ts';
-import { stalledMsMax } from '../../wait/wait.ts';
+import { type Follower, ReplicaWatch, replicaStep } from '../await-operations.ts';
 
 /** Room that stopping tasks give back may still end a lack of it. */
 const stuckMsMin = 2_000;

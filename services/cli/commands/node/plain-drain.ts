@@ -4,8 +4,8 @@ import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import { type Client, path } from '#services/client/client';
+import { isJob } from '#services/deploy/wait/convergence';
 import type { Context } from '../../context.ts';
-import { isJob } from '../../output/convergence.ts';
 
 /** The volumes among `bound` that the task mounts. A template in a source stands for any text. */
 function volumesOf({ Spec }: TaskJson, bound: readonly string[]): string[] {

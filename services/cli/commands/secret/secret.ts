@@ -7,14 +7,15 @@ import { compareNatural } from '#lib/text/natural';
 import { parsePairs } from '#lib/text/units';
 import type { DataJson } from '#services/api-types/cluster';
 import { path } from '#services/client/client';
+import { type WaitFlags } from '#services/deploy/wait/wait';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { labelLines, lines, section } from '../../output/pretty.ts';
-import { type WaitFlags, waitTimeoutOption } from '../../wait/wait.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { waitTimeoutOption } from '../wait-option.ts';
 import { readData } from './read-data.ts';
 import { update } from './update.ts';
 

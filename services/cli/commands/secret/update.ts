@@ -10,14 +10,19 @@ import { versionNumber } from '#proto/model/revision/data-version';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import { type Client, hasStatus, path } from '#services/client/client';
+import {
+  type DataReference,
+  dataReferences,
+  withDataIds,
+} from '#services/deploy/service/references';
+import { sendService } from '#services/deploy/service/send';
+import { isJob } from '#services/deploy/wait/convergence';
+import { repeatable } from '#services/deploy/wait/lost-daemon';
+import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import type { Context } from '../../context.ts';
-import { isJob } from '../../output/convergence.ts';
-import { repeatable } from '../../wait/lost-daemon.ts';
-import { type WaitFlags, waitFor } from '../../wait/wait.ts';
-import { sendService, targetOf } from '../service/change.ts';
+import { targetOf } from '../service/change.ts';
 import { readData } from './read-data.ts';
-import { type DataReference, dataReferences, withDataIds } from './references.ts';
 
 /**
  * Returns the spec under this name. If an update of large data was interrupted, only replaced

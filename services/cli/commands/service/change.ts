@@ -9,36 +9,32 @@ import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Client, path } from '#services/client/client';
 import { registryHeaders } from '#services/client/registry-auth';
+import { noteAddresses, routesText } from '#services/deploy/routes/addresses';
+import { warnOfNewerData } from '#services/deploy/service/newer-data';
+import { needsNoImageYet, pinImage } from '#services/deploy/service/pin-image';
+import { requirePolicy } from '#services/deploy/service/policy';
+import { withReferenceIds } from '#services/deploy/service/reference-ids';
+import { renewLogin } from '#services/deploy/service/renew-login';
+import {
+  continuesRollback,
+  sendService,
+  showWarnings,
+  type Warnings,
+} from '#services/deploy/service/send';
+import { checkJob, isJob, rolloutOf } from '#services/deploy/wait/convergence';
+import { type Target, type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import { isSameService } from '#services/service-spec/compare';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';
-import { checkJob, isJob, rolloutOf } from '../../output/convergence.ts';
-import { type Target, type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { withNetworkIds } from '../network/service-networks.ts';
-import { noteAddresses, routesText } from '../route/addresses.ts';
-import { warnOfNewerData } from '../secret/newer-data.ts';
+import { waitTimeoutOption } from '../wait-option.ts';
 import { readServiceFlags, type ServiceFlags } from './flags.ts';
 import { missingRemovals } from './lists.ts';
 import { withReplicas } from './mode.ts';
 import { addServiceOptions } from './options.ts';
-import { needsNoImageYet, pinImage } from './pin-image.ts';
-import { requirePolicy } from './policy.ts';
-import { withReferenceIds } from './reference-ids.ts';
-import { renewLogin } from './renew-login.ts';
-import { refuseIgnoredReplicas } from './replicas.ts';
 import { applyServiceFlags, emptyServiceSpec } from './spec.ts';
-
-interface Warnings {
-  readonly Warnings?: readonly string[] | null | undefined;
-}
-
-/** Whether sending `body` leaves a service with the spec that its last rollback restores. */
-export function continuesRollback(before: ServiceJson, body: ServiceSpecJson): boolean {
-  const isRollback = before.UpdateStatus?.State?.startsWith('rollback') === true;
-  return isRollback && isSameService(before.Spec, body);
-}
 
 /** What to wait for after an update of `service` to `body`. */
 export function targetOf(service: ServiceJson, body: ServiceSpecJson): Target {
@@ -56,10 +52,6 @@ export function targetOf(service: ServiceJson, body: ServiceSpecJson): Target {
 async function withEnvironment(context: Context, flags: ServiceFlags): Promise<ServiceFlags> {
   const env = await readEnvironment(context, flags.envFile ?? [], flags.lists.env);
   return { ...flags, lists: { ...flags.lists, env } };
-}
-
-export function showWarnings(context: Context, { Warnings }: Warnings): void {
-  for (const warning of Warnings ?? []) context.note(`${warning}\n`);
 }
 
 const skipFlag = '--no-resolve-image';
@@ -105,35 +97,6 @@ async function resolved(context: Context, flags: ServiceFlags): Promise<ServiceF
     lists: { ...complete.lists, network: added },
     removed: { ...complete.removed, network: removed },
   };
-}
-
-/**
- * A port without an address keeps the stored one in an update, because Docker's clients leave it
- * out. This says that it is to be open on all addresses.
- */
-export function withAllAddresses(before: ServiceSpecJson, after: ServiceSpecJson): ServiceSpecJson {
-  const ports = after.EndpointSpec?.Ports;
-  if (ports === undefined || !before.EndpointSpec?.Ports?.some(({ HostIP }) => HostIP))
-    return after;
-  const Ports = ports.map((port) => ({ ...port, HostIP: port.HostIP || '0.0.0.0' }));
-  return { ...after, EndpointSpec: { ...after.EndpointSpec, Ports } };
-}
-
-export async function sendService(
-  context: Context,
-  service: ServiceJson,
-  body: ServiceSpecJson,
-  query: Record<string, string> = {},
-  headers: Record<string, string> = {},
-): Promise<void> {
-  refuseIgnoredReplicas(service, body);
-  const version = String(service.Version.Index);
-  const answer = await context.client().post<Warnings>(path`/services/${service.ID}/update`, {
-    query: { version, ...query },
-    body: withAllAddresses(service.Spec, body),
-    headers,
-  });
-  showWarnings(context, answer);
 }
 
 export async function rollback(context: Context, name: string, flags: WaitFlags): Promise<void> {

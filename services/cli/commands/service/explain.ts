@@ -3,9 +3,9 @@
 import { visible } from '#lib/text/visible';
 import type { ExplanationJson } from '#services/api-types/history';
 import { path } from '#services/client/client';
+import { problemLines } from '#services/deploy/wait/explanation';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { problemLines } from '../../output/explanation.ts';
 import { printObject } from '../../output/inspect.ts';
 import { forEachName } from '../each.ts';
 

@@ -6,10 +6,10 @@ import { parseInteger } from '#lib/text/units';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import type { RebalancePlanJson, TaskMoveJson } from '#services/api-types/scaling';
 import { type Client, path } from '#services/client/client';
+import { Display } from '#services/deploy/wait/display';
 import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { Display } from '../../output/progress.ts';
 import { changeEach, forEachName } from '../each.ts';
 
 const pollMs = 200;

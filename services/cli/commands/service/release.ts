@@ -2,10 +2,11 @@
 
 import type { ServiceJson } from '#services/api-types/cluster';
 import { path } from '#services/client/client';
+import { showWarnings } from '#services/deploy/service/send';
+import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
-import { showWarnings } from './change.ts';
+import { waitTimeoutOption } from '../wait-option.ts';
 
 interface ReleaseFlags extends WaitFlags {
   readonly revision?: string;

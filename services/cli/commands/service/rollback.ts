@@ -5,12 +5,14 @@ import type { ServiceJson } from '#services/api-types/cluster';
 import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/client';
+import { warnOfNewerData } from '#services/deploy/service/newer-data';
+import { showWarnings } from '#services/deploy/service/send';
+import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import { changeText } from '#services/service-spec/changes';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
-import { warnOfNewerData } from '../secret/newer-data.ts';
-import { rollback, showWarnings } from './change.ts';
+import { waitTimeoutOption } from '../wait-option.ts';
+import { rollback } from './change.ts';
 
 interface RollbackFlags extends WaitFlags {
   readonly to?: string;

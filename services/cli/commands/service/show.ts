@@ -5,15 +5,15 @@ import { compareNatural } from '#lib/text/natural';
 import { entriesOf } from '#proto/model/settings/values';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { type Client, filtersParameter, path } from '#services/client/client';
+import { routesText } from '#services/deploy/routes/addresses';
+import { isJob } from '#services/deploy/wait/convergence';
+import { nextRunText } from '#services/deploy/wait/display';
 import { isBlueGreen } from '#services/service-spec/release-text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { isJob } from '../../output/convergence.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { meshPorts } from '../../output/ports.ts';
-import { nextRunText } from '../../output/progress.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
-import { routesText } from '../route/addresses.ts';
 import { imageOf, printTasksOf, type TaskFlags } from '../tasks.ts';
 
 function modeOf({ Spec }: ServiceJson): string {

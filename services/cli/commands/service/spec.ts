@@ -9,9 +9,9 @@ import type {
   ServiceSpecJson,
   UpdateConfigJson,
 } from '#services/api-types/specs';
+import { isJob } from '#services/deploy/wait/convergence';
 import { mergeCapabilities } from '../../../parse/capabilities.ts';
 import { splitCommand } from '../../../parse/command-line.ts';
-import { isJob } from '../../output/convergence.ts';
 import { changedLabels, flaggedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';
 import { applyHostAccess } from './host-access.ts';

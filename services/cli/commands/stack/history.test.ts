@@ -6,9 +6,9 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { recordChange } from '#manager/history/revisions';
 import { ServiceRevisionCause, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { Harness, type Loose } from '#services/api/testing/harness';
+import { deploymentsOf } from '#services/deploy/history/deployments';
+import { soundTarget } from '#services/deploy/history/way-back';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
-import { deploymentsOf } from './deployments.ts';
-import { soundTarget } from './way-back.ts';
 
 const { PAUSED, UPDATING, ROLLBACK_STARTED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
 

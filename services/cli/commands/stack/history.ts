@@ -1,13 +1,13 @@
 /** `shoal stack history`: the deployments of a stack, with what each has changed. */
 
 import { ago } from '#lib/text/human';
+import { isRollback, type PastDeployment } from '#services/deploy/history/deployments';
+import { requirePast } from '#services/deploy/history/past';
 import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type FormatFlags, formatOption } from '../../output/format-option.ts';
 import { detailLines } from '../service/history.ts';
-import { isRollback, type PastDeployment } from './deployments.ts';
-import { requirePast } from './past.ts';
 
 interface HistoryFlags extends FormatFlags {
   readonly trunc: boolean;

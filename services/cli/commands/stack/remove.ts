@@ -3,8 +3,13 @@ import { messageOf } from '#lib/errors';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import type { TaskJson } from '#services/api-types/cluster';
 import { path } from '#services/client/client';
+import {
+  checkStackName,
+  findStack,
+  inRemovalOrder,
+  stackFilter,
+} from '#services/deploy/stack/objects';
 import type { Context } from '../../context.ts';
-import { checkStackName, findStack, inRemovalOrder, stackFilter } from './objects.ts';
 
 const pollMs = 200;
 const endedStates = new Set(['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned']);

@@ -7,21 +7,21 @@ import { stackLabel } from '#proto/model/access/roles';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { path } from '#services/client/client';
 import { renderProject } from '#services/compose/render';
+import { deployStack } from '#services/deploy/stack/deploy';
+import { checkStackName, stackFilter } from '#services/deploy/stack/objects';
+import type { DeployFlags } from '#services/deploy/stack/service-deployer';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
-import { waitTimeoutOption } from '../../wait/wait.ts';
 import { addTaskLogFlags, printTaskLogs, type ServiceLogFlags } from '../service/logs.ts';
 import { findServices, type ListFlags, printServices } from '../service/show.ts';
 import { printTasks, type TaskFlags } from '../tasks.ts';
+import { waitTimeoutOption } from '../wait-option.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
-import { deployStack } from './deploy.ts';
 import { addHistoryCommand } from './history.ts';
-import { checkStackName, stackFilter } from './objects.ts';
 import { removeStacks } from './remove.ts';
 import { addRollbackCommand } from './rollback.ts';
-import type { DeployFlags } from './service-deployer.ts';
 
 type StackRow = readonly [name: string, services: number];
 

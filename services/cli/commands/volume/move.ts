@@ -14,7 +14,7 @@ import {
   operationPath,
   operationsPath,
   throwAll,
-} from '../../wait/operations.ts';
+} from '../await-operations.ts';
 import { changeEach } from '../each.ts';
 import { notEmpty } from '../not-empty.ts';
 

@@ -5,7 +5,7 @@ import type { BackupStatusJson, VolumeBackupJson } from '#services/api-types/sto
 import { ApiError } from '#services/client/client';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { following, throwAll } from '../../wait/operations.ts';
+import { following, throwAll } from '../await-operations.ts';
 import {
   addRestoreOptions,
   carryOut,

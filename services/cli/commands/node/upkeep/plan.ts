@@ -6,7 +6,7 @@ import { type RebootMark, rebootMarkOf } from '#proto/model/node/reboot';
 import { readStored } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
-import { isJob } from '../../../output/convergence.ts';
+import { isJob } from '#services/deploy/wait/convergence';
 import { versionOf } from '../../../output/engine-version.ts';
 import type { Member, Package } from './types.ts';
 

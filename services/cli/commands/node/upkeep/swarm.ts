@@ -5,7 +5,7 @@ import type { OperationJson } from '#services/api-types/storage';
 import { ApiError, path } from '#services/client/client';
 import type { Context } from '../../../context.ts';
 import { isEnded, operationText } from '../../../output/operations.ts';
-import { operationsPath } from '../../../wait/operations.ts';
+import { operationsPath } from '../../await-operations.ts';
 import { drainNode } from '../drain.ts';
 import type { Swarm } from './types.ts';
 

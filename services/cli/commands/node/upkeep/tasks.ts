@@ -2,7 +2,7 @@
 import { printable } from '#lib/text/printable';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { isJob } from '../../../output/convergence.ts';
+import { isJob } from '#services/deploy/wait/convergence';
 import { isOpen, nameOf } from './plan.ts';
 
 export function runs({ Status }: TaskJson): boolean {

@@ -6,10 +6,10 @@ import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { ContainerSpecJson } from '#services/api-types/specs';
 import { type Client, filtersParameter, hasStatus, path } from '#services/client/client';
+import { settingsFilesOf } from '#services/deploy/routes/traefik';
 import { nodeProblems } from '#services/service-spec/route-text';
 import type { Ports } from './plan.ts';
 import { ask, isFromSite, isUnderstood, type Probe } from './probe.ts';
-import { settingsFilesOf } from './traefik.ts';
 
 /** A few sites show whether the proxy has found its settings and services again. */
 const hostsAskedMax = 10;

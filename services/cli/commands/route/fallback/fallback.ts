@@ -7,11 +7,17 @@ import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RevisionJson } from '#services/api-types/history';
 import type { ContainerSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/client';
+import {
+  fallbackLabel,
+  isFallbackSpec,
+  stackFileAdvice,
+} from '#services/deploy/routes/fallback-file';
+import { sendService } from '#services/deploy/service/send';
+import { DryRunClient } from '#services/deploy/stack/dry-run';
+import { waitFor } from '#services/deploy/wait/wait';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';
-import { waitFor } from '../../../wait/wait.ts';
-import { sendService, targetOf } from '../../service/change.ts';
-import { DryRunClient } from '../../stack/dry-run.ts';
+import { targetOf } from '../../service/change.ts';
 import * as checks from './checks.ts';
 import {
   hasHostPorts,
@@ -22,7 +28,6 @@ import {
   trustingEdge,
   withShortStop,
 } from './plan.ts';
-import { fallbackLabel, isFallbackSpec, stackFileAdvice } from './stack-file.ts';
 
 const pollMs = 250;
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import type { ContainerSpecJson, PortJson, ServiceSpecJson } from '#services/api-types/specs';
+import { refuseFileWithoutFallback, stackFileAdvice } from '#services/deploy/routes/fallback-file';
+import { settingsFilesOf } from '#services/deploy/routes/traefik';
 import { portsBehind, type Step, stepsFor, trustingEdge } from './plan.ts';
-import { refuseFileWithoutFallback, stackFileAdvice } from './stack-file.ts';
-import { settingsFilesOf } from './traefik.ts';
 
 const edge = ['169.254.0.0/16', '10.240.0.0/12'];
 const Args = ['--entrypoints.Web.address', ':8000', '--entryPoints.tls.address=0.0.0.0:443/tcp'];

@@ -1,7 +1,12 @@
 /** Decides which updates put a proxy behind the edge, or says why none can. Pure. */
 import type { ContainerSpecJson, PortJson, ServiceSpecJson } from '#services/api-types/specs';
-import { fallbackLabel, isEdgePort } from './stack-file.ts';
-import { entryPointsOf, trustedBy, unsavedStorageOf, withTrust } from './traefik.ts';
+import { fallbackLabel, isEdgePort } from '#services/deploy/routes/fallback-file';
+import {
+  entryPointsOf,
+  trustedBy,
+  unsavedStorageOf,
+  withTrust,
+} from '#services/deploy/routes/traefik';
 
 export interface Ports {
   readonly http: number;

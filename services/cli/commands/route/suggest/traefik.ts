@@ -4,7 +4,7 @@ import { readStored } from '#proto/model/settings/read';
 import { type Labels, settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { flagsOf, variablesOf } from '../traefik-settings.ts';
+import { flagsOf, variablesOf } from '#services/deploy/routes/traefik-settings';
 import { below, hasSection, isTrue, type Keys, keysOf, named } from './keys.ts';
 
 export interface EntryPoint {

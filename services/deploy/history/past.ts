@@ -1,0 +1,83 @@
+/** Reads the deployments of a stack, and marks the changes of the next one. */
+import type { IncomingMessage } from 'node:http';
+import { compareNatural } from '#lib/text/natural';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { RevisionJson } from '#services/api-types/history';
+import type { Context } from '#services/cli/context';
+import { type CallOptions, Client, hasStatus, path } from '#services/client/client';
+import { type DeploymentMark, markHeader, markText } from '#services/service-spec/deployment-mark';
+import { checkStackName, stackFilter } from '../stack/objects.ts';
+import type { Deployment } from '../stack/steps.ts';
+import {
+  deploymentsOf,
+  nextNumber,
+  type PastDeployment,
+  type ServiceHistory,
+} from './deployments.ts';
+
+export interface PastService extends ServiceHistory {
+  readonly service: ServiceJson;
+}
+
+export interface Past {
+  readonly services: readonly PastService[];
+  readonly deployments: readonly PastDeployment[];
+}
+
+/** Reads one service after the other, so that a large stack needs only one connection. */
+async function readPast(client: Client, stack: string): Promise<Past> {
+  const found = await client.list<ServiceJson>('/services', [stackFilter(stack)]);
+  const services: PastService[] = [];
+  for (const service of found.sort((a, b) => compareNatural(a.Spec.Name, b.Spec.Name))) {
+    const revisions = await client.get<RevisionJson[]>(
+      path`/shoal/v1/services/${service.ID}/history`,
+    );
+    services.push({ name: service.Spec.Name, service, revisions });
+  }
+  return { services, deployments: deploymentsOf(services) };
+}
+
+export async function requirePast(context: Context, stack: string): Promise<Past> {
+  checkStackName(stack);
+  const past = await readPast(context.client(), stack);
+  if (past.services.length === 0) throw new Error(`nothing found in stack: ${stack}`);
+  return past;
+}
+
+class MarkingClient extends Client {
+  readonly #real: Client;
+  readonly #mark: string;
+
+  constructor(real: Client, mark: DeploymentMark) {
+    super(real.endpoint);
+    this.#real = real;
+    this.#mark = markText(mark);
+  }
+
+  override open(method: string, target: string, options?: CallOptions): Promise<IncomingMessage> {
+    const headers = { ...options?.headers, [markHeader]: this.#mark };
+    return this.#real.open(method, target, { ...options, headers });
+  }
+}
+
+/** The revisions that are made through this context get the mark. */
+export function marking(context: Context, mark: DeploymentMark): Context {
+  const client = new MarkingClient(context.client(), mark);
+  return { ...context, client: () => client };
+}
+
+/** Leaves the deployment without a mark if the daemon, its leader or a proxy has no history. */
+export async function markingNext(
+  context: Context,
+  { stack, specs, flags }: Deployment,
+): Promise<Context> {
+  try {
+    const { services, deployments } = await readPast(context.client(), stack);
+    const names = flags.prune === true ? services.map(({ name }) => name) : [];
+    const removed = names.filter((name) => !specs.services.some(({ Name }) => Name === name));
+    return marking(context, { number: nextNumber(deployments), restored: 0, removed });
+  } catch (error) {
+    if (hasStatus(error, 403, 404, 501)) return context;
+    throw error;
+  }
+}

@@ -1,0 +1,48 @@
+/** Says after a failed deployment how to return to one that worked. */
+import type { RevisionJson } from '#services/api-types/history';
+import type { Context } from '#services/cli/context';
+import { isJob } from '../wait/convergence.ts';
+import { returnOf } from './deployments.ts';
+import { type Past, requirePast } from './past.ts';
+
+function hasWorked(revision: RevisionJson | undefined): boolean {
+  return (revision?.State ?? 'completed') === 'completed';
+}
+
+/**
+ * The number of the newest deployment whose updates have all completed. Undefined if a rollback to
+ * it would change nothing, or is not possible. Jobs do not count, because a rollback leaves them.
+ */
+export function soundTarget(
+  { services, deployments }: Past,
+  isLastBad: boolean,
+): number | undefined {
+  // A daemon that stores no marks is too old for the rollback of a stack.
+  if (deployments.every(({ mark }) => mark === undefined)) return undefined;
+  const others = services.filter(({ service }) => !isJob(service));
+  for (let end = deployments.length - Number(isLastBad); end > 0; end--) {
+    const [earlier, later] = [deployments.slice(0, end), deployments.slice(end)];
+    const returns = others.map((history) => ({ history, to: returnOf(history, earlier, later) }));
+    if (returns.some(({ to }) => to.kind === 'dropped')) return undefined;
+    const isSound = returns.every(({ history: { revisions }, to }) => {
+      if (to.kind !== 'changed') return to.kind === 'added' || hasWorked(revisions.at(-1));
+      return hasWorked(revisions.find(({ Revision }) => Revision === to.revision));
+    });
+    if (!isSound) continue;
+    return returns.some(({ to }) => to.kind === 'changed') ? earlier.at(-1)?.number : undefined;
+  }
+  return undefined;
+}
+
+/** Never rejects, because the caller has a more important error to report. */
+export async function noteWayBack(
+  context: Context,
+  stack: string,
+  hasChanged: boolean,
+): Promise<void> {
+  const past = await requirePast(context, stack).catch(() => undefined);
+  const target = past && soundTarget(past, hasChanged);
+  if (target === undefined) return;
+  const command = `shoal stack rollback --to ${target} ${stack}`;
+  context.note(`Correct the cause and deploy again, or go back with "${command}".\n`);
+}

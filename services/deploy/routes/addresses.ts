@@ -1,0 +1,58 @@
+/** Tells the user where services with routes answer, after a command has made them. */
+import { visible } from '#lib/text/visible';
+import { isFallback } from '#proto/model/edge/fallback';
+import { routeLabel } from '#proto/model/edge/route';
+import type { RouteJson, RoutesJson } from '#services/api-types/edge';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { Context } from '#services/cli/context';
+import { ApiError, filtersParameter, hasStatus } from '#services/client/client';
+import { isWaiting, routeName } from '#services/service-spec/route-text';
+import type { WaitFlags } from '../wait/wait.ts';
+
+export function routesText({ Labels }: ServiceSpecJson): string {
+  return Labels?.[routeLabel] ?? '';
+}
+
+function notesOn(all: readonly RouteJson[], hasWaited: boolean): string[] {
+  const waiting = all.filter(isWaiting);
+  const routes = all.filter((it) => !waiting.includes(it) && !isFallback({ host: it.Host }));
+  const isOwn = routes.some(({ Certificate }) => Certificate?.Issuer === 'swarm');
+  const authority =
+    "The swarm's own authority has signed the certificate: " +
+    '"shoal route ca" prints its root. With "shoal swarm update --acme-email", public names get ' +
+    'a public one.';
+  // Tasks that are still starting cause errors, too.
+  const errors = hasWaited ? routes.filter((route) => route.Error !== undefined) : [];
+  return [
+    ...routes.map((route) => `${route.ServiceName} is at https://${routeName(route)}`),
+    ...waiting.map((route) => `${routeName(route)} ${route.Error}`),
+    ...(waiting.length > 0 ? ['"shoal route ls" shows when it has moved.'] : []),
+    ...(isOwn ? [authority] : []),
+    ...errors.map((route) => `warning: ${routeName(route)}: ${route.Error}`),
+  ];
+}
+
+/** Writes to standard error. The command has succeeded, so a refusal here does not fail it. */
+export async function noteAddresses(
+  context: Context,
+  services: readonly { readonly id: string; readonly spec: ServiceSpecJson }[],
+  { quiet, detach }: WaitFlags,
+): Promise<void> {
+  const routed = services.filter(({ spec }) => routesText(spec) !== '');
+  if (routed.length === 0 || quiet === true) return;
+  const ids = new Set(routed.map(({ id }) => id));
+  const filters = filtersParameter(routed.length === 1 ? [`service=${routed[0]?.id}`] : []);
+  try {
+    const { Routes } = await context.client().get<RoutesJson>('/shoal/v1/routes', { filters });
+    const routes = Routes.filter(({ ServiceID }) => ids.has(ServiceID));
+    for (const note of notesOn(routes, detach !== true)) context.note(`${visible(note)}\n`);
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    const { message } = error;
+    context.note(
+      hasStatus(error, 404, 501)
+        ? 'warning: this swarm does not serve routes: they need Shoal 0.3.0 on all managers\n'
+        : `warning: the routes cannot be listed: ${message}\n`,
+    );
+  }
+}

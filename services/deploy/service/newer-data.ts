@@ -1,0 +1,46 @@
+/** Warns that a rollback returns services to earlier data, but not the name of a secret or config. */
+import type { DataJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { Context } from '#services/cli/context';
+import { ApiError, type Client, path } from '#services/client/client';
+import { stackLabel } from '#services/service-spec/stack-labels';
+import { type DataReference, dataReferences } from './references.ts';
+
+/** Undefined unless the reference is to a replaced version, and newer data has its name. */
+async function warningOf(
+  client: Client,
+  { kind, id, name }: DataReference,
+  stack: string | undefined,
+): Promise<string | undefined> {
+  const used = await client.get<DataJson>(path`/${`${kind}s`}/${id}`);
+  if (used.Spec.Name === name) return undefined;
+  const newer = await client.get<DataJson>(path`/${`${kind}s`}/${name}`);
+  const update = `run "shoal ${kind} update ${name} FILE" with the earlier data`;
+  const fact = `the rollback uses ${used.Spec.Name}, but ${kind} ${name} keeps its newer data`;
+  if (stack === undefined) return `${fact}, which new services get. To discard it, ${update}`;
+  if (newer.Spec.Labels?.[stackLabel] === stack) {
+    return `${fact}. The next "stack deploy" takes the data from your files, so check them first`;
+  }
+  return `${fact}, which the next "stack deploy" applies again. To discard it, ${update}`;
+}
+
+/** `specs` are those that the rollback restores. Skips objects that are gone or hidden from the user. */
+export async function warnOfNewerData(
+  context: Context,
+  specs: readonly ServiceSpecJson[],
+): Promise<void> {
+  const seen = new Set<string>();
+  for (const spec of specs) {
+    for (const reference of dataReferences(spec)) {
+      const key = `${reference.id}/${reference.name}`;
+      if (seen.has(key)) continue;
+      seen.add(key);
+      try {
+        const warning = await warningOf(context.client(), reference, spec.Labels?.[stackLabel]);
+        if (warning !== undefined) context.note(`warning: ${warning}.\n`);
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+      }
+    }
+  }
+}

@@ -1,0 +1,39 @@
+/** Asks the daemon for the swarm's policy: which kinds of host access services may have. */
+
+import { neededBy } from '#proto/model/host-access/policy';
+import type { Permission } from '#proto/model/settings/table';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { Context } from '#services/cli/context';
+import { type Client, hasStatus } from '#services/client/client';
+
+/** Undefined if the daemon or its leader is a Docker Engine or an older Shoal. */
+export async function readPolicy(client: Client): Promise<readonly Permission[] | undefined> {
+  try {
+    return (await client.get<{ Allowed: Permission[] }>('/shoal/v1/policy')).Allowed;
+  } catch (error) {
+    if (hasStatus(error, 404, 501)) return undefined;
+    throw error;
+  }
+}
+
+/** Managers without a policy would accept the labels for `needed`, and ignore them. */
+export async function requirePolicy(client: Client, needed: readonly Permission[]): Promise<void> {
+  if (needed.length === 0 || (await readPolicy(client)) !== undefined) return;
+  throw new Error(`this swarm has no policy for ${needed.join(', ')}: upgrade all managers`);
+}
+
+/** Names the services that can start no more tasks. */
+export async function noteWithdrawn(
+  context: Context,
+  withdrawn: readonly Permission[],
+): Promise<void> {
+  if (withdrawn.length === 0) return;
+  context.note(`No longer allowed: ${withdrawn.join(', ')}\n`);
+  for (const { Spec } of await context.client().get<ServiceJson[]>('/services')) {
+    const needed = neededBy(Spec.TaskTemplate.ContainerSpec.Labels);
+    const lost = needed.filter((permission) => withdrawn.includes(permission));
+    if (lost.length === 0) continue;
+    const effect = 'its tasks keep running, but new ones stay pending';
+    context.note(`service ${Spec.Name} uses ${lost.join(', ')}: ${effect}\n`);
+  }
+}

@@ -1,0 +1,38 @@
+/** Sends a registry login to a service that stays as it is. */
+
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { Context } from '#services/cli/context';
+import { hasStatus, path } from '#services/client/client';
+import { isJob, rolloutOf } from '../wait/convergence.ts';
+
+/** Returns whether the daemon says that the login is new. */
+export async function renewLogin(
+  context: Context,
+  service: ServiceJson,
+  headers: Readonly<Record<string, string>>,
+): Promise<boolean> {
+  const client = context.client();
+  const { ID, Spec, Version } = service;
+  try {
+    const options = { query: { image: Spec.TaskTemplate.ContainerSpec.Image }, headers };
+    const answer = await client.post<{ Changed?: boolean }>(
+      path`/shoal/v1/services/${ID}/login`,
+      options,
+    );
+    return answer.Changed === true;
+  } catch (error) {
+    // An older daemon, a proxy that passes only Docker's routes, or an older leader.
+    if (!hasStatus(error, 403, 404, 501)) throw error;
+  }
+  if (isJob(service) || rolloutOf(service).kind === 'failed') {
+    const effect = isJob(service) ? 'may run the job again' : 'resumes the paused update';
+    context.note(
+      `${Spec.Name} keeps its old registry login: this swarm renews it only with an update, ` +
+        `which ${effect}. Upgrade all managers, or change the service.\n`,
+    );
+    return false;
+  }
+  const query = { version: String(Version.Index), registryAuthFrom: 'spec' };
+  await client.post(path`/services/${ID}/update`, { query, body: Spec, headers });
+  return false;
+}

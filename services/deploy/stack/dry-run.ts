@@ -1,0 +1,91 @@
+/**
+ * Clients for a dry run of a deployment, which takes the same steps as a real one. The daemon
+ * answers them from a copy of the cluster. With a daemon that cannot, the writes are left out.
+ */
+
+import type { IncomingMessage } from 'node:http';
+import type { NodeVolumeJson } from '#services/api-types/node';
+import type { Context } from '#services/cli/context';
+import { type CallOptions, Client, hasStatus, path } from '#services/client/client';
+import type { StackSpecs } from '#services/compose/specs/stack-specs';
+import { announce } from './announce.ts';
+
+const coveredPaths = /^\/(services|networks|secrets|configs)(\/|$)/;
+
+/** Sends all writes, and the reads that they affect, to a dry run of the daemon. */
+export class DryRunClient extends Client {
+  readonly #real: Client;
+  readonly #path: string;
+
+  private constructor(real: Client, id: string) {
+    super(real.endpoint);
+    this.#real = real;
+    this.#path = path`/shoal/v1/dry-runs/${id}`;
+  }
+
+  /**
+   * Returns undefined if the daemon is a Docker Engine or an older Shoal, if the user is a viewer,
+   * or if a proxy passes only the routes of Docker.
+   */
+  static async start(real: Client): Promise<DryRunClient | undefined> {
+    try {
+      const { ID } = await real.post<{ ID: string }>('/shoal/v1/dry-runs');
+      return new DryRunClient(real, ID);
+    } catch (error) {
+      if (hasStatus(error, 403, 404)) return undefined;
+      throw error;
+    }
+  }
+
+  override open(method: string, target: string, options?: CallOptions): Promise<IncomingMessage> {
+    const isReal = method === 'GET' && !coveredPaths.test(target);
+    return this.#real.open(method, isReal ? target : this.#path + target, options);
+  }
+
+  async end(): Promise<void> {
+    // The daemon ends an unused run itself, and this error must not hide the result.
+    await this.#real.delete(this.#path).catch(() => undefined);
+  }
+}
+
+/** Reads from the daemon, and pretends that each write has succeeded. */
+export class ReadingClient extends Client {
+  /** What would have been created, by the path of its list: services refer to it. */
+  readonly #created = new Map<string, unknown[]>();
+
+  override async get<T>(
+    target: string,
+    query?: CallOptions['query'],
+    headers?: CallOptions['headers'],
+  ): Promise<T> {
+    const found = await super.get<T>(target, query, headers);
+    return Array.isArray(found) ? ([...found, ...(this.#created.get(target) ?? [])] as T) : found;
+  }
+
+  override async post<T>(target: string, { body }: CallOptions = {}): Promise<T> {
+    const list = ['/secrets', '/configs'].find((one) => target === `${one}/create`);
+    if (list !== undefined) {
+      this.#created.set(list, [...(this.#created.get(list) ?? []), { ID: 'new', Spec: body }]);
+    }
+    const name = (body as { readonly Name?: string } | undefined)?.Name;
+    return { ID: name, Id: name } as T;
+  }
+
+  override async delete<T>(): Promise<T> {
+    return undefined as T;
+  }
+}
+
+/** Nodes create volumes when their first task needs them, so a deployment has no step for them. */
+export async function planVolumes(context: Context, { services }: StackSpecs): Promise<void> {
+  const mounts = services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec.Mounts ?? []);
+  const volumes = mounts.filter(({ Type, Source = '' }) => Type === 'volume' && Source !== '');
+  const names = new Set(volumes.map(({ Source = '' }) => Source));
+  if (names.size === 0) return;
+  const { Volumes } = await context
+    .client()
+    .get<{ Volumes: readonly NodeVolumeJson[] }>('/shoal/v1/volumes');
+  for (const { Name, NodeState } of Volumes) if (NodeState !== 'removed') names.delete(Name);
+  for (const Name of [...names].sort())
+    announce(context, { Action: 'create', Kind: 'volume', Name });
+}

@@ -1,0 +1,50 @@
+/** Looks for the external objects of a stack before anything is changed. */
+import type { DataJson } from '#services/api-types/cluster';
+import type { Context } from '#services/cli/context';
+import type { Client } from '#services/client/client';
+import { nodeNetworks } from '#services/compose/specs/references';
+import type { StackSpecs } from '#services/compose/specs/stack-specs';
+import type { ReferenceKind } from '#services/parse/reference';
+import { dataReferences } from '../service/references.ts';
+import { findNetworks } from './networks.ts';
+import type { Refuse } from './refusals.ts';
+
+/** Returns an error for each secret or config that services use and the files do not define. */
+async function missingData(
+  client: Client,
+  refuse: Refuse,
+  kind: ReferenceKind,
+  { services, secrets, configs }: StackSpecs,
+): Promise<Error[]> {
+  const own = new Set((kind === 'secret' ? secrets : configs).map(({ Name }) => Name));
+  const used = services.flatMap(dataReferences).filter((reference) => reference.kind === kind);
+  const names = [...new Set(used.map(({ name }) => name))].filter((name) => !own.has(name));
+  if (names.length === 0) return [];
+  const stored = await client.get<DataJson[]>(`/${kind}s`);
+  const known = new Set(stored.map(({ Spec }) => Spec.Name));
+  const missing = names.filter((name) => !known.has(name));
+  return missing.map((name) => {
+    const advice = `create it with "shoal ${kind} create ${name} FILE"`;
+    const reason = `${kind} not found: ${name} is declared as external: ${advice}`;
+    return refuse({ kind, spec: { Name: name } }, reason);
+  });
+}
+
+/** Throws all that is missing at once. */
+export async function requireExternals(
+  context: Context,
+  refuse: Refuse,
+  specs: StackSpecs,
+): Promise<void> {
+  const networks = await findNetworks(context);
+  const isMissing = (name: string): boolean => !nodeNetworks.includes(name) && !networks.has(name);
+  const missing = specs.externalNetworks.filter(isMissing).map((name) => {
+    const advice = `Create it with "shoal network create ${name}"`;
+    const reason = `network "${name}" is declared as external, but could not be found. ${advice}`;
+    return refuse({ kind: 'network', spec: { Name: name } }, reason);
+  });
+  const client = context.client();
+  missing.push(...(await missingData(client, refuse, 'secret', specs)));
+  missing.push(...(await missingData(client, refuse, 'config', specs)));
+  if (missing.length > 0) throw new AggregateError(missing, 'external objects are missing');
+}

@@ -1,0 +1,196 @@
+/**
+ * The images that a stack's files build. Services are pinned to the digests that the nodes have:
+ * a registry may know the same name as another image.
+ */
+
+import { normalImageName } from '#proto/model/revision/lists';
+import type { DistributionJson } from '#services/api-types/node';
+import { sendBuild } from '#services/cli/commands/build/send';
+import { buildSource } from '#services/cli/commands/build/sources';
+import type { Context } from '#services/cli/context';
+import { ApiError, hasStatus } from '#services/client/client';
+import {
+  hasOnlyBuild,
+  type PlannedBuild,
+  planBuilds,
+  serviceOfContext,
+} from '#services/compose/build/plan';
+import type { Loaded } from '#services/compose/load';
+import { imageNameOf } from '#services/compose/model/build';
+import { distributionPath } from '#services/service-spec/pinned-image';
+import { announce } from './announce.ts';
+import { attempt } from './attempt.ts';
+
+/** By normal name. The value is undefined while the image is not built or looked up. */
+export type OwnImages = ReadonlyMap<string, DistributionJson | undefined>;
+
+export interface ImageWork {
+  readonly pending: OwnImages;
+  /** Builds the images or looks them up. A dry run builds nothing. */
+  finish(): Promise<OwnImages>;
+}
+
+interface BuildFlags {
+  readonly build?: boolean;
+  readonly dryRun?: boolean;
+  readonly quiet?: boolean;
+}
+
+const askAdmin = 'ask an admin to build the image, and deploy without --build';
+
+/** `name` may be the id of an image of the daemon's node. */
+function findOnNodes(context: Context, name: string): Promise<DistributionJson> {
+  return context.client().get<DistributionJson>(distributionPath(name), { from: 'nodes' });
+}
+
+function titleOf({ services, tags }: PlannedBuild): string {
+  const owners = `${services.length === 1 ? 'service' : 'services'} ${services.join(', ')}`;
+  return `image ${tags.map(normalImageName).join(', ')} of ${owners}`;
+}
+
+function attemptBuild<T>(loaded: Loaded, build: PlannedBuild, act: () => Promise<T>): Promise<T> {
+  const { message: place } = loaded.errorIn(build.services[0] ?? '', 'build', '');
+  return attempt(`build ${titleOf(build)}: ${place.trimEnd()}`, act);
+}
+
+/** Returns the id of the image. `ids` are those of the services that were built before. */
+async function runBuild(
+  context: Context,
+  { settings, tags }: PlannedBuild,
+  ids: ReadonlyMap<string, string>,
+  isQuiet: boolean,
+): Promise<string> {
+  const named = Object.entries(settings.contexts).map(([name, source]) => {
+    const service = serviceOfContext(source);
+    return [name, service === undefined ? source : `docker-image://${ids.get(service)}`];
+  });
+  const order = { ...settings, contexts: Object.fromEntries(named), tags, isQuiet };
+  try {
+    return await sendBuild(context, order);
+  } catch (cause) {
+    if (!hasStatus(cause, 403)) throw cause;
+    throw new Error(`${cause.message}; ${askAdmin}`, { cause });
+  }
+}
+
+async function digestOfBuild(context: Context, id: string): Promise<DistributionJson> {
+  try {
+    return await findOnNodes(context, id);
+  } catch (cause) {
+    if (!(cause instanceof ApiError)) throw cause;
+    const advice = '--build needs a daemon of Shoal 0.3.0 or newer';
+    throw new Error(`the daemon tells no digest of ${id} (${cause.message}): ${advice}`, { cause });
+  }
+}
+
+async function buildAll(
+  context: Context,
+  loaded: Loaded,
+  builds: readonly PlannedBuild[],
+  isQuiet: boolean,
+): Promise<OwnImages> {
+  const images = new Map<string, DistributionJson>();
+  const ids = new Map<string, string>();
+  for (const build of builds) {
+    context.print(`Building ${titleOf(build)}\n`);
+    await attemptBuild(loaded, build, async () => {
+      const id = await runBuild(context, build, ids, isQuiet);
+      const found = await digestOfBuild(context, id);
+      for (const service of build.services) ids.set(service, id);
+      for (const tag of build.tags) images.set(normalImageName(tag), found);
+    });
+  }
+  return images;
+}
+
+/** A viewer gets the plan without any checks. So does the user of a daemon that has no roles. */
+async function refuseOperator(context: Context): Promise<void> {
+  try {
+    const { Role } = await context.client().get<{ Role: string }>('/shoal/v1/whoami');
+    if (Role === 'operator') throw new Error(`--build needs the role admin: ${askAdmin}`);
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+  }
+}
+
+/** Checks that the user may build, and that each context and its Dockerfile can be read. */
+async function showBuilds(
+  context: Context,
+  loaded: Loaded,
+  builds: readonly PlannedBuild[],
+): Promise<void> {
+  await refuseOperator(context);
+  for (const build of builds) {
+    const { path, file, instructions } = build.settings;
+    await attemptBuild(loaded, build, () => buildSource(context, path, file, instructions));
+    const Name = normalImageName(build.tags[0] ?? '');
+    announce(context, { Action: 'build', Kind: 'image', Name }, titleOf(build));
+  }
+  context.note('A dry run builds nothing. Services whose image changes are updated, too.\n');
+}
+
+function building(context: Context, stack: string, loaded: Loaded, flags: BuildFlags): ImageWork {
+  const { builds, warnings } = planBuilds(stack, loaded);
+  for (const warning of warnings) context.note(`${warning}\n`);
+  if (builds.length === 0) context.note('--build has no effect: no service has a build\n');
+  const names = builds.flatMap(({ tags }) => tags.map(normalImageName));
+  const pending = new Map(names.map((name) => [name, undefined]));
+  return {
+    pending,
+    finish: async () => {
+      if (flags.dryRun !== true) return buildAll(context, loaded, builds, flags.quiet === true);
+      if (builds.length > 0) await showBuilds(context, loaded, builds);
+      return pending;
+    },
+  };
+}
+
+/** Services that name an `image` besides their `build` take it as any other service does. */
+function finding(context: Context, stack: string, loaded: Loaded): ImageWork {
+  const services = Object.entries(loaded.project.services).filter(([, { build }]) => build);
+  if (services.length > 0) {
+    const names = services.map(([name]) => name).join(', ');
+    const keys = (['build', 'platform', 'pull_policy'] as const).filter((key) =>
+      services.some(([, service]) => service[key] !== undefined),
+    );
+    context.note(
+      `Ignoring ${keys.join(', ')} without --build; using existing images for ${names}\n`,
+    );
+  }
+  const wanted = services
+    .filter(([, service]) => hasOnlyBuild(service))
+    .map(([name, service]) => [name, imageNameOf(stack, name, service) ?? ''] as const);
+  const finish = async (): Promise<OwnImages> => {
+    const images = new Map<string, DistributionJson | undefined>();
+    const errors: Error[] = [];
+    for (const [name, image] of wanted) {
+      try {
+        images.set(image, await findOnNodes(context, image));
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+        // A viewer may print the plan, but not look for images.
+        if (error.status === 403) images.set(image, undefined);
+        else {
+          const why = error.status === 404 ? 'no node has' : `cannot be found (${error.message})`;
+          const problem = `makes the image ${image}, which ${why}: add --build`;
+          errors.push(loaded.errorIn(name, 'build', problem));
+        }
+      }
+    }
+    if (errors.length > 0) throw new AggregateError(errors, 'images are missing');
+    return images;
+  };
+  return { pending: new Map(wanted.map(([, image]) => [image, undefined])), finish };
+}
+
+/** Prints warnings about the builds, and throws if the files describe them wrongly. */
+export function planImages(
+  context: Context,
+  stack: string,
+  loaded: Loaded,
+  flags: BuildFlags,
+): ImageWork {
+  return flags.build === true
+    ? building(context, stack, loaded, flags)
+    : finding(context, stack, loaded);
+}

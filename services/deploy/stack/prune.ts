@@ -1,0 +1,86 @@
+/** `stack deploy --prune`: removes objects of the stack that the files no longer contain. */
+
+import { messageOf } from '#lib/errors';
+import { settings } from '#proto/model/settings/table';
+import type { DataJson, ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { Context } from '#services/cli/context';
+import { path } from '#services/client/client';
+import type { StackSpecs } from '#services/compose/specs/stack-specs';
+import { dataReferences } from '../service/references.ts';
+import { announce } from './announce.ts';
+import { attempt } from './attempt.ts';
+import { inRemovalOrder, type StackObject, type StackObjects } from './objects.ts';
+
+/**
+ * Replaced versions of secrets and configs are left to the managers, who keep them for rollbacks.
+ * An external object that a service uses is in the files, although it may have the stack's label.
+ */
+export function leftoversOf(found: StackObjects, specs: StackSpecs): StackObject[] {
+  const isCurrent = ({ Spec }: DataJson): boolean =>
+    Spec.Labels?.[settings.versionOf.name] === undefined;
+  const secrets = found.secrets.filter(isCurrent);
+  const configs = found.configs.filter(isCurrent);
+  const used = new Set(specs.services.flatMap(objectsUsedBy));
+  return inRemovalOrder({ ...found, secrets, configs }).filter(
+    ({ kind, name }) =>
+      !used.has(`${kind} ${name}`) && !specs[`${kind}s`].some(({ Name }) => Name === name),
+  );
+}
+
+/** Each as `KIND NAME`. */
+export function objectsUsedBy(spec: ServiceSpecJson): string[] {
+  return [
+    ...(spec.TaskTemplate.Networks ?? []).map(({ Target }) => `network ${Target}`),
+    ...dataReferences(spec).map(({ kind, name }) => `${kind} ${name}`),
+    ...secretsOfRoutes(spec),
+  ];
+}
+
+/** Labels refer to secrets by name. Each as `secret NAME`. */
+function secretsOfRoutes({ Labels }: ServiceSpecJson): string[] {
+  return [settings.routeUsers, settings.routeCertificate].flatMap(({ name }) =>
+    Labels?.[name] ? `secret ${Labels[name].trim()}` : [],
+  );
+}
+
+export async function pruneServices(context: Context, all: readonly StackObject[]): Promise<void> {
+  for (const { id, name } of all.filter(({ kind }) => kind === 'service')) {
+    announce(context, { Action: 'remove', Kind: 'service', Name: name });
+    await attempt(`remove service ${name}`, () => context.client().delete(path`/services/${id}`));
+  }
+}
+
+/** Returns the ids of the networks, secrets and configs that services use, and `secretsOfRoutes`. */
+export function idsUsedBy(services: readonly ServiceJson[]): ReadonlySet<string> {
+  return new Set(
+    services.flatMap(({ Spec }) => [
+      ...dataReferences(Spec).map(({ id }) => id),
+      ...secretsOfRoutes(Spec),
+      ...(Spec.TaskTemplate.Networks ?? []).map(({ Target }) => Target),
+    ]),
+  );
+}
+
+/**
+ * Runs after the services were updated, because they may have used the objects until then. Those in
+ * `kept` stay: an update that still runs may fail and be rolled back to them.
+ */
+export async function pruneOthers(
+  context: Context,
+  all: readonly StackObject[],
+  kept: ReadonlySet<string>,
+): Promise<void> {
+  for (const { kind, id, name } of all.filter((item) => item.kind !== 'service')) {
+    if (kept.has(id) || kept.has(`${kind} ${name}`)) {
+      context.note(`${kind} ${name} stays until the next deployment, for a rollback\n`);
+      continue;
+    }
+    announce(context, { Action: 'remove', Kind: kind, Name: name });
+    try {
+      await context.client().delete(path`/${`${kind}s`}/${id}`);
+    } catch (error) {
+      context.note(`${kind} ${name} stays: ${messageOf(error)}. Deploy again to remove it.\n`);
+    }
+  }
+}

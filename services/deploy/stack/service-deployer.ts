@@ -1,0 +1,147 @@
+/** Creates or updates one service of a stack. */
+
+import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
+import { normalImageName } from '#proto/model/revision/lists';
+import { settings } from '#proto/model/settings/table';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { ComposeFlags } from '#services/cli/commands/stack/compose-files';
+import type { Context } from '#services/cli/context';
+import { path } from '#services/client/client';
+import { registryHeaders } from '#services/client/registry-auth';
+import { isDataVersion, serviceChanges } from '#services/service-spec/changes';
+import { isSameService } from '#services/service-spec/compare';
+import { withPinnedImage } from '#services/service-spec/pinned-image';
+import { chooseRoutePorts } from '#services/service-spec/route-ports';
+import { imageLabel } from '#services/service-spec/stack-labels';
+import { refuseFileWithoutFallback } from '../routes/fallback-file.ts';
+import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-image.ts';
+import { withReferenceIds } from '../service/reference-ids.ts';
+import { renewLogin } from '../service/renew-login.ts';
+import { keepLiveReplicas } from '../service/replicas.ts';
+import { showWarnings, withAllAddresses } from '../service/send.ts';
+import type { WaitFlags } from '../wait/wait.ts';
+import { announce } from './announce.ts';
+import { DryRunClient } from './dry-run.ts';
+import { withNetworkIds } from './networks.ts';
+import type { OwnImages } from './own-images.ts';
+import { inFileTerms } from './refusals.ts';
+
+export interface DeployFlags extends ComposeFlags, WaitFlags {
+  readonly build?: boolean;
+  readonly dryRun?: boolean;
+  readonly prune?: boolean;
+  readonly resolveImage: string;
+  readonly withRegistryAuth?: boolean;
+}
+
+type Answer = { readonly ID?: string; readonly Warnings?: readonly string[] | null };
+
+export interface Deployed {
+  readonly id: string;
+  /** As the files have it. */
+  readonly spec: ServiceSpecJson;
+  /** The stored service, if it has that spec already. */
+  readonly unchanged?: ServiceJson;
+}
+
+/** Keeps the digest and the platforms that an earlier deployment found for the same tag. */
+function withImageOf(spec: ServiceSpecJson, before: ServiceSpecJson): ServiceSpecJson {
+  const copy = structuredClone(spec);
+  copy.TaskTemplate.ContainerSpec.Image = before.TaskTemplate.ContainerSpec.Image;
+  const Platforms = before.TaskTemplate.Placement?.Platforms;
+  if (Platforms) copy.TaskTemplate.Placement = { ...copy.TaskTemplate.Placement, Platforms };
+  return copy;
+}
+
+/** Each update of a job without a schedule runs it again, which a mere name must not cause. */
+function withoutJobNames(spec: ServiceSpecJson): ServiceSpecJson {
+  const { [containerNameLabel]: _name, [linksLabel]: _links, ...Labels } = spec.Labels ?? {};
+  const isJob = (spec.Mode?.ReplicatedJob ?? spec.Mode?.GlobalJob) !== undefined;
+  return isJob && Labels[settings.schedule.name] === undefined ? { ...spec, Labels } : spec;
+}
+
+interface DeployerOptions {
+  readonly flags: DeployFlags;
+  readonly images: KnownImages;
+  readonly ownImages: OwnImages;
+}
+
+async function withImage(
+  context: Context,
+  { flags, images, ownImages }: DeployerOptions,
+  spec: ServiceSpecJson,
+  service: ServiceJson | undefined,
+  headers: Record<string, string>,
+): Promise<ServiceSpecJson> {
+  const before = service?.Spec;
+  const isKnown = before?.Labels?.[imageLabel] === spec.Labels?.[imageLabel];
+  const name = normalImageName(spec.TaskTemplate.ContainerSpec.Image);
+  const own = ownImages.get(name);
+  if (own !== undefined) return withPinnedImage(spec, own);
+  const resolveImage = ownImages.has(name) ? 'never' : flags.resolveImage;
+  const mayAsk = resolveImage === 'always' || (resolveImage === 'changed' && !isKnown);
+  const keptDigest = isKnown ? before?.TaskTemplate.ContainerSpec.Image.split('@')[1] : undefined;
+  // A service that was created before its image may still wait for it.
+  const isFirstImage = before === undefined || (isKnown && keptDigest === undefined);
+  const pin = {
+    ...{ headers, keptDigest, known: images, serviceId: service?.ID },
+    mayBeMissing: isFirstImage && needsNoImageYet(spec, flags.detach),
+    skipFlag: '--resolve-image=never',
+  };
+  const pinned = mayAsk ? await pinImage(context, spec, pin) : spec;
+  const isPinned = pinned.TaskTemplate.ContainerSpec.Image.includes('@');
+  return before !== undefined && isKnown && !isPinned ? withImageOf(pinned, before) : pinned;
+}
+
+export async function deployService(
+  context: Context,
+  deployment: DeployerOptions,
+  networkIds: ReadonlyMap<string, string>,
+  spec: ServiceSpecJson,
+  before: ServiceJson | undefined,
+): Promise<Deployed> {
+  const { withRegistryAuth, dryRun } = deployment.flags;
+  const client = context.client();
+  const note = (text: string): void => context.note(`${spec.Name}: ${inFileTerms(text)}`);
+  const named: Context = { ...context, note };
+  const { Image } = spec.TaskTemplate.ContainerSpec;
+  const headers = withRegistryAuth === true ? await registryHeaders(context, Image) : {};
+  const complete = await withReferenceIds(client, withNetworkIds(spec, networkIds));
+  const body = await withImage(context, deployment, complete, before, headers);
+  if (before === undefined) {
+    const answer = await client.post<Answer>('/services/create', { body, headers });
+    announce(context, { Action: 'create', Kind: 'service', Name: spec.Name });
+    showWarnings(named, answer);
+    return { id: answer.ID ?? spec.Name, spec };
+  }
+  refuseFileWithoutFallback(before.Spec, body);
+  const { ForceUpdate } = before.Spec.TaskTemplate;
+  if (ForceUpdate) body.TaskTemplate.ForceUpdate = ForceUpdate;
+  keepLiveReplicas(before, body);
+  const ports = chooseRoutePorts(body, before.Spec);
+  if (ports !== undefined) {
+    body.Labels = ports.labels;
+    showWarnings(named, { Warnings: ports.warnings });
+  }
+  if (isSameService(withoutJobNames(body), withoutJobNames(before.Spec))) {
+    const isReal = dryRun !== true && !(client instanceof DryRunClient);
+    if (isReal && Object.keys(headers).length > 0 && (await renewLogin(context, before, headers))) {
+      context.print(`Renewing the registry login of service ${spec.Name}\n`);
+    }
+    return { id: before.ID, spec, unchanged: before };
+  }
+  const query = { version: String(before.Version.Index), registryAuthFrom: 'spec' };
+  const options = { query, body: withAllAddresses(before.Spec, body), headers };
+  const answer = await client.post<Answer>(path`/services/${before.ID}/update`, options);
+  const networkNames = new Map([...networkIds].map(([name, id]) => [id, name]));
+  const changes = dryRun === true ? serviceChanges(before.Spec, body, networkNames) : [];
+  // The id that new data has in a dry run is not the one that it will get.
+  const Changes = changes.map((one) =>
+    isDataVersion(one.Field) ? { Field: one.Field, Kind: one.Kind } : one,
+  );
+  const subject = `service ${spec.Name} (id: ${before.ID})`;
+  announce(context, { Action: 'update', Kind: 'service', Name: spec.Name, Changes }, subject);
+  showWarnings(named, answer);
+  return { id: before.ID, spec };
+}

@@ -1,0 +1,116 @@
+/** The changes of a deployment, in the order of use. A dry run takes the same steps. */
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { Context } from '#services/cli/context';
+import type { StackSpecs } from '#services/compose/specs/stack-specs';
+import { routesText } from '../routes/addresses.ts';
+import type { KnownImages } from '../service/pin-image.ts';
+import { deployData } from './data.ts';
+import { planVolumes } from './dry-run.ts';
+import { requireExternals } from './externals.ts';
+import { deployNetwork, type KnownNetworks, knownNetworks } from './networks.ts';
+import { findStack, type StackObject } from './objects.ts';
+import type { OwnImages } from './own-images.ts';
+import { leftoversOf, objectsUsedBy, pruneServices } from './prune.ts';
+import { attemptOn, type Refuse } from './refusals.ts';
+import type { DeployFlags } from './service-deployer.ts';
+import { type Deployed, deployService } from './service-deployer.ts';
+
+export interface Deployment {
+  readonly stack: string;
+  readonly specs: StackSpecs;
+  readonly refuse: Refuse;
+  readonly flags: DeployFlags;
+  readonly images: KnownImages;
+  readonly ownImages: OwnImages;
+  /** Whether a dry run has accepted all steps in this order. A failure then ends the deployment. */
+  readonly isChecked: boolean;
+}
+
+export interface Applied {
+  /** In the order in which the daemon has accepted them. */
+  readonly services: readonly Deployed[];
+  /** The services of the stack before the deployment. */
+  readonly before: readonly ServiceJson[];
+  readonly leftovers: readonly StackObject[];
+}
+
+/** Returns the errors about networks, secrets and configs, by `KIND NAME`. */
+async function deployObjects(
+  context: Context,
+  { specs, refuse, flags, isChecked }: Deployment,
+  networks: KnownNetworks,
+): Promise<Map<string, unknown>> {
+  const refused = new Map<string, unknown>();
+  const step = (object: string, done: Promise<void>): Promise<void> =>
+    done.catch((error: unknown) => {
+      if (isChecked) throw error;
+      refused.set(object, error);
+    });
+  for (const spec of specs.networks) {
+    await step(`network ${spec.Name}`, deployNetwork(context, refuse, spec, networks));
+  }
+  for (const kind of ['secret', 'config'] as const) {
+    for (const spec of specs[`${kind}s`]) {
+      const done = deployData(context, refuse, { kind, spec }, flags.dryRun === true);
+      await step(`${kind} ${spec.Name}`, done);
+    }
+  }
+  return refused;
+}
+
+/** Tries refused services again after the others: a later one may give up their port or route. */
+export async function deployServices(
+  specs: readonly ServiceSpecJson[],
+  deploy: (spec: ServiceSpecJson) => Promise<Deployed>,
+  isChecked: boolean,
+): Promise<{ readonly services: Deployed[]; readonly errors: unknown[] }> {
+  const services: Deployed[] = [];
+  const refused = new Map<ServiceSpecJson, unknown>();
+  for (const spec of specs) {
+    try {
+      services.push(await deploy(spec));
+    } catch (error) {
+      if (isChecked) throw error;
+      refused.set(spec, error);
+    }
+  }
+  const publishing = [...refused.keys()].filter(
+    (spec) => spec.EndpointSpec?.Ports?.length || routesText(spec) !== '',
+  );
+  if (services.length === 0 || publishing.length === 0) {
+    return { services, errors: [...refused.values()] };
+  }
+  for (const spec of publishing) refused.delete(spec);
+  const again = await deployServices(publishing, deploy, isChecked);
+  return {
+    services: [...services, ...again.services],
+    errors: [...refused.values(), ...again.errors],
+  };
+}
+
+/** Throws the errors of all refused objects, except those of services that use a refused object. */
+export async function applyStack(context: Context, deployment: Deployment): Promise<Applied> {
+  const { stack, specs, refuse, flags, isChecked } = deployment;
+  await requireExternals(context, refuse, specs);
+  const found = await findStack(context.client(), stack);
+  const leftovers = leftoversOf(found, specs);
+  if (flags.prune === true) await pruneServices(context, leftovers);
+  const networks = await knownNetworks(context, specs);
+  const refused = await deployObjects(context, deployment, networks);
+  if (flags.dryRun === true) await planVolumes(context, specs);
+  const deploy = (spec: ServiceSpecJson): Promise<Deployed> => {
+    const before = found.services.find((service) => service.Spec.Name === spec.Name);
+    const verb = before === undefined ? 'create' : 'update';
+    return attemptOn(refuse, verb, { kind: 'service', spec }, () =>
+      deployService(context, deployment, networks.ids, spec, before),
+    );
+  };
+  const possible = specs.services.filter(
+    (spec) => !objectsUsedBy(spec).some((o) => refused.has(o)),
+  );
+  const { services, errors } = await deployServices(possible, deploy, isChecked);
+  const failures = [...refused.values(), ...errors];
+  if (failures.length > 0) throw new AggregateError(failures, 'not all could be done');
+  return { services, before: found.services, leftovers };
+}

@@ -1,0 +1,60 @@
+/** Waits for all services of a deployment, also for those that it has not changed. */
+
+import { dependenciesIn } from '#proto/model/depends-on';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { Context } from '#services/cli/context';
+import { path } from '#services/client/client';
+import { continuesRollback, sendService } from '../service/send.ts';
+import { rolloutOf } from '../wait/convergence.ts';
+import { type Target, type WaitFlags, waitFor } from '../wait/wait.ts';
+import type { Deployed } from './service-deployer.ts';
+
+function isPaused({ unchanged }: Deployed): boolean {
+  return unchanged !== undefined && rolloutOf(unchanged).kind === 'failed';
+}
+
+/** For a deployment that does not wait, and so cannot tell whether an update may go on. */
+export function notePaused(context: Context, services: readonly Deployed[]): void {
+  for (const { spec, unchanged } of services.filter(isPaused)) {
+    const advice = 'A deployment that waits resumes it unless its new tasks still fail';
+    context.note(`${spec.Name}: ${unchanged?.UpdateStatus?.Message}. ${advice}.\n`);
+  }
+}
+
+/** An update with the same spec ends the pause. */
+async function resume(context: Context, id: string): Promise<void> {
+  const client = context.client();
+  const service = await client.get<ServiceJson>(path`/services/${id}`);
+  context.print(`Resuming the update of service ${service.Spec.Name} (id: ${id})\n`);
+  const query = { registryAuthFrom: 'spec' };
+  await sendService(context, service, service.Spec, query);
+}
+
+function targetOf(context: Context, deployed: Deployed & Pick<Target, 'isRollback'>): Target {
+  const { id, spec, unchanged } = deployed;
+  return {
+    id,
+    name: spec.Name,
+    isOfStack: true,
+    isUnchanged: unchanged !== undefined,
+    isRollback: unchanged !== undefined && continuesRollback(unchanged, unchanged.Spec),
+    ...(deployed.isRollback === true ? { isRollback: true } : {}),
+    ...(isPaused(deployed) ? { resume: () => resume(context, id) } : {}),
+  };
+}
+
+export async function waitForStack(
+  context: Context,
+  services: readonly Deployed[],
+  flags: WaitFlags,
+): Promise<void> {
+  const awaited = services
+    .flatMap(({ spec }) => dependenciesIn(spec.Labels))
+    .filter(({ condition }) => condition === 'completed')
+    .map(({ service }) => service.toLowerCase());
+  const targets = services.map((deployed) => ({
+    ...targetOf(context, deployed),
+    mustComplete: awaited.includes(deployed.spec.Name.toLowerCase()),
+  }));
+  await waitFor(context, targets, flags);
+}
