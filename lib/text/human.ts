@@ -18,7 +18,10 @@ export function secondsAgo(nowMs: number, seconds: number): string {
 
 /** `2026-11-20 22:20:55.356 +0000 utc`: Go's time, as docker shows it in `inspect --pretty`. */
 export function timeText(time: string): string {
-  const text = time.replace('T', ' ').replace(/0*Z$/, '').replace(/\.$/, '');
+  const text = time
+    .replace('T', ' ')
+    .replace(/0{0,9}Z$/, '')
+    .replace(/\.$/, '');
   return `${text} +0000 utc`;
 }
 

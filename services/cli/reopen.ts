@@ -1,6 +1,6 @@
 /** Opens a stream again after its daemon has gone away. */
 import type { IncomingMessage } from 'node:http';
-import { ApiError, type CallOptions } from '#services/client/client';
+import { ApiError, type CallOptions } from '#services/client/api';
 import type { Context } from './context.ts';
 
 /** Long enough for an upgrade of the daemon, or a quick reboot. */

@@ -5,7 +5,7 @@
 import { type Command, CommanderError } from 'commander';
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
-import { ApiError } from '#services/client/client';
+import { ApiError } from '#services/client/api';
 import type { Context } from './context.ts';
 
 /** A quoted or bracketed `docker` command that `shoal` has, too. */

@@ -12,7 +12,7 @@ const flags = (...args: string[]) => flagsFrom({ args });
 
 /** The settings of one of Shoal's systemd units. */
 async function readUnit(name: string): Promise<ReadonlyMap<string, string>> {
-  const path = join(import.meta.dirname, '../../../infra/systemd', name);
+  const path = join(import.meta.dirname, '../../infra/systemd', name);
   const text = (await readFile(path, 'utf8')).replaceAll('\\\n', ' ');
   const settings = text.matchAll(/^(\w+)=(.*)$/gm);
   return new Map([...settings].map(([, key = '', value = '']) => [key, value]));

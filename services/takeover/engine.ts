@@ -2,7 +2,8 @@
 import type { IncomingMessage } from 'node:http';
 import { type Clock, systemClock, within } from '#lib/clock';
 import { hasCode, ShoalError } from '#lib/errors';
-import { type CallOptions, Client, type Talk } from '#services/client/client';
+import type { CallOptions } from '#services/client/api';
+import { Client, type Talk } from '#services/client/client';
 
 /** That of Engine 20.10. */
 const apiMinorMin = 41;

@@ -28,7 +28,7 @@ const bans: readonly Ban[] = [
     except: lib,
   },
   {
-    pattern: /\bconsole\./,
+    pattern: /\bconsole\.(?!ts')/,
     instead: 'use an injected Logger; the CLI writes to its streams',
     except: /^(services\/cli|test)\//,
   },

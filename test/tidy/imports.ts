@@ -61,9 +61,29 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   agent: [...shared, 'machine', 'machine/*', 'agent', 'agent/*', 'node'],
   services: ['*'],
   'services/daemon': ['*'],
-  'services/output': ['lib', 'machine/logs', 'node'],
-  'services/files': ['machine/containers'],
-  'services/resolver': ['lib', 'machine/network'],
+  'services/helpers': ['lib', 'machine/containers', 'machine/logs', 'machine/network', 'node'],
+  'services/client': ['lib', 'proto/model', 'services/parse', 'node'],
+  'services/deploy': [
+    'lib',
+    'proto/model',
+    'services/api-types',
+    'services/client',
+    'services/compose',
+    'services/parse',
+    'services/service-spec',
+    'node',
+  ],
+  'services/terminal': ['lib', 'proto/model', 'services/client', 'services/deploy', 'node', 'npm'],
+  'services/settings': [
+    ...shared,
+    'machine/*',
+    'services/api',
+    'services/metrics',
+    'services/nats',
+    'services/node',
+    'services/parse',
+    'node',
+  ],
   'services/api': [
     ...shared,
     'machine',
@@ -93,11 +113,14 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'lib',
     'proto/model',
     'services/api-types',
+    'services/client',
     'services/compose',
     'services/dashboard',
+    'services/deploy',
     'services/doctor',
     'services/parse',
     'services/service-spec',
+    'services/terminal',
     'node',
     'npm',
   ],
@@ -114,6 +137,8 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'lib',
     'proto/model',
     'services/api-types',
+    'services/client',
+    'services/deploy',
     'services/parse',
     'services/service-spec',
     'node',
@@ -164,10 +189,12 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'manager/takeover',
     'services/api',
     'services/api-types',
-    'services/cli',
-    'services/daemon',
+    'services/client',
+    'services/deploy',
     'services/node',
     'services/service-spec',
+    'services/settings',
+    'services/terminal',
     'node',
     'npm',
   ],
@@ -240,6 +267,26 @@ function layersBelow(area: string): readonly string[] {
   return machineLayers.slice(0, Math.max(0, row)).flat();
 }
 
+/** The folders of `services/`, lowest first. `api-types` has no code, and derives from `api`. */
+const serviceLayers: readonly (readonly string[])[] = [
+  ['parse', 'service-spec'],
+  ['client', 'compose'],
+  ['deploy'],
+  ['dashboard', 'terminal'],
+  ['api'],
+  ['nats', 'node'],
+  ['doctor', 'metrics'],
+  ['settings', 'usage'],
+  ['takeover'],
+  ['cli', 'daemon', 'helpers'],
+];
+
+function leadsUp(area: string, other: string): boolean {
+  const rowOf = (folder: string): number =>
+    serviceLayers.findIndex((row) => row.some((name) => `services/${name}` === folder));
+  return rowOf(area) >= 0 && rowOf(other) >= rowOf(area);
+}
+
 function allowedFor(area: string): readonly string[] {
   if (allowed[area] !== undefined) return allowed[area];
   if (area.startsWith('machine/')) return [...shared, ...layersBelow(area), 'node', 'npm'];
@@ -300,7 +347,8 @@ function checkOne(source: Source, { line, target }: Import): Finding | undefined
   }
   if (source.isTest) return undefined;
   if (source.path === takeoverLoader && target === '#services/takeover/main') return undefined;
-  if (!allowedFor(area).some((rule) => permits(rule, other))) {
+  if (area === 'services/cli' && target === '#services/takeover/flags') return undefined;
+  if (!allowedFor(area).some((rule) => permits(rule, other)) || leadsUp(area, other)) {
     return finding(`${area} may not import ${other}`);
   }
   if (isPrivate(path, area)) return finding(`${path} is private to ${other}`);
@@ -318,6 +366,8 @@ function checkTypesOnly({ path, lines, isTest }: Source): Finding[] {
 const startsProcesses: readonly string[] = [
   'lib/process/start.ts',
   'services/cli/',
+  'services/client/',
+  'services/terminal/',
   'machine/runtime/file-program.ts',
   'machine/network/resolver/process/successor.ts',
 ];
@@ -336,10 +386,10 @@ export function checkImports(source: Source): Finding[] {
 }
 
 /** The code that is given its disk and its programs, so that it can run on simulated ones. */
-const injected = /^(agent|services\/node)\//;
+const injected = /^(agent|services\/node|services\/deploy)\//;
 const hostModule = /^node:(fs|child_process)(\/|$)/;
 
-/** Finds imports by which the agent or the node loads `node:fs` or `node:child_process`. */
+/** Finds imports by which that code loads `node:fs` or `node:child_process`. */
 export function checkHostAccess(sources: readonly Source[]): Finding[] {
   const byPath = new Map(sources.map((source) => [source.path, source]));
   const chains = new Map<string, readonly string[] | undefined>();

@@ -2,7 +2,8 @@
 import { messageOf } from '#lib/errors';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import type { OperationJson, ReplicaJson } from '#services/api-types/storage';
-import { ApiError, type Client, hasStatus, path } from '#services/client/client';
+import { ApiError, hasStatus, path } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import { stalledMsMax } from '#services/deploy/wait/wait';
 import type { Context } from '../context.ts';
 import {

@@ -3,7 +3,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import { unlessMissing } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
-import { hasStatus } from '#services/client/client';
+import { hasStatus } from '#services/client/api';
 import { saveFile } from '#services/client/save-file';
 import { isTyped, readSecret } from '#services/terminal/ask';
 import { ShoalCommand } from '../command.ts';

@@ -1,6 +1,6 @@
 /** The flags of `logs` and `service logs`, and the stream that both print. */
 import type { Command } from 'commander';
-import { type CallOptions, chunksOf } from '#services/client/client';
+import { type CallOptions, chunksOf } from '#services/client/api';
 import { readFrames, readLines } from '#services/client/frames';
 import { parseTimestamp } from '../../parse/timestamp.ts';
 import type { Context } from '../context.ts';

@@ -10,7 +10,7 @@ import {
   rulesText,
 } from '#proto/model/images/signature-label';
 import type { ServiceJson } from '#services/api-types/cluster';
-import { hasStatus } from '#services/client/client';
+import { hasStatus } from '#services/client/api';
 import type { Context } from '../context.ts';
 
 export interface SignatureFlags {

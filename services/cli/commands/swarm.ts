@@ -10,7 +10,7 @@ import { settings } from '#proto/model/settings/table';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import type { StatusJson } from '#services/api-types/status';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { noteWithdrawn, requirePolicy } from '#services/deploy/service/policy';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';

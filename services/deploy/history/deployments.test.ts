@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { must } from '#lib/assert';
 import type { RevisionJson } from '#services/api-types/history';
-import { runs } from '../../../test/support/runs.ts';
+import { runs } from '#test/support/runs';
 import {
   deploymentsOf,
   nextNumber,

@@ -4,7 +4,7 @@ import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { RevisionJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { type Client, path } from '#services/client/client';
+import { type Api, path } from '#services/client/api';
 import { isSameService } from '#services/service-spec/compare';
 import { isJob } from '../wait/convergence.ts';
 import { type PastDeployment, returnOf, usualTarget } from './deployments.ts';
@@ -56,7 +56,7 @@ function hasSpec({ Spec }: ServiceJson, spec: ServiceSpecJson, keepsReplicas: bo
 }
 
 async function planChange(
-  client: Client,
+  client: Api,
   service: ServiceJson,
   change: NonNullable<PlannedService['change']>,
 ): Promise<PlannedService> {
@@ -108,7 +108,7 @@ function removalsOf({ services }: Past, later: readonly PastDeployment[]): strin
 }
 
 export async function planRollback(
-  client: Client,
+  client: Api,
   past: Past,
   target: PastDeployment,
   flags: PlanFlags,

@@ -7,9 +7,9 @@ import { ago } from '#lib/text/human';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { Context } from '#services/cli/context';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { changeText } from '#services/service-spec/changes';
+import type { DeployContext } from '../context.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { warnOfNewerData } from '../service/newer-data.ts';
 import { continuesRollback, sendService } from '../service/send.ts';
@@ -19,7 +19,7 @@ import type { Deployed } from '../stack/service-deployer.ts';
 import { deployServices } from '../stack/steps.ts';
 import { notePaused, waitForStack } from '../stack/wait.ts';
 import { isConnectionLoss, repeatable } from '../wait/lost-daemon.ts';
-import { type WaitFlags } from '../wait/wait.ts';
+import type { WaitFlags } from '../wait/wait.ts';
 import { nextNumber } from './deployments.ts';
 import { marking, type Past, requirePast } from './past.ts';
 import {
@@ -36,7 +36,7 @@ export interface RollbackFlags extends PlanFlags, WaitFlags {
 }
 
 async function returnService(
-  context: Context,
+  context: DeployContext,
   { service, spec, change }: PlannedService,
   flags: RollbackFlags,
 ): Promise<Deployed & { readonly isRollback?: boolean }> {
@@ -62,7 +62,7 @@ async function returnService(
 
 /** Throws all that the daemon would refuse. Returns the services in the order that it accepts. */
 async function check(
-  context: Context,
+  context: DeployContext,
   plan: RollbackPlan,
   flags: RollbackFlags,
 ): Promise<PlannedService[]> {
@@ -96,7 +96,7 @@ async function check(
  * same spec tells the leader so: it drops the status of the failed update, and replaces no task.
  */
 async function acceptOwnRollbacks(
-  context: Context,
+  context: DeployContext,
   past: Past,
   services: readonly Deployed[],
 ): Promise<void> {
@@ -110,7 +110,7 @@ async function acceptOwnRollbacks(
 }
 
 export async function rollback(
-  context: Context,
+  context: DeployContext,
   stack: string,
   flags: RollbackFlags,
 ): Promise<void> {
@@ -119,7 +119,7 @@ export async function rollback(
 }
 
 async function returnStack(
-  context: Context,
+  context: DeployContext,
   stack: string,
   past: Past,
   flags: RollbackFlags,

@@ -1,6 +1,6 @@
 /** Says after a failed deployment how to return to one that worked. */
 import type { RevisionJson } from '#services/api-types/history';
-import type { Context } from '#services/cli/context';
+import type { DeployContext } from '../context.ts';
 import { isJob } from '../wait/convergence.ts';
 import { returnOf } from './deployments.ts';
 import { type Past, requirePast } from './past.ts';
@@ -36,7 +36,7 @@ export function soundTarget(
 
 /** Never rejects, because the caller has a more important error to report. */
 export async function noteWayBack(
-  context: Context,
+  context: DeployContext,
   stack: string,
   hasChanged: boolean,
 ): Promise<void> {

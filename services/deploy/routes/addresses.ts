@@ -4,9 +4,9 @@ import { isFallback } from '#proto/model/edge/fallback';
 import { routeLabel } from '#proto/model/edge/route';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { Context } from '#services/cli/context';
-import { ApiError, filtersParameter, hasStatus } from '#services/client/client';
+import { ApiError, filtersParameter, hasStatus } from '#services/client/api';
 import { isWaiting, routeName } from '#services/service-spec/route-text';
+import type { DeployContext } from '../context.ts';
 import type { WaitFlags } from '../wait/wait.ts';
 
 export function routesText({ Labels }: ServiceSpecJson): string {
@@ -34,7 +34,7 @@ function notesOn(all: readonly RouteJson[], hasWaited: boolean): string[] {
 
 /** Writes to standard error. The command has succeeded, so a refusal here does not fail it. */
 export async function noteAddresses(
-  context: Context,
+  context: DeployContext,
   services: readonly { readonly id: string; readonly spec: ServiceSpecJson }[],
   { quiet, detach }: WaitFlags,
 ): Promise<void> {

@@ -1,14 +1,14 @@
 /** Warns that a rollback returns services to earlier data, but not the name of a secret or config. */
 import type { DataJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { Context } from '#services/cli/context';
-import { ApiError, type Client, path } from '#services/client/client';
+import { type Api, ApiError, path } from '#services/client/api';
 import { stackLabel } from '#services/service-spec/stack-labels';
+import type { DeployContext } from '../context.ts';
 import { type DataReference, dataReferences } from './references.ts';
 
 /** Undefined unless the reference is to a replaced version, and newer data has its name. */
 async function warningOf(
-  client: Client,
+  client: Api,
   { kind, id, name }: DataReference,
   stack: string | undefined,
 ): Promise<string | undefined> {
@@ -26,7 +26,7 @@ async function warningOf(
 
 /** `specs` are those that the rollback restores. Skips objects that are gone or hidden from the user. */
 export async function warnOfNewerData(
-  context: Context,
+  context: DeployContext,
   specs: readonly ServiceSpecJson[],
 ): Promise<void> {
   const seen = new Set<string>();

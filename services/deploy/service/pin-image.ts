@@ -8,9 +8,9 @@ import { stackLabel } from '#proto/model/access/roles';
 import { settings } from '#proto/model/settings/table';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { Context } from '#services/cli/context';
-import { ApiError, hasStatus } from '#services/client/client';
+import { ApiError, hasStatus } from '#services/client/api';
 import { distributionPath, withPinnedImage, withTag } from '#services/service-spec/pinned-image';
+import type { DeployContext } from '../context.ts';
 
 /** The daemon's answers, so that a command asks once and uses one digest for an image throughout. */
 export type KnownImages = Map<string, Promise<DistributionJson>>;
@@ -41,7 +41,7 @@ export function needsNoImageYet(spec: ServiceSpecJson, isDetached = false): bool
 }
 
 async function lookUp(
-  context: Context,
+  context: DeployContext,
   image: string,
   stack: string | undefined,
   { headers, serviceId, keptDigest, known = new Map() }: PinOptions,
@@ -70,7 +70,7 @@ async function lookUp(
  * warning, if that is not certain.
  */
 export async function pinImage(
-  context: Context,
+  context: DeployContext,
   spec: ServiceSpecJson,
   options: PinOptions,
 ): Promise<ServiceSpecJson> {

@@ -3,11 +3,11 @@
 import { neededBy } from '#proto/model/host-access/policy';
 import type { Permission } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
-import type { Context } from '#services/cli/context';
-import { type Client, hasStatus } from '#services/client/client';
+import { type Api, hasStatus } from '#services/client/api';
+import type { DeployContext } from '../context.ts';
 
 /** Undefined if the daemon or its leader is a Docker Engine or an older Shoal. */
-export async function readPolicy(client: Client): Promise<readonly Permission[] | undefined> {
+export async function readPolicy(client: Api): Promise<readonly Permission[] | undefined> {
   try {
     return (await client.get<{ Allowed: Permission[] }>('/shoal/v1/policy')).Allowed;
   } catch (error) {
@@ -17,14 +17,14 @@ export async function readPolicy(client: Client): Promise<readonly Permission[] 
 }
 
 /** Managers without a policy would accept the labels for `needed`, and ignore them. */
-export async function requirePolicy(client: Client, needed: readonly Permission[]): Promise<void> {
+export async function requirePolicy(client: Api, needed: readonly Permission[]): Promise<void> {
   if (needed.length === 0 || (await readPolicy(client)) !== undefined) return;
   throw new Error(`this swarm has no policy for ${needed.join(', ')}: upgrade all managers`);
 }
 
 /** Names the services that can start no more tasks. */
 export async function noteWithdrawn(
-  context: Context,
+  context: DeployContext,
   withdrawn: readonly Permission[],
 ): Promise<void> {
   if (withdrawn.length === 0) return;

@@ -3,13 +3,13 @@
 import type { DataJson } from '#services/api-types/cluster';
 import type { NetworkJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { type Client, path } from '#services/client/client';
+import { type Api, path } from '#services/client/api';
 import type { ReferenceKind } from '#services/parse/reference';
 import { dataReferences, withDataIds } from './references.ts';
 
 /** Returns the ids of the objects with these names. Throws for an unknown name. */
 async function findIds(
-  client: Client,
+  client: Api,
   kind: ReferenceKind,
   names: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
@@ -25,7 +25,7 @@ async function findIds(
 
 /** Keeps references that have an id: the object may have been replaced under the same name. */
 export async function withReferenceIds(
-  client: Client,
+  client: Api,
   spec: ServiceSpecJson,
 ): Promise<ServiceSpecJson> {
   const missing = dataReferences(spec).filter(({ id }) => id === '');
@@ -39,6 +39,6 @@ export async function withReferenceIds(
 }
 
 /** If there is no such network, the spec may still contain the name itself. */
-export async function networkIdOrName(client: Client, name: string): Promise<string> {
+export async function networkIdOrName(client: Api, name: string): Promise<string> {
   return (await client.find<NetworkJson>(path`/networks/${name}`, { scope: 'swarm' }))?.Id ?? name;
 }

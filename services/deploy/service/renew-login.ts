@@ -1,13 +1,13 @@
 /** Sends a registry login to a service that stays as it is. */
 
 import type { ServiceJson } from '#services/api-types/cluster';
-import type { Context } from '#services/cli/context';
-import { hasStatus, path } from '#services/client/client';
+import { hasStatus, path } from '#services/client/api';
+import type { DeployContext } from '../context.ts';
 import { isJob, rolloutOf } from '../wait/convergence.ts';
 
 /** Returns whether the daemon says that the login is new. */
 export async function renewLogin(
-  context: Context,
+  context: DeployContext,
   service: ServiceJson,
   headers: Readonly<Record<string, string>>,
 ): Promise<boolean> {

@@ -1,9 +1,9 @@
 /** Sends the update of a service. */
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { Context } from '#services/cli/context';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { isSameService } from '#services/service-spec/compare';
+import type { DeployContext } from '../context.ts';
 import { refuseIgnoredReplicas } from './replicas.ts';
 
 export interface Warnings {
@@ -16,7 +16,7 @@ export function continuesRollback(before: ServiceJson, body: ServiceSpecJson): b
   return isRollback && isSameService(before.Spec, body);
 }
 
-export function showWarnings(context: Context, { Warnings }: Warnings): void {
+export function showWarnings(context: DeployContext, { Warnings }: Warnings): void {
   for (const warning of Warnings ?? []) context.note(`${warning}\n`);
 }
 
@@ -33,7 +33,7 @@ export function withAllAddresses(before: ServiceSpecJson, after: ServiceSpecJson
 }
 
 export async function sendService(
-  context: Context,
+  context: DeployContext,
   service: ServiceJson,
   body: ServiceSpecJson,
   query: Record<string, string> = {},

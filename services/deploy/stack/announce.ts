@@ -1,7 +1,7 @@
 /** Tells each step of a deployment: as text, or as a line of JSON in a dry run. */
 
-import type { Context } from '#services/cli/context';
 import { changeText, type FieldChangeJson } from '#services/service-spec/changes';
+import type { DeployContext } from '../context.ts';
 
 const verbs = { create: 'Creating', update: 'Updating', remove: 'Removing', build: 'Building' };
 
@@ -17,7 +17,7 @@ export interface Step {
   readonly Changes?: readonly Change[];
 }
 
-interface Announcer extends Context {
+interface Announcer extends DeployContext {
   readonly onStep?: (step: Step) => void;
 }
 
@@ -36,7 +36,7 @@ export function announce(
 }
 
 /** Standard output then has only the steps; other text goes to standard error. */
-export function announcingJson(context: Context): Announcer {
+export function announcingJson(context: DeployContext): Announcer {
   const onStep = (step: Step): void => context.print(`${JSON.stringify(step)}\n`);
   return { ...context, print: context.note, onStep };
 }

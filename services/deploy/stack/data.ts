@@ -8,10 +8,10 @@ import { stackLabel } from '#proto/model/access/roles';
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { DataJson } from '#services/api-types/cluster';
 import type { DataSpecJson } from '#services/api-types/specs';
-import type { Context } from '#services/cli/context';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import type { ReferenceKind } from '#services/parse/reference';
 import { valueChanges } from '#services/service-spec/changes';
+import type { DeployContext } from '../context.ts';
 import { announce, type Change } from './announce.ts';
 import { otherStackOf } from './objects.ts';
 import { attemptOn, type Refuse } from './refusals.ts';
@@ -21,7 +21,7 @@ import { attemptOn, type Refuse } from './refusals.ts';
  * knows that.
  */
 async function updateLabels(
-  context: Context,
+  context: DeployContext,
   kind: ReferenceKind,
   { ID, Version, Spec }: DataJson,
   body: DataSpecJson,
@@ -56,7 +56,7 @@ function changesOf({ Spec }: DataJson, next: DataSpecJson, isSame: boolean): Cha
 
 /** Returns what has changed; undefined if nothing has. */
 async function update(
-  context: Context,
+  context: DeployContext,
   kind: ReferenceKind,
   stored: DataJson,
   spec: DataSpecJson,
@@ -85,7 +85,7 @@ async function update(
 }
 
 export async function deployData(
-  context: Context,
+  context: DeployContext,
   refuse: Refuse,
   subject: { readonly kind: ReferenceKind; readonly spec: DataSpecJson },
   showsChanges: boolean,

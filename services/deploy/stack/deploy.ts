@@ -3,31 +3,28 @@
  * changes, and waits until every service of the files runs.
  */
 
-import { readStack } from '#services/cli/commands/stack/compose-files';
-import type { Context } from '#services/cli/context';
-import type { FormatFlags } from '#services/cli/output/format-option';
 import { withoutBuildSecrets } from '#services/compose/build/plan';
 import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
 import { stackSpecs } from '#services/compose/specs/stack-specs';
+import type { DeployContext } from '../context.ts';
 import { markingNext } from '../history/past.ts';
 import { noteWayBack } from '../history/way-back.ts';
 import { noteAddresses } from '../routes/addresses.ts';
 import { readPolicy } from '../service/policy.ts';
 import { repeatable } from '../wait/lost-daemon.ts';
-import { announcingJson } from './announce.ts';
 import { refuseAmbiguousNames } from './data.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
 import { awaitRemovals } from './networks.ts';
-import { checkStackName } from './objects.ts';
 import { type ImageWork, planImages } from './own-images.ts';
 import { idsUsedBy, pruneOthers } from './prune.ts';
 import { refuserOf } from './refusals.ts';
 import { warnOfReinterpreted } from './reinterpreted.ts';
 import type { DeployFlags } from './service-deployer.ts';
+import type { StackSource } from './source.ts';
 import { type Applied, applyStack, type Deployment } from './steps.ts';
 import { notePaused, waitForStack } from './wait.ts';
 
-async function prune(context: Context, applied: Applied, flags: DeployFlags): Promise<void> {
+async function prune(context: DeployContext, applied: Applied, flags: DeployFlags): Promise<void> {
   const { before, leftovers } = applied;
   // Removed services cannot be rolled back.
   const remaining = before.filter(({ ID }) => !leftovers.some(({ id }) => id === ID));
@@ -39,9 +36,9 @@ async function prune(context: Context, applied: Applied, flags: DeployFlags): Pr
   }
 }
 
-async function showPlan(context: Context, deployment: Deployment): Promise<void> {
+async function showPlan(context: DeployContext, deployment: Deployment): Promise<void> {
   const checking = await DryRunClient.start(context.client());
-  const client = checking ?? new ReadingClient(context.client().endpoint);
+  const client = checking ?? new ReadingClient(context.client());
   const dry = { ...context, client: () => client };
   try {
     const applied = await applyStack(dry, deployment);
@@ -57,7 +54,7 @@ async function showPlan(context: Context, deployment: Deployment): Promise<void>
 }
 
 /** Throws all that the daemon would refuse. Returns the deployment in the order that it accepts. */
-async function check(context: Context, deployment: Deployment): Promise<Deployment> {
+async function check(context: DeployContext, deployment: Deployment): Promise<Deployment> {
   const client = await DryRunClient.start(context.client());
   if (client === undefined) {
     context.note('No dry run is possible here, so the daemon checks each change as it is made.\n');
@@ -76,7 +73,11 @@ async function check(context: Context, deployment: Deployment): Promise<Deployme
 }
 
 /** Checks before a build, which takes long, and again after it, when the swarm may have changed. */
-async function prepare(context: Context, first: Deployment, work: ImageWork): Promise<Deployment> {
+async function prepare(
+  context: DeployContext,
+  first: Deployment,
+  work: ImageWork,
+): Promise<Deployment> {
   const checked = await check(context, first);
   if (work.pending.size === 0) return checked;
   const ownImages = await work.finish().catch((error: unknown) => {
@@ -88,7 +89,7 @@ async function prepare(context: Context, first: Deployment, work: ImageWork): Pr
 }
 
 async function awaitDeployment(
-  context: Context,
+  context: DeployContext,
   stack: string,
   { services }: Applied,
   flags: DeployFlags,
@@ -104,19 +105,12 @@ async function awaitDeployment(
 }
 
 export async function deployStack(
-  plain: Context,
+  context: DeployContext,
   stack: string,
-  flags: DeployFlags & FormatFlags,
+  source: StackSource,
+  flags: DeployFlags,
 ): Promise<void> {
-  if (flags.format === 'json' && flags.dryRun !== true) {
-    throw new Error('--format json prints the plan, and needs --dry-run');
-  }
-  const context = flags.format === 'json' ? announcingJson(plain) : plain;
-  checkStackName(stack);
-  if (!['always', 'changed', 'never'].includes(flags.resolveImage)) {
-    throw new Error(`Invalid option ${flags.resolveImage} for flag --resolve-image`);
-  }
-  const loaded = await readStack(context, flags, stack);
+  const { loaded } = source;
   const allowed = asksForHostAccess(loaded.project) ? await readPolicy(context.client()) : [];
   const warning = policyWarning(loaded.project, allowed ?? []);
   if (warning !== undefined) context.note(`${warning}\n`);
@@ -126,9 +120,10 @@ export async function deployStack(
   refuseAmbiguousNames(refuse, 'secret', specs.secrets);
   refuseAmbiguousNames(refuse, 'config', specs.configs);
   await warnOfReinterpreted(context, stack, loaded);
-  const work = planImages(context, stack, loaded, flags);
+  const work = planImages(context, stack, source, flags);
   const deployment: Deployment = {
     stack,
+    source,
     specs,
     refuse,
     flags,

@@ -3,22 +3,22 @@
  * answers them from a copy of the cluster. With a daemon that cannot, the writes are left out.
  */
 
-import type { IncomingMessage } from 'node:http';
 import type { NodeVolumeJson } from '#services/api-types/node';
-import type { Context } from '#services/cli/context';
-import { type CallOptions, Client, hasStatus, path } from '#services/client/client';
+import type { Answer } from '#services/client/api';
+import { Api, type CallOptions, hasStatus, path } from '#services/client/api';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
+import type { DeployContext } from '../context.ts';
 import { announce } from './announce.ts';
 
 const coveredPaths = /^\/(services|networks|secrets|configs)(\/|$)/;
 
 /** Sends all writes, and the reads that they affect, to a dry run of the daemon. */
-export class DryRunClient extends Client {
-  readonly #real: Client;
+export class DryRunClient extends Api {
+  readonly #real: Api;
   readonly #path: string;
 
-  private constructor(real: Client, id: string) {
-    super(real.endpoint);
+  private constructor(real: Api, id: string) {
+    super();
     this.#real = real;
     this.#path = path`/shoal/v1/dry-runs/${id}`;
   }
@@ -27,7 +27,7 @@ export class DryRunClient extends Client {
    * Returns undefined if the daemon is a Docker Engine or an older Shoal, if the user is a viewer,
    * or if a proxy passes only the routes of Docker.
    */
-  static async start(real: Client): Promise<DryRunClient | undefined> {
+  static async start(real: Api): Promise<DryRunClient | undefined> {
     try {
       const { ID } = await real.post<{ ID: string }>('/shoal/v1/dry-runs');
       return new DryRunClient(real, ID);
@@ -37,7 +37,7 @@ export class DryRunClient extends Client {
     }
   }
 
-  override open(method: string, target: string, options?: CallOptions): Promise<IncomingMessage> {
+  override open(method: string, target: string, options?: CallOptions): Promise<Answer> {
     const isReal = method === 'GET' && !coveredPaths.test(target);
     return this.#real.open(method, isReal ? target : this.#path + target, options);
   }
@@ -49,9 +49,15 @@ export class DryRunClient extends Client {
 }
 
 /** Reads from the daemon, and pretends that each write has succeeded. */
-export class ReadingClient extends Client {
+export class ReadingClient extends Api {
   /** What would have been created, by the path of its list: services refer to it. */
   readonly #created = new Map<string, unknown[]>();
+  override readonly open: Api['open'];
+
+  constructor(real: Api) {
+    super();
+    this.open = real.open.bind(real);
+  }
 
   override async get<T>(
     target: string,
@@ -77,7 +83,7 @@ export class ReadingClient extends Client {
 }
 
 /** Nodes create volumes when their first task needs them, so a deployment has no step for them. */
-export async function planVolumes(context: Context, { services }: StackSpecs): Promise<void> {
+export async function planVolumes(context: DeployContext, { services }: StackSpecs): Promise<void> {
   const mounts = services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec.Mounts ?? []);
   const volumes = mounts.filter(({ Type, Source = '' }) => Type === 'volume' && Source !== '');
   const names = new Set(volumes.map(({ Source = '' }) => Source));

@@ -1,17 +1,17 @@
 /** Looks for the external objects of a stack before anything is changed. */
 import type { DataJson } from '#services/api-types/cluster';
-import type { Context } from '#services/cli/context';
-import type { Client } from '#services/client/client';
+import type { Api } from '#services/client/api';
 import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { ReferenceKind } from '#services/parse/reference';
+import type { DeployContext } from '../context.ts';
 import { dataReferences } from '../service/references.ts';
 import { findNetworks } from './networks.ts';
 import type { Refuse } from './refusals.ts';
 
 /** Returns an error for each secret or config that services use and the files do not define. */
 async function missingData(
-  client: Client,
+  client: Api,
   refuse: Refuse,
   kind: ReferenceKind,
   { services, secrets, configs }: StackSpecs,
@@ -32,7 +32,7 @@ async function missingData(
 
 /** Throws all that is missing at once. */
 export async function requireExternals(
-  context: Context,
+  context: DeployContext,
   refuse: Refuse,
   specs: StackSpecs,
 ): Promise<void> {

@@ -3,10 +3,10 @@
 import { isRefusedAs } from '#proto/model/reasons/refusals';
 import type { NetworkJson } from '#services/api-types/node';
 import type { NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
-import type { Context } from '#services/cli/context';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
+import type { DeployContext } from '../context.ts';
 import { networkIdOrName } from '../service/reference-ids.ts';
 import { announce } from './announce.ts';
 import { otherStackOf } from './objects.ts';
@@ -16,7 +16,7 @@ const removalPollMs = 200;
 /** Far longer than most tasks take to stop. After it, the deployment fails with the reason. */
 const removalWaitMs = 120_000;
 
-async function isBeingRemoved(context: Context, name: string): Promise<boolean> {
+async function isBeingRemoved(context: DeployContext, name: string): Promise<boolean> {
   try {
     await context.client().get(path`/networks/${name}`);
     return false;
@@ -26,7 +26,10 @@ async function isBeingRemoved(context: Context, name: string): Promise<boolean> 
 }
 
 /** After `stack rm`, a network keeps its name until its last task has stopped. */
-export async function awaitRemovals(context: Context, { networks }: StackSpecs): Promise<void> {
+export async function awaitRemovals(
+  context: DeployContext,
+  { networks }: StackSpecs,
+): Promise<void> {
   const endMs = context.nowMs() + removalWaitMs;
   const { signal } = new AbortController();
   const waits = networks.map(async ({ Name }) => {
@@ -54,7 +57,7 @@ function differences(network: NetworkJson, spec: NetworkSpecJson): string[] {
   ];
 }
 
-export async function findNetworks(context: Context): Promise<Map<string, NetworkJson>> {
+export async function findNetworks(context: DeployContext): Promise<Map<string, NetworkJson>> {
   const networks = await context.client().list<NetworkJson>('/networks', ['scope=swarm']);
   return new Map(networks.map((network) => [network.Name, network]));
 }
@@ -66,7 +69,10 @@ export interface KnownNetworks {
   readonly ids: Map<string, string>;
 }
 
-export async function knownNetworks(context: Context, specs: StackSpecs): Promise<KnownNetworks> {
+export async function knownNetworks(
+  context: DeployContext,
+  specs: StackSpecs,
+): Promise<KnownNetworks> {
   const found = await findNetworks(context);
   const ids = new Map([...found].map(([name, { Id }]) => [name, Id]));
   for (const name of specs.externalNetworks.filter((key) => nodeNetworks.includes(key))) {
@@ -76,7 +82,11 @@ export async function knownNetworks(context: Context, specs: StackSpecs): Promis
   return { found, ids };
 }
 
-function noteDifferences(context: Context, network: NetworkJson, spec: NetworkSpecJson): void {
+function noteDifferences(
+  context: DeployContext,
+  network: NetworkJson,
+  spec: NetworkSpecJson,
+): void {
   const owner = otherStackOf(network.Labels, spec.Labels);
   if (owner !== undefined) {
     const advice = 'give it another name, or declare it as external';
@@ -92,7 +102,7 @@ function noteDifferences(context: Context, network: NetworkJson, spec: NetworkSp
 
 /** Creates the network unless it exists, and adds its id to `ids`. */
 export async function deployNetwork(
-  context: Context,
+  context: DeployContext,
   refuse: Refuse,
   body: NetworkSpecJson,
   { found, ids }: KnownNetworks,

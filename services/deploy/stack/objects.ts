@@ -4,7 +4,7 @@ import { compareNatural } from '#lib/text/natural';
 import { stackLabel } from '#proto/model/access/roles';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { NetworkJson } from '#services/api-types/node';
-import type { Client } from '#services/client/client';
+import type { Api } from '#services/client/api';
 
 export interface StackObjects {
   readonly services: readonly ServiceJson[];
@@ -32,7 +32,7 @@ export function checkStackName(stack: string): void {
   }
 }
 
-export async function findStack(client: Client, stack: string): Promise<StackObjects> {
+export async function findStack(client: Api, stack: string): Promise<StackObjects> {
   const filters = [stackFilter(stack)];
   const [services, networks, secrets, configs] = await Promise.all([
     client.list<ServiceJson>('/services', filters),

@@ -5,10 +5,7 @@
 
 import { normalImageName } from '#proto/model/revision/lists';
 import type { DistributionJson } from '#services/api-types/node';
-import { sendBuild } from '#services/cli/commands/build/send';
-import { buildSource } from '#services/cli/commands/build/sources';
-import type { Context } from '#services/cli/context';
-import { ApiError, hasStatus } from '#services/client/client';
+import { ApiError, hasStatus } from '#services/client/api';
 import {
   hasOnlyBuild,
   type PlannedBuild,
@@ -18,8 +15,10 @@ import {
 import type { Loaded } from '#services/compose/load';
 import { imageNameOf } from '#services/compose/model/build';
 import { distributionPath } from '#services/service-spec/pinned-image';
+import type { DeployContext } from '../context.ts';
 import { announce } from './announce.ts';
 import { attempt } from './attempt.ts';
+import type { StackSource } from './source.ts';
 
 /** By normal name. The value is undefined while the image is not built or looked up. */
 export type OwnImages = ReadonlyMap<string, DistributionJson | undefined>;
@@ -33,13 +32,12 @@ export interface ImageWork {
 interface BuildFlags {
   readonly build?: boolean;
   readonly dryRun?: boolean;
-  readonly quiet?: boolean;
 }
 
 const askAdmin = 'ask an admin to build the image, and deploy without --build';
 
 /** `name` may be the id of an image of the daemon's node. */
-function findOnNodes(context: Context, name: string): Promise<DistributionJson> {
+function findOnNodes(context: DeployContext, name: string): Promise<DistributionJson> {
   return context.client().get<DistributionJson>(distributionPath(name), { from: 'nodes' });
 }
 
@@ -55,25 +53,23 @@ function attemptBuild<T>(loaded: Loaded, build: PlannedBuild, act: () => Promise
 
 /** Returns the id of the image. `ids` are those of the services that were built before. */
 async function runBuild(
-  context: Context,
+  { build }: StackSource,
   { settings, tags }: PlannedBuild,
   ids: ReadonlyMap<string, string>,
-  isQuiet: boolean,
 ): Promise<string> {
   const named = Object.entries(settings.contexts).map(([name, source]) => {
     const service = serviceOfContext(source);
     return [name, service === undefined ? source : `docker-image://${ids.get(service)}`];
   });
-  const order = { ...settings, contexts: Object.fromEntries(named), tags, isQuiet };
   try {
-    return await sendBuild(context, order);
+    return await build({ ...settings, contexts: Object.fromEntries(named) }, tags);
   } catch (cause) {
     if (!hasStatus(cause, 403)) throw cause;
     throw new Error(`${cause.message}; ${askAdmin}`, { cause });
   }
 }
 
-async function digestOfBuild(context: Context, id: string): Promise<DistributionJson> {
+async function digestOfBuild(context: DeployContext, id: string): Promise<DistributionJson> {
   try {
     return await findOnNodes(context, id);
   } catch (cause) {
@@ -84,17 +80,16 @@ async function digestOfBuild(context: Context, id: string): Promise<Distribution
 }
 
 async function buildAll(
-  context: Context,
-  loaded: Loaded,
+  context: DeployContext,
+  source: StackSource,
   builds: readonly PlannedBuild[],
-  isQuiet: boolean,
 ): Promise<OwnImages> {
   const images = new Map<string, DistributionJson>();
   const ids = new Map<string, string>();
   for (const build of builds) {
     context.print(`Building ${titleOf(build)}\n`);
-    await attemptBuild(loaded, build, async () => {
-      const id = await runBuild(context, build, ids, isQuiet);
+    await attemptBuild(source.loaded, build, async () => {
+      const id = await runBuild(source, build, ids);
       const found = await digestOfBuild(context, id);
       for (const service of build.services) ids.set(service, id);
       for (const tag of build.tags) images.set(normalImageName(tag), found);
@@ -104,7 +99,7 @@ async function buildAll(
 }
 
 /** A viewer gets the plan without any checks. So does the user of a daemon that has no roles. */
-async function refuseOperator(context: Context): Promise<void> {
+async function refuseOperator(context: DeployContext): Promise<void> {
   try {
     const { Role } = await context.client().get<{ Role: string }>('/shoal/v1/whoami');
     if (Role === 'operator') throw new Error(`--build needs the role admin: ${askAdmin}`);
@@ -115,22 +110,26 @@ async function refuseOperator(context: Context): Promise<void> {
 
 /** Checks that the user may build, and that each context and its Dockerfile can be read. */
 async function showBuilds(
-  context: Context,
-  loaded: Loaded,
+  context: DeployContext,
+  source: StackSource,
   builds: readonly PlannedBuild[],
 ): Promise<void> {
   await refuseOperator(context);
   for (const build of builds) {
-    const { path, file, instructions } = build.settings;
-    await attemptBuild(loaded, build, () => buildSource(context, path, file, instructions));
+    await attemptBuild(source.loaded, build, () => source.checkBuild(build.settings));
     const Name = normalImageName(build.tags[0] ?? '');
     announce(context, { Action: 'build', Kind: 'image', Name }, titleOf(build));
   }
   context.note('A dry run builds nothing. Services whose image changes are updated, too.\n');
 }
 
-function building(context: Context, stack: string, loaded: Loaded, flags: BuildFlags): ImageWork {
-  const { builds, warnings } = planBuilds(stack, loaded);
+function building(
+  context: DeployContext,
+  stack: string,
+  source: StackSource,
+  flags: BuildFlags,
+): ImageWork {
+  const { builds, warnings } = planBuilds(stack, source.loaded);
   for (const warning of warnings) context.note(`${warning}\n`);
   if (builds.length === 0) context.note('--build has no effect: no service has a build\n');
   const names = builds.flatMap(({ tags }) => tags.map(normalImageName));
@@ -138,15 +137,15 @@ function building(context: Context, stack: string, loaded: Loaded, flags: BuildF
   return {
     pending,
     finish: async () => {
-      if (flags.dryRun !== true) return buildAll(context, loaded, builds, flags.quiet === true);
-      if (builds.length > 0) await showBuilds(context, loaded, builds);
+      if (flags.dryRun !== true) return buildAll(context, source, builds);
+      if (builds.length > 0) await showBuilds(context, source, builds);
       return pending;
     },
   };
 }
 
 /** Services that name an `image` besides their `build` take it as any other service does. */
-function finding(context: Context, stack: string, loaded: Loaded): ImageWork {
+function finding(context: DeployContext, stack: string, loaded: Loaded): ImageWork {
   const services = Object.entries(loaded.project.services).filter(([, { build }]) => build);
   if (services.length > 0) {
     const names = services.map(([name]) => name).join(', ');
@@ -185,12 +184,12 @@ function finding(context: Context, stack: string, loaded: Loaded): ImageWork {
 
 /** Prints warnings about the builds, and throws if the files describe them wrongly. */
 export function planImages(
-  context: Context,
+  context: DeployContext,
   stack: string,
-  loaded: Loaded,
+  source: StackSource,
   flags: BuildFlags,
 ): ImageWork {
   return flags.build === true
-    ? building(context, stack, loaded, flags)
-    : finding(context, stack, loaded);
+    ? building(context, stack, source, flags)
+    : finding(context, stack, source.loaded);
 }

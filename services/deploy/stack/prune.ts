@@ -4,9 +4,9 @@ import { messageOf } from '#lib/errors';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { Context } from '#services/cli/context';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
+import type { DeployContext } from '../context.ts';
 import { dataReferences } from '../service/references.ts';
 import { announce } from './announce.ts';
 import { attempt } from './attempt.ts';
@@ -44,7 +44,10 @@ function secretsOfRoutes({ Labels }: ServiceSpecJson): string[] {
   );
 }
 
-export async function pruneServices(context: Context, all: readonly StackObject[]): Promise<void> {
+export async function pruneServices(
+  context: DeployContext,
+  all: readonly StackObject[],
+): Promise<void> {
   for (const { id, name } of all.filter(({ kind }) => kind === 'service')) {
     announce(context, { Action: 'remove', Kind: 'service', Name: name });
     await attempt(`remove service ${name}`, () => context.client().delete(path`/services/${id}`));
@@ -67,7 +70,7 @@ export function idsUsedBy(services: readonly ServiceJson[]): ReadonlySet<string>
  * `kept` stay: an update that still runs may fail and be rolled back to them.
  */
 export async function pruneOthers(
-  context: Context,
+  context: DeployContext,
   all: readonly StackObject[],
   kept: ReadonlySet<string>,
 ): Promise<void> {

@@ -5,10 +5,10 @@
  * of a database.
  */
 import type { ServiceJson } from '#services/api-types/cluster';
-import type { Context } from '#services/cli/context';
 import { noFindings, remark, warningsOf } from '#services/compose/document/findings';
 import type { Loaded } from '#services/compose/load';
 import { fullName } from '#services/compose/specs/scope';
+import type { DeployContext } from '../context.ts';
 import { stackFilter } from './objects.ts';
 
 function warningFor(service: string): string {
@@ -20,7 +20,7 @@ function warningFor(service: string): string {
 }
 
 export async function warnOfReinterpreted(
-  context: Context,
+  context: DeployContext,
   stack: string,
   { interpreted }: Loaded,
 ): Promise<void> {

@@ -5,15 +5,13 @@ import { normalImageName } from '#proto/model/revision/lists';
 import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { ComposeFlags } from '#services/cli/commands/stack/compose-files';
-import type { Context } from '#services/cli/context';
-import { path } from '#services/client/client';
-import { registryHeaders } from '#services/client/registry-auth';
+import { path } from '#services/client/api';
 import { isDataVersion, serviceChanges } from '#services/service-spec/changes';
 import { isSameService } from '#services/service-spec/compare';
 import { withPinnedImage } from '#services/service-spec/pinned-image';
 import { chooseRoutePorts } from '#services/service-spec/route-ports';
 import { imageLabel } from '#services/service-spec/stack-labels';
+import type { DeployContext } from '../context.ts';
 import { refuseFileWithoutFallback } from '../routes/fallback-file.ts';
 import { type KnownImages, needsNoImageYet, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
@@ -26,8 +24,9 @@ import { DryRunClient } from './dry-run.ts';
 import { withNetworkIds } from './networks.ts';
 import type { OwnImages } from './own-images.ts';
 import { inFileTerms } from './refusals.ts';
+import type { StackSource } from './source.ts';
 
-export interface DeployFlags extends ComposeFlags, WaitFlags {
+export interface DeployFlags extends WaitFlags {
   readonly build?: boolean;
   readonly dryRun?: boolean;
   readonly prune?: boolean;
@@ -62,13 +61,14 @@ function withoutJobNames(spec: ServiceSpecJson): ServiceSpecJson {
 }
 
 interface DeployerOptions {
+  readonly source: StackSource;
   readonly flags: DeployFlags;
   readonly images: KnownImages;
   readonly ownImages: OwnImages;
 }
 
 async function withImage(
-  context: Context,
+  context: DeployContext,
   { flags, images, ownImages }: DeployerOptions,
   spec: ServiceSpecJson,
   service: ServiceJson | undefined,
@@ -95,7 +95,7 @@ async function withImage(
 }
 
 export async function deployService(
-  context: Context,
+  context: DeployContext,
   deployment: DeployerOptions,
   networkIds: ReadonlyMap<string, string>,
   spec: ServiceSpecJson,
@@ -104,9 +104,9 @@ export async function deployService(
   const { withRegistryAuth, dryRun } = deployment.flags;
   const client = context.client();
   const note = (text: string): void => context.note(`${spec.Name}: ${inFileTerms(text)}`);
-  const named: Context = { ...context, note };
+  const named: DeployContext = { ...context, note };
   const { Image } = spec.TaskTemplate.ContainerSpec;
-  const headers = withRegistryAuth === true ? await registryHeaders(context, Image) : {};
+  const headers = withRegistryAuth === true ? await deployment.source.loginHeaders(Image) : {};
   const complete = await withReferenceIds(client, withNetworkIds(spec, networkIds));
   const body = await withImage(context, deployment, complete, before, headers);
   if (before === undefined) {

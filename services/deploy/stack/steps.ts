@@ -1,8 +1,9 @@
 /** The changes of a deployment, in the order of use. A dry run takes the same steps. */
+
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { Context } from '#services/cli/context';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
+import type { DeployContext } from '../context.ts';
 import { routesText } from '../routes/addresses.ts';
 import type { KnownImages } from '../service/pin-image.ts';
 import { deployData } from './data.ts';
@@ -15,9 +16,11 @@ import { leftoversOf, objectsUsedBy, pruneServices } from './prune.ts';
 import { attemptOn, type Refuse } from './refusals.ts';
 import type { DeployFlags } from './service-deployer.ts';
 import { type Deployed, deployService } from './service-deployer.ts';
+import type { StackSource } from './source.ts';
 
 export interface Deployment {
   readonly stack: string;
+  readonly source: StackSource;
   readonly specs: StackSpecs;
   readonly refuse: Refuse;
   readonly flags: DeployFlags;
@@ -37,7 +40,7 @@ export interface Applied {
 
 /** Returns the errors about networks, secrets and configs, by `KIND NAME`. */
 async function deployObjects(
-  context: Context,
+  context: DeployContext,
   { specs, refuse, flags, isChecked }: Deployment,
   networks: KnownNetworks,
 ): Promise<Map<string, unknown>> {
@@ -90,7 +93,7 @@ export async function deployServices(
 }
 
 /** Throws the errors of all refused objects, except those of services that use a refused object. */
-export async function applyStack(context: Context, deployment: Deployment): Promise<Applied> {
+export async function applyStack(context: DeployContext, deployment: Deployment): Promise<Applied> {
   const { stack, specs, refuse, flags, isChecked } = deployment;
   await requireExternals(context, refuse, specs);
   const found = await findStack(context.client(), stack);

@@ -2,8 +2,8 @@
 
 import { dependenciesIn } from '#proto/model/depends-on';
 import type { ServiceJson } from '#services/api-types/cluster';
-import type { Context } from '#services/cli/context';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
+import type { DeployContext } from '../context.ts';
 import { continuesRollback, sendService } from '../service/send.ts';
 import { rolloutOf } from '../wait/convergence.ts';
 import { type Target, type WaitFlags, waitFor } from '../wait/wait.ts';
@@ -14,7 +14,7 @@ function isPaused({ unchanged }: Deployed): boolean {
 }
 
 /** For a deployment that does not wait, and so cannot tell whether an update may go on. */
-export function notePaused(context: Context, services: readonly Deployed[]): void {
+export function notePaused(context: DeployContext, services: readonly Deployed[]): void {
   for (const { spec, unchanged } of services.filter(isPaused)) {
     const advice = 'A deployment that waits resumes it unless its new tasks still fail';
     context.note(`${spec.Name}: ${unchanged?.UpdateStatus?.Message}. ${advice}.\n`);
@@ -22,7 +22,7 @@ export function notePaused(context: Context, services: readonly Deployed[]): voi
 }
 
 /** An update with the same spec ends the pause. */
-async function resume(context: Context, id: string): Promise<void> {
+async function resume(context: DeployContext, id: string): Promise<void> {
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${id}`);
   context.print(`Resuming the update of service ${service.Spec.Name} (id: ${id})\n`);
@@ -30,7 +30,7 @@ async function resume(context: Context, id: string): Promise<void> {
   await sendService(context, service, service.Spec, query);
 }
 
-function targetOf(context: Context, deployed: Deployed & Pick<Target, 'isRollback'>): Target {
+function targetOf(context: DeployContext, deployed: Deployed & Pick<Target, 'isRollback'>): Target {
   const { id, spec, unchanged } = deployed;
   return {
     id,
@@ -44,7 +44,7 @@ function targetOf(context: Context, deployed: Deployed & Pick<Target, 'isRollbac
 }
 
 export async function waitForStack(
-  context: Context,
+  context: DeployContext,
   services: readonly Deployed[],
   flags: WaitFlags,
 ): Promise<void> {

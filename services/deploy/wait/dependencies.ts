@@ -3,7 +3,7 @@
 import { dependenciesIn } from '#proto/model/depends-on';
 import type { Dependency } from '#proto/model/settings/dependencies';
 import type { ServiceJson } from '#services/api-types/cluster';
-import { hasStatus } from '#services/client/client';
+import { hasStatus } from '#services/client/api';
 import type { Observation, Observer } from './observe.ts';
 import type { Verdict } from './verdict.ts';
 import { Watch } from './watch.ts';

@@ -2,7 +2,7 @@
 
 import { visible } from '#lib/text/visible';
 import type { JobScheduleJson } from '#services/api-types/cluster';
-import type { Context } from '#services/cli/context';
+import type { DeployContext } from '../context.ts';
 
 /** A log gets a figure that changes all the time, such as a number of bytes, this often. */
 export const pipePeriodMs = 10_000;
@@ -18,12 +18,12 @@ export function nextRunText({ NextExecution }: JobScheduleJson): string {
 
 /** Shows one line of progress: redrawn on a terminal, and elsewhere once for each change. */
 export class Display {
-  readonly #context: Context;
+  readonly #context: DeployContext;
   readonly #quiet: boolean;
   #shown = '';
   #shownAtMs = 0;
 
-  constructor(context: Context, quiet: boolean) {
+  constructor(context: DeployContext, quiet: boolean) {
     this.#context = context;
     this.#quiet = quiet;
   }

@@ -10,7 +10,7 @@ import { withEither } from '#lib/signal';
 import { adviceFor, cleanExitAdvice } from '#proto/model/reasons/advice';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ExplanationJson } from '#services/api-types/history';
-import { type Client, hasStatus, path } from '#services/client/client';
+import { type Api, hasStatus, path } from '#services/client/api';
 import { type Clue, Clues, followedTasksMax } from './clues.ts';
 import { isGlobal, slotOf } from './convergence.ts';
 import { failureText, isFailure, withoutIds } from './failures.ts';
@@ -35,7 +35,7 @@ const explainedKinds = {
 };
 
 export interface InquiryDeps {
-  readonly client: Client;
+  readonly client: Api;
   /** For the deadlines of requests. */
   readonly clock: Clock;
   /** Ends all reading. */

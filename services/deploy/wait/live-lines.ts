@@ -1,5 +1,5 @@
 /** Says what a terminal shows about a service for which a command waits. Pure. */
-import type { LiveLine } from '#services/terminal/screen/frame';
+import type { LiveLine } from '../context.ts';
 import type { Problem } from './standing.ts';
 import type { Verdict } from './verdict.ts';
 

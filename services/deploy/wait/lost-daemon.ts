@@ -1,6 +1,6 @@
 /** Says that a command can be repeated when it loses its daemon halfway. */
 import { hasCode } from '#lib/errors';
-import type { Context } from '#services/cli/context';
+import type { DeployContext } from '../context.ts';
 
 export function isConnectionLoss(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
@@ -10,7 +10,7 @@ export function isConnectionLoss(error: unknown): boolean {
 }
 
 /** `work` must skip the changes that an earlier run has made. */
-export async function repeatable(context: Context, work: () => Promise<void>): Promise<void> {
+export async function repeatable(context: DeployContext, work: () => Promise<void>): Promise<void> {
   try {
     await work();
   } catch (error) {

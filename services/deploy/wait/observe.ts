@@ -1,6 +1,6 @@
 /** Reads what a waiting command needs to know about services. */
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { type Client, filtersParameter, path } from '#services/client/client';
+import { type Api, filtersParameter, path } from '#services/client/api';
 import { endedSlots, isJob } from './convergence.ts';
 import { updateReasonOf } from './reasons.ts';
 
@@ -20,10 +20,10 @@ export function awaitedByUpdate(service: ServiceJson): string {
 
 /** One look at the cluster. It reads the nodes once for all services. */
 export class Observer {
-  readonly #client: Client;
+  readonly #client: Api;
   #nodes: readonly NodeJson[] | undefined;
 
-  constructor(client: Client) {
+  constructor(client: Api) {
     this.#client = client;
   }
 

@@ -3,7 +3,7 @@
  * only the reports from here; `live-lines.ts` has its progress.
  */
 import { visible } from '#lib/text/visible';
-import type { Context } from '#services/cli/context';
+import type { DeployContext } from '../context.ts';
 import { Display } from './display.ts';
 import { problemLines } from './explanation.ts';
 import { withoutIds } from './failures.ts';
@@ -16,7 +16,7 @@ export interface PrinterOptions {
 }
 
 export class Printer {
-  readonly #context: Context;
+  readonly #context: DeployContext;
   readonly #isQuiet: boolean;
   readonly #prefix: string;
   readonly #display: Display;
@@ -26,11 +26,11 @@ export class Printer {
   /** A crash loop repeats its progress, which would push the cause out of sight. */
   #sinceFailure: Set<string> | undefined;
 
-  constructor(context: Context, { name, isQuiet }: PrinterOptions) {
+  constructor(context: DeployContext, { name, isQuiet }: PrinterOptions) {
     this.#context = context;
     this.#isQuiet = isQuiet;
     this.#prefix = name === undefined ? '' : `${name}: `;
-    const note: Context['note'] = (text) => context.note(`${this.#prefix}${text}`);
+    const note: DeployContext['note'] = (text) => context.note(`${this.#prefix}${text}`);
     this.#display = new Display({ ...context, note }, isQuiet || context.live !== undefined);
   }
 

@@ -1,7 +1,7 @@
 /** Reads what the program of a task has written, as short lines that cannot harm a terminal. */
 import { stripVTControlCharacters } from 'node:util';
 import { visibleLines } from '#lib/text/visible';
-import { type Client, chunksOf, path } from '#services/client/client';
+import { type Api, chunksOf, path } from '#services/client/api';
 import { type LogPiece, readFrames } from '#services/client/frames';
 
 export const lineLengthMax = 1_000;
@@ -30,7 +30,7 @@ async function* linesIn(pieces: AsyncIterable<LogPiece>): AsyncGenerator<string>
 
 /** With `follow`, it ends when the task does. */
 export async function* outputOf(
-  client: Client,
+  client: Api,
   taskId: string,
   selection: { readonly follow: true } | { readonly tail: string },
   signal: AbortSignal,

@@ -4,7 +4,8 @@ import { sentenceOf } from '#proto/model/reasons/sentences';
 import { lostExitCode } from '#proto/model/runtimes';
 import { settings } from '#proto/model/settings/table';
 import type { Context } from '#services/cli/context';
-import { ApiError, type Client } from '#services/client/client';
+import { ApiError } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import { stalledMsMax, type Target, type WaitFlags, waitFor } from './wait.ts';
 
 interface Task {

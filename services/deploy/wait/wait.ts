@@ -9,7 +9,7 @@ import { Limiter } from '#lib/limiter';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { durationText } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
-import type { Context } from '#services/cli/context';
+import type { DeployContext } from '../context.ts';
 import { Dependencies } from './dependencies.ts';
 import { Inquiry } from './inquiry.ts';
 import { liveLineOf } from './live-lines.ts';
@@ -68,14 +68,14 @@ interface Watched {
 }
 
 class Wait {
-  readonly #context: Context;
-  readonly #live: Context['live'];
+  readonly #context: DeployContext;
+  readonly #live: DeployContext['live'];
   readonly #timeoutMs: number | undefined;
   readonly #watched: readonly Watched[];
   readonly #dependencies: Dependencies;
   readonly #over = new AbortController();
 
-  constructor(context: Context, targets: readonly Target[], flags: WaitFlags) {
+  constructor(context: DeployContext, targets: readonly Target[], flags: WaitFlags) {
     this.#context = context;
     this.#live = flags.quiet === true ? undefined : context.live;
     this.#timeoutMs = flags.waitTimeout;
@@ -254,7 +254,7 @@ function late(timeoutMs: number): (verdict: Verdict) => Problem | undefined {
  * with an error for each service that has failed, and `Exit` at Ctrl-C.
  */
 export async function waitFor(
-  context: Context,
+  context: DeployContext,
   targets: readonly Target[],
   flags: WaitFlags,
 ): Promise<void> {

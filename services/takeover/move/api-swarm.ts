@@ -1,7 +1,8 @@
 /** A swarm behind the Engine API, which both Docker and Shoal serve. */
 import { text } from 'node:stream/consumers';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { type Client, filtersParameter, path } from '#services/client/client';
+import { filtersParameter, path } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import { parseExact, stringifyExact } from './exact-json.ts';
 import type { DockerSwarm, Service } from './systems.ts';
 

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '#lib/collections';
 import { messageOf } from '#lib/errors';
-import { hasStatus } from '#services/client/client';
+import { hasStatus } from '#services/client/api';
 import type { Comparison, OwnVolume, ShoalTask } from '../node/steps.ts';
 import type { GroupRecord, PlacedReplica } from '../record.ts';
 import type { Claim } from './claim.ts';

@@ -2,7 +2,7 @@
 import { messageOf } from '#lib/errors';
 import { settleAll } from '#lib/signal';
 import { durationText } from '#lib/text/units';
-import { hasStatus } from '#services/client/client';
+import { hasStatus } from '#services/client/api';
 import type { Systems } from './systems.ts';
 
 /** A group is unreachable while a move waits, so it looks often. */

@@ -10,7 +10,8 @@ import type { AdoptImage } from '#machine/images/adopt';
 import type { ImageStore, LocalImage } from '#machine/images/image-store';
 import { fullName } from '#machine/images/match';
 import { shortImageName } from '#services/api/convert/image';
-import { type Client, chunksOf, hasStatus, path } from '#services/client/client';
+import { chunksOf, hasStatus, path } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import type { Progress } from './steps.ts';
 
 export const progressPeriodMs = 2_000;

@@ -1,6 +1,7 @@
 /** The steps of any node, as a command reaches them through the shoald on its own machine. */
 import { type ErrorCode, httpStatusOf } from '#lib/errors';
-import { ApiError, type Client, linesOf, path } from '#services/client/client';
+import { ApiError, linesOf, path } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import type { Inventory, NodeSteps, Progress } from './steps.ts';
 
 interface Line<Result> {

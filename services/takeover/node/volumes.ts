@@ -8,7 +8,8 @@ import type { LocalVolumes } from '#machine/volumes/volumes';
 import { deepEqual } from '#proto/model/equal';
 import { hasFileSystem, volumeOptionsProblem } from '#proto/model/validate/volume-options';
 import { anonymousLabel } from '#proto/model/volumes/report';
-import { type Client, path } from '#services/client/client';
+import { path } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import { type DockerVolume, isAnonymous, listVolumes } from './docker-volumes.ts';
 import type { Progress, UnsharedVolume } from './steps.ts';
 

@@ -1,15 +1,8 @@
 /** Draws the lines of progress: a mark, a name, a text and the time taken. Pure. */
-import { visible } from '#lib/text/visible';
-import { type Paint, padded, shortened, type Tone, widest, widthOf, wrapped } from './text.ts';
 
-export interface LiveLine {
-  /** Stays the same while the text changes. */
-  readonly key: string;
-  readonly name?: string;
-  /** `troubled` still works, but has met a problem. */
-  readonly state: 'working' | 'troubled' | 'done' | 'failed';
-  readonly text: string;
-}
+import { visible } from '#lib/text/visible';
+import type { LiveLine } from '#services/deploy/context';
+import { type Paint, padded, shortened, type Tone, widest, widthOf, wrapped } from './text.ts';
 
 export interface TimedLine extends LiveLine {
   readonly tookMs: number;

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import xterm from '@xterm/xterm';
 import { FakeClock } from '#lib/testing/fake-clock';
+import type { LiveLine } from '#services/deploy/context';
 import type { Output } from '../streams.ts';
-import { frameMs, type LiveLine } from './frame.ts';
+import { frameMs } from './frame.ts';
 import type { Live, Stream } from './live.ts';
 import { terminalOutput } from './terminal.ts';
 

@@ -5,7 +5,8 @@
 import { createLogUpdate } from 'log-update';
 import type { Clock, Timer } from '#lib/clock';
 import { visible, visibleLines } from '#lib/text/visible';
-import { frameMs, type LiveLine, lastFrame, liveFrame, type TimedLine } from './frame.ts';
+import type { LiveLine } from '#services/deploy/context';
+import { frameMs, lastFrame, liveFrame, type TimedLine } from './frame.ts';
 import { type Paint, paragraph, widthOf } from './text.ts';
 
 /** A standard stream. Only a terminal has a size. */

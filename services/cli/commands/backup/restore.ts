@@ -3,7 +3,7 @@ import { Option } from 'commander';
 import { capitalize } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import type { OperationJson } from '#services/api-types/storage';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { confirms } from '#services/terminal/ask';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

@@ -2,7 +2,7 @@
 import { Option } from 'commander';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { BackupRunJson, BackupStatusJson, OperationJson } from '#services/api-types/storage';
-import { hasStatus } from '#services/client/client';
+import { hasStatus } from '#services/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { backupId } from '../../output/operations.ts';

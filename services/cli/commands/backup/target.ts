@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { ago } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import type { BackupTargetJson, SavedTargetJson } from '#services/api-types/storage';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';

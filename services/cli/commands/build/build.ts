@@ -3,7 +3,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { humanSize } from '#lib/text/human';
 import { parseBytes, parsePairs } from '#lib/text/units';
-import { filtersParameter } from '#services/client/client';
+import { filtersParameter } from '#services/client/api';
 import { envEntry } from '#services/parse/env-file';
 import { confirms } from '#services/terminal/ask';
 import { ShoalCommand } from '../../command.ts';

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { ignoreRejection } from '#lib/signal';
 import type { QuestionJson } from '#services/api-types/node';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import type { Context } from '../../context.ts';
 import { isRemote, packContext, requireDirectory } from './sources.ts';
 

@@ -2,7 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { ProgressJson, QuestionJson } from '#services/api-types/node';
-import { isUnknownPath, linesOf } from '#services/client/client';
+import { isUnknownPath, linesOf } from '#services/client/api';
 import { allRegistryHeaders } from '#services/client/registry-auth';
 import type { BuildSettings } from '#services/compose/build/settings';
 import type { Context } from '../../context.ts';

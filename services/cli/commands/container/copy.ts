@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
 import { messageOf } from '#lib/errors';
 import { unpackPortably } from '#lib/files/unpack-portably';
-import { chunksOf, hasStatus, path } from '#services/client/client';
+import { chunksOf, hasStatus, path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { isLocalDirectory, localTarget, packLocal } from './copy-local.ts';

@@ -1,7 +1,7 @@
 /** `shoal exec` and `top`: processes in the running containers of this node. */
 import type { Command } from 'commander';
 import { Exit } from '#lib/process/exit';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import type { Console, TerminalSize } from '#services/terminal/console';
 import { printTable } from '#services/terminal/table';
 import { ShoalCommand } from '../../command.ts';

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { ellipsis, labelsText, secondsAgo, shortId } from '#lib/text/human';
 import type { ContainerSummaryJson } from '#services/api-types/node';
-import { filtersParameter, path } from '#services/client/client';
+import { filtersParameter, path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';

@@ -5,7 +5,7 @@ import { sum } from '#lib/collections';
 import { shortId } from '#lib/text/human';
 import type { ContainerStatsJson } from '#services/api-types/node';
 import type { UsageJson } from '#services/api-types/tasks';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { printTable } from '#services/terminal/table';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

@@ -1,6 +1,6 @@
 /** `shoal service stats --since`: past samples of tasks, from the archive in NATS. */
 import type { SampleJson } from '#services/api-types/node';
-import { linesOf, path } from '#services/client/client';
+import { linesOf, path } from '#services/client/api';
 import { printTable } from '#services/terminal/table';
 import { parseTimestamp } from '../../../parse/timestamp.ts';
 import type { Context } from '../../context.ts';

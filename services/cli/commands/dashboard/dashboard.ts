@@ -1,7 +1,8 @@
 /** `shoal dashboard`: serves the dashboard on loopback and opens it in the browser. */
 import type { Command } from 'commander';
 import { systemRandom } from '#lib/random';
-import { type Client, hasStatus } from '#services/client/client';
+import { hasStatus } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import { pagePath } from '#services/dashboard/protocol';
 import { DashboardProxy } from '#services/dashboard/proxy/proxy';
 import { ShoalCommand } from '../../command.ts';

@@ -6,7 +6,7 @@ import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
 import { visible } from '#lib/text/visible';
 import type { EventJson } from '#services/api-types/cluster';
-import { filtersParameter } from '#services/client/client';
+import { filtersParameter } from '#services/client/api';
 import { parseTimestamp } from '../../../parse/timestamp.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { ellipsis, humanSize, secondsAgo, shortId } from '#lib/text/human';
 import type { ImageJson, ImageStepJson, RemovedJson } from '#services/api-types/node';
-import { filtersParameter } from '#services/client/client';
+import { filtersParameter } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';

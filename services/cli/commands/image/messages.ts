@@ -2,7 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { ProgressJson } from '#services/api-types/node';
-import { linesOf } from '#services/client/client';
+import { linesOf } from '#services/client/api';
 import type { Context } from '../../context.ts';
 
 /** Prints the messages of a progress stream. Throws the first error in it. */

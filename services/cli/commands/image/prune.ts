@@ -2,7 +2,7 @@
 
 import { humanSize } from '#lib/text/human';
 import type { InfoJson, RemovedJson } from '#services/api-types/node';
-import { filtersParameter } from '#services/client/client';
+import { filtersParameter } from '#services/client/api';
 import { confirms } from '#services/terminal/ask';
 import type { Context } from '../../context.ts';
 

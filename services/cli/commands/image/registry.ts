@@ -3,7 +3,7 @@
 import { explain } from '#lib/errors';
 import { ellipsis } from '#lib/text/human';
 import type { FoundImageJson } from '#services/api-types/node';
-import { filtersParameter } from '#services/client/client';
+import { filtersParameter } from '#services/client/api';
 import { registryHeaders } from '#services/client/registry-auth';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

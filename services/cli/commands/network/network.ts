@@ -5,7 +5,7 @@ import { labelsText, shortId } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import type { VerifyJson } from '#services/api-types/cluster';
 import type { NetworkJson } from '#services/api-types/node';
-import { filtersParameter, hasStatus, path } from '#services/client/client';
+import { filtersParameter, hasStatus, path } from '#services/client/api';
 import { confirms } from '#services/terminal/ask';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

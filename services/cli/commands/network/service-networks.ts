@@ -4,7 +4,8 @@
  */
 
 import type { NetworkJson } from '#services/api-types/node';
-import { type Client, path } from '#services/client/client';
+import { path } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import { networkIdOrName } from '#services/deploy/service/reference-ids';
 import { splitFields } from '../../../parse/fields.ts';
 import { parseNetwork } from '../../../parse/network.ts';

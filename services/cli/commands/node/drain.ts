@@ -5,7 +5,7 @@ import { isRefusedAs } from '#proto/model/reasons/refusals';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { DrainedVolumeJson, DrainJson, OperationJson } from '#services/api-types/storage';
-import { ApiError, filtersParameter, path } from '#services/client/client';
+import { ApiError, filtersParameter, path } from '#services/client/api';
 import { codeOf } from '#services/deploy/wait/reasons';
 import { confirms } from '#services/terminal/ask';
 import type { ShoalCommand } from '../../command.ts';

@@ -2,7 +2,7 @@
 import { groupBy } from '#lib/collections';
 import type { TaskJson } from '#services/api-types/cluster';
 import type { DrainJson, LeavingTaskJson, ReplicaJson } from '#services/api-types/storage';
-import { filtersParameter, hasStatus } from '#services/client/client';
+import { filtersParameter, hasStatus } from '#services/client/api';
 import { stalledMsMax } from '#services/deploy/wait/wait';
 import type { Context } from '../../context.ts';
 import type { Step } from '../../output/operations.ts';

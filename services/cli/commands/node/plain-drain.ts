@@ -3,7 +3,8 @@ import { messageOf } from '#lib/errors';
 import { settings } from '#proto/model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
-import { type Client, path } from '#services/client/client';
+import { path } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import { isJob } from '#services/deploy/wait/convergence';
 import type { Context } from '../../context.ts';
 

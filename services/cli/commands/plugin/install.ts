@@ -3,7 +3,7 @@ import { open } from 'node:fs/promises';
 import { explain, unlessMissing } from '#lib/errors';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import type { PluginJson, PrivilegeJson } from '#services/api-types/plugins';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { registryHeaders } from '#services/client/registry-auth';
 import { confirms } from '#services/terminal/ask';
 import type { Context } from '../../context.ts';

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { ellipsis } from '#lib/text/human';
 import type { PluginJson } from '#services/api-types/plugins';
-import { linesOf, path } from '#services/client/client';
+import { linesOf, path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';

@@ -6,7 +6,7 @@ import { renderTemplate } from '#lib/template/template';
 import { shortId } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import type { RequestJson, RouteLogJson } from '#services/api-types/edge';
-import { linesOf } from '#services/client/client';
+import { linesOf } from '#services/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { reopenStream } from '../../reopen.ts';

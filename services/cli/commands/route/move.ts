@@ -1,6 +1,6 @@
 /** `shoal route move`: gives a route to another service without a failed request. */
 import type { RouteMoveJson } from '#services/api-types/edge';
-import { isUnknownPath } from '#services/client/client';
+import { isUnknownPath } from '#services/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 

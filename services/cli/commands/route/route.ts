@@ -5,7 +5,7 @@ import { ellipsis } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { visible } from '#lib/text/visible';
 import type { RouteAuthorityJson, RouteJson, RoutesJson } from '#services/api-types/edge';
-import { filtersParameter, isUnknownPath } from '#services/client/client';
+import { filtersParameter, isUnknownPath } from '#services/client/api';
 import {
   issuerText,
   nodeProblems,

@@ -9,7 +9,8 @@ import { missingIssuerText } from '#proto/model/edge/secret-certificate';
 import { versionNumber } from '#proto/model/revision/data-version';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
-import { type Client, hasStatus, path } from '#services/client/client';
+import { hasStatus, path } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import {
   type DataReference,
   dataReferences,

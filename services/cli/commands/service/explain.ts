@@ -2,7 +2,7 @@
 
 import { visible } from '#lib/text/visible';
 import type { ExplanationJson } from '#services/api-types/history';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { problemLines } from '#services/deploy/wait/explanation';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

@@ -2,7 +2,7 @@
 
 import { ago, ellipsis } from '#lib/text/human';
 import type { RevisionJson } from '#services/api-types/history';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { changeText } from '#services/service-spec/changes';
 import { abortCause, releaseLines } from '#services/service-spec/release-text';
 import { printTable } from '#services/terminal/table';

@@ -1,6 +1,6 @@
 /** `shoal service exec`, `top` and `stats`: work inside the tasks of a service, on any node. */
 import type { ChosenJson, ExecJson, StatsJson, TopJson } from '#services/api-types/tasks';
-import { linesOf, path } from '#services/client/client';
+import { linesOf, path } from '#services/client/api';
 import { printTable } from '#services/terminal/table';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

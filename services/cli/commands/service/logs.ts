@@ -3,7 +3,8 @@
 import { shortId } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { type Client, hasStatus, path } from '#services/client/client';
+import { hasStatus, path } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';

@@ -4,7 +4,7 @@ import { Option } from 'commander';
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
 import type { OneOffEventJson } from '#services/api-types/tasks';
-import { linesOf, path } from '#services/client/client';
+import { linesOf, path } from '#services/client/api';
 import { registryHeaders } from '#services/client/registry-auth';
 import { withTag } from '#services/service-spec/pinned-image';
 import type { ShoalCommand } from '../../command.ts';

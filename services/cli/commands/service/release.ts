@@ -1,7 +1,7 @@
 /** `service promote` and `service abort`: end a step of a release, or the release. */
 
 import type { ServiceJson } from '#services/api-types/cluster';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { showWarnings } from '#services/deploy/service/send';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
 import type { ShoalCommand } from '../../command.ts';

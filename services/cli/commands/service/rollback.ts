@@ -4,7 +4,7 @@ import { visible } from '#lib/text/visible';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { RollbackJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { warnOfNewerData } from '#services/deploy/service/newer-data';
 import { showWarnings } from '#services/deploy/service/send';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';

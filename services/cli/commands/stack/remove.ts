@@ -2,7 +2,7 @@
 import { messageOf } from '#lib/errors';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import type { TaskJson } from '#services/api-types/cluster';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import {
   checkStackName,
   findStack,

@@ -5,11 +5,9 @@ import { addCount } from '#lib/collections';
 import { compareNatural } from '#lib/text/natural';
 import { stackLabel } from '#proto/model/access/roles';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { renderProject } from '#services/compose/render';
-import { deployStack } from '#services/deploy/stack/deploy';
 import { checkStackName, stackFilter } from '#services/deploy/stack/objects';
-import type { DeployFlags } from '#services/deploy/stack/service-deployer';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';
@@ -19,6 +17,7 @@ import { findServices, type ListFlags, printServices } from '../service/show.ts'
 import { printTasks, type TaskFlags } from '../tasks.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
+import { type DeployCommandFlags, deploy } from './deploy.ts';
 import { addHistoryCommand } from './history.ts';
 import { removeStacks } from './remove.ts';
 import { addRollbackCommand } from './rollback.ts';
@@ -133,7 +132,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
       'shoal stack deploy -c compose.yml --build shop',
       'shoal stack deploy -c compose.yml -c production.yml --prune shop',
     )
-    .action((name: string, flags: DeployFlags) => deployStack(context, name, flags));
+    .action((name: string, flags: DeployCommandFlags) => deploy(context, name, flags));
   addComposeCommand(stack, 'config')
     .description('Print the Compose files merged, with variables filled in')
     .examples('shoal stack config -c compose.yml -c production.yml')

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { messageOf } from '#lib/errors';
 import { Exit, withInterrupt } from '#lib/process/exit';
 import type { StatusJson } from '#services/api-types/status';
-import { ApiError } from '#services/client/client';
+import { ApiError } from '#services/client/api';
 import { printStyled } from '#services/terminal/streams';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

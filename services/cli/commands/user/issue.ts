@@ -10,7 +10,7 @@ import { parseDuration } from '#lib/text/duration';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import type { IssuedJson } from '#services/api-types/users';
-import type { Json } from '#services/client/client';
+import type { Json } from '#services/client/api';
 import { configFolder, contextPaths, readContextMeta } from '#services/client/contexts';
 import { dialerOf } from '#services/client/dial';
 import { isContextName, type StoredContext, writeContext } from '#services/client/save-context';

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import type { UserJson, UserSpecJson } from '#services/api-types/users';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { confirms } from '#services/terminal/ask';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

@@ -1,6 +1,6 @@
 /** `shoal volume backup` and `restore`: a volume of any node as a tar archive. */
 import { createReadStream } from 'node:fs';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { saveFile } from '#services/client/save-file';
 import { isTyped } from '#services/terminal/ask';
 import type { ShoalCommand } from '../../command.ts';

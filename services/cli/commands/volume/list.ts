@@ -3,7 +3,7 @@
 import { ago, labelsText } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/api-types/node';
-import { filtersParameter } from '#services/client/client';
+import { filtersParameter } from '#services/client/api';
 import type { Context } from '../../context.ts';
 import { type Column, isTable, type ListOptions, printList } from '../../output/list.ts';
 

@@ -2,7 +2,7 @@
 
 import { ago, shortId } from '#lib/text/human';
 import type { OperationJson } from '#services/api-types/storage';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';

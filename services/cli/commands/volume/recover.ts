@@ -2,7 +2,7 @@
 import { messageOf } from '#lib/errors';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { BackupStatusJson, VolumeBackupJson } from '#services/api-types/storage';
-import { ApiError } from '#services/client/client';
+import { ApiError } from '#services/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { following, throwAll } from '../await-operations.ts';

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { parsePairs } from '#lib/text/units';
 import type { VolumeJson } from '#services/api-types/node';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { changeEach } from '../each.ts';

@@ -6,7 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { type Random, seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { ApiError } from '#services/client/client';
+import { ApiError } from '#services/client/api';
 import type { Finding } from '../../finding.ts';
 import { inventory } from '../../import/testing/docker-swarm.ts';
 import type { Inventory, NodeSteps, UnsharedVolume } from '../../node/steps.ts';

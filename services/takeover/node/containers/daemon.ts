@@ -3,7 +3,7 @@ import { type Clock, within } from '#lib/clock';
 import { messageOf, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { poll } from '#lib/poll';
-import { hasStatus, path } from '#services/client/client';
+import { hasStatus, path } from '#services/client/api';
 import { type Container, nameOf, stopTimeoutMsOf } from './docker-json.ts';
 import { dependenciesOf, inOrder, startOrder, stopOrder } from './order.ts';
 import { type Api, requestsAtOnce } from './source.ts';

@@ -8,7 +8,7 @@ import { ShoalError } from '#lib/errors';
 import { settleAll } from '#lib/signal';
 import { plainRuntime } from '#proto/model/runtimes';
 import { runtimeName } from '#proto/model/settings/container-values';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import type { Containers, NodeSteps, SavedContainer } from '../steps.ts';
 import {
   entryConflicts,

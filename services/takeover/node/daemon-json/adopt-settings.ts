@@ -2,7 +2,8 @@
 import { type Clock, sleep, within } from '#lib/clock';
 import { messageOf, ShoalError } from '#lib/errors';
 import type { AdoptedSettings, DockerSettings } from '#services/api/backend';
-import { ApiError, type Client } from '#services/client/client';
+import { ApiError } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import { problemsOf } from '#services/settings/load';
 import type { Finding } from '../../finding.ts';
 import type { Progress } from '../steps.ts';

@@ -1,6 +1,7 @@
 /** A daemon for tests that gives fixed answers, by path. */
 import { own } from '#lib/objects';
-import { ApiError, type Client } from '#services/client/client';
+import { ApiError } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import type { ContainerSummary } from '../containers/docker-json.ts';
 
 export function cannedDaemon(answers: Record<string, unknown>): Pick<Client, 'get' | 'find'> {

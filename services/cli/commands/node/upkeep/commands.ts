@@ -6,7 +6,7 @@ import { readTextFile } from '#lib/files/read-text';
 import { parseDurationMs } from '#lib/text/duration';
 import { unlockKeyIn } from '#proto/model/unlock-key';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
 import { Display } from '#services/deploy/wait/display';
 import { confirms, readSecret } from '#services/terminal/ask';
 import { printTable } from '#services/terminal/table';

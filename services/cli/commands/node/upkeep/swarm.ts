@@ -2,7 +2,7 @@
 import { systemClock, within } from '#lib/clock';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { OperationJson } from '#services/api-types/storage';
-import { ApiError, path } from '#services/client/client';
+import { ApiError, path } from '#services/client/api';
 import type { Context } from '../../../context.ts';
 import { isEnded, operationText } from '../../../output/operations.ts';
 import { operationsPath } from '../../await-operations.ts';

@@ -1,4 +1,5 @@
 /** `shoal route fallback`: puts a running proxy behind the edge, or leaves it as it was. */
+
 import { messageOf } from '#lib/errors';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
@@ -6,7 +7,8 @@ import { fallbackPorts } from '#proto/model/edge/option-values';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RevisionJson } from '#services/api-types/history';
 import type { ContainerSpecJson, ServiceSpecJson } from '#services/api-types/specs';
-import { path } from '#services/client/client';
+import { path } from '#services/client/api';
+import type { DeployContext } from '#services/deploy/context';
 import {
   fallbackLabel,
   isFallbackSpec,
@@ -83,7 +85,11 @@ async function acceptingContainer(
 }
 
 /** The daemon's warnings would repeat with each update, and concern none of these. */
-async function send(context: Context, id: string, spec: ServiceSpecJson): Promise<ServiceJson> {
+async function send(
+  context: DeployContext,
+  id: string,
+  spec: ServiceSpecJson,
+): Promise<ServiceJson> {
   const service = await context.client().get<ServiceJson>(path`/services/${id}`);
   await sendService({ ...context, note: () => {} }, service, spec, { registryAuthFrom: 'spec' });
   return service;

@@ -4,7 +4,8 @@ import { addAbortSignal, Duplex, Readable } from 'node:stream';
 import { connect } from 'node:tls';
 import { systemClock } from '#lib/clock';
 import { hasCode } from '#lib/errors';
-import { type Client, hasStatus, path } from '#services/client/client';
+import { hasStatus, path } from '#services/client/api';
+import type { Client } from '#services/client/client';
 import { readFrames } from '#services/client/frames';
 
 export interface Probe {

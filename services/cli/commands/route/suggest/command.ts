@@ -5,7 +5,7 @@ import { visible } from '#lib/text/visible';
 import { settingsOn } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { UserSpecJson } from '#services/api-types/users';
-import { hasStatus } from '#services/client/client';
+import { hasStatus } from '#services/client/api';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import type { Context } from '../../../context.ts';
 import type { FormatFlags } from '../../../output/format-option.ts';

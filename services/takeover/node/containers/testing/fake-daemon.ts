@@ -1,7 +1,7 @@
 /** Containers that Docker Engine 20.10 and Compose have made, and a daemon that keeps them in memory. */
 import { readFileSync } from 'node:fs';
 import { must } from '#lib/assert';
-import { ApiError, type CallOptions } from '#services/client/client';
+import { ApiError, type CallOptions } from '#services/client/api';
 import {
   type Container,
   type ContainerSummary,

@@ -1,0 +1,41 @@
+/** `shoal stack deploy`: gives the library the files, builds and logins of this machine. */
+import { registryHeaders } from '#services/client/registry-auth';
+import { announcingJson } from '#services/deploy/stack/announce';
+import { deployStack } from '#services/deploy/stack/deploy';
+import { checkStackName } from '#services/deploy/stack/objects';
+import type { DeployFlags } from '#services/deploy/stack/service-deployer';
+import type { StackSource } from '#services/deploy/stack/source';
+import type { Context } from '../../context.ts';
+import type { FormatFlags } from '../../output/format-option.ts';
+import { sendBuild } from '../build/send.ts';
+import { buildSource } from '../build/sources.ts';
+import { type ComposeFlags, readStack } from './compose-files.ts';
+
+export type DeployCommandFlags = DeployFlags & ComposeFlags & FormatFlags;
+
+export async function deploy(
+  context: Context,
+  stack: string,
+  flags: DeployCommandFlags,
+): Promise<void> {
+  if (flags.format === 'json' && flags.dryRun !== true) {
+    throw new Error('--format json prints the plan, and needs --dry-run');
+  }
+  checkStackName(stack);
+  if (!['always', 'changed', 'never'].includes(flags.resolveImage)) {
+    throw new Error(`Invalid option ${flags.resolveImage} for flag --resolve-image`);
+  }
+  const isQuiet = flags.quiet === true;
+  const source: StackSource = {
+    loaded: await readStack(context, flags, stack),
+    loginHeaders: (image) => registryHeaders(context, image),
+    build: (settings, tags) => sendBuild(context, { ...settings, tags, isQuiet }),
+    checkBuild: ({ path, file, instructions }) => buildSource(context, path, file, instructions),
+  };
+  await deployStack(
+    flags.format === 'json' ? announcingJson(context) : context,
+    stack,
+    source,
+    flags,
+  );
+}

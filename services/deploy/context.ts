@@ -1,0 +1,36 @@
+/** What the caller of the library provides: the daemon, the time, and a receiver of progress. */
+import type { Api } from '#services/client/api';
+
+export interface LiveLine {
+  /** Stays the same while the text changes. */
+  readonly key: string;
+  readonly name?: string;
+  /** `troubled` still works, but has met a problem. */
+  readonly state: 'working' | 'troubled' | 'done' | 'failed';
+  readonly text: string;
+}
+
+/** Lines of progress that replace each other. */
+export interface LiveProgress {
+  show(lines: readonly LiveLine[]): void;
+  /** Leaves the lines as they are. Later output follows below them. */
+  keep(): void;
+  alert(head: string, text: string): void;
+  /** Shows a line of a program's output. */
+  quote(head: string, line: string): void;
+}
+
+export interface DeployContext {
+  client(): Api;
+  /** Receives results. */
+  print(text: string): void;
+  /** Receives warnings and advice. */
+  note(text: string): void;
+  /** Without it, `note` gets a line for each change of the progress. */
+  readonly live?: LiveProgress | undefined;
+  nowMs(): number;
+  /** Resolves early, without an error, if the signal aborts. */
+  sleep(ms: number, signal: AbortSignal): Promise<void>;
+  /** Calls back when the user stops waiting. Returns a function that removes the callback. */
+  onInterrupt(callback: () => void): () => void;
+}
