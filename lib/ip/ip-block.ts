@@ -1,8 +1,7 @@
 /**
  * IPv4 and IPv6 addresses and CIDR blocks as numbers, for arithmetic on address pools. The `format`
- * functions return canonical text, which can be compared.
+ * functions return canonical text, which can be compared. It also runs in a browser.
  */
-import { isIPv4, isIPv6 } from 'node:net';
 import { ShoalError } from '#lib/errors';
 
 export type IpFamily = 4 | 6;
@@ -23,13 +22,15 @@ export function bitsOf(family: IpFamily): number {
   return family === 4 ? 32 : 128;
 }
 
+const ipv4Pattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
+
 /** Returns undefined for text that is not an address. */
 export function parseIp(text: string): Ip | undefined {
-  if (isIPv4(text)) {
+  if (ipv4Pattern.test(text)) {
     const value = text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
     return { family: 4, value: BigInt(value) };
   }
-  if (!isIPv6(text) || text.includes('%')) return undefined;
+  if (!/^[\da-f:.]+$/i.test(text) || !URL.canParse(`http://[${text}]`)) return undefined;
   return { family: 6, value: joined(expandGroups(text), 16n) };
 }
 
@@ -101,6 +102,12 @@ function parseCidr(text: string): { ip: Ip; block: IpBlock } | undefined {
 export function parseIpBlock(text: string): IpBlock | undefined {
   const cidr = parseCidr(text);
   return cidr?.ip.value === cidr?.block.first ? cidr?.block : undefined;
+}
+
+/** Like `parseIpBlock`, but an address alone is a block of one. */
+export function parseIpOrBlock(text: string): IpBlock | undefined {
+  const ip = parseIp(text);
+  return parseIpBlock(ip === undefined ? text : `${text}/${bitsOf(ip.family)}`);
 }
 
 /** Like `parseIpBlock`, but also undefined for IPv6. */

@@ -1,5 +1,5 @@
 /** The types of the entries in the settings for the edge. */
-import { bitsOf, blockAround, formatIpBlock, parseIp, parseIpBlock } from '#lib/ip/ip-block';
+import { blockAround, formatIpBlock, parseIpOrBlock } from '#lib/ip/ip-block';
 import { constraintMistake, parseConstraint } from '../constraint.ts';
 import type { ValueType } from '../settings/values.ts';
 
@@ -16,8 +16,7 @@ export const edgeConstraint: ValueType<string> = {
 export const addressBlock: ValueType<string> = {
   syntax: 'an address or a CIDR block',
   parse: (text) => {
-    const ip = parseIp(text);
-    const block = parseIpBlock(ip === undefined ? text : `${text}/${bitsOf(ip.family)}`);
+    const block = parseIpOrBlock(text);
     if (block !== undefined) return formatIpBlock(block);
     const around = blockAround(text);
     const advice =

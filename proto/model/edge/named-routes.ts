@@ -4,6 +4,7 @@ import type { ServiceSpec } from '#proto/gen/swarm';
 import { settings } from '../settings/table.ts';
 import { entriesOf } from '../settings/values.ts';
 import { isFallback } from './fallback.ts';
+import { lostProtections } from './lost-protections.ts';
 import { protectionSettings } from './options.ts';
 import { routesOf, type ServiceRoute } from './routes.ts';
 
@@ -21,11 +22,14 @@ export function lostProtectionWarnings(
   before: ServiceSpec | undefined,
 ): string[] {
   if (namedRoutesOf(spec).length === 0) return [];
-  const lost = protectionSettings
-    .map(({ name }) => name)
-    .filter((name) => before?.annotations?.labels[name] !== undefined)
-    .filter((name) => spec?.annotations?.labels[name] === undefined);
-  return lost.length === 0 ? [] : [`the routes are no longer protected by ${lost.join(' and ')}`];
+  const labels = spec?.annotations?.labels ?? {};
+  const lost = lostProtections(before?.annotations?.labels ?? {}, labels);
+  const removed = lost.flatMap(({ label }) => (label in labels ? [] : label)).join(' and ');
+  const weakened = lost.flatMap(({ label, text }) => (label in labels ? text : [])).join(', ');
+  return [
+    ...(removed === '' ? [] : [`the routes are no longer protected by ${removed}`]),
+    ...(weakened === '' ? [] : [`the routes are less protected: ${weakened}`]),
+  ];
 }
 
 /**

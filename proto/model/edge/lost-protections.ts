@@ -1,0 +1,74 @@
+/** Compares the protections of routes in two sets of labels. It also runs in a browser. */
+import {
+  formatIpBlock,
+  type IpBlock,
+  ipBlockCovers,
+  ipBlockSize,
+  parseIpOrBlock,
+} from '#lib/ip/ip-block';
+import { entriesOf } from '../settings/values.ts';
+import { parsePath } from './route.ts';
+
+type Labels = Readonly<Record<string, string>>;
+
+export interface LostProtection {
+  readonly label: string;
+  /** A whole clause, such as "/admin is no longer denied". */
+  readonly text: string;
+}
+
+/** Older managers store any label, so an entry may be invalid. */
+function pathsIn(label: string): string[] {
+  return entriesOf(label).flatMap((entry) => {
+    try {
+      return parsePath(entry).toLowerCase();
+    } catch {
+      return [];
+    }
+  });
+}
+
+function openedPaths(before: string, after: string): string[] {
+  const denied = pathsIn(after);
+  return [...new Set(pathsIn(before))]
+    .filter((path) => !denied.some((outer) => `${path}/`.startsWith(`${outer}/`)))
+    .map((path) => `${path} is no longer denied`);
+}
+
+/** Leaves out the blocks that lie inside another, so the result has no overlaps. */
+function blocksIn(label: string): IpBlock[] {
+  return entriesOf(label)
+    .flatMap((entry) => parseIpOrBlock(entry) ?? [])
+    .sort((a, b) => a.prefix - b.prefix)
+    .filter((block, at, all) => all.findIndex((one) => ipBlockCovers(one, block)) === at);
+}
+
+function admittedBlocks(before: string, after: string): string[] {
+  const admitted = blocksIn(before);
+  const isNew = (block: IpBlock): boolean => {
+    const parts = admitted.filter((one) => ipBlockCovers(one, block) || ipBlockCovers(block, one));
+    return parts.reduce((sum, part) => sum + ipBlockSize(part), 0n) < ipBlockSize(block);
+  };
+  return blocksIn(after)
+    .filter(isNew)
+    .map((block) => `${formatIpBlock(block)} is now admitted`);
+}
+
+/** What a new value of each protection opens. The table of settings would load Node.js modules. */
+const openings: Readonly<Record<string, (before: string, after: string) => string[]>> = {
+  'shoal.route.allow': admittedBlocks,
+  'shoal.route.deny-paths': openedPaths,
+  'shoal.route.users': () => [],
+  'shoal.route.auth': () => [],
+  'shoal.route.limit': () => [],
+};
+
+/** The caller checks that a route remains: without one, nothing is opened. */
+export function lostProtections(before: Labels, after: Labels): LostProtection[] {
+  return Object.entries(openings).flatMap(([label, opened]) => {
+    const [old, next] = [before[label], after[label]];
+    if (old === undefined || old === next) return [];
+    const texts = next === undefined ? [`${label} is removed`] : opened(old, next);
+    return texts.map((text) => ({ label, text }));
+  });
+}
