@@ -15,7 +15,7 @@ import { createNodeVolume, type NodeDescription, NodeVolume } from '#proto/gen/s
 import { deepEqual } from '#proto/model/equal';
 import { reportedVolumesBytesMax } from '#proto/model/limits';
 import { timestampOfMs } from '#proto/model/time';
-import { isNodeBound } from '#proto/model/volumes/node-bound';
+import { isNodeLocal } from '#proto/model/volumes/data-mounts';
 import {
   anonymousLabel,
   mayHaveOptions,
@@ -81,7 +81,7 @@ function nodeVolumeOf(volume: Volume): NodeVolume {
   return createNodeVolume({
     name,
     driver: driver === 'local' ? '' : driver,
-    nodeBound: isNodeBound(driver, options),
+    nodeBound: isNodeLocal(driver, options),
     hasOptions: Object.keys(options).length > 0,
     optionsDigest: optionsDigest(options),
     isDamaged: damage !== undefined,

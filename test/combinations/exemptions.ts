@@ -19,6 +19,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'scaleWarmup',
     'scaleDownDelay',
   ],
+  'it makes a mount count as one without data': ['volumesShared'],
   'it only starts an update, as the story does': ['imageFollow'],
   'a move that fails or finds no room leaves the task as it is': ['rebalance', 'rebalanceDelay'],
   'it changes how requests are treated, and no task starts or waits because of it': [
@@ -55,6 +56,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'backupService',
   ],
   'it changes what a container has, and narrows its nodes at most as a constraint does': [
+    'volumesTogether',
     'secretEnv',
     'runtime',
     'privileged',

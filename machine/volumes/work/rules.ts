@@ -3,7 +3,7 @@ import type { DiskSpace } from '#lib/disk/space';
 import { ShoalError } from '#lib/errors';
 import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
-import { isNodeBound } from '#proto/model/volumes/node-bound';
+import { isNodeLocal } from '#proto/model/volumes/data-mounts';
 import { type AsideKind, asideOf, namePattern, type Tracking, type Volume } from '../records.ts';
 import type { NamedVolume, Work } from './fences.ts';
 
@@ -81,7 +81,7 @@ export function requireOwned(
   const refuse = (why: string): ShoalError =>
     new ShoalError('failed_precondition', `volume ${name} ${why}`);
   if (volume.ownerTaskId !== '') throw refuse('is anonymous, and ends with its container');
-  if (!isNodeBound('', volume.options))
+  if (!isNodeLocal('', volume.options))
     throw refuse('is a mounted share: its data is not on this node');
   const found = trackingOf(volume);
   if (isOutdated(volume) || isCopyOf(found, { ...wanted, generation: wanted.generation - 1 })) {

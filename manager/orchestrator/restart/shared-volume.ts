@@ -1,7 +1,7 @@
 /** Keeps a held task from the files of a predecessor that does not stop. */
 import { MountType, type Node, type Task } from '#proto/gen/swarm';
 import type { Reason } from '#proto/model/reasons/sentences';
-import { isDataPath } from '#proto/model/volumes/data-path';
+import { isDataPath } from '#proto/model/volumes/data-mounts';
 import { namesOn } from '#proto/model/volumes/names';
 import type { PlanInput } from '../plan.ts';
 import type { Slot } from '../slot.ts';

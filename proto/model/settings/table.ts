@@ -33,6 +33,7 @@ const network = rowsOf('network', 'operator', 'service');
 const releases = rowsOf('releases', 'operator', 'service');
 const following = rowsOf('following', 'operator', 'service');
 const volumes = rowsOf('volumes', 'operator', 'service', 'container');
+const data = rowsOf('data', 'operator', 'service');
 const drains = rowsOf('drains', 'operator', 'service', 'node');
 const backups = rowsOf('backups', 'operator', 'mount');
 const secrets = rowsOf('secrets', 'operator', 'container');
@@ -189,6 +190,14 @@ export const settings = {
   volumesAway: volumes('shoal.volumes.away', word('wait', 'move'), {
     initial: 'wait',
     help: 'Whether a task waits for the node that has its volumes, or moves and gets new ones',
+  }),
+  volumesTogether: data('shoal.volumes.together', word('true', 'false'), {
+    initial: 'false',
+    help: 'Run all replicas on the node of their local volume or writable bind mount',
+  }),
+  volumesShared: data('shoal.volumes.shared', list(values.containerPath), {
+    initial: '',
+    help: 'Targets of mounts whose data needs no care: a shared file system, or a cache of each node',
   }),
   volumesDrain: drains('shoal.volumes.drain', word('wait', 'move', 'keep'), {
     initial: 'wait',

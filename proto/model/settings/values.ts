@@ -94,6 +94,11 @@ export const shellCommand: ValueType<string> = {
   },
 };
 
+export const containerPath: ValueType<string> = checked(
+  'an absolute path in the container',
+  (value) => (value.startsWith('/') ? value : undefined),
+);
+
 export function objectName(kind: string): ValueType<string> {
   return checked(`the name of a ${kind}`, (value) =>
     value.length <= nameLengthMax && /^[a-z0-9][\w-]*$/i.test(value) ? value : undefined,

@@ -5,8 +5,8 @@ import { backupLabelsOf, hasBackupLabels, mountsWithBackups } from '../backups/l
 import { backupPolicyOf, parseBackupPolicy } from '../backups/policy.ts';
 import { deepEqual } from '../equal.ts';
 import { refuseUnknownLabels } from '../settings/validate.ts';
+import { isNodeLocal } from '../volumes/data-mounts.ts';
 import { driverOptionsOf } from '../volumes/mounts.ts';
-import { isNodeBound } from '../volumes/node-bound.ts';
 import { invalid } from './common.ts';
 
 function mountsOf(spec: ServiceSpec | undefined): readonly Mount[] {
@@ -54,8 +54,8 @@ function placeRefusal(mount: Mount): string | undefined {
   }
   const driver = mount.volumeOptions?.driverConfig?.name ?? '';
   const options = driverOptionsOf(mount);
-  if (isNodeBound(driver, options)) return undefined;
-  const kind = isNodeBound(driver, {}) ? `type ${options.type}` : `driver ${driver}`;
+  if (isNodeLocal(driver, options)) return undefined;
+  const kind = isNodeLocal(driver, {}) ? `type ${options.type}` : `driver ${driver}`;
   return `Shoal backs up only volumes on the disk of a node, and this one has the ${kind}`;
 }
 

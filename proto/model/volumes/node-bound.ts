@@ -4,23 +4,7 @@
  */
 import { MountType, type Task, type TaskSpec } from '#proto/gen/swarm';
 import { compareCreation } from '../clocks/creation-order.ts';
-import type { VolumeOptions } from '../validate/volume-options.ts';
-
-/** File systems whose data is on a server, so that every node sees it, or is lost with the mount. */
-const unboundTypes: ReadonlySet<string> = new Set([
-  'ceph',
-  'cifs',
-  'nfs',
-  'nfs4',
-  'ramfs',
-  'smb3',
-  'tmpfs',
-]);
-
-/** `driver` may be empty, which means `local`. The data of other drivers can be anywhere. */
-export function isNodeBound(driver: string, { type = '' }: VolumeOptions): boolean {
-  return (driver === '' || driver === 'local') && !unboundTypes.has(type);
-}
+import { isNodeLocal } from './data-mounts.ts';
 
 const none: readonly string[] = [];
 
@@ -31,7 +15,7 @@ export function nodeBoundSources(spec: TaskSpec | undefined): readonly string[] 
   return mounts
     .filter(({ type, source, volumeOptions }) => {
       const { name = '', options = {} } = volumeOptions?.driverConfig ?? {};
-      return type === MountType.VOLUME && source !== '' && isNodeBound(name, options);
+      return type === MountType.VOLUME && source !== '' && isNodeLocal(name, options);
     })
     .map(({ source }) => source);
 }

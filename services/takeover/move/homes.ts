@@ -1,5 +1,5 @@
 /** Follows on which node each replica has its volumes. Pure. */
-import { isNodeBound } from '#proto/model/volumes/node-bound';
+import { isNodeLocal } from '#proto/model/volumes/data-mounts';
 import type { TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { GroupRecord, Homes } from '../record.ts';
@@ -16,7 +16,7 @@ export const slotTemplate = /\.Slot\b/;
 export function boundSources({ TaskTemplate }: ServiceSpecJson): string[] {
   return (TaskTemplate.ContainerSpec.Mounts ?? []).flatMap(({ Type, Source, VolumeOptions }) => {
     const { Name = '', Options = {} } = VolumeOptions?.DriverConfig ?? {};
-    return Type === 'volume' && Source && isNodeBound(Name, Options) ? Source : [];
+    return Type === 'volume' && Source && isNodeLocal(Name, Options) ? Source : [];
   });
 }
 

@@ -6,7 +6,7 @@
 import { shortId } from '#lib/text/human';
 import { isSameTarget } from '#machine/containers/mounts';
 import { fullName, repositoryOf } from '#machine/images/match';
-import { isDataPath } from '#proto/model/volumes/data-path';
+import { isDataPath } from '#proto/model/volumes/data-mounts';
 import { keeperOf, keptVolumeName } from '#proto/model/volumes/kept';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { isJob } from '#services/deploy/wait/convergence';

@@ -1,7 +1,7 @@
 /** Reads what the Docker Engine of a node has beside the objects of the swarm. Changes nothing. */
 import { groupBy } from '#lib/collections';
 import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
-import { isNodeBound } from '#proto/model/volumes/node-bound';
+import { isNodeLocal } from '#proto/model/volumes/data-mounts';
 import type { Client } from '#services/client/client';
 import type { Finding } from '../finding.ts';
 import { listStandalone } from './containers/list.ts';
@@ -142,7 +142,7 @@ export async function readStorage(
     volumes: volumes.map(({ Name, Driver, Options }) => ({
       name: Name,
       driver: Driver,
-      isNodeBound: isNodeBound(Driver, Options ?? {}),
+      isNodeBound: isNodeLocal(Driver, Options ?? {}),
     })),
     tasks,
     images,

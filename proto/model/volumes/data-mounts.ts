@@ -1,0 +1,29 @@
+/** Tells which mounts keep data on one node. It imports nothing, because browsers load it, too. */
+
+/** Directories that every node has, and in which applications keep no data. */
+const systemPath = /^\/(dev|proc|sys|run|tmp|var\/run|lib\/modules)(\/|$)|^\/$/;
+const systemFile = /^\/etc\/(localtime|timezone|hostname|hosts|machine-id|resolv\.conf)$|\.sock$/;
+
+/** Whether tasks may keep data in a bind mount of this path. */
+export function isDataPath(source: string): boolean {
+  return !systemPath.test(source) && !systemFile.test(source);
+}
+
+/** File systems whose data is on a server, so that every node sees it, or is lost with the mount. */
+const unboundTypes: ReadonlySet<string> = new Set([
+  'ceph',
+  'cifs',
+  'nfs',
+  'nfs4',
+  'ramfs',
+  'smb3',
+  'tmpfs',
+]);
+
+/** `driver` may be empty, which means `local`. The data of other drivers can be anywhere. */
+export function isNodeLocal(
+  driver: string,
+  { type = '' }: Readonly<Record<string, string>>,
+): boolean {
+  return (driver === '' || driver === 'local') && !unboundTypes.has(type);
+}
