@@ -7,7 +7,7 @@ import { createLogSelection, type LogSelection } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { hasReadableLog } from '#proto/model/logging/log-driver';
-import { observedState } from '#proto/model/task-state';
+import { isTerminal, observedState } from '#proto/model/task-state';
 import type { ForgottenTasks } from '../archive/forgotten-tasks.ts';
 import type { ArchivedTask } from '../archive/types.ts';
 import { incompleteNote, namesOf, newEntryMerge } from './entries.ts';
@@ -18,6 +18,8 @@ export interface ClusterLogQuery {
   readonly selection: Partial<LogSelection>;
   /** How many of the existing lines of each task to show; undefined for all. */
   readonly tail: number | undefined;
+  /** Leaves out the tasks that have ended before the request. */
+  readonly skipsEnded?: boolean;
   /** The service whose new tasks are followed; undefined if there is none. */
   readonly serviceId: string | undefined;
   /** The stack whose new tasks are followed, also those of new services. */
@@ -57,7 +59,9 @@ export class ClusterLogs {
 
   /** Call once, with the tasks that exist and those to read from the archive. */
   start(tasks: readonly Task[], forgotten: ForgottenTasks = { tasks: [] }): void {
-    this.#addForgotten(forgotten, tasks.find(hasStarted));
+    if (this.#query.skipsEnded === true) {
+      for (const task of tasks) if (isTerminal(observedState(task))) this.#known.add(task.id);
+    } else this.#addForgotten(forgotten, tasks.find(hasStarted));
     for (const task of tasks) this.#add(task, this.#query.tail);
     const early = this.#early ?? [];
     this.#early = undefined;

@@ -46,10 +46,14 @@ describe('service logs', () => {
     return Promise.all(slots.map((slot) => addTask((value as Loose).ID, slot)));
   }
 
-  async function addTask(serviceId: string, slot: number): Promise<Task> {
+  async function addTask(
+    serviceId: string,
+    slot: number,
+    state: TaskState = TaskState.RUNNING,
+  ): Promise<Task> {
     return harness.backend.store.update((tx) => {
       const service = must(tx.service.get(serviceId), 'created before');
-      return tx.create('task', makeTask(service, slot, TaskState.RUNNING, clock.now()));
+      return tx.create('task', makeTask(service, slot, state, clock.now()));
     });
   }
 
@@ -90,6 +94,15 @@ describe('service logs', () => {
     assert.equal(await nextText(response), frame(1, 'new\n'));
     response.destroy();
     assert.equal((await harness.call('GET', '/shoal/v1/stacks/u/logs?stdout=1')).status, 404);
+  });
+
+  test('running → no lines of ended tasks', async () => {
+    const { id, serviceId } = must((await createService([1]))[0], 'created');
+    worker.addTask(id, ['new\n']);
+    worker.addTask((await addTask(serviceId, 2, TaskState.SHUTDOWN)).id, ['old\n']);
+    const path = '/services/web/logs?stdout=1&tail=1';
+    assert.match((await harness.call('GET', path)).text, /old/);
+    assert.equal((await harness.call('GET', `${path}&running=1`)).text, frame(1, 'new\n'));
   });
 
   test('a service, with times and details → one frame per line, as the docker client parses it', async () => {

@@ -57,9 +57,14 @@ export function endOfLogs(
   return signalUntil(clock, endMs, request.signal);
 }
 
-function openLogs({ backend, clock, random }: RouteDeps, query: ClusterLogQuery): ClusterLogs {
+function openLogs(
+  { backend, clock, random }: RouteDeps,
+  request: ApiRequest,
+  query: ClusterLogQuery,
+): ClusterLogs {
   const { archive } = backend;
-  return new ClusterLogs(query, { clock, random, archive, agentOf: (id) => backend.agentOf(id) });
+  const wanted = { ...query, skipsEnded: request.flag('running') };
+  return new ClusterLogs(wanted, { clock, random, archive, agentOf: (id) => backend.agentOf(id) });
 }
 
 function noLog(): ShoalError {
@@ -94,7 +99,7 @@ async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer
   const control = backend.swarm.control();
   const service = await resolveService(control, request, request.param('id'));
   const query = queryOf(linesOf(deps, request), service.id);
-  const logs = openLogs(deps, query);
+  const logs = openLogs(deps, request, query);
   if (query.serviceId !== undefined) watchCommits(backend, request, logs);
   const tasks = await listTasks(control, request, { serviceIds: [service.id] });
   const spec = service.spec?.task;
@@ -111,7 +116,7 @@ async function stackLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
   const stack = request.param('name');
   const lines = linesOf(deps, request);
   const query = { ...queryOf(lines, undefined), stack: lines.follow ? stack : undefined };
-  const logs = openLogs(deps, query);
+  const logs = openLogs(deps, request, query);
   if (lines.follow) watchCommits(backend, request, logs);
   const filters = ListServicesRequestFilters.create({ labels: { [stackLabel]: stack } });
   const { services } = await control.listServices({ filters }, callOptions(request));
@@ -142,7 +147,7 @@ async function removedServiceLogs(
   const forgotten = await forgottenByName(backend, request, wanted, tasks);
   if (tasks.length + forgotten.tasks.length === 0) throw notFound;
   const query = queryOf(linesOf(deps, request), undefined);
-  const logs = openLogs(deps, query);
+  const logs = openLogs(deps, request, query);
   logs.start(tasks, forgotten);
   const isTty = tasks[0]?.spec?.container?.tty ?? forgotten.tasks[0]?.TTY;
   return answer(deps, request, logs, isTty === true);
@@ -153,7 +158,7 @@ async function taskLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const task: Task = await resolveTask(backend.swarm.control(), request, request.param('id'));
   if (!keepsLog(task)) throw noLog();
   const query = queryOf(linesOf(deps, request), undefined);
-  const logs = openLogs(deps, query);
+  const logs = openLogs(deps, request, query);
   logs.start([task]);
   return answer(deps, request, logs, task.spec?.container?.tty === true);
 }

@@ -13,6 +13,7 @@ export interface ServiceLogFlags extends LogFlags {
   readonly all?: boolean;
   readonly raw?: boolean;
   readonly resolve?: boolean;
+  readonly running?: boolean;
   readonly taskIds?: boolean;
   readonly trunc?: boolean;
 }
@@ -96,7 +97,7 @@ export async function printTaskLogs(
   flags: ServiceLogFlags,
 ): Promise<void> {
   const archived = flags.all === true ? 'all' : 'lost';
-  const query = { ...logQuery(flags, context.nowMs()), archived };
+  const query = { ...logQuery(flags, context.nowMs()), archived, running: flags.running };
   if (flags.raw === true) {
     await printLogs(context, url, query);
     return;
@@ -115,6 +116,7 @@ export async function printTaskLogs(
 export function addTaskLogFlags(command: ShoalCommand): void {
   command
     .option('-a, --all', 'Also show all earlier tasks that NATS has')
+    .option('--running', 'Leave out ended tasks; --tail counts the lines of each task')
     .option('--raw', 'Print the lines without the names of task and node')
     .option('--no-resolve', 'Show IDs in place of names')
     .option('--no-task-ids', "Leave the task's ID out of each line")
