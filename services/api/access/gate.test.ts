@@ -168,3 +168,9 @@ test('browser: a request that another site causes → refused, even for an admin
   assert.deepEqual([isCrossSite(link, true), isCrossSite(link, false)], [false, true]);
   assert.ok(isCrossSite({ ...link, 'sec-fetch-dest': 'iframe' }, true));
 });
+
+test('an operator restores a volume → refused in words', async (t) => {
+  const olga = await (await start(t)).user('olga', 'operator');
+  const reason = /may not restore a volume: this needs the role admin/;
+  await olga.refused(403, reason, 'POST /shoal/v1/volumes/data/restore', {});
+});

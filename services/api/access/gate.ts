@@ -105,7 +105,9 @@ async function admit(
   request: ApiRequest,
 ): Promise<Match<RouteDeps>['params']> {
   const { user } = scope;
-  if (!hasRole(user, route.role)) throw refusal(user, action, `this needs the role ${route.role}`);
+  if (!hasRole(user, route.role)) {
+    throw refusal(user, route.action ?? action, `this needs the role ${route.role}`);
+  }
   const parameter = route.adminParameters?.find((name) => request.texts(name).some(Boolean));
   if (parameter !== undefined) {
     throw refusal(user, action, `the parameter ${parameter} needs the role admin`);

@@ -20,6 +20,8 @@ export type Verb = 'HEAD' | 'GET' | 'POST' | 'PUT' | 'DELETE';
 export interface RouteTraits {
   /** The least role that may use the route. */
   readonly role: Role;
+  /** Continues "may not" for a lesser role. The default is the method and the path. */
+  readonly action?: string;
   /** Query parameters that only admins may set. */
   readonly adminParameters?: readonly string[];
   /** The route works inside the tasks of this service, this container, or this exec. */

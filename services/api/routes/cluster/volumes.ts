@@ -87,10 +87,12 @@ export const clusterVolumeRoutes: Routes = [
   }),
   route('POST', '/shoal/v1/volumes/{name}/use', use, {
     role: 'admin',
+    action: 'choose the node of a volume',
     description: 'Sends the replicas of a volume to another node that has a volume of that name.',
   }),
   route('POST', '/shoal/v1/volumes/{name}/abandon', abandon, {
     role: 'admin',
+    action: 'abandon a volume',
     description: 'Lets the tasks that wait for a volume start without it.',
   }),
 ];

@@ -141,14 +141,17 @@ const pattern = '/shoal/v1/volumes/{name}/archive';
 export const volumeArchiveRoutes: Routes = [
   route('DELETE', '/shoal/v1/volumes/{name}', remove, {
     role: 'admin',
+    action: 'remove a volume',
     description: 'Removes a volume of any node.',
   }),
   route('GET', pattern, backup, {
     role: 'admin',
+    action: 'download a volume',
     description: "Returns a volume's files as a tar archive.",
   }),
   route('PUT', pattern, restore, {
     role: 'admin',
+    action: 'restore a volume',
     description: "Restores a volume's files from a tar archive.",
   }),
 ];

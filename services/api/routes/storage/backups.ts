@@ -111,11 +111,13 @@ export const volumeBackupRoutes: Routes = [
   }),
   route('POST', `${volume}/restore`, (deps, request) => restore(deps, request, false), {
     role: 'admin',
+    action: 'restore a volume',
     description:
       'Starts to replace the data of a volume with a backup, or to create `NewName` from it.',
   }),
   route('POST', `${volume}/recover`, (deps, request) => restore(deps, request, true), {
     role: 'admin',
+    action: 'recover a volume',
     description: 'Starts to restore the volume of a lost node on another node.',
   }),
 ];

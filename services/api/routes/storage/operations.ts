@@ -139,6 +139,7 @@ const pattern = '/shoal/v1/volume-operations';
 export const operationRoutes: Routes = [
   route('POST', '/shoal/v1/volumes/{name}/move', move, {
     role: 'admin',
+    action: 'move a volume',
     description: 'Starts to move a volume to another node, with its tasks.',
   }),
   route('GET', pattern, list, {
