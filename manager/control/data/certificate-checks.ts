@@ -29,7 +29,7 @@ function validityProblem(name: string, bundle: Bundle, nowMs: number): string | 
   return `${subject} is not valid before ${time(bundle.notBeforeMs)}`;
 }
 
-/** A stack file names its secrets without the stack, but a label cannot. */
+/** Only `shoal stack deploy` adds the stack to the name of a secret in a label. */
 export function shortNameProblem(
   view: ReadTx,
   spec: ServiceSpec,

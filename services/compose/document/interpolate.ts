@@ -77,10 +77,14 @@ const plainProjectName = new RegExp(
   `\\$(?:${projectNameVariable}\\b|\\{${projectNameVariable}\\})`,
 );
 
+/** Labels that name a secret, in a mapping or a list. Another name there loses no data. */
+const secretLabel = /\.labels(?:\.|\[\d+\]=)shoal\.route\.(?:users|certificate)=/;
+
 /** The name may be part of the path or the name of a volume, which then has other data. */
-function usesProjectName({ source }: Node, text: string): boolean {
+function usesProjectName({ source, path }: Node, text: string): boolean {
   return (
     plainProjectName.test(text.replaceAll('$$', '')) &&
+    !secretLabel.test(`${path}=${text}`) &&
     source.variable(projectNameVariable) === undefined &&
     source.projectName() !== undefined
   );

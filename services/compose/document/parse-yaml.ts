@@ -49,6 +49,9 @@ function explained({ code, message, pos }: YAMLParseError, text: string, at: Lin
   if (text.trimStart().startsWith('```')) {
     return { line: 1, problem: 'Remove the lines with ``` around the file' };
   }
+  if (text.startsWith('${', pos[0] - 1)) {
+    return { line, problem: 'Inside { } or [ ], put a value with a variable in quotes' };
+  }
   const wrongSpace = text.search(specialSpace);
   if (wrongSpace === -1) return { line, problem: message };
   const place = at.linePos(wrongSpace).line;

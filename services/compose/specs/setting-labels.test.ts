@@ -64,3 +64,19 @@ test('compose: runtime → a label; a path → refused', () => {
   assert.deepEqual(labelsOf(load('runtime: crun')), { 'shoal.runtime': 'crun' });
   assert.throws(() => load('runtime: /bin/crun'), /not the name of a runtime/);
 });
+
+test("compose: the project's name in a label → a warning, unless the label names a secret", () => {
+  const warningsOf = (labels: string): readonly string[] => {
+    const file = `name: shop\nservices: {a: {image: b, deploy: {labels: ${labels}}}}`;
+    return loadProject({ files: { file } }, 'file').warnings;
+  };
+  assert.deepEqual(warningsOf('{shoal.route.users: $COMPOSE_PROJECT_NAME-a}'), []);
+  assert.deepEqual(warningsOf('[shoal.route.certificate=$COMPOSE_PROJECT_NAME-a]'), []);
+  assert.equal(warningsOf('{other: $COMPOSE_PROJECT_NAME-a}').length, 1);
+});
+
+test('compose: a variable without quotes in braces or brackets → advises quotes', () => {
+  for (const keys of [`user: ./\${ENV}/key`, `user: \${A:-b}`, `command: [a, \${B}]`]) {
+    assert.throws(() => load(keys), /line 1: Inside .* in quotes/, keys);
+  }
+});

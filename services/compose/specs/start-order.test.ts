@@ -71,3 +71,13 @@ test('depends_on: an option without effect, a service that is not in the stack â
   const labels = new Map(labelsOf(services));
   assert.equal(labels.get('shop_a'), 'shop_b:started:restart,shop_c:completed');
 });
+
+test('order: a route with a path â†’ after the service that denies paths, unless that needs it', () => {
+  const orderWith = (needed: string): string[] =>
+    specsOf(` {db: {image: a}, admin: {image: a, deploy: {labels: [shoal.route=a.test/admin]}},
+      web: {image: a, depends_on: [${needed}], deploy: {labels: [shoal.route.deny-paths=/admin]}}}`).services.map(
+      ({ Name }) => Name,
+    );
+  assert.deepEqual(orderWith('db'), ['shop_db', 'shop_web', 'shop_admin']);
+  assert.deepEqual(orderWith('admin'), ['shop_db', 'shop_admin', 'shop_web']);
+});

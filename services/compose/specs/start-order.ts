@@ -38,6 +38,16 @@ export function restartOfAwaited(
   return { Condition: 'on-failure' };
 }
 
+function deniesPaths({ deploy }: ProjectService): boolean {
+  return deploy?.labels?.[settings.routeDenyPaths.name] !== undefined;
+}
+
+/** Such a service follows those that deny paths. Otherwise the daemon would advise denying its path. */
+function hasInnerRoute(service: ProjectService): boolean {
+  const routes = service.deploy?.labels?.[settings.route.name] ?? '';
+  return routes.includes('/') && !deniesPaths(service);
+}
+
 /**
  * Returns the services, each after those that it depends on, otherwise by name. Throws
  * `invalid_argument` if services wait for one another.
@@ -48,7 +58,9 @@ export function startOrder({ project, errorIn }: Loaded): [string, ProjectServic
   const waitsFor = (name: string): string | undefined =>
     Object.keys(open.get(name)?.depends_on ?? {}).find((other) => open.has(other));
   while (open.size > 0) {
-    const next = [...open].filter(([name]) => waitsFor(name) === undefined);
+    const ready = [...open].filter(([name]) => waitsFor(name) === undefined);
+    const outer = ready.filter(([, service]) => !hasInnerRoute(service));
+    const next = outer.length > 0 && [...open.values()].some(deniesPaths) ? outer : ready;
     if (next.length === 0) {
       const cycle = findCycle([...open.keys()], waitsFor);
       const problem = `leads in a circle: ${cycle.join(' → ')}`;

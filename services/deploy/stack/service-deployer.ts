@@ -6,6 +6,7 @@ import { settings } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';
+import { withRouteSecrets } from '#services/compose/specs/route-secrets';
 import { isDataVersion, serviceChanges } from '#services/service-spec/changes';
 import { isSameService } from '#services/service-spec/compare';
 import { withPinnedImage } from '#services/service-spec/pinned-image';
@@ -107,7 +108,8 @@ export async function deployService(
   const named: DeployContext = { ...context, note };
   const { Image } = spec.TaskTemplate.ContainerSpec;
   const headers = withRegistryAuth === true ? await deployment.source.loginHeaders(Image) : {};
-  const complete = await withReferenceIds(client, withNetworkIds(spec, networkIds));
+  const routed = withRouteSecrets(spec, deployment.source.loaded.project, before?.Spec);
+  const complete = await withReferenceIds(client, withNetworkIds(routed, networkIds));
   const body = await withImage(context, deployment, complete, before, headers);
   if (before === undefined) {
     const answer = await client.post<Answer>('/services/create', { body, headers });

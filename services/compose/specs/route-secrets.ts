@@ -1,0 +1,23 @@
+/** Lets the labels of routes name a secret by its key in the files, as `secrets` of a service does. */
+import { own } from '#lib/objects';
+import { settings } from '#proto/model/settings/table';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import { stackLabel } from '#services/service-spec/stack-labels';
+import type { Project } from '../load.ts';
+import { fullName } from './scope.ts';
+
+/** A name that the running service has already stays: it is that of another secret in the swarm. */
+export function withRouteSecrets(
+  spec: ServiceSpecJson,
+  { secrets }: Project,
+  running: ServiceSpecJson | undefined,
+): ServiceSpecJson {
+  const Labels = { ...spec.Labels };
+  for (const { name } of [settings.routeUsers, settings.routeCertificate]) {
+    const key = Labels[name] ?? '';
+    const secret = own(secrets, key);
+    if (secret === undefined || running?.Labels?.[name] === key) continue;
+    Labels[name] = secret.name ?? fullName(Labels[stackLabel] ?? '', 'secrets', key);
+  }
+  return { ...spec, Labels };
+}
