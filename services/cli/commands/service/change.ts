@@ -31,6 +31,7 @@ import { readEnvironment } from '../../environment.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { withNetworkIds } from '../network/service-networks.ts';
 import { waitTimeoutOption } from '../wait-option.ts';
+import { checkEmptyProtections } from './empty-protections.ts';
 import { readServiceFlags, type ServiceFlags } from './flags.ts';
 import { missingRemovals } from './lists.ts';
 import { withReplicas } from './mode.ts';
@@ -74,6 +75,7 @@ async function create(
 ): Promise<void> {
   const complete = await resolved(context, flags);
   const flagged = applyServiceFlags(emptyServiceSpec(image, args), complete);
+  checkEmptyProtections(context, flags, flagged);
   const spec = await withReferenceIds(context.client(), flagged);
   await requirePolicy(context.client(), neededBy(spec.TaskTemplate.ContainerSpec.Labels));
   const headers = await loginHeaders(context, spec, flags);
@@ -117,6 +119,7 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
     context.note(`${removal}: the service has no such entry, nothing was removed\n`);
   }
   const spec = await withReferenceIds(client, applyServiceFlags(service.Spec, complete));
+  checkEmptyProtections(context, flags, spec, service.Spec);
   await requirePolicy(client, neededBy(spec.TaskTemplate.ContainerSpec.Labels));
   const mayPin = flags.image !== undefined && flags.resolveImage !== false;
   const headers = await loginHeaders(context, spec, flags);
