@@ -1,5 +1,7 @@
 /** Reads Cloudflare's API token from a text: alone, or among the variables of another ACME client. */
+
 import { ShoalError } from '#lib/errors';
+import { contentLines } from '#lib/text/secret-text';
 
 export interface CloudflareTokens {
   /** Changes records. */
@@ -32,10 +34,7 @@ function tokenIn(value: string): string {
 
 /** Ignores comments and other variables. Errors quote nothing of the text. */
 export function parseCloudflareTokens(text: string): CloudflareTokens {
-  const lines = text
-    .split(/[\r\n]/)
-    .map((line) => line.trim())
-    .filter((line) => line !== '' && !line.startsWith('#'));
+  const lines = contentLines(text).map((line) => line.text.trimEnd());
   const variables = new Map<string, string>();
   for (const line of lines) {
     const [, name, value = ''] = assignment.exec(line) ?? [];

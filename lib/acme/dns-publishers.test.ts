@@ -1,11 +1,13 @@
 /** DNS updates, checked against an exchange with BIND 9.18, and the files of their keys. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decode } from 'dns-packet';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { authorizationOf } from '#lib/text/secret-text';
 import { readMessage, uint16 } from './dns-message.ts';
-import { authorizationOf, type DnsPublisher, updatePublisher } from './dns-publishers.ts';
+import { type DnsPublisher, updatePublisher } from './dns-publishers.ts';
 import { parseTsigKey, signatureOf, signMessage } from './tsig.ts';
 
 const secret = 'c2VjcmV0IG9mIGEgdGVzdCwgMzIgYnl0ZXMgbG9uZyE=';
@@ -131,6 +133,7 @@ test('TSIG key: the usual ways to write it → the same key; others → an error
 
 test('hook credentials: a token, none, or several lines → a bearer, no header, an error', () => {
   assert.deepEqual(authorizationOf('token\r\n'), { authorization: 'Bearer token' });
+  assert.deepEqual(authorizationOf('"a:b" \r\n'), authorizationOf('a:b'));
   assert.deepEqual(authorizationOf(''), {});
   assert.throws(() => authorizationOf('user: a\npassword: b'), /neither USER:PASSWORD/);
   assert.throws(() => authorizationOf('user:caf\uFFFD'), /in UTF-8/);

@@ -1,6 +1,5 @@
 /** Adds and removes the TXT records of DNS challenges: by RFC 2136, or through an HTTP hook. */
 import type { Clock } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { printable } from '#lib/text/printable';
 import * as dns from './dns-message.ts';
@@ -43,20 +42,6 @@ const refusals: Readonly<Record<number, string>> = {
   17: 'BADKEY: it knows no key with the name and algorithm in --acme-dns-secret',
   18: "BADTIME: its clock and the leader's differ by over 5 minutes",
 };
-
-/** `credentials` is `USER:PASSWORD`, a bearer token, or empty. Errors quote nothing of it. */
-export function authorizationOf(credentials: string): Readonly<Record<string, string>> {
-  const text = credentials.trim();
-  if (text === '') return {};
-  if (text.includes(':') && !/[\r\n\uFFFD]/.test(text)) {
-    return { authorization: `Basic ${Buffer.from(text).toString('base64')}` };
-  }
-  if (/^[!-~]+$/.test(text)) return { authorization: `Bearer ${text}` };
-  throw new ShoalError(
-    'invalid_argument',
-    'it is neither USER:PASSWORD nor a token, on one line in UTF-8',
-  );
-}
 
 export interface HookOptions {
   readonly url: string;

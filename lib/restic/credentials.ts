@@ -2,7 +2,9 @@
  * Reads the password and the credentials of a repository from the data of secrets. Errors name
  * lines by number and never quote them.
  */
+
 import { isShoalError, type ShoalError } from '../errors.ts';
+import { assignmentIn } from '../text/secret-text.ts';
 import { decodeLoosely, decodeText } from '../text/text-file.ts';
 import { problem } from './problems.ts';
 import type { Repository } from './types.ts';
@@ -56,20 +58,8 @@ export function passwordOf({ password }: Pick<Repository, 'password'>): string {
   return decodeLoosely(Buffer.from(password)).trim();
 }
 
-const assignment = /^(export\s+)?(\w+)\s*=(.*)$/s;
 const knownHost = /^(@[\w-]+\s+)?\S+\s+(ssh|ecdsa|sk)-\S+\s+AAAA[A-Za-z0-9+/]+=*(\s|$)/;
 const section = /^\[[^\]]*\]$/;
-
-/** Undefined if more than a comment follows. Without quotes or `export`, a semicolon is a letter. */
-function valueIn(text: string, isShell: boolean): string | undefined {
-  const end = /^["']/.test(text) ? text.indexOf(text.charAt(0), 1) : -1;
-  if (end > 0) {
-    const rest = text.slice(end + 1).trim();
-    return /^(;\s*)?(#|$)/.test(rest) ? text.slice(1, end) : undefined;
-  }
-  const value = text.replace(/\s#.*/s, '').trimEnd();
-  return isShell ? /^([^\s;]*)\s*;?$/.exec(value)?.[1] : value;
-}
 
 /** Returns what is wrong with the line, or undefined after it has added it. */
 function addLine(found: Credentials, line: string): string | undefined {
@@ -77,13 +67,12 @@ function addLine(found: Credentials, line: string): string | undefined {
     found.knownHosts += `${line}\n`;
     return undefined;
   }
-  const [, exported, written = '', text = ''] = assignment.exec(line) ?? [];
+  const { name: written = '', value } = assignmentIn(line) ?? {};
   if (skipped.test(written.toUpperCase())) return undefined;
   const wanted = aliases.get(written.toUpperCase()) ?? written.toUpperCase();
   const allowed: readonly Variable[] = variablesOf[found.kind];
   const name = allowed.find((each) => each === wanted);
   if (name === undefined) return `is not understood: the secret may have ${contentOf[found.kind]}`;
-  const value = valueIn(text.trim(), exported !== undefined);
   if (value === undefined) return `has more than the value of ${name}: write one NAME=VALUE a line`;
   if (value.length > valueCharsMax) return `has more than ${valueCharsMax} characters`;
   if ((found.variables[name] ?? value) !== value) return `sets ${name} a second time: keep one`;

@@ -1,7 +1,9 @@
 /** Reads the URL in the secret of a receiver or heartbeat. No error quotes any part of it. Pure. */
+
 import type { Mailbox } from '#lib/alerts/network';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
+import { unwrapped } from '#lib/text/secret-text';
 import { decodeText } from '#lib/text/text-file';
 import type { SecretSpec } from '#proto/gen/swarm';
 import { type Destination, secretNameOf } from '#proto/model/alerts/records';
@@ -48,10 +50,7 @@ function decoded(part: string): string {
 
 function urlIn({ data, driver, templating }: SecretSpec, schemes: readonly string[]): URL {
   if (driver?.name || templating?.name) refuse('it has a driver or is a template');
-  // The `echo` of Windows keeps the quotes.
-  const text = decodeText(data, 'its data')
-    .trim()
-    .replace(/^(["'])(.*)\1$/, '$2');
+  const text = unwrapped(decodeText(data, 'its data'));
   if (text.length > urlCharsMax) refuse(`it has over ${urlCharsMax} characters`);
   if (/[\s\p{Cc}]/u.test(text)) refuse('it must have one URL, without spaces or other lines');
   const starts = schemes.map((scheme) => `${scheme}://`);

@@ -1,7 +1,8 @@
 /** Evaluates a query on the cluster's Prometheus server. */
+
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { decodeLoosely } from '#lib/text/text-file';
 import type { ReadTx } from '#manager/store/types';
+import { loginHeaders } from '#proto/model/secrets/prometheus-login';
 import { read } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
 import { refuseMisspeltIn } from '#proto/model/settings/validate';
@@ -37,7 +38,7 @@ export async function queryPrometheus(
       'the swarm has no Prometheus server: run "shoal swarm update --prometheus-url URL"',
     );
   }
-  const headers = secret === '' ? {} : { authorization: authorization(view, secret) };
+  const headers = secret === '' ? {} : authorization(view, secret);
   const body = new URLSearchParams({ query });
   try {
     const init: RequestInit = { method: 'POST', headers, body, signal, redirect: 'manual' };
@@ -51,15 +52,10 @@ export async function queryPrometheus(
   }
 }
 
-/** The secret holds `USER:PASSWORD` or a bearer token. */
-function authorization(view: ReadTx, name: string): string {
-  const data = view.secret.where('name', name.toLowerCase())[0]?.spec?.data;
-  if (data === undefined) throw failure(`secret ${name} for Prometheus does not exist`);
-  const text = decodeLoosely(Buffer.from(data)).trim();
-  if (text.includes(':')) return `Basic ${Buffer.from(text).toString('base64')}`;
-  // Checked here, because the error for an invalid header would quote the secret.
-  if (/^[!-~]+$/.test(text)) return `Bearer ${text}`;
-  throw failure(`secret ${name} for Prometheus is neither USER:PASSWORD nor a token`);
+function authorization(view: ReadTx, name: string): Readonly<Record<string, string>> {
+  const secret = view.secret.where('name', name.toLowerCase())[0]?.spec;
+  if (secret === undefined) throw failure(`secret ${name} for Prometheus does not exist`);
+  return loginHeaders(secret);
 }
 
 async function readAnswer({ body }: Response): Promise<AnswerJson> {

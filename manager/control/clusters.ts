@@ -23,6 +23,7 @@ import { validateClusterSpec } from '#proto/model/validate/cluster';
 import { refuseBadAlertSettings } from './alerts/checks.ts';
 import { refuseBadAcmeSettings } from './data/certificate-checks.ts';
 import { refuseBadDnsSettings } from './data/dns-secret-checks.ts';
+import { refuseBadPrometheusSettings } from './data/prometheus-checks.ts';
 import { matchesFilters } from './filters.ts';
 import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
 import { redactCluster } from './redact.ts';
@@ -84,6 +85,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     refuseEdgeOnTakenPorts(tx, newSpec);
     refuseBadAcmeSettings(tx, newSpec, cluster.spec);
     refuseBadDnsSettings(tx, newSpec);
+    refuseBadPrometheusSettings(tx, newSpec);
     refuseBadAlertSettings(tx, newSpec);
     return tx.update('cluster', {
       ...cluster,

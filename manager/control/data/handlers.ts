@@ -13,6 +13,7 @@ import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { refuseBadReplacement, refuseUsedForCertificates } from './certificate-checks.ts';
 import { refuseBadDnsSecret } from './dns-secret-checks.ts';
 import { DataObjects } from './objects.ts';
+import { refuseBadPrometheusSecret } from './prometheus-checks.ts';
 import { refuseBadUsersReplacement, refuseUsedForUsers } from './users-checks.ts';
 
 type Verb = 'get' | 'create' | 'update' | 'remove';
@@ -21,11 +22,15 @@ type DataMethods = `${Verb}${'Secret' | 'Config'}` | 'listSecrets' | 'listConfig
 export function dataHandlers(deps: ControlDeps): Pick<ControlHandlers, DataMethods> {
   const { store, clock, random } = deps;
   const secrets = new DataObjects('secret', store, {
-    beforeCreate: refuseBadDnsSecret,
+    beforeCreate: (view, next) => {
+      refuseBadDnsSecret(view, next);
+      refuseBadPrometheusSecret(view, next);
+    },
     beforeReplace: (view, next) => {
       refuseBadReplacement(view, next, clock.now());
       refuseBadDnsSecret(view, next);
       refuseBadUsersReplacement(view, next);
+      refuseBadPrometheusSecret(view, next);
       refuseBadAlertSecret(view, next);
     },
     beforeRemove: (view, secret) => {

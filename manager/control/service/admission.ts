@@ -9,6 +9,7 @@ import type { ReadTx } from '#manager/store/types';
 import type { Service, ServiceSpec } from '#proto/gen/swarm';
 import { addedNeeds, requireOfManagers } from '#proto/model/manager-abilities';
 import { openRelease } from '#proto/model/release/release';
+import { checkSecretEnv } from '#proto/model/secrets/check';
 import { settings } from '#proto/model/settings/table';
 import { withField } from '#proto/model/validate/common';
 import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
@@ -87,6 +88,11 @@ const rules = {
       importing: true,
       sync: 'it checks all references itself',
     },
+  },
+  secretEnv: {
+    field: `${container}.Secrets`,
+    check: ({ view, spec, stored }) => void checkSecretEnv(view, spec, stored?.spec),
+    on: { create, update, restore: wayBack, rollback: wayBack, importing: held, sync: held },
   },
   logDriver: {
     field: 'TaskTemplate.LogDriver.Name',

@@ -1,12 +1,14 @@
 /** Reads the credentials for DNS challenges from the secret that the swarm names. */
+
 import {
   type CloudflareTokens,
   parseCloudflareTokens,
   tokenAdvice,
 } from '#lib/acme/cloudflare-token';
-import { authorizationOf, type HookOptions, type UpdateOptions } from '#lib/acme/dns-publishers';
+import type { HookOptions, UpdateOptions } from '#lib/acme/dns-publishers';
 import { parseTsigKey } from '#lib/acme/tsig';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { authorizationOf, unwrapped } from '#lib/text/secret-text';
 import { decodeLoosely } from '#lib/text/text-file';
 import type { Secret } from '#proto/gen/swarm';
 import type { DnsTarget } from './acme-values.ts';
@@ -24,7 +26,7 @@ function accessOf(dns: DnsTarget, text: string | undefined): DnsAccess {
     case 'hook':
       return { ...dns, authorization: authorizationOf(text ?? '') };
     case 'rfc2136':
-      return { ...dns, key: text === undefined ? undefined : parseTsigKey(text) };
+      return { ...dns, key: text === undefined ? undefined : parseTsigKey(unwrapped(text)) };
   }
 }
 

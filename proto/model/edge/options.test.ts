@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RouteOptions } from '#proto/gen/shoal';
-import { Annotations, ServiceSpec } from '#proto/gen/swarm';
+import { Annotations, SecretSpec, ServiceSpec } from '#proto/gen/swarm';
 import { optionsOf, readOptions } from './options.ts';
 import { routesOf } from './routes.ts';
-import { parseUsers } from './users.ts';
+import { parseUsers, usersWarnings } from './users.ts';
 
 function labelsOf(options: Record<string, string>): Record<string, string> {
   const entries = Object.entries(options).map(([name, text]) => [`shoal.route.${name}`, text]);
@@ -50,7 +50,7 @@ test('options: a wrong, empty or misspelt label → refused, and if stored, the 
     [{ 'deny-paths': 'admin' }, /write \/ and a name/],
     [{ 'deny-paths': '/admin/*' }, /leave out the \*/],
     [{ users: '' }, /the name of a secret/],
-    [{ users: 'ann:hidden' }, /^(?!.*hidden).*the name of a secret/],
+    [{ users: 'ann:hidden' }, /^(?!.*(hidden|bob|ann)).*the name of a secret/],
     [{ auth: 'http://login:4180/' }, /give the login service a route/],
     [{ auth: '*.test.com/verify' }, /is not one host/],
     [{ 'auth-headers': 'a' }, /no effect without the label shoal.route.auth/],
@@ -93,7 +93,7 @@ test('users: comments, spaces, other line ends and encodings → the same users'
 
 test('users: a hash or a mistake → refused with its line, and never shown', () => {
   const cases: readonly (readonly [string, RegExp])[] = [
-    ['bob:$apr1$hidden$0123456789abcdefghijk.', /user "bob" has .* an MD5 hash of htpasswd/],
+    ['bob:$apr1$hidden$0123456789abcdefghijk.', /it has .* an MD5 hash of htpasswd/],
     ['bob:$$apr1$$hidden$$0123456789abcdefghijk.', /an MD5 hash of htpasswd/],
     ['bob:$2y$05$hidden', /a bcrypt hash/],
     ['bob:$6$rounds=5000$hidden$x', /a hash of crypt/],
@@ -107,11 +107,31 @@ test('users: a hash or a mistake → refused with its line, and never shown', ()
     ['hidden', /write NAME:PASSWORD/],
     ['bob:', /write NAME:PASSWORD/],
     ['bob:hidden\u200B', /invisible/],
-    ['ann:hidden', /"ann" is listed twice/],
+    ['ann:hidden', /its user is listed twice/],
   ];
   for (const [line, reason] of cases) {
     const parse = (): unknown => parseUsers(Buffer.from(`ann:pw\n${line}\n`), 'f');
     for (const pattern of [reason, /^(?!.*hidden).*f, line 2: /]) assert.throws(parse, pattern);
   }
   assert.throws(() => parseUsers(Buffer.from('# nobody\n'), 'f'), /has no users/);
+});
+
+test('users: quotes around each line → removed; other doubtful forms → accepted with a warning', () => {
+  const warningsOf = (text: string): string[] =>
+    usersWarnings(SecretSpec.create({ data: Buffer.from(text) }));
+  assert.deepEqual(parseUsers(Buffer.from('"a:b" \r\n'), 'f'), [{ name: 'a', password: 'b' }]);
+  for (const text of ['"a:b" ', 'a@b.test:c,d=#', 'a : b:c'])
+    assert.deepEqual(warningsOf(text), []);
+  for (const line of [
+    'b:x,c:y',
+    '"a:x"',
+    '- b:x',
+    'USERS=b:x',
+    'b:"x"',
+    'b:x # y',
+    `b:${btoa('$2a$14$x')}`,
+  ]) {
+    assert.equal(parseUsers(Buffer.from(`a:x\n${line}`), 'f').length, 2);
+    assert.match(warningsOf(`a:x\n${line}`).join('\n'), /^.*, line 2: .*$/, line);
+  }
 });

@@ -1,8 +1,18 @@
 /** Reads the users of a route from the secret that its service names. */
-import { isShoalError, ShoalError } from '#lib/errors';
+
+import { isShoalError, ShoalError, unlessInvalid } from '#lib/errors';
 import { sha256Hex } from '#lib/sha256';
 import { printable } from '#lib/text/printable';
+import {
+  contentLines,
+  type Doubt,
+  doubtsAbout,
+  type Line,
+  unwrapped,
+  valueDoubts,
+} from '#lib/text/secret-text';
 import { decodeText } from '#lib/text/text-file';
+import type { SecretSpec } from '#proto/gen/swarm';
 import type { ResourceView } from '../stored/stored-kind.ts';
 import { routeAuthorityOf } from './certificates.ts';
 import { type SecretsView, secretNamed } from './secret-certificate.ts';
@@ -30,20 +40,38 @@ const hashes: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
+/** What lists of users for other proxies have. Each may also be a real name or password. */
+const lineDoubts: readonly Doubt[] = [
+  [/^[^:]*:.*[,;][ \w.@-]+:/, 'it is read as one user: write each user on a line of their own'],
+  [/^(?:-\s|["'[{]|[^:]*=)/, 'all before the first colon is the name: write only NAME:PASSWORD'],
+  [/^[^:]*:\s*JDJ[hi5]J/, 'it seems to have a hash in base64, and routes need the password itself'],
+];
+
+/** Removes quotes only if all lines have them. Otherwise a user could come to be listed twice. */
+function userLines(data: Uint8Array, file: string): Line[] {
+  const lines = contentLines(decodeText(data, file));
+  const isQuoted = lines.every(({ text }) => /^(?:"[^"]*"|'[^']*')\s*$/.test(text));
+  return isQuoted ? lines.map((line) => ({ ...line, text: unwrapped(line.text) })) : lines;
+}
+
+function userIn({ text }: Line): RouteUser {
+  const [name = '', ...rest] = text.split(':');
+  return { name: name.trim(), password: rest.join(':').trim() };
+}
+
 function lineProblem({ name, password }: RouteUser, earlier: readonly RouteUser[]): string {
   if (name === '' || password === '') return 'write NAME:PASSWORD';
   if (/[\p{Cc}\p{Cf}]/u.test(name + password)) return 'it has an invisible character';
   if (name.length > nameLengthMax) return `a name has at most ${nameLengthMax} characters`;
-  const user = `user ${JSON.stringify(name)}`;
   const [, hash] =
     hashes.find(([form]) => form.test(password.replaceAll(/^['"]|['"]$/g, ''))) ?? [];
   if (hash !== undefined) {
-    return `${user} has what looks like ${hash}, and routes need the password itself`;
+    return `it has what looks like ${hash}, and routes need the password itself`;
   }
   if (password.length > passwordLengthMax) {
-    return `the password of ${user} has more than ${passwordLengthMax} characters`;
+    return `the password has more than ${passwordLengthMax} characters`;
   }
-  return earlier.some((one) => one.name === name) ? `${user} is listed twice` : '';
+  return earlier.some((one) => one.name === name) ? 'its user is listed twice' : '';
 }
 
 /** Throws `invalid_argument` with the line. `file` begins the message, which has no password. */
@@ -52,16 +80,21 @@ export function parseUsers(data: Uint8Array, file: string): RouteUser[] {
     throw new ShoalError('invalid_argument', `${file}${reason}`);
   };
   const users: RouteUser[] = [];
-  const lines = decodeText(data, file).split(/\r\n?|\n/);
-  for (const [index, line] of lines.map((one) => one.trim()).entries()) {
-    if (line === '' || line.startsWith('#')) continue;
-    const [name = '', ...rest] = line.split(':');
-    const user = { name: name.trim(), password: rest.join(':').trim() };
+  for (const line of userLines(data, file)) {
+    const user = userIn(line);
     const problem = lineProblem(user, users);
-    if (problem !== '') refuse(`, line ${index + 1}: ${problem}`);
+    if (problem !== '') refuse(`, line ${line.number}: ${problem}`);
     if (users.push(user) > usersMax) refuse(` has more than ${usersMax} users`);
   }
   return users.length > 0 ? users : refuse(' has no users: write one NAME:PASSWORD on each line');
+}
+
+/** Warns of lines that `parseUsers` accepts, but probably not as they are meant. */
+export function usersWarnings({ annotations, data }: SecretSpec): string[] {
+  const what = `secret ${annotations?.name}`;
+  const lines = unlessInvalid(() => userLines(data, what)) ?? [];
+  const passwords = lines.map((line) => ({ ...line, text: userIn(line).password }));
+  return [...doubtsAbout(what, lines, lineDoubts), ...doubtsAbout(what, passwords, valueDoubts)];
 }
 
 /** Returns the users in the secret, or why there are none. */

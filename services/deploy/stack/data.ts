@@ -12,6 +12,7 @@ import { path } from '#services/client/api';
 import type { ReferenceKind } from '#services/parse/reference';
 import { valueChanges } from '#services/service-spec/changes';
 import type { DeployContext } from '../context.ts';
+import { showWarnings, type Warnings } from '../service/send.ts';
 import { announce, type Change } from './announce.ts';
 import { otherStackOf } from './objects.ts';
 import { attemptOn, type Refuse } from './refusals.ts';
@@ -74,7 +75,8 @@ async function update(
   }
   const isSame = await updateLabels(context, kind, stored, spec);
   if (!isSame) {
-    await context.client().post(`/${kind}s/create`, { query: { replace: 'true' }, body: spec });
+    const options = { query: { replace: 'true' }, body: spec };
+    showWarnings(context, await context.client().post<Warnings>(`/${kind}s/create`, options));
   }
   if (Labels[stackLabel] === undefined) {
     const effect = 'it becomes part of this one, and "shoal stack rm" removes it';

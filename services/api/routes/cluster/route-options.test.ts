@@ -68,7 +68,7 @@ describe('route options: the secret with users', () => {
     await admin.ok('POST /secrets/create', secretOf('shop', 'staff', 'ann:secret'));
     await admin.refused(400, /secret none does not exist: create it/, create, guarded('none'));
     await admin.refused(400, /write its full name, shop_staff/, create, guarded('staff'));
-    await admin.refused(400, /line 2: user .*bob.* MD5 hash/, create, guarded('shop_hashed'));
+    await admin.refused(400, /line 2: it has .* MD5 hash/, create, guarded('shop_hashed'));
     await admin.ok(create, guarded('shop_staff'));
     const replace = 'POST /secrets/create?replace=true';
     const closing = /would close the routes of service shop_web: secret shop_staff, line 2/;
@@ -94,6 +94,12 @@ describe('route options: the secret with users', () => {
     await setState(UpdateStatusUpdateState.COMPLETED);
     await admin.ok(remove);
     await admin.refused(400, /does not exist/, update('shop_web', '&rollback=previous'), open);
+  });
+
+  test("doubts about another stack's secret → an operator does not learn of them", async () => {
+    await admin.ok('POST /secrets/create', secretOf('bank', 'staff', 'ann:"secret"'));
+    assert.match((await admin.ok(create, guarded('bank_staff'))).Warnings[0], /line 1: quotes/);
+    assert.equal((await olga.ok(update('shop_web'), guarded('bank_staff'))).Warnings, null);
   });
 
   test("an operator → only own secrets, or an admin's for the same hosts", async () => {

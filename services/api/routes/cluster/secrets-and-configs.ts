@@ -26,6 +26,7 @@ import { requiredJson } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
 import { resolve } from './resolve.ts';
+import { newDataWarnings } from './secret-warnings.ts';
 
 const filterKeys = ['id', 'label', 'name', 'names'] as const;
 
@@ -49,6 +50,7 @@ interface Kind<T, S> {
   readonly name: 'secret' | 'config';
   readonly spec: Codec<S>;
   readonly toJson: (object: T) => unknown;
+  readonly warningsOf?: (deps: RouteDeps, spec: S) => readonly string[];
   readonly calls: (control: Control, options: ClusterCallOptions) => Calls<T, S>;
 }
 
@@ -56,6 +58,7 @@ const secrets: Kind<Secret, SecretSpec> = {
   name: 'secret',
   spec: secretSpec,
   toJson: secretJson,
+  warningsOf: newDataWarnings,
   calls: (control, options) => ({
     get: async (secretId) => (await control.getSecret({ secretId }, options)).secret,
     list: async (wanted) => {
@@ -92,6 +95,7 @@ function routesOf<T extends { readonly id: string }, S>({
   name,
   spec: codec,
   toJson,
+  warningsOf,
   calls,
 }: Kind<T, S>): Routes {
   /** Throws `unavailable` if this node cannot answer for the cluster. */
@@ -114,7 +118,9 @@ function routesOf<T extends { readonly id: string }, S>({
   const create: Handler<RouteDeps> = async (deps, request) => {
     const init = { spec: await specOf(request), replace: request.flag('replace') };
     const created = await callsFor(deps, request).create(init);
-    return json({ ID: must(created, 'control returns the created object').id }, 201);
+    const ID = must(created, 'control returns the created object').id;
+    const Warnings = warningsOf?.(deps, init.spec) ?? [];
+    return json({ ID, ...(Warnings.length > 0 && { Warnings }) }, 201);
   };
   const inspect: Handler<RouteDeps> = async (deps, request) =>
     json(toJson(await find(deps, request)));

@@ -42,6 +42,7 @@ import { refuseIgnoredFeatures } from './policy.ts';
 import { rebalanceRoutes } from './rebalance.ts';
 import { releaseRoutes } from './releases.ts';
 import { resolveService } from './resolve.ts';
+import { secretWarnings } from './secret-warnings.ts';
 import {
   readServiceSpec,
   registryAuthSource,
@@ -130,14 +131,16 @@ function warningsJson(warnings: readonly string[]): readonly string[] | null {
 }
 
 async function warningsOf(
-  { backend, pinWarnings }: RouteDeps,
+  deps: RouteDeps,
   request: ApiRequest,
   spec: ServiceSpec,
   stored?: Service,
   before?: Service,
 ): Promise<readonly string[]> {
+  const { backend, pinWarnings } = deps;
   return [
     ...serviceWarnings(spec),
+    ...secretWarnings(deps, spec, before?.spec),
     ...lostProtectionWarnings(spec, before?.spec),
     ...protectionWarnings(spec, backend),
     ...droppedKeptWarnings(spec, before?.spec),

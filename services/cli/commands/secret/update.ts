@@ -16,10 +16,11 @@ import {
   dataReferences,
   withDataIds,
 } from '#services/deploy/service/references';
-import { sendService } from '#services/deploy/service/send';
+import { sendService, showWarnings, type Warnings } from '#services/deploy/service/send';
 import { isJob } from '#services/deploy/wait/convergence';
 import { repeatable } from '#services/deploy/wait/lost-daemon';
 import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
+import { stackLabel } from '#services/service-spec/stack-labels';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import type { Context } from '../../context.ts';
 import { targetOf } from '../service/change.ts';
@@ -49,7 +50,7 @@ async function findSpec(
 
 /** Returns the id of the object that has the data. Repeating this changes nothing. */
 async function replace(
-  client: Client,
+  context: Context,
   kind: ReferenceKind,
   { Name, Labels, Templating }: DataJson['Spec'],
   Data: string,
@@ -57,7 +58,21 @@ async function replace(
   const { [settings.versionOf.name]: _, ...labels } = Labels ?? {};
   const body = { Name, Labels: labels, Templating, Data };
   const query = { replace: 'true' };
-  return (await client.post<{ ID: string }>(`/${kind}s/create`, { query, body })).ID;
+  const answer = await context
+    .client()
+    .post<{ ID: string } & Warnings>(`/${kind}s/create`, { query, body });
+  showWarnings(context, answer);
+  return answer.ID;
+}
+
+/** What an operator creates by hand also has the label of a stack, so there may be no file. */
+function warnOfStack({ note }: Context, kind: ReferenceKind, spec: DataJson['Spec']): void {
+  const stack = spec.Labels?.[stackLabel];
+  if (!stack) return;
+  note(
+    `warning: ${kind} ${spec.Name} belongs to stack ${stack}. If the stack takes it from a file ` +
+      'or a variable, change that too, or the next deployment brings the old data back.\n',
+  );
 }
 
 /** Whether an update starts the service again. A job with a schedule waits for its time. */
@@ -101,8 +116,9 @@ export async function update(
   const client = context.client();
   const data = await readData(context, file);
   const spec = await findSpec(client, kind, name);
-  const newId = await replace(client, kind, spec, data.toString('base64'));
+  const newId = await replace(context, kind, spec, data.toString('base64'));
   context.print(`${spec.Name}\n`);
+  warnOfStack(context, kind, spec);
   const follows = (reference: DataReference): boolean =>
     reference.kind === kind && reference.name === spec.Name && reference.id !== newId;
   const all = await client.get<ServiceJson[]>('/services');

@@ -12,7 +12,7 @@ const create = 'service create -d --no-resolve-image';
 const update = 'service update -d --no-resolve-image';
 
 async function run(line: string, wanted = 0): Promise<string> {
-  const { code, out, err } = await shoal(line.split(' '), { socket: api.socketPath, input: 'x' });
+  const { code, out, err } = await shoal(line.split(' '), { socket: api.socketPath, input: 'X=1' });
   assert.equal(code, wanted, `${line}: ${err}`);
   return out + err;
 }

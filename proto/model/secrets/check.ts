@@ -1,0 +1,48 @@
+/** Reads the secret variables of a service as its nodes will, while the user's command still runs. */
+import { ShoalError } from '#lib/errors';
+import type { Node, Secret, ServiceSpec } from '#proto/gen/swarm';
+import { deepEqual } from '../equal.ts';
+import { secretVariablesOf } from '../secret-env.ts';
+import { settings } from '../settings/table.ts';
+import { refuseLargeSecrets, secretEntries } from './entries.ts';
+
+interface View {
+  readonly secret: { get(id: string): Secret | undefined };
+  readonly node: { all(): readonly Node[] };
+}
+
+function inputsOf(spec: ServiceSpec | undefined): readonly unknown[] {
+  const { labels, secrets, env } = spec?.task?.container ?? {};
+  return [labels?.[settings.secretEnv.name], secrets, env];
+}
+
+/** Still older nodes get no tasks with secret variables. */
+function refusesScripts({ description }: Node): boolean {
+  return description?.engine?.engineVersion.startsWith('0.4.') === true;
+}
+
+/**
+ * Returns warnings, and throws `invalid_argument` if a node would reject the tasks. It checks only a
+ * change of secrets or variables, so that a broken service can still be scaled.
+ */
+export function checkSecretEnv(view: View, spec: ServiceSpec, before?: ServiceSpec): string[] {
+  const container = spec.task?.container;
+  if (container === undefined || deepEqual(inputsOf(spec), inputsOf(before))) return [];
+  let bytes = 0;
+  return secretVariablesOf(container).flatMap(({ name, target }) => {
+    const { secretId = '', secretName: secret = '' } =
+      container.secrets.find(({ file }) => file?.name === target) ?? {};
+    const stored = view.secret.get(secretId)?.spec;
+    // The data of these differs from task to task.
+    if (stored === undefined || stored.templating?.name || stored.driver?.name) return [];
+    bytes += stored.data.length;
+    refuseLargeSecrets(bytes);
+    const { warnings, scriptLine } = secretEntries({ name, secret }, stored.data, container.env);
+    if (scriptLine === undefined || !view.node.all().some(refusesScripts)) return warnings;
+    throw new ShoalError(
+      'invalid_argument',
+      `secret ${secret}, line ${scriptLine}: nodes of Shoal 0.4 cannot read it: ` +
+        'upgrade them, or write NAME=VALUE without export, spaces and quotes',
+    );
+  });
+}
