@@ -13,6 +13,7 @@ import { auditHandlers } from './audit.ts';
 import { backupHandlers } from './backups/handlers.ts';
 import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
+import { deploymentHandlers } from './deployments.ts';
 import { networkHandlers } from './networks.ts';
 import { nodeHandlers } from './node/nodes.ts';
 import { oneOffHandlers } from './one-off.ts';
@@ -50,6 +51,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(nodeHandlers),
     ...group(serviceHandlers),
     ...group(historyHandlers),
+    ...group(deploymentHandlers),
     ...group((own) => ({ updateService: (request) => updateService(own, request) })),
     ...group((own) => ({ moveRoutes: (request) => moveRoutes(own, request) })),
     ...group(loginHandlers),

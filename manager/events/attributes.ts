@@ -18,6 +18,7 @@ import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { isTerminal, observedState, taskStateText } from '#proto/model/task-state';
+import { deploymentAttributes } from './deployment.ts';
 import { hasNewFigures, releaseAttributes } from './release.ts';
 
 type Attributes = Record<string, string>;
@@ -180,8 +181,12 @@ function clusterAttributes(cluster: Cluster, previous = cluster): Attributes {
 /** Undefined if the change is not an event. */
 export function attributesOf(change: Change, view: ReadTx): Attributes | undefined {
   switch (change.table) {
-    case 'service':
-      return serviceAttributes(change.object, updated(change.kind, change.previous));
+    case 'service': {
+      const { kind, object, previous } = change;
+      const attributes = serviceAttributes(object, updated(kind, previous));
+      if (attributes === undefined || kind === 'remove') return attributes;
+      return { ...attributes, ...deploymentAttributes(object, previous, view) };
+    }
     case 'node':
       return nodeAttributes(change.object, updated(change.kind, change.previous));
     case 'network':

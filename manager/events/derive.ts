@@ -8,6 +8,7 @@ import { isOwnKind, type KindWith } from '#proto/model/stored/kinds';
 import { msOfTimestamp } from '#proto/model/time';
 import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { attributesOf } from './attributes.ts';
+import { deploymentEvent } from './deployment.ts';
 import { operationEvent, type ResourceChange, targetEvent, trackedEvent } from './storage.ts';
 
 function stackOfChange({ table, object }: Change): string {
@@ -42,6 +43,7 @@ type EventOf = (change: ResourceChange, view: ReadTx, commit: Commit) => StoreRe
 const eventsByKind: Readonly<Record<string, EventOf>> = {
   'shoal.backup-target': targetEvent,
   'shoal.certificate': certificateEvent,
+  'shoal.deployment': deploymentEvent,
   'shoal.replica-volumes': volumeReset,
   'shoal.volume': trackedEvent,
   'shoal.volume-operation': operationEvent,

@@ -183,7 +183,7 @@ test('history: services removed by this and by an older leader → only their hi
   await fixture.clock.advanceAsync(100);
   await sweeper.stop();
   assert.equal(store.view.resource.size, 2);
-  await fixture.control.removeService({ serviceId: service.id }, context);
+  await fixture.control.removeService({ serviceId: service.id, mark: undefined }, context);
   assert.equal(store.view.resource.size, 0);
 });
 

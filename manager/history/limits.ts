@@ -10,3 +10,5 @@ export const historyBytesMax = 512 * 1024;
  * and up to three revisions.
  */
 export const keptSpecBytesMax = 128 * 1024;
+/** The records of one stack. Older deployments could not be restored from the revisions. */
+export const deploymentsMax = revisionsMax;

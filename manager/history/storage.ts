@@ -33,11 +33,11 @@ export function storedRevision(
   serviceId: string,
   number: number,
 ): ServiceRevision | undefined {
-  return serviceRevisions.get(view, idOf(serviceId, number));
+  return serviceRevisions.get(view, numberedId(serviceId, number));
 }
 
-function idOf(serviceId: string, number: number): string {
-  return `${serviceId}@${String(number).padStart(numberDigits, '0')}`;
+export function numberedId(owner: string, number: number): string {
+  return `${owner}@${String(number).padStart(numberDigits, '0')}`;
 }
 
 export function serviceIdOf({ id }: Resource): string {
@@ -47,7 +47,7 @@ export function serviceIdOf({ id }: Resource): string {
 /** Creates or replaces the revision. */
 export function putRevision(tx: WriteTx, serviceId: string, revision: ServiceRevision): void {
   const annotations = revision.cause === ServiceRevisionCause.SCALE ? scaleAnnotations : undefined;
-  serviceRevisions.write(tx, idOf(serviceId, revision.number), revision, annotations);
+  serviceRevisions.write(tx, numberedId(serviceId, revision.number), revision, annotations);
 }
 
 /** Removes the oldest revisions beyond the limits. */

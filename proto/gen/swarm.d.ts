@@ -275,12 +275,14 @@ export declare const UpdateServiceRequestRegistryAuthFrom: {
 };
 export type UpdateServiceRequestRegistryAuthFrom = (typeof UpdateServiceRequestRegistryAuthFrom)[keyof typeof UpdateServiceRequestRegistryAuthFrom];
 
-export declare const HostCertificateIssuer: {
-  readonly SWARM: 0;
-  readonly ACME: 1;
-  readonly SECRET: 2;
+export declare const DeploymentState: {
+  readonly RUNNING: 0;
+  readonly SUCCEEDED: 1;
+  readonly FAILED: 2;
+  readonly DETACHED: 3;
+  readonly INTERRUPTED: 4;
 };
-export type HostCertificateIssuer = (typeof HostCertificateIssuer)[keyof typeof HostCertificateIssuer];
+export type DeploymentState = (typeof DeploymentState)[keyof typeof DeploymentState];
 
 export declare const ServiceRevisionCause: {
   readonly UPDATE: 0;
@@ -354,6 +356,13 @@ export declare const VolumePlaceState: {
   readonly REMOVED: 3;
 };
 export type VolumePlaceState = (typeof VolumePlaceState)[keyof typeof VolumePlaceState];
+
+export declare const HostCertificateIssuer: {
+  readonly SWARM: 0;
+  readonly ACME: 1;
+  readonly SECRET: 2;
+};
+export type HostCertificateIssuer = (typeof HostCertificateIssuer)[keyof typeof HostCertificateIssuer];
 
 export declare const StoreActionKind: {
   readonly UNKNOWN: 0;
@@ -2983,6 +2992,8 @@ export declare function writeRenewServiceLoginResponse(message: RenewServiceLogi
 /** Removes a service. Its tasks are stopped afterwards. */
 export interface RemoveServiceRequest {
   readonly serviceId: string;
+  /** Shoal only. The record of this deployment keeps the service's revisions. */
+  readonly mark: DeploymentMark | undefined;
 }
 export declare const RemoveServiceRequest: MessageType<RemoveServiceRequest>;
 export declare function createRemoveServiceRequest(init?: Partial<RemoveServiceRequest>): RemoveServiceRequest;
@@ -3644,232 +3655,93 @@ export declare function createKeyRotation(init?: Partial<KeyRotation>): KeyRotat
 export declare function readKeyRotation(reader: Reader, end: number): KeyRotation;
 export declare function writeKeyRotation(message: KeyRotation, writer: Writer): Writer;
 
-/** The certificate of one host. Stored as the payload of a Resource, and never in a response. */
-export interface HostCertificate {
-  /** In lower case. It may begin with `*.`. */
-  readonly host: string;
-  readonly issuer: HostCertificateIssuer;
-  /** PEM, the host's certificate first. */
-  readonly chain: string;
-  /** PEM. */
-  readonly key: string;
-  readonly notBefore: Timestamp | undefined;
-  readonly notAfter: Timestamp | undefined;
-  /** Why the host does not have the certificate that it should have; empty if it does. */
-  readonly error: string;
-  /** The answer that all edge nodes must give while the authority validates the host. */
-  readonly challenge: HttpChallenge | undefined;
-  /** The name of the secret, or the URL of the ACME directory. */
-  readonly source: string;
-  /** Since when no route has this host. The certificate is kept for a while, in case it returns. */
-  readonly unroutedAt: Timestamp | undefined;
-  /** Absent while the host needs no certificate from an ACME authority. */
-  readonly acme: AcmeProgress | undefined;
-  /** When to replace a certificate from an ACME authority. */
-  readonly renewal: Renewal | undefined;
-  /** Set while a fallback exists. If it is absent, all routes of the host are served. */
-  readonly move: HostMove | undefined;
-}
-export declare const HostCertificate: MessageType<HostCertificate>;
-export declare function createHostCertificate(init?: Partial<HostCertificate>): HostCertificate;
-export declare function readHostCertificate(reader: Reader, end: number): HostCertificate;
-export declare function writeHostCertificate(message: HostCertificate, writer: Writer): Writer;
-
-/** How far a host has moved from the fallback to its routes. */
-export interface HostMove {
-  /** The paths of the routes that are served. The host's other routes wait. */
-  readonly paths: readonly string[];
-}
-export declare const HostMove: MessageType<HostMove>;
-export declare function createHostMove(init?: Partial<HostMove>): HostMove;
-export declare function readHostMove(reader: Reader, end: number): HostMove;
-export declare function writeHostMove(message: HostMove, writer: Writer): Writer;
-
-/** How far the leader has come in ordering a certificate. A new leader continues from here. */
-export interface AcmeProgress {
-  /** A digest of the settings that the failures happened with. Other settings are tried at once. */
-  readonly settingsDigest: string;
-  /** Failed attempts since the last certificate. */
-  readonly failures: number;
-  readonly retryAt: Timestamp | undefined;
-  /** The directory whose authority has asked to wait until `retry_at`, whatever the other settings. */
-  readonly limitedBy: string;
-  readonly order: AcmeOrder | undefined;
-  /** A record that may be in the DNS, and has to be removed. */
-  readonly record: DnsChallenge | undefined;
-  /** Since when the leader cannot connect to the host's name, although it resolves. */
-  readonly unreachableAt: Timestamp | undefined;
-}
-export declare const AcmeProgress: MessageType<AcmeProgress>;
-export declare function createAcmeProgress(init?: Partial<AcmeProgress>): AcmeProgress;
-export declare function readAcmeProgress(reader: Reader, end: number): AcmeProgress;
-export declare function writeAcmeProgress(message: AcmeProgress, writer: Writer): Writer;
-
-export interface AcmeOrder {
-  readonly url: string;
-  /** The key of the coming certificate, PEM. */
-  readonly key: string;
-  /** The URL of the account that owns the order. */
-  readonly accountUrl: string;
-}
-export declare const AcmeOrder: MessageType<AcmeOrder>;
-export declare function createAcmeOrder(init?: Partial<AcmeOrder>): AcmeOrder;
-export declare function readAcmeOrder(reader: Reader, end: number): AcmeOrder;
-export declare function writeAcmeOrder(message: AcmeOrder, writer: Writer): Writer;
-
-/** A TXT record. */
-export interface DnsChallenge {
-  readonly name: string;
-  readonly value: string;
-}
-export declare const DnsChallenge: MessageType<DnsChallenge>;
-export declare function createDnsChallenge(init?: Partial<DnsChallenge>): DnsChallenge;
-export declare function readDnsChallenge(reader: Reader, end: number): DnsChallenge;
-export declare function writeDnsChallenge(message: DnsChallenge, writer: Writer): Writer;
-
-export interface Renewal {
-  readonly dueAt: Timestamp | undefined;
-  /** When to ask the authority for advice (RFC 9773) again. Absent if it gives none. */
-  readonly askAt: Timestamp | undefined;
-}
-export declare const Renewal: MessageType<Renewal>;
-export declare function createRenewal(init?: Partial<Renewal>): Renewal;
-export declare function readRenewal(reader: Reader, end: number): Renewal;
-export declare function writeRenewal(message: Renewal, writer: Writer): Writer;
-
-/** The swarm's account with one ACME authority. Stored as the payload of a Resource. */
-export interface AcmeAccount {
-  readonly directory: string;
-  /** PEM. */
-  readonly key: string;
-  /** Empty until the authority has registered the key. */
-  readonly url: string;
-  /** The address that the authority knows. */
-  readonly email: string;
-}
-export declare const AcmeAccount: MessageType<AcmeAccount>;
-export declare function createAcmeAccount(init?: Partial<AcmeAccount>): AcmeAccount;
-export declare function readAcmeAccount(reader: Reader, end: number): AcmeAccount;
-export declare function writeAcmeAccount(message: AcmeAccount, writer: Writer): Writer;
-
-/** The swarm's own authority for routes, PEM. Stored as the payload of a Resource. */
-export interface RouteAuthority {
-  readonly certPem: string;
-  readonly keyPem: string;
-}
-export declare const RouteAuthority: MessageType<RouteAuthority>;
-export declare function createRouteAuthority(init?: Partial<RouteAuthority>): RouteAuthority;
-export declare function readRouteAuthority(reader: Reader, end: number): RouteAuthority;
-export declare function writeRouteAuthority(message: RouteAuthority, writer: Writer): Writer;
-
-/** The answer to `GET /.well-known/acme-challenge/TOKEN`. */
-export interface HttpChallenge {
-  readonly token: string;
-  readonly answer: string;
-}
-export declare const HttpChallenge: MessageType<HttpChallenge>;
-export declare function createHttpChallenge(init?: Partial<HttpChallenge>): HttpChallenge;
-export declare function readHttpChallenge(reader: Reader, end: number): HttpChallenge;
-export declare function writeHttpChallenge(message: HttpChallenge, writer: Writer): Writer;
-
-export interface ListRoutesRequest {
-}
-export declare const ListRoutesRequest: MessageType<ListRoutesRequest>;
-export declare function createListRoutesRequest(init?: Partial<ListRoutesRequest>): ListRoutesRequest;
-export declare function readListRoutesRequest(reader: Reader, end: number): ListRoutesRequest;
-export declare function writeListRoutesRequest(message: ListRoutesRequest, writer: Writer): Writer;
-
-export interface ListRoutesResponse {
-  /** Ordered by host and path. */
-  readonly routes: readonly RouteStatus[];
-  /** The nodes that should serve routes. */
-  readonly nodes: readonly EdgeNodeStatus[];
-}
-export declare const ListRoutesResponse: MessageType<ListRoutesResponse>;
-export declare function createListRoutesResponse(init?: Partial<ListRoutesResponse>): ListRoutesResponse;
-export declare function readListRoutesResponse(reader: Reader, end: number): ListRoutesResponse;
-export declare function writeListRoutesResponse(message: ListRoutesResponse, writer: Writer): Writer;
-
-/** A route of a service, as `shoal route ls` shows it. */
-export interface RouteStatus {
-  readonly host: string;
-  /** Empty for the whole host. */
-  readonly path: string;
-  readonly port: number;
-  readonly serviceId: string;
-  readonly serviceName: string;
+/** One run of `stack deploy` or `rollback`. Stored as the payload of a Resource. The revisions of the services that it changed have its number in their mark. */
+export interface Deployment {
   readonly stack: string;
-  /** The tasks that get requests, and those that should. */
-  readonly readyBackends: number;
-  readonly desiredBackends: number;
-  /** Absent until the host has a certificate. */
-  readonly certificate: CertificateStatus | undefined;
-  /** What keeps the route from working as asked; empty if nothing does. */
+  readonly number: number;
+  /** The deployment to which a rollback returned. */
+  readonly restored: number;
+  readonly actor: string;
+  readonly startedAt: Timestamp | undefined;
+  /** The time of the client's last report. */
+  readonly reportedAt: Timestamp | undefined;
+  readonly commit: string;
+  readonly message: string;
+  readonly state: DeploymentState;
   readonly error: string;
-  /** The requests of the last minute, by revision. */
-  readonly traffic: readonly RouteTraffic[];
-  /** The names of the route's options, such as `allow` for the label `shoal.route.allow`. */
-  readonly options: readonly string[];
-  /** The fallback still serves it, and `error` says why. */
-  readonly isWaiting: boolean;
+  /** What it changes besides services, such as "update secret shop_key". */
+  readonly changes: readonly string[];
+  /** The names of the services that it removed, by id. Their revisions stay as long as this record. */
+  readonly removed: Readonly<Record<string, string>>;
 }
-export declare const RouteStatus: MessageType<RouteStatus>;
-export declare function createRouteStatus(init?: Partial<RouteStatus>): RouteStatus;
-export declare function readRouteStatus(reader: Reader, end: number): RouteStatus;
-export declare function writeRouteStatus(message: RouteStatus, writer: Writer): Writer;
+export declare const Deployment: MessageType<Deployment>;
+export declare function createDeployment(init?: Partial<Deployment>): Deployment;
+export declare function readDeployment(reader: Reader, end: number): Deployment;
+export declare function writeDeployment(message: Deployment, writer: Writer): Writer;
 
-export interface CertificateStatus {
-  readonly issuer: HostCertificateIssuer;
-  readonly notAfter: Timestamp | undefined;
-  /** The name of the secret, or the host of the ACME directory. */
-  readonly source: string;
+/** Refused as `out-of-sequence` if the number is taken, or if another deployment runs and this is no rollback. */
+export interface BeginDeploymentRequest {
+  readonly stack: string;
+  readonly number: number;
+  readonly restored: number;
+  readonly commit: string;
+  readonly message: string;
+  readonly changes: readonly string[];
 }
-export declare const CertificateStatus: MessageType<CertificateStatus>;
-export declare function createCertificateStatus(init?: Partial<CertificateStatus>): CertificateStatus;
-export declare function readCertificateStatus(reader: Reader, end: number): CertificateStatus;
-export declare function writeCertificateStatus(message: CertificateStatus, writer: Writer): Writer;
+export declare const BeginDeploymentRequest: MessageType<BeginDeploymentRequest>;
+export declare function createBeginDeploymentRequest(init?: Partial<BeginDeploymentRequest>): BeginDeploymentRequest;
+export declare function readBeginDeploymentRequest(reader: Reader, end: number): BeginDeploymentRequest;
+export declare function writeBeginDeploymentRequest(message: BeginDeploymentRequest, writer: Writer): Writer;
 
-/** The requests that the tasks of one revision have answered for a route. */
-export interface RouteTraffic {
-  /** As in `service history`; 0 for requests that found no task. */
-  readonly revision: number;
-  readonly isCanary: boolean;
-  readonly requestsPerSecond: number;
-  readonly errorsPerSecond: number;
-  readonly meanLatencyMs: number;
+export interface BeginDeploymentResponse {
 }
-export declare const RouteTraffic: MessageType<RouteTraffic>;
-export declare function createRouteTraffic(init?: Partial<RouteTraffic>): RouteTraffic;
-export declare function readRouteTraffic(reader: Reader, end: number): RouteTraffic;
-export declare function writeRouteTraffic(message: RouteTraffic, writer: Writer): Writer;
+export declare const BeginDeploymentResponse: MessageType<BeginDeploymentResponse>;
+export declare function createBeginDeploymentResponse(init?: Partial<BeginDeploymentResponse>): BeginDeploymentResponse;
+export declare function readBeginDeploymentResponse(reader: Reader, end: number): BeginDeploymentResponse;
+export declare function writeBeginDeploymentResponse(message: BeginDeploymentResponse, writer: Writer): Writer;
 
-export interface EdgeNodeStatus {
-  readonly nodeId: string;
-  readonly hostname: string;
-  /** Why the node does not serve all routes; empty if it does. */
-  readonly problem: string;
-  readonly isDown: boolean;
+/** Ends a deployment or, with RUNNING, renews its lease. Refused as `out-of-sequence` if it has ended. */
+export interface ReportDeploymentRequest {
+  readonly stack: string;
+  readonly number: number;
+  readonly state: DeploymentState;
+  readonly error: string;
 }
-export declare const EdgeNodeStatus: MessageType<EdgeNodeStatus>;
-export declare function createEdgeNodeStatus(init?: Partial<EdgeNodeStatus>): EdgeNodeStatus;
-export declare function readEdgeNodeStatus(reader: Reader, end: number): EdgeNodeStatus;
-export declare function writeEdgeNodeStatus(message: EdgeNodeStatus, writer: Writer): Writer;
+export declare const ReportDeploymentRequest: MessageType<ReportDeploymentRequest>;
+export declare function createReportDeploymentRequest(init?: Partial<ReportDeploymentRequest>): ReportDeploymentRequest;
+export declare function readReportDeploymentRequest(reader: Reader, end: number): ReportDeploymentRequest;
+export declare function writeReportDeploymentRequest(message: ReportDeploymentRequest, writer: Writer): Writer;
 
-export interface GetRouteAuthorityRequest {
+export interface ReportDeploymentResponse {
 }
-export declare const GetRouteAuthorityRequest: MessageType<GetRouteAuthorityRequest>;
-export declare function createGetRouteAuthorityRequest(init?: Partial<GetRouteAuthorityRequest>): GetRouteAuthorityRequest;
-export declare function readGetRouteAuthorityRequest(reader: Reader, end: number): GetRouteAuthorityRequest;
-export declare function writeGetRouteAuthorityRequest(message: GetRouteAuthorityRequest, writer: Writer): Writer;
+export declare const ReportDeploymentResponse: MessageType<ReportDeploymentResponse>;
+export declare function createReportDeploymentResponse(init?: Partial<ReportDeploymentResponse>): ReportDeploymentResponse;
+export declare function readReportDeploymentResponse(reader: Reader, end: number): ReportDeploymentResponse;
+export declare function writeReportDeploymentResponse(message: ReportDeploymentResponse, writer: Writer): Writer;
 
-export interface GetRouteAuthorityResponse {
-  /** The root of the swarm's authority for routes, PEM. */
-  readonly certificate: string;
+export interface ListDeploymentsRequest {
+  readonly stack: string;
+  readonly withTasks: boolean;
+  /** A service that one of the deployments removed. */
+  readonly removedServiceId: string;
 }
-export declare const GetRouteAuthorityResponse: MessageType<GetRouteAuthorityResponse>;
-export declare function createGetRouteAuthorityResponse(init?: Partial<GetRouteAuthorityResponse>): GetRouteAuthorityResponse;
-export declare function readGetRouteAuthorityResponse(reader: Reader, end: number): GetRouteAuthorityResponse;
-export declare function writeGetRouteAuthorityResponse(message: GetRouteAuthorityResponse, writer: Writer): Writer;
+export declare const ListDeploymentsRequest: MessageType<ListDeploymentsRequest>;
+export declare function createListDeploymentsRequest(init?: Partial<ListDeploymentsRequest>): ListDeploymentsRequest;
+export declare function readListDeploymentsRequest(reader: Reader, end: number): ListDeploymentsRequest;
+export declare function writeListDeploymentsRequest(message: ListDeploymentsRequest, writer: Writer): Writer;
+
+export interface ListDeploymentsResponse {
+  /** Oldest first. */
+  readonly deployments: readonly Deployment[];
+  /** The number of the deployment whose version a task runs, by the task's id. */
+  readonly tasks: Readonly<Record<string, number>>;
+  /** Those of the removed service. */
+  readonly revisions: readonly ServiceRevision[];
+}
+export declare const ListDeploymentsResponse: MessageType<ListDeploymentsResponse>;
+export declare function createListDeploymentsResponse(init?: Partial<ListDeploymentsResponse>): ListDeploymentsResponse;
+export declare function readListDeploymentsResponse(reader: Reader, end: number): ListDeploymentsResponse;
+export declare function writeListDeploymentsResponse(message: ListDeploymentsResponse, writer: Writer): Writer;
 
 /** A spec that a service has had. Stored as the payload of a Resource. */
 export interface ServiceRevision {
@@ -4119,13 +3991,13 @@ export declare function createEarlierRevision(init?: Partial<EarlierRevision>): 
 export declare function readEarlierRevision(reader: Reader, end: number): EarlierRevision;
 export declare function writeEarlierRevision(message: EarlierRevision, writer: Writer): Writer;
 
-/** Shoal only. Names the run of `shoal stack deploy` or `rollback` that made a revision. It is not part of the spec, and only clients interpret it. */
+/** Shoal only. Names the run of `shoal stack deploy` or `rollback` that made a revision. It is not part of the spec. */
 export interface DeploymentMark {
   /** Counts from 1 in each stack. */
   readonly number: number;
   /** The deployment to which a rollback returned. */
   readonly restored: number;
-  /** Services that the deployment removed. Their history is gone with them. */
+  /** Services that the deployment removes, for clients that read no `Deployment`. */
   readonly removed: readonly string[];
 }
 export declare const DeploymentMark: MessageType<DeploymentMark>;
@@ -5015,6 +4887,233 @@ export declare function createVolumeRights(init?: Partial<VolumeRights>): Volume
 export declare function readVolumeRights(reader: Reader, end: number): VolumeRights;
 export declare function writeVolumeRights(message: VolumeRights, writer: Writer): Writer;
 
+/** The certificate of one host. Stored as the payload of a Resource, and never in a response. */
+export interface HostCertificate {
+  /** In lower case. It may begin with `*.`. */
+  readonly host: string;
+  readonly issuer: HostCertificateIssuer;
+  /** PEM, the host's certificate first. */
+  readonly chain: string;
+  /** PEM. */
+  readonly key: string;
+  readonly notBefore: Timestamp | undefined;
+  readonly notAfter: Timestamp | undefined;
+  /** Why the host does not have the certificate that it should have; empty if it does. */
+  readonly error: string;
+  /** The answer that all edge nodes must give while the authority validates the host. */
+  readonly challenge: HttpChallenge | undefined;
+  /** The name of the secret, or the URL of the ACME directory. */
+  readonly source: string;
+  /** Since when no route has this host. The certificate is kept for a while, in case it returns. */
+  readonly unroutedAt: Timestamp | undefined;
+  /** Absent while the host needs no certificate from an ACME authority. */
+  readonly acme: AcmeProgress | undefined;
+  /** When to replace a certificate from an ACME authority. */
+  readonly renewal: Renewal | undefined;
+  /** Set while a fallback exists. If it is absent, all routes of the host are served. */
+  readonly move: HostMove | undefined;
+}
+export declare const HostCertificate: MessageType<HostCertificate>;
+export declare function createHostCertificate(init?: Partial<HostCertificate>): HostCertificate;
+export declare function readHostCertificate(reader: Reader, end: number): HostCertificate;
+export declare function writeHostCertificate(message: HostCertificate, writer: Writer): Writer;
+
+/** How far a host has moved from the fallback to its routes. */
+export interface HostMove {
+  /** The paths of the routes that are served. The host's other routes wait. */
+  readonly paths: readonly string[];
+}
+export declare const HostMove: MessageType<HostMove>;
+export declare function createHostMove(init?: Partial<HostMove>): HostMove;
+export declare function readHostMove(reader: Reader, end: number): HostMove;
+export declare function writeHostMove(message: HostMove, writer: Writer): Writer;
+
+/** How far the leader has come in ordering a certificate. A new leader continues from here. */
+export interface AcmeProgress {
+  /** A digest of the settings that the failures happened with. Other settings are tried at once. */
+  readonly settingsDigest: string;
+  /** Failed attempts since the last certificate. */
+  readonly failures: number;
+  readonly retryAt: Timestamp | undefined;
+  /** The directory whose authority has asked to wait until `retry_at`, whatever the other settings. */
+  readonly limitedBy: string;
+  readonly order: AcmeOrder | undefined;
+  /** A record that may be in the DNS, and has to be removed. */
+  readonly record: DnsChallenge | undefined;
+  /** Since when the leader cannot connect to the host's name, although it resolves. */
+  readonly unreachableAt: Timestamp | undefined;
+}
+export declare const AcmeProgress: MessageType<AcmeProgress>;
+export declare function createAcmeProgress(init?: Partial<AcmeProgress>): AcmeProgress;
+export declare function readAcmeProgress(reader: Reader, end: number): AcmeProgress;
+export declare function writeAcmeProgress(message: AcmeProgress, writer: Writer): Writer;
+
+export interface AcmeOrder {
+  readonly url: string;
+  /** The key of the coming certificate, PEM. */
+  readonly key: string;
+  /** The URL of the account that owns the order. */
+  readonly accountUrl: string;
+}
+export declare const AcmeOrder: MessageType<AcmeOrder>;
+export declare function createAcmeOrder(init?: Partial<AcmeOrder>): AcmeOrder;
+export declare function readAcmeOrder(reader: Reader, end: number): AcmeOrder;
+export declare function writeAcmeOrder(message: AcmeOrder, writer: Writer): Writer;
+
+/** A TXT record. */
+export interface DnsChallenge {
+  readonly name: string;
+  readonly value: string;
+}
+export declare const DnsChallenge: MessageType<DnsChallenge>;
+export declare function createDnsChallenge(init?: Partial<DnsChallenge>): DnsChallenge;
+export declare function readDnsChallenge(reader: Reader, end: number): DnsChallenge;
+export declare function writeDnsChallenge(message: DnsChallenge, writer: Writer): Writer;
+
+export interface Renewal {
+  readonly dueAt: Timestamp | undefined;
+  /** When to ask the authority for advice (RFC 9773) again. Absent if it gives none. */
+  readonly askAt: Timestamp | undefined;
+}
+export declare const Renewal: MessageType<Renewal>;
+export declare function createRenewal(init?: Partial<Renewal>): Renewal;
+export declare function readRenewal(reader: Reader, end: number): Renewal;
+export declare function writeRenewal(message: Renewal, writer: Writer): Writer;
+
+/** The swarm's account with one ACME authority. Stored as the payload of a Resource. */
+export interface AcmeAccount {
+  readonly directory: string;
+  /** PEM. */
+  readonly key: string;
+  /** Empty until the authority has registered the key. */
+  readonly url: string;
+  /** The address that the authority knows. */
+  readonly email: string;
+}
+export declare const AcmeAccount: MessageType<AcmeAccount>;
+export declare function createAcmeAccount(init?: Partial<AcmeAccount>): AcmeAccount;
+export declare function readAcmeAccount(reader: Reader, end: number): AcmeAccount;
+export declare function writeAcmeAccount(message: AcmeAccount, writer: Writer): Writer;
+
+/** The swarm's own authority for routes, PEM. Stored as the payload of a Resource. */
+export interface RouteAuthority {
+  readonly certPem: string;
+  readonly keyPem: string;
+}
+export declare const RouteAuthority: MessageType<RouteAuthority>;
+export declare function createRouteAuthority(init?: Partial<RouteAuthority>): RouteAuthority;
+export declare function readRouteAuthority(reader: Reader, end: number): RouteAuthority;
+export declare function writeRouteAuthority(message: RouteAuthority, writer: Writer): Writer;
+
+/** The answer to `GET /.well-known/acme-challenge/TOKEN`. */
+export interface HttpChallenge {
+  readonly token: string;
+  readonly answer: string;
+}
+export declare const HttpChallenge: MessageType<HttpChallenge>;
+export declare function createHttpChallenge(init?: Partial<HttpChallenge>): HttpChallenge;
+export declare function readHttpChallenge(reader: Reader, end: number): HttpChallenge;
+export declare function writeHttpChallenge(message: HttpChallenge, writer: Writer): Writer;
+
+export interface ListRoutesRequest {
+}
+export declare const ListRoutesRequest: MessageType<ListRoutesRequest>;
+export declare function createListRoutesRequest(init?: Partial<ListRoutesRequest>): ListRoutesRequest;
+export declare function readListRoutesRequest(reader: Reader, end: number): ListRoutesRequest;
+export declare function writeListRoutesRequest(message: ListRoutesRequest, writer: Writer): Writer;
+
+export interface ListRoutesResponse {
+  /** Ordered by host and path. */
+  readonly routes: readonly RouteStatus[];
+  /** The nodes that should serve routes. */
+  readonly nodes: readonly EdgeNodeStatus[];
+}
+export declare const ListRoutesResponse: MessageType<ListRoutesResponse>;
+export declare function createListRoutesResponse(init?: Partial<ListRoutesResponse>): ListRoutesResponse;
+export declare function readListRoutesResponse(reader: Reader, end: number): ListRoutesResponse;
+export declare function writeListRoutesResponse(message: ListRoutesResponse, writer: Writer): Writer;
+
+/** A route of a service, as `shoal route ls` shows it. */
+export interface RouteStatus {
+  readonly host: string;
+  /** Empty for the whole host. */
+  readonly path: string;
+  readonly port: number;
+  readonly serviceId: string;
+  readonly serviceName: string;
+  readonly stack: string;
+  /** The tasks that get requests, and those that should. */
+  readonly readyBackends: number;
+  readonly desiredBackends: number;
+  /** Absent until the host has a certificate. */
+  readonly certificate: CertificateStatus | undefined;
+  /** What keeps the route from working as asked; empty if nothing does. */
+  readonly error: string;
+  /** The requests of the last minute, by revision. */
+  readonly traffic: readonly RouteTraffic[];
+  /** The names of the route's options, such as `allow` for the label `shoal.route.allow`. */
+  readonly options: readonly string[];
+  /** The fallback still serves it, and `error` says why. */
+  readonly isWaiting: boolean;
+}
+export declare const RouteStatus: MessageType<RouteStatus>;
+export declare function createRouteStatus(init?: Partial<RouteStatus>): RouteStatus;
+export declare function readRouteStatus(reader: Reader, end: number): RouteStatus;
+export declare function writeRouteStatus(message: RouteStatus, writer: Writer): Writer;
+
+export interface CertificateStatus {
+  readonly issuer: HostCertificateIssuer;
+  readonly notAfter: Timestamp | undefined;
+  /** The name of the secret, or the host of the ACME directory. */
+  readonly source: string;
+}
+export declare const CertificateStatus: MessageType<CertificateStatus>;
+export declare function createCertificateStatus(init?: Partial<CertificateStatus>): CertificateStatus;
+export declare function readCertificateStatus(reader: Reader, end: number): CertificateStatus;
+export declare function writeCertificateStatus(message: CertificateStatus, writer: Writer): Writer;
+
+/** The requests that the tasks of one revision have answered for a route. */
+export interface RouteTraffic {
+  /** As in `service history`; 0 for requests that found no task. */
+  readonly revision: number;
+  readonly isCanary: boolean;
+  readonly requestsPerSecond: number;
+  readonly errorsPerSecond: number;
+  readonly meanLatencyMs: number;
+}
+export declare const RouteTraffic: MessageType<RouteTraffic>;
+export declare function createRouteTraffic(init?: Partial<RouteTraffic>): RouteTraffic;
+export declare function readRouteTraffic(reader: Reader, end: number): RouteTraffic;
+export declare function writeRouteTraffic(message: RouteTraffic, writer: Writer): Writer;
+
+export interface EdgeNodeStatus {
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** Why the node does not serve all routes; empty if it does. */
+  readonly problem: string;
+  readonly isDown: boolean;
+}
+export declare const EdgeNodeStatus: MessageType<EdgeNodeStatus>;
+export declare function createEdgeNodeStatus(init?: Partial<EdgeNodeStatus>): EdgeNodeStatus;
+export declare function readEdgeNodeStatus(reader: Reader, end: number): EdgeNodeStatus;
+export declare function writeEdgeNodeStatus(message: EdgeNodeStatus, writer: Writer): Writer;
+
+export interface GetRouteAuthorityRequest {
+}
+export declare const GetRouteAuthorityRequest: MessageType<GetRouteAuthorityRequest>;
+export declare function createGetRouteAuthorityRequest(init?: Partial<GetRouteAuthorityRequest>): GetRouteAuthorityRequest;
+export declare function readGetRouteAuthorityRequest(reader: Reader, end: number): GetRouteAuthorityRequest;
+export declare function writeGetRouteAuthorityRequest(message: GetRouteAuthorityRequest, writer: Writer): Writer;
+
+export interface GetRouteAuthorityResponse {
+  /** The root of the swarm's authority for routes, PEM. */
+  readonly certificate: string;
+}
+export declare const GetRouteAuthorityResponse: MessageType<GetRouteAuthorityResponse>;
+export declare function createGetRouteAuthorityResponse(init?: Partial<GetRouteAuthorityResponse>): GetRouteAuthorityResponse;
+export declare function readGetRouteAuthorityResponse(reader: Reader, end: number): GetRouteAuthorityResponse;
+export declare function writeGetRouteAuthorityResponse(message: GetRouteAuthorityResponse, writer: Writer): Writer;
+
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {
   /** Identifies this entry among those of the same proposer. */
@@ -5885,6 +5984,9 @@ export declare const ControlService: {
     readonly getService: Method<GetServiceRequest, GetServiceResponse, false, false>;
     readonly listServices: Method<ListServicesRequest, ListServicesResponse, false, false>;
     readonly listServiceRevisions: Method<ListServiceRevisionsRequest, ListServiceRevisionsResponse, false, false>;
+    readonly beginDeployment: Method<BeginDeploymentRequest, BeginDeploymentResponse, false, false>;
+    readonly reportDeployment: Method<ReportDeploymentRequest, ReportDeploymentResponse, false, false>;
+    readonly listDeployments: Method<ListDeploymentsRequest, ListDeploymentsResponse, false, false>;
     readonly getRollbackSpec: Method<GetRollbackSpecRequest, GetRollbackSpecResponse, false, false>;
     readonly getServiceExplanation: Method<GetServiceExplanationRequest, GetServiceExplanationResponse, false, false>;
     readonly createService: Method<CreateServiceRequest, CreateServiceResponse, false, false>;

@@ -238,10 +238,12 @@ export const UpdateServiceRequestRegistryAuthFrom = globalThis.Object.freeze({
   PREVIOUS_SPEC: 1,
 });
 
-export const HostCertificateIssuer = globalThis.Object.freeze({
-  SWARM: 0,
-  ACME: 1,
-  SECRET: 2,
+export const DeploymentState = globalThis.Object.freeze({
+  RUNNING: 0,
+  SUCCEEDED: 1,
+  FAILED: 2,
+  DETACHED: 3,
+  INTERRUPTED: 4,
 });
 
 export const ServiceRevisionCause = globalThis.Object.freeze({
@@ -306,6 +308,12 @@ export const VolumePlaceState = globalThis.Object.freeze({
   ASSIGNED: 1,
   UNUSED: 2,
   REMOVED: 3,
+});
+
+export const HostCertificateIssuer = globalThis.Object.freeze({
+  SWARM: 0,
+  ACME: 1,
+  SECRET: 2,
 });
 
 export const StoreActionKind = globalThis.Object.freeze({
@@ -7975,10 +7983,11 @@ export function readRenewServiceLoginResponse(r, end) {
 export const RenewServiceLoginResponse = messageType('docker.swarmkit.v1.RenewServiceLoginResponse', createRenewServiceLoginResponse, writeRenewServiceLoginResponse, readRenewServiceLoginResponse);
 
 export function createRemoveServiceRequest(init) {
-  return { serviceId: '', ...init };
+  return { serviceId: '', mark: undefined, ...init };
 }
 export function writeRemoveServiceRequest(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.mark !== undefined) writeDeploymentMark(m.mark, w.uint32(8170).fork()).ldelim();
   return w;
 }
 export function readRemoveServiceRequest(r, end) {
@@ -7988,6 +7997,10 @@ export function readRemoveServiceRequest(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.serviceId = r.string();
+        break;
+      }
+      case 1021: {
+        m.mark = readDeploymentMark(r, readEnd(r));
         break;
       }
       default:
@@ -9990,463 +10003,67 @@ export function readKeyRotation(r, end) {
 }
 export const KeyRotation = messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
-export function createHostCertificate(init) {
-  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, source: '', unroutedAt: undefined, acme: undefined, renewal: undefined, move: undefined, ...init };
+export function createDeployment(init) {
+  return { stack: '', number: 0, restored: 0, actor: '', startedAt: undefined, reportedAt: undefined, commit: '', message: '', state: 0, error: '', changes: emptyList, removed: emptyMap, ...init };
 }
-export function writeHostCertificate(m, w) {
-  if (m.host !== '') w.uint32(10).string(m.host);
-  if (m.issuer !== 0) w.uint32(16).int32(m.issuer);
-  if (m.chain !== '') w.uint32(26).string(m.chain);
-  if (m.key !== '') w.uint32(34).string(m.key);
-  if (m.notBefore !== undefined) writeTimestamp(m.notBefore, w.uint32(42).fork()).ldelim();
-  if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(50).fork()).ldelim();
-  if (m.error !== '') w.uint32(58).string(m.error);
-  if (m.challenge !== undefined) writeHttpChallenge(m.challenge, w.uint32(66).fork()).ldelim();
-  if (m.source !== '') w.uint32(74).string(m.source);
-  if (m.unroutedAt !== undefined) writeTimestamp(m.unroutedAt, w.uint32(82).fork()).ldelim();
-  if (m.acme !== undefined) writeAcmeProgress(m.acme, w.uint32(90).fork()).ldelim();
-  if (m.renewal !== undefined) writeRenewal(m.renewal, w.uint32(98).fork()).ldelim();
-  if (m.move !== undefined) writeHostMove(m.move, w.uint32(106).fork()).ldelim();
-  return w;
-}
-export function readHostCertificate(r, end) {
-  const m = createHostCertificate();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.host = r.string();
-        break;
-      }
-      case 2: {
-        m.issuer = r.int32();
-        break;
-      }
-      case 3: {
-        m.chain = r.string();
-        break;
-      }
-      case 4: {
-        m.key = r.string();
-        break;
-      }
-      case 5: {
-        m.notBefore = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 6: {
-        m.notAfter = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 7: {
-        m.error = r.string();
-        break;
-      }
-      case 8: {
-        m.challenge = readHttpChallenge(r, readEnd(r));
-        break;
-      }
-      case 9: {
-        m.source = r.string();
-        break;
-      }
-      case 10: {
-        m.unroutedAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 11: {
-        m.acme = readAcmeProgress(r, readEnd(r));
-        break;
-      }
-      case 12: {
-        m.renewal = readRenewal(r, readEnd(r));
-        break;
-      }
-      case 13: {
-        m.move = readHostMove(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const HostCertificate = messageType('docker.swarmkit.v1.HostCertificate', createHostCertificate, writeHostCertificate, readHostCertificate);
-
-export function createHostMove(init) {
-  return { paths: emptyList, ...init };
-}
-export function writeHostMove(m, w) {
-  if (m.paths !== emptyList) for (const v of m.paths) w.uint32(10).string(v);
-  return w;
-}
-export function readHostMove(r, end) {
-  const m = createHostMove();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.paths = withElement(m.paths, r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const HostMove = messageType('docker.swarmkit.v1.HostMove', createHostMove, writeHostMove, readHostMove);
-
-export function createAcmeProgress(init) {
-  return { settingsDigest: '', failures: 0, retryAt: undefined, limitedBy: '', order: undefined, record: undefined, unreachableAt: undefined, ...init };
-}
-export function writeAcmeProgress(m, w) {
-  if (m.settingsDigest !== '') w.uint32(10).string(m.settingsDigest);
-  if (m.failures !== 0) w.uint32(16).uint32(m.failures);
-  if (m.retryAt !== undefined) writeTimestamp(m.retryAt, w.uint32(26).fork()).ldelim();
-  if (m.limitedBy !== '') w.uint32(34).string(m.limitedBy);
-  if (m.order !== undefined) writeAcmeOrder(m.order, w.uint32(42).fork()).ldelim();
-  if (m.record !== undefined) writeDnsChallenge(m.record, w.uint32(50).fork()).ldelim();
-  if (m.unreachableAt !== undefined) writeTimestamp(m.unreachableAt, w.uint32(58).fork()).ldelim();
-  return w;
-}
-export function readAcmeProgress(r, end) {
-  const m = createAcmeProgress();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.settingsDigest = r.string();
-        break;
-      }
-      case 2: {
-        m.failures = r.uint32();
-        break;
-      }
-      case 3: {
-        m.retryAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 4: {
-        m.limitedBy = r.string();
-        break;
-      }
-      case 5: {
-        m.order = readAcmeOrder(r, readEnd(r));
-        break;
-      }
-      case 6: {
-        m.record = readDnsChallenge(r, readEnd(r));
-        break;
-      }
-      case 7: {
-        m.unreachableAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const AcmeProgress = messageType('docker.swarmkit.v1.AcmeProgress', createAcmeProgress, writeAcmeProgress, readAcmeProgress);
-
-export function createAcmeOrder(init) {
-  return { url: '', key: '', accountUrl: '', ...init };
-}
-export function writeAcmeOrder(m, w) {
-  if (m.url !== '') w.uint32(10).string(m.url);
-  if (m.key !== '') w.uint32(18).string(m.key);
-  if (m.accountUrl !== '') w.uint32(26).string(m.accountUrl);
-  return w;
-}
-export function readAcmeOrder(r, end) {
-  const m = createAcmeOrder();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.url = r.string();
-        break;
-      }
-      case 2: {
-        m.key = r.string();
-        break;
-      }
-      case 3: {
-        m.accountUrl = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const AcmeOrder = messageType('docker.swarmkit.v1.AcmeOrder', createAcmeOrder, writeAcmeOrder, readAcmeOrder);
-
-export function createDnsChallenge(init) {
-  return { name: '', value: '', ...init };
-}
-export function writeDnsChallenge(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.value !== '') w.uint32(18).string(m.value);
-  return w;
-}
-export function readDnsChallenge(r, end) {
-  const m = createDnsChallenge();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        m.value = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const DnsChallenge = messageType('docker.swarmkit.v1.DnsChallenge', createDnsChallenge, writeDnsChallenge, readDnsChallenge);
-
-export function createRenewal(init) {
-  return { dueAt: undefined, askAt: undefined, ...init };
-}
-export function writeRenewal(m, w) {
-  if (m.dueAt !== undefined) writeTimestamp(m.dueAt, w.uint32(10).fork()).ldelim();
-  if (m.askAt !== undefined) writeTimestamp(m.askAt, w.uint32(18).fork()).ldelim();
-  return w;
-}
-export function readRenewal(r, end) {
-  const m = createRenewal();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.dueAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.askAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Renewal = messageType('docker.swarmkit.v1.Renewal', createRenewal, writeRenewal, readRenewal);
-
-export function createAcmeAccount(init) {
-  return { directory: '', key: '', url: '', email: '', ...init };
-}
-export function writeAcmeAccount(m, w) {
-  if (m.directory !== '') w.uint32(10).string(m.directory);
-  if (m.key !== '') w.uint32(18).string(m.key);
-  if (m.url !== '') w.uint32(26).string(m.url);
-  if (m.email !== '') w.uint32(34).string(m.email);
-  return w;
-}
-export function readAcmeAccount(r, end) {
-  const m = createAcmeAccount();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.directory = r.string();
-        break;
-      }
-      case 2: {
-        m.key = r.string();
-        break;
-      }
-      case 3: {
-        m.url = r.string();
-        break;
-      }
-      case 4: {
-        m.email = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const AcmeAccount = messageType('docker.swarmkit.v1.AcmeAccount', createAcmeAccount, writeAcmeAccount, readAcmeAccount);
-
-export function createRouteAuthority(init) {
-  return { certPem: '', keyPem: '', ...init };
-}
-export function writeRouteAuthority(m, w) {
-  if (m.certPem !== '') w.uint32(10).string(m.certPem);
-  if (m.keyPem !== '') w.uint32(18).string(m.keyPem);
-  return w;
-}
-export function readRouteAuthority(r, end) {
-  const m = createRouteAuthority();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.certPem = r.string();
-        break;
-      }
-      case 2: {
-        m.keyPem = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RouteAuthority = messageType('docker.swarmkit.v1.RouteAuthority', createRouteAuthority, writeRouteAuthority, readRouteAuthority);
-
-export function createHttpChallenge(init) {
-  return { token: '', answer: '', ...init };
-}
-export function writeHttpChallenge(m, w) {
-  if (m.token !== '') w.uint32(10).string(m.token);
-  if (m.answer !== '') w.uint32(18).string(m.answer);
-  return w;
-}
-export function readHttpChallenge(r, end) {
-  const m = createHttpChallenge();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.token = r.string();
-        break;
-      }
-      case 2: {
-        m.answer = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const HttpChallenge = messageType('docker.swarmkit.v1.HttpChallenge', createHttpChallenge, writeHttpChallenge, readHttpChallenge);
-
-export function createListRoutesRequest(init) {
-  return { ...init };
-}
-export function writeListRoutesRequest(m, w) {
-  return w;
-}
-export function readListRoutesRequest(r, end) {
-  const m = createListRoutesRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ListRoutesRequest = messageType('docker.swarmkit.v1.ListRoutesRequest', createListRoutesRequest, writeListRoutesRequest, readListRoutesRequest);
-
-export function createListRoutesResponse(init) {
-  return { routes: emptyList, nodes: emptyList, ...init };
-}
-export function writeListRoutesResponse(m, w) {
-  if (m.routes !== emptyList) for (const v of m.routes) writeRouteStatus(v, w.uint32(10).fork()).ldelim();
-  if (m.nodes !== emptyList) for (const v of m.nodes) writeEdgeNodeStatus(v, w.uint32(18).fork()).ldelim();
-  return w;
-}
-export function readListRoutesResponse(r, end) {
-  const m = createListRoutesResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.routes = withElement(m.routes, readRouteStatus(r, readEnd(r)));
-        break;
-      }
-      case 2: {
-        m.nodes = withElement(m.nodes, readEdgeNodeStatus(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ListRoutesResponse = messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
-
-export function createRouteStatus(init) {
-  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, options: emptyList, isWaiting: false, ...init };
-}
-export function writeRouteStatus(m, w) {
-  if (m.host !== '') w.uint32(10).string(m.host);
-  if (m.path !== '') w.uint32(18).string(m.path);
-  if (m.port !== 0) w.uint32(24).uint32(m.port);
-  if (m.serviceId !== '') w.uint32(34).string(m.serviceId);
-  if (m.serviceName !== '') w.uint32(42).string(m.serviceName);
-  if (m.stack !== '') w.uint32(50).string(m.stack);
-  if (m.readyBackends !== 0) w.uint32(56).uint32(m.readyBackends);
-  if (m.desiredBackends !== 0) w.uint32(64).uint32(m.desiredBackends);
-  if (m.certificate !== undefined) writeCertificateStatus(m.certificate, w.uint32(74).fork()).ldelim();
+export function writeDeployment(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.number !== 0) w.uint32(16).uint32(m.number);
+  if (m.restored !== 0) w.uint32(24).uint32(m.restored);
+  if (m.actor !== '') w.uint32(34).string(m.actor);
+  if (m.startedAt !== undefined) writeTimestamp(m.startedAt, w.uint32(42).fork()).ldelim();
+  if (m.reportedAt !== undefined) writeTimestamp(m.reportedAt, w.uint32(50).fork()).ldelim();
+  if (m.commit !== '') w.uint32(58).string(m.commit);
+  if (m.message !== '') w.uint32(66).string(m.message);
+  if (m.state !== 0) w.uint32(72).int32(m.state);
   if (m.error !== '') w.uint32(82).string(m.error);
-  if (m.traffic !== emptyList) for (const v of m.traffic) writeRouteTraffic(v, w.uint32(90).fork()).ldelim();
-  if (m.options !== emptyList) for (const v of m.options) w.uint32(98).string(v);
-  if (m.isWaiting !== false) w.uint32(104).bool(m.isWaiting);
+  if (m.changes !== emptyList) for (const v of m.changes) w.uint32(90).string(v);
+  if (m.removed !== emptyMap) for (const k of globalThis.Object.keys(m.removed)) {
+    w.uint32(98).fork().uint32(10).string(k);
+    w.uint32(18).string(m.removed[k]);
+    w.ldelim();
+  }
   return w;
 }
-export function readRouteStatus(r, end) {
-  const m = createRouteStatus();
+export function readDeployment(r, end) {
+  const m = createDeployment();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.host = r.string();
-        break;
-      }
-      case 2: {
-        m.path = r.string();
-        break;
-      }
-      case 3: {
-        m.port = r.uint32();
-        break;
-      }
-      case 4: {
-        m.serviceId = r.string();
-        break;
-      }
-      case 5: {
-        m.serviceName = r.string();
-        break;
-      }
-      case 6: {
         m.stack = r.string();
         break;
       }
+      case 2: {
+        m.number = r.uint32();
+        break;
+      }
+      case 3: {
+        m.restored = r.uint32();
+        break;
+      }
+      case 4: {
+        m.actor = r.string();
+        break;
+      }
+      case 5: {
+        m.startedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.reportedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
       case 7: {
-        m.readyBackends = r.uint32();
+        m.commit = r.string();
         break;
       }
       case 8: {
-        m.desiredBackends = r.uint32();
+        m.message = r.string();
         break;
       }
       case 9: {
-        m.certificate = readCertificateStatus(r, readEnd(r));
+        m.state = r.int32();
         break;
       }
       case 10: {
@@ -10454,49 +10071,20 @@ export function readRouteStatus(r, end) {
         break;
       }
       case 11: {
-        m.traffic = withElement(m.traffic, readRouteTraffic(r, readEnd(r)));
+        m.changes = withElement(m.changes, r.string());
         break;
       }
       case 12: {
-        m.options = withElement(m.options, r.string());
-        break;
-      }
-      case 13: {
-        m.isWaiting = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RouteStatus = messageType('docker.swarmkit.v1.RouteStatus', createRouteStatus, writeRouteStatus, readRouteStatus);
-
-export function createCertificateStatus(init) {
-  return { issuer: 0, notAfter: undefined, source: '', ...init };
-}
-export function writeCertificateStatus(m, w) {
-  if (m.issuer !== 0) w.uint32(8).int32(m.issuer);
-  if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(18).fork()).ldelim();
-  if (m.source !== '') w.uint32(26).string(m.source);
-  return w;
-}
-export function readCertificateStatus(r, end) {
-  const m = createCertificateStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.issuer = r.int32();
-        break;
-      }
-      case 2: {
-        m.notAfter = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.source = r.string();
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.removed = withEntry(m.removed, key, value);
         break;
       }
       default:
@@ -10505,42 +10093,47 @@ export function readCertificateStatus(r, end) {
   }
   return m;
 }
-export const CertificateStatus = messageType('docker.swarmkit.v1.CertificateStatus', createCertificateStatus, writeCertificateStatus, readCertificateStatus);
+export const Deployment = messageType('docker.swarmkit.v1.Deployment', createDeployment, writeDeployment, readDeployment);
 
-export function createRouteTraffic(init) {
-  return { revision: 0, isCanary: false, requestsPerSecond: 0, errorsPerSecond: 0, meanLatencyMs: 0, ...init };
+export function createBeginDeploymentRequest(init) {
+  return { stack: '', number: 0, restored: 0, commit: '', message: '', changes: emptyList, ...init };
 }
-export function writeRouteTraffic(m, w) {
-  if (m.revision !== 0) writeUint64(w.uint32(8), m.revision);
-  if (m.isCanary !== false) w.uint32(16).bool(m.isCanary);
-  if (m.requestsPerSecond !== 0) w.uint32(25).double(m.requestsPerSecond);
-  if (m.errorsPerSecond !== 0) w.uint32(33).double(m.errorsPerSecond);
-  if (m.meanLatencyMs !== 0) w.uint32(41).double(m.meanLatencyMs);
+export function writeBeginDeploymentRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.number !== 0) w.uint32(16).uint32(m.number);
+  if (m.restored !== 0) w.uint32(24).uint32(m.restored);
+  if (m.commit !== '') w.uint32(34).string(m.commit);
+  if (m.message !== '') w.uint32(42).string(m.message);
+  if (m.changes !== emptyList) for (const v of m.changes) w.uint32(50).string(v);
   return w;
 }
-export function readRouteTraffic(r, end) {
-  const m = createRouteTraffic();
+export function readBeginDeploymentRequest(r, end) {
+  const m = createBeginDeploymentRequest();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.revision = readUint64(r);
+        m.stack = r.string();
         break;
       }
       case 2: {
-        m.isCanary = r.bool();
+        m.number = r.uint32();
         break;
       }
       case 3: {
-        m.requestsPerSecond = r.double();
+        m.restored = r.uint32();
         break;
       }
       case 4: {
-        m.errorsPerSecond = r.double();
+        m.commit = r.string();
         break;
       }
       case 5: {
-        m.meanLatencyMs = r.double();
+        m.message = r.string();
+        break;
+      }
+      case 6: {
+        m.changes = withElement(m.changes, r.string());
         break;
       }
       default:
@@ -10549,37 +10142,56 @@ export function readRouteTraffic(r, end) {
   }
   return m;
 }
-export const RouteTraffic = messageType('docker.swarmkit.v1.RouteTraffic', createRouteTraffic, writeRouteTraffic, readRouteTraffic);
+export const BeginDeploymentRequest = messageType('docker.swarmkit.v1.BeginDeploymentRequest', createBeginDeploymentRequest, writeBeginDeploymentRequest, readBeginDeploymentRequest);
 
-export function createEdgeNodeStatus(init) {
-  return { nodeId: '', hostname: '', problem: '', isDown: false, ...init };
+export function createBeginDeploymentResponse(init) {
+  return { ...init };
 }
-export function writeEdgeNodeStatus(m, w) {
-  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
-  if (m.hostname !== '') w.uint32(18).string(m.hostname);
-  if (m.problem !== '') w.uint32(26).string(m.problem);
-  if (m.isDown !== false) w.uint32(32).bool(m.isDown);
+export function writeBeginDeploymentResponse(m, w) {
   return w;
 }
-export function readEdgeNodeStatus(r, end) {
-  const m = createEdgeNodeStatus();
+export function readBeginDeploymentResponse(r, end) {
+  const m = createBeginDeploymentResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const BeginDeploymentResponse = messageType('docker.swarmkit.v1.BeginDeploymentResponse', createBeginDeploymentResponse, writeBeginDeploymentResponse, readBeginDeploymentResponse);
+
+export function createReportDeploymentRequest(init) {
+  return { stack: '', number: 0, state: 0, error: '', ...init };
+}
+export function writeReportDeploymentRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.number !== 0) w.uint32(16).uint32(m.number);
+  if (m.state !== 0) w.uint32(24).int32(m.state);
+  if (m.error !== '') w.uint32(34).string(m.error);
+  return w;
+}
+export function readReportDeploymentRequest(r, end) {
+  const m = createReportDeploymentRequest();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.nodeId = r.string();
+        m.stack = r.string();
         break;
       }
       case 2: {
-        m.hostname = r.string();
+        m.number = r.uint32();
         break;
       }
       case 3: {
-        m.problem = r.string();
+        m.state = r.int32();
         break;
       }
       case 4: {
-        m.isDown = r.bool();
+        m.error = r.string();
         break;
       }
       default:
@@ -10588,16 +10200,16 @@ export function readEdgeNodeStatus(r, end) {
   }
   return m;
 }
-export const EdgeNodeStatus = messageType('docker.swarmkit.v1.EdgeNodeStatus', createEdgeNodeStatus, writeEdgeNodeStatus, readEdgeNodeStatus);
+export const ReportDeploymentRequest = messageType('docker.swarmkit.v1.ReportDeploymentRequest', createReportDeploymentRequest, writeReportDeploymentRequest, readReportDeploymentRequest);
 
-export function createGetRouteAuthorityRequest(init) {
+export function createReportDeploymentResponse(init) {
   return { ...init };
 }
-export function writeGetRouteAuthorityRequest(m, w) {
+export function writeReportDeploymentResponse(m, w) {
   return w;
 }
-export function readGetRouteAuthorityRequest(r, end) {
-  const m = createGetRouteAuthorityRequest();
+export function readReportDeploymentResponse(r, end) {
+  const m = createReportDeploymentResponse();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
@@ -10607,22 +10219,32 @@ export function readGetRouteAuthorityRequest(r, end) {
   }
   return m;
 }
-export const GetRouteAuthorityRequest = messageType('docker.swarmkit.v1.GetRouteAuthorityRequest', createGetRouteAuthorityRequest, writeGetRouteAuthorityRequest, readGetRouteAuthorityRequest);
+export const ReportDeploymentResponse = messageType('docker.swarmkit.v1.ReportDeploymentResponse', createReportDeploymentResponse, writeReportDeploymentResponse, readReportDeploymentResponse);
 
-export function createGetRouteAuthorityResponse(init) {
-  return { certificate: '', ...init };
+export function createListDeploymentsRequest(init) {
+  return { stack: '', withTasks: false, removedServiceId: '', ...init };
 }
-export function writeGetRouteAuthorityResponse(m, w) {
-  if (m.certificate !== '') w.uint32(10).string(m.certificate);
+export function writeListDeploymentsRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.withTasks !== false) w.uint32(16).bool(m.withTasks);
+  if (m.removedServiceId !== '') w.uint32(26).string(m.removedServiceId);
   return w;
 }
-export function readGetRouteAuthorityResponse(r, end) {
-  const m = createGetRouteAuthorityResponse();
+export function readListDeploymentsRequest(r, end) {
+  const m = createListDeploymentsRequest();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.certificate = r.string();
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.withTasks = r.bool();
+        break;
+      }
+      case 3: {
+        m.removedServiceId = r.string();
         break;
       }
       default:
@@ -10631,7 +10253,54 @@ export function readGetRouteAuthorityResponse(r, end) {
   }
   return m;
 }
-export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
+export const ListDeploymentsRequest = messageType('docker.swarmkit.v1.ListDeploymentsRequest', createListDeploymentsRequest, writeListDeploymentsRequest, readListDeploymentsRequest);
+
+export function createListDeploymentsResponse(init) {
+  return { deployments: emptyList, tasks: emptyMap, revisions: emptyList, ...init };
+}
+export function writeListDeploymentsResponse(m, w) {
+  if (m.deployments !== emptyList) for (const v of m.deployments) writeDeployment(v, w.uint32(10).fork()).ldelim();
+  if (m.tasks !== emptyMap) for (const k of globalThis.Object.keys(m.tasks)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    w.uint32(16).uint32(m.tasks[k]);
+    w.ldelim();
+  }
+  if (m.revisions !== emptyList) for (const v of m.revisions) writeServiceRevision(v, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readListDeploymentsResponse(r, end) {
+  const m = createListDeploymentsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.deployments = withElement(m.deployments, readDeployment(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = 0;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.uint32();
+          else r.skipType(entryTag & 7);
+        }
+        m.tasks = withEntry(m.tasks, key, value);
+        break;
+      }
+      case 3: {
+        m.revisions = withElement(m.revisions, readServiceRevision(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListDeploymentsResponse = messageType('docker.swarmkit.v1.ListDeploymentsResponse', createListDeploymentsResponse, writeListDeploymentsResponse, readListDeploymentsResponse);
 
 export function createServiceRevision(init) {
   return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: emptyMap, rollout: undefined, hasFailed: false, release: undefined, hasWaited: false, mark: undefined, ...init };
@@ -14014,6 +13683,649 @@ export function readVolumeRights(r, end) {
 }
 export const VolumeRights = messageType('docker.swarmkit.v1.VolumeRights', createVolumeRights, writeVolumeRights, readVolumeRights);
 
+export function createHostCertificate(init) {
+  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, source: '', unroutedAt: undefined, acme: undefined, renewal: undefined, move: undefined, ...init };
+}
+export function writeHostCertificate(m, w) {
+  if (m.host !== '') w.uint32(10).string(m.host);
+  if (m.issuer !== 0) w.uint32(16).int32(m.issuer);
+  if (m.chain !== '') w.uint32(26).string(m.chain);
+  if (m.key !== '') w.uint32(34).string(m.key);
+  if (m.notBefore !== undefined) writeTimestamp(m.notBefore, w.uint32(42).fork()).ldelim();
+  if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(50).fork()).ldelim();
+  if (m.error !== '') w.uint32(58).string(m.error);
+  if (m.challenge !== undefined) writeHttpChallenge(m.challenge, w.uint32(66).fork()).ldelim();
+  if (m.source !== '') w.uint32(74).string(m.source);
+  if (m.unroutedAt !== undefined) writeTimestamp(m.unroutedAt, w.uint32(82).fork()).ldelim();
+  if (m.acme !== undefined) writeAcmeProgress(m.acme, w.uint32(90).fork()).ldelim();
+  if (m.renewal !== undefined) writeRenewal(m.renewal, w.uint32(98).fork()).ldelim();
+  if (m.move !== undefined) writeHostMove(m.move, w.uint32(106).fork()).ldelim();
+  return w;
+}
+export function readHostCertificate(r, end) {
+  const m = createHostCertificate();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.host = r.string();
+        break;
+      }
+      case 2: {
+        m.issuer = r.int32();
+        break;
+      }
+      case 3: {
+        m.chain = r.string();
+        break;
+      }
+      case 4: {
+        m.key = r.string();
+        break;
+      }
+      case 5: {
+        m.notBefore = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.notAfter = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.error = r.string();
+        break;
+      }
+      case 8: {
+        m.challenge = readHttpChallenge(r, readEnd(r));
+        break;
+      }
+      case 9: {
+        m.source = r.string();
+        break;
+      }
+      case 10: {
+        m.unroutedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 11: {
+        m.acme = readAcmeProgress(r, readEnd(r));
+        break;
+      }
+      case 12: {
+        m.renewal = readRenewal(r, readEnd(r));
+        break;
+      }
+      case 13: {
+        m.move = readHostMove(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HostCertificate = messageType('docker.swarmkit.v1.HostCertificate', createHostCertificate, writeHostCertificate, readHostCertificate);
+
+export function createHostMove(init) {
+  return { paths: emptyList, ...init };
+}
+export function writeHostMove(m, w) {
+  if (m.paths !== emptyList) for (const v of m.paths) w.uint32(10).string(v);
+  return w;
+}
+export function readHostMove(r, end) {
+  const m = createHostMove();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.paths = withElement(m.paths, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HostMove = messageType('docker.swarmkit.v1.HostMove', createHostMove, writeHostMove, readHostMove);
+
+export function createAcmeProgress(init) {
+  return { settingsDigest: '', failures: 0, retryAt: undefined, limitedBy: '', order: undefined, record: undefined, unreachableAt: undefined, ...init };
+}
+export function writeAcmeProgress(m, w) {
+  if (m.settingsDigest !== '') w.uint32(10).string(m.settingsDigest);
+  if (m.failures !== 0) w.uint32(16).uint32(m.failures);
+  if (m.retryAt !== undefined) writeTimestamp(m.retryAt, w.uint32(26).fork()).ldelim();
+  if (m.limitedBy !== '') w.uint32(34).string(m.limitedBy);
+  if (m.order !== undefined) writeAcmeOrder(m.order, w.uint32(42).fork()).ldelim();
+  if (m.record !== undefined) writeDnsChallenge(m.record, w.uint32(50).fork()).ldelim();
+  if (m.unreachableAt !== undefined) writeTimestamp(m.unreachableAt, w.uint32(58).fork()).ldelim();
+  return w;
+}
+export function readAcmeProgress(r, end) {
+  const m = createAcmeProgress();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.settingsDigest = r.string();
+        break;
+      }
+      case 2: {
+        m.failures = r.uint32();
+        break;
+      }
+      case 3: {
+        m.retryAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.limitedBy = r.string();
+        break;
+      }
+      case 5: {
+        m.order = readAcmeOrder(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.record = readDnsChallenge(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.unreachableAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AcmeProgress = messageType('docker.swarmkit.v1.AcmeProgress', createAcmeProgress, writeAcmeProgress, readAcmeProgress);
+
+export function createAcmeOrder(init) {
+  return { url: '', key: '', accountUrl: '', ...init };
+}
+export function writeAcmeOrder(m, w) {
+  if (m.url !== '') w.uint32(10).string(m.url);
+  if (m.key !== '') w.uint32(18).string(m.key);
+  if (m.accountUrl !== '') w.uint32(26).string(m.accountUrl);
+  return w;
+}
+export function readAcmeOrder(r, end) {
+  const m = createAcmeOrder();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.url = r.string();
+        break;
+      }
+      case 2: {
+        m.key = r.string();
+        break;
+      }
+      case 3: {
+        m.accountUrl = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AcmeOrder = messageType('docker.swarmkit.v1.AcmeOrder', createAcmeOrder, writeAcmeOrder, readAcmeOrder);
+
+export function createDnsChallenge(init) {
+  return { name: '', value: '', ...init };
+}
+export function writeDnsChallenge(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.value !== '') w.uint32(18).string(m.value);
+  return w;
+}
+export function readDnsChallenge(r, end) {
+  const m = createDnsChallenge();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.value = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const DnsChallenge = messageType('docker.swarmkit.v1.DnsChallenge', createDnsChallenge, writeDnsChallenge, readDnsChallenge);
+
+export function createRenewal(init) {
+  return { dueAt: undefined, askAt: undefined, ...init };
+}
+export function writeRenewal(m, w) {
+  if (m.dueAt !== undefined) writeTimestamp(m.dueAt, w.uint32(10).fork()).ldelim();
+  if (m.askAt !== undefined) writeTimestamp(m.askAt, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readRenewal(r, end) {
+  const m = createRenewal();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.dueAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.askAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Renewal = messageType('docker.swarmkit.v1.Renewal', createRenewal, writeRenewal, readRenewal);
+
+export function createAcmeAccount(init) {
+  return { directory: '', key: '', url: '', email: '', ...init };
+}
+export function writeAcmeAccount(m, w) {
+  if (m.directory !== '') w.uint32(10).string(m.directory);
+  if (m.key !== '') w.uint32(18).string(m.key);
+  if (m.url !== '') w.uint32(26).string(m.url);
+  if (m.email !== '') w.uint32(34).string(m.email);
+  return w;
+}
+export function readAcmeAccount(r, end) {
+  const m = createAcmeAccount();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.directory = r.string();
+        break;
+      }
+      case 2: {
+        m.key = r.string();
+        break;
+      }
+      case 3: {
+        m.url = r.string();
+        break;
+      }
+      case 4: {
+        m.email = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AcmeAccount = messageType('docker.swarmkit.v1.AcmeAccount', createAcmeAccount, writeAcmeAccount, readAcmeAccount);
+
+export function createRouteAuthority(init) {
+  return { certPem: '', keyPem: '', ...init };
+}
+export function writeRouteAuthority(m, w) {
+  if (m.certPem !== '') w.uint32(10).string(m.certPem);
+  if (m.keyPem !== '') w.uint32(18).string(m.keyPem);
+  return w;
+}
+export function readRouteAuthority(r, end) {
+  const m = createRouteAuthority();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.certPem = r.string();
+        break;
+      }
+      case 2: {
+        m.keyPem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RouteAuthority = messageType('docker.swarmkit.v1.RouteAuthority', createRouteAuthority, writeRouteAuthority, readRouteAuthority);
+
+export function createHttpChallenge(init) {
+  return { token: '', answer: '', ...init };
+}
+export function writeHttpChallenge(m, w) {
+  if (m.token !== '') w.uint32(10).string(m.token);
+  if (m.answer !== '') w.uint32(18).string(m.answer);
+  return w;
+}
+export function readHttpChallenge(r, end) {
+  const m = createHttpChallenge();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.token = r.string();
+        break;
+      }
+      case 2: {
+        m.answer = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HttpChallenge = messageType('docker.swarmkit.v1.HttpChallenge', createHttpChallenge, writeHttpChallenge, readHttpChallenge);
+
+export function createListRoutesRequest(init) {
+  return { ...init };
+}
+export function writeListRoutesRequest(m, w) {
+  return w;
+}
+export function readListRoutesRequest(r, end) {
+  const m = createListRoutesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListRoutesRequest = messageType('docker.swarmkit.v1.ListRoutesRequest', createListRoutesRequest, writeListRoutesRequest, readListRoutesRequest);
+
+export function createListRoutesResponse(init) {
+  return { routes: emptyList, nodes: emptyList, ...init };
+}
+export function writeListRoutesResponse(m, w) {
+  if (m.routes !== emptyList) for (const v of m.routes) writeRouteStatus(v, w.uint32(10).fork()).ldelim();
+  if (m.nodes !== emptyList) for (const v of m.nodes) writeEdgeNodeStatus(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readListRoutesResponse(r, end) {
+  const m = createListRoutesResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.routes = withElement(m.routes, readRouteStatus(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.nodes = withElement(m.nodes, readEdgeNodeStatus(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListRoutesResponse = messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
+
+export function createRouteStatus(init) {
+  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, options: emptyList, isWaiting: false, ...init };
+}
+export function writeRouteStatus(m, w) {
+  if (m.host !== '') w.uint32(10).string(m.host);
+  if (m.path !== '') w.uint32(18).string(m.path);
+  if (m.port !== 0) w.uint32(24).uint32(m.port);
+  if (m.serviceId !== '') w.uint32(34).string(m.serviceId);
+  if (m.serviceName !== '') w.uint32(42).string(m.serviceName);
+  if (m.stack !== '') w.uint32(50).string(m.stack);
+  if (m.readyBackends !== 0) w.uint32(56).uint32(m.readyBackends);
+  if (m.desiredBackends !== 0) w.uint32(64).uint32(m.desiredBackends);
+  if (m.certificate !== undefined) writeCertificateStatus(m.certificate, w.uint32(74).fork()).ldelim();
+  if (m.error !== '') w.uint32(82).string(m.error);
+  if (m.traffic !== emptyList) for (const v of m.traffic) writeRouteTraffic(v, w.uint32(90).fork()).ldelim();
+  if (m.options !== emptyList) for (const v of m.options) w.uint32(98).string(v);
+  if (m.isWaiting !== false) w.uint32(104).bool(m.isWaiting);
+  return w;
+}
+export function readRouteStatus(r, end) {
+  const m = createRouteStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.host = r.string();
+        break;
+      }
+      case 2: {
+        m.path = r.string();
+        break;
+      }
+      case 3: {
+        m.port = r.uint32();
+        break;
+      }
+      case 4: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 5: {
+        m.serviceName = r.string();
+        break;
+      }
+      case 6: {
+        m.stack = r.string();
+        break;
+      }
+      case 7: {
+        m.readyBackends = r.uint32();
+        break;
+      }
+      case 8: {
+        m.desiredBackends = r.uint32();
+        break;
+      }
+      case 9: {
+        m.certificate = readCertificateStatus(r, readEnd(r));
+        break;
+      }
+      case 10: {
+        m.error = r.string();
+        break;
+      }
+      case 11: {
+        m.traffic = withElement(m.traffic, readRouteTraffic(r, readEnd(r)));
+        break;
+      }
+      case 12: {
+        m.options = withElement(m.options, r.string());
+        break;
+      }
+      case 13: {
+        m.isWaiting = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RouteStatus = messageType('docker.swarmkit.v1.RouteStatus', createRouteStatus, writeRouteStatus, readRouteStatus);
+
+export function createCertificateStatus(init) {
+  return { issuer: 0, notAfter: undefined, source: '', ...init };
+}
+export function writeCertificateStatus(m, w) {
+  if (m.issuer !== 0) w.uint32(8).int32(m.issuer);
+  if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(18).fork()).ldelim();
+  if (m.source !== '') w.uint32(26).string(m.source);
+  return w;
+}
+export function readCertificateStatus(r, end) {
+  const m = createCertificateStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.issuer = r.int32();
+        break;
+      }
+      case 2: {
+        m.notAfter = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.source = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CertificateStatus = messageType('docker.swarmkit.v1.CertificateStatus', createCertificateStatus, writeCertificateStatus, readCertificateStatus);
+
+export function createRouteTraffic(init) {
+  return { revision: 0, isCanary: false, requestsPerSecond: 0, errorsPerSecond: 0, meanLatencyMs: 0, ...init };
+}
+export function writeRouteTraffic(m, w) {
+  if (m.revision !== 0) writeUint64(w.uint32(8), m.revision);
+  if (m.isCanary !== false) w.uint32(16).bool(m.isCanary);
+  if (m.requestsPerSecond !== 0) w.uint32(25).double(m.requestsPerSecond);
+  if (m.errorsPerSecond !== 0) w.uint32(33).double(m.errorsPerSecond);
+  if (m.meanLatencyMs !== 0) w.uint32(41).double(m.meanLatencyMs);
+  return w;
+}
+export function readRouteTraffic(r, end) {
+  const m = createRouteTraffic();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.revision = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.isCanary = r.bool();
+        break;
+      }
+      case 3: {
+        m.requestsPerSecond = r.double();
+        break;
+      }
+      case 4: {
+        m.errorsPerSecond = r.double();
+        break;
+      }
+      case 5: {
+        m.meanLatencyMs = r.double();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RouteTraffic = messageType('docker.swarmkit.v1.RouteTraffic', createRouteTraffic, writeRouteTraffic, readRouteTraffic);
+
+export function createEdgeNodeStatus(init) {
+  return { nodeId: '', hostname: '', problem: '', isDown: false, ...init };
+}
+export function writeEdgeNodeStatus(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.hostname !== '') w.uint32(18).string(m.hostname);
+  if (m.problem !== '') w.uint32(26).string(m.problem);
+  if (m.isDown !== false) w.uint32(32).bool(m.isDown);
+  return w;
+}
+export function readEdgeNodeStatus(r, end) {
+  const m = createEdgeNodeStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.hostname = r.string();
+        break;
+      }
+      case 3: {
+        m.problem = r.string();
+        break;
+      }
+      case 4: {
+        m.isDown = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeNodeStatus = messageType('docker.swarmkit.v1.EdgeNodeStatus', createEdgeNodeStatus, writeEdgeNodeStatus, readEdgeNodeStatus);
+
+export function createGetRouteAuthorityRequest(init) {
+  return { ...init };
+}
+export function writeGetRouteAuthorityRequest(m, w) {
+  return w;
+}
+export function readGetRouteAuthorityRequest(r, end) {
+  const m = createGetRouteAuthorityRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetRouteAuthorityRequest = messageType('docker.swarmkit.v1.GetRouteAuthorityRequest', createGetRouteAuthorityRequest, writeGetRouteAuthorityRequest, readGetRouteAuthorityRequest);
+
+export function createGetRouteAuthorityResponse(init) {
+  return { certificate: '', ...init };
+}
+export function writeGetRouteAuthorityResponse(m, w) {
+  if (m.certificate !== '') w.uint32(10).string(m.certificate);
+  return w;
+}
+export function readGetRouteAuthorityResponse(r, end) {
+  const m = createGetRouteAuthorityResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.certificate = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
+
 export function createInternalRaftRequest(init) {
   return { id: 0, action: emptyList, baseVersion: 0, transactions: emptyList, ...init };
 }
@@ -16729,6 +17041,31 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/ListServiceRevisions',
       request: ListServiceRevisionsRequest,
       response: ListServiceRevisionsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    beginDeployment: {
+      path: '/docker.swarmkit.v1.Control/BeginDeployment',
+      request: BeginDeploymentRequest,
+      response: BeginDeploymentResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    reportDeployment: {
+      path: '/docker.swarmkit.v1.Control/ReportDeployment',
+      request: ReportDeploymentRequest,
+      response: ReportDeploymentResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    listDeployments: {
+      path: '/docker.swarmkit.v1.Control/ListDeployments',
+      request: ListDeploymentsRequest,
+      response: ListDeploymentsResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -3,28 +3,18 @@
  * published ports, so it may change although the program listens where it did. A port that differs
  * from the default is written into the label, where rollbacks and older managers find it.
  */
+
 import { ShoalError } from '#lib/errors';
-import {
-  defaultPortAmong,
-  type Route,
-  routeKey,
-  routeLabel,
-  sharedPort,
-} from '#proto/model/edge/route';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
+import { defaultPortAmong, routeKey, routeLabel, sharedPort } from '#proto/model/edge/route';
 import { entriesOf } from '#proto/model/settings/values';
 import type { ServiceSpecJson } from '#services/api-types/specs';
+import { routesOf } from './route-labels.ts';
 
 export interface RoutePorts {
   /** The labels to store. */
   readonly labels: Readonly<Record<string, string>>;
   /** One for each port that was added. */
   readonly warnings: readonly string[];
-}
-
-function routesOf({ Labels }: ServiceSpecJson): readonly Route[] {
-  return readStored(Labels, settings.route);
 }
 
 function targetsOf({ EndpointSpec }: ServiceSpecJson): number[] {

@@ -3,3 +3,5 @@
 export { stackLabel } from '#proto/model/access/roles';
 /** Keeps the image as the file names it, beside the digest that the service uses. */
 export const imageLabel = 'com.docker.stack.image';
+/** Marks a stack's secret or config whose data no longer comes from the files. */
+export const editedLabel = 'shoal-stack.edited';

@@ -229,6 +229,7 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
     'manager/takeover',
     'manager/volumes',
   ],
+  'manager/events': ['manager/history'],
   'manager/explain': ['manager/history', 'manager/orchestrator', 'manager/scheduler'],
   'manager/follow': ['manager/history'],
   'manager/images': ['manager/scheduler'],

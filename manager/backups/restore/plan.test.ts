@@ -160,7 +160,7 @@ withTarget('recovery: node or service is removed → still a complete backup', a
   await site.pass(minuteMs);
   await site.place('db', 1, ['db', 'wal'], 'w3');
   assert.match(await plan(site, { isRecovery }), /^w1>w3 db=1 wal=1 /);
-  await site.control.removeService({ serviceId }, context);
+  await site.control.removeService({ serviceId, mark: undefined }, context);
   assert.match(await plan(site, { isRecovery }), /^w1>w2 db=1 wal=1 /);
 });
 

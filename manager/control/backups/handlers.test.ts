@@ -75,7 +75,7 @@ test('backup target: in use → neither it nor its secret can be removed', () =>
     await assert.rejects(site.control.removeSecret({ secretId }, context), /by backup target far/);
     await assert.rejects(remove(), /it gets the backups of db/);
     await site.run('db');
-    await site.control.removeService({ serviceId: id }, context);
+    await site.control.removeService({ serviceId: id, mark: undefined }, context);
     await assert.rejects(remove(), /a backup of volume db has not ended/);
     await site.finish();
     await remove();

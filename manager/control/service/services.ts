@@ -6,7 +6,7 @@
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import { randomName } from '#lib/text/random-name';
-import { removeRevisions } from '#manager/history/storage';
+import { recordRemoval } from '#manager/history/deployments';
 import {
   Annotations,
   type CreateServiceRequest,
@@ -60,12 +60,13 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
       const service = await createService(deps, signed, request);
       return { service: redactService(service) };
     },
-    removeService: async ({ serviceId }) => {
+    removeService: async ({ serviceId, mark }) => {
       const id = requireId('service', serviceId);
       await store.update((tx) => {
-        refuseHeld(tx.service.get(id), 'remove');
+        const service = tx.service.get(id);
+        refuseHeld(service, 'remove');
         tx.remove('service', id);
-        removeRevisions(tx, id);
+        if (service !== undefined) recordRemoval(tx, service, mark);
       });
       return {};
     },

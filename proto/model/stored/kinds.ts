@@ -27,6 +27,7 @@ const kinds = {
   'shoal.alert-mute': { hasEvents: false, needs: 'nothing' },
   'shoal.backup-target': { isPublic: true, hasEvents: true, needs: 'knowsHolds' },
   'shoal.certificate': { hasEvents: true, needs: 'nothing' },
+  'shoal.deployment': { isPublic: true, hasEvents: true, needs: 'nothing' },
   'shoal.problem': { hasEvents: false, needs: 'nothing' },
   'shoal.replica-volumes': { isPublic: true, hasEvents: true, needs: 'nothing' },
   'shoal.route-authority': { hasEvents: false, needs: 'nothing' },

@@ -5,6 +5,7 @@ import { withAudit } from '../events/audited-routes.ts';
 import { buildRoutes } from './build/build.ts';
 import { alertRoutes } from './cluster/alerts.ts';
 import { backupRoutes } from './cluster/backup.ts';
+import { deploymentRoutes } from './cluster/deployments.ts';
 import { edgeRoutes } from './cluster/edge.ts';
 import { insideTaskRoutes } from './cluster/inside-tasks.ts';
 import { logRoutes } from './cluster/logs.ts';
@@ -61,6 +62,7 @@ export const routeTable: Routes = withAudit([
   ...userRoutes,
   ...nodeRoutes,
   ...serviceRoutes,
+  ...deploymentRoutes,
   ...edgeRoutes,
   ...routeLogRoutes,
   ...taskRoutes,

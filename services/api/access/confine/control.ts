@@ -14,7 +14,7 @@ import {
   TaskState,
   VolumeRights,
 } from '#proto/gen/swarm';
-import { hasRole } from '#proto/model/access/roles';
+import { coversStack, hasRole } from '#proto/model/access/roles';
 import { isActive } from '#proto/model/task-state';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
@@ -80,6 +80,8 @@ function readFilters(scope: Scope): ReadFilters {
     // The ids in the request come from a filtered list.
     listServiceStatuses: (response) => response,
     listServiceRevisions: ofService,
+    listDeployments: (response, { stack }) =>
+      coversStack(user, stack) ? response : { deployments: [], tasks: {}, revisions: [] },
     getRollbackSpec: ofService,
     getServiceExplanation: ofService,
     getRebalancePlan: ofService,

@@ -5,7 +5,16 @@ import type { ApiEvent } from '../../events/event.ts';
 import { seesVolume } from './volumes.ts';
 
 /** Other types, such as changes of users, are for admins. */
-const stackTypes = ['service', 'task', 'network', 'secret', 'config', 'container', 'image'];
+const stackTypes = [
+  'stack',
+  'service',
+  'task',
+  'network',
+  'secret',
+  'config',
+  'container',
+  'image',
+];
 
 function sees(user: UserSpec, { Type, Actor, stack }: ApiEvent): boolean {
   if (Type === 'node' || Type === 'cluster') return true;

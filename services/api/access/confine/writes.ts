@@ -16,6 +16,7 @@ import {
   type Version,
   type VolumeRights,
 } from '#proto/gen/swarm';
+import { coversStack } from '#proto/model/access/roles';
 import { parseImageReference } from '#proto/model/image-reference';
 import { driverOf, overlayDriver, vniOption } from '#proto/model/network';
 import { provenSpecOf } from '#proto/model/one-off';
@@ -155,8 +156,14 @@ function dataChecks(scope: Scope): WriteChecks {
 
 /** The checks of the methods that set specs return the `volumeRights` of the request. */
 export function writeChecks(scope: Scope): WriteChecks {
+  const ofStack = ({ stack }: { readonly stack: string }): void => {
+    if (!coversStack(scope.user, stack))
+      throw refusal(scope.user, `deploy stack ${stack}`, 'ask an admin');
+  };
   return {
     ...dataChecks(scope),
+    beginDeployment: ofStack,
+    reportDeployment: ofStack,
     createService: ({ spec = ServiceSpec.create() }, options) =>
       scope.requireSpec(spec, undefined, options),
     updateService: (request, options) => checkUpdate(scope, request, options),

@@ -20,10 +20,11 @@ import {
 import { defaultPortOf } from '#proto/model/edge/routes';
 import { portMax } from '#proto/model/limits';
 import { readStored } from '#proto/model/settings/read';
-import { allSettings, type Labels, type Setting, settings } from '#proto/model/settings/table';
+import { type Labels, type Setting, settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import { routeWarnings } from '#proto/model/validate/routes';
 import type { RouteMoveJson } from '#services/api-types/edge';
+import { withoutRoutes } from '#services/service-spec/route-labels';
 
 export interface MoveWish {
   /** `HOST` or `HOST/PATH`. */
@@ -116,11 +117,7 @@ function labelsAfter({ service, keys }: Giver): Labels {
   const labels = labelsOf(service);
   const rest = entriesWithout(labels, keys);
   if (rest.length > 0) return { ...labels, [name]: rest.join(',') };
-  const gone = [
-    name,
-    ...allSettings.flatMap((one) => (one.needs?.startsWith(name) ? one.name : [])),
-  ];
-  return Object.fromEntries(Object.entries(labels).filter(([label]) => !gone.includes(label)));
+  return withoutRoutes(labels);
 }
 
 /** A service without routes cannot be given options beforehand, so it takes those of the route. */
@@ -203,4 +200,21 @@ export function planMove(services: readonly Service[], taker: Service, wish: Mov
       Warnings: update.spec ? routeWarnings(update.spec) : [],
     },
   };
+}
+
+/** The update takes its routes from the other services of its stack. */
+export function planTaking(
+  services: readonly Service[],
+  taker: UpdateServiceRequest,
+): MoveRoutesRequest {
+  const { annotations } = taker.spec ?? {};
+  const keys = routesIn(annotations?.labels ?? {}).map(routeKey);
+  const givers = services
+    .filter(
+      ({ id, spec }) =>
+        id !== taker.serviceId && stackOf(spec?.annotations) === stackOf(annotations),
+    )
+    .filter((service) => routesIn(labelsOf(service)).some((one) => keys.includes(routeKey(one))))
+    .map((service) => ({ ...updateOf(service, labelsAfter({ service, keys })), mark: taker.mark }));
+  return { givers, taker, volumeRights: undefined };
 }

@@ -43,6 +43,7 @@ import { rebalanceRoutes } from './rebalance.ts';
 import { releaseRoutes } from './releases.ts';
 import { resolveService } from './resolve.ts';
 import { secretWarnings } from './secret-warnings.ts';
+import { planTaking } from './route-move.ts';
 import {
   readServiceSpec,
   registryAuthSource,
@@ -182,6 +183,11 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     rollback,
     mark: parseMark(request.header(markHeader)),
   });
+  if (request.flag('takeRoutes') && routed !== undefined) {
+    const { services } = await control.listServices({ filters: undefined }, callOptions(request));
+    await control.moveRoutes(planTaking(services, query), callOptions(request));
+    return json({ Warnings: warningsJson(await warningsOf(deps, request, sent)) });
+  }
   const { service } = await control.updateService(query, callOptions(request));
   if (routed === undefined) {
     const lost = lostProtectionWarnings(next, current.spec);
@@ -194,7 +200,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const service = await resolveService(control, request, request.param('id'));
-  const query = { serviceId: service.id };
+  const query = { serviceId: service.id, mark: parseMark(request.header(markHeader)) };
   await control.removeService(query, callOptions(request));
   return empty();
 }

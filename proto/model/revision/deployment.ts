@@ -1,0 +1,31 @@
+/** The rules for records of deployments that managers and clients share. */
+import { ShoalError } from '#lib/errors';
+
+/** By the number of `Deployment.State`. */
+export const deploymentStates = [
+  'running',
+  'succeeded',
+  'failed',
+  'detached',
+  'interrupted',
+] as const;
+
+/** A deployment whose client has been silent for this long no longer keeps the next one waiting. */
+export const leaseMs = 15_000;
+/** Every manager holds the records in memory. */
+export const deploymentLimits = { messageChars: 500, commitChars: 80, changes: 50 } as const;
+
+export interface VersionName {
+  readonly commit?: string | undefined;
+  readonly message?: string | undefined;
+}
+
+/** Throws `invalid_argument`. */
+export function checkVersionName(name: VersionName): void {
+  for (const field of ['commit', 'message'] as const) {
+    const [length, max] = [name[field]?.length ?? 0, deploymentLimits[`${field}Chars`]];
+    if (length <= max) continue;
+    const problem = `the ${field} of the deployment has ${length} characters: shorten it to ${max}`;
+    throw new ShoalError('invalid_argument', problem);
+  }
+}

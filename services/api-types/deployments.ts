@@ -1,0 +1,7 @@
+/** The JSON of the routes below `/shoal/v1/stacks/{name}`. */
+import type { list, removed } from '../api/routes/cluster/deployments.ts';
+import type { Item, Result } from './derive.ts';
+
+export type DeploymentsJson = Result<typeof list>;
+export type DeploymentJson = Item<DeploymentsJson['Deployments']>;
+export type KeptRevisionJson = Item<Result<typeof removed>>;

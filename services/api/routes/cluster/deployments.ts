@@ -1,0 +1,133 @@
+/** `/shoal/v1/stacks/{name}/deployments`: the records of a stack's deployments. */
+import {
+  type Deployment,
+  type DeploymentState,
+  ListDeploymentsRequest,
+  type ListDeploymentsResponse,
+} from '#proto/gen/swarm';
+import { deploymentStates } from '#proto/model/revision/deployment';
+import { rfc3339 } from '#proto/model/time';
+import { invalid } from '#proto/model/validate/common';
+import { revisionJson, specJson } from '../../convert/history.ts';
+import { ifSet } from '../../convert/meta.ts';
+import { type Answer, empty, json } from '../../http/answer.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
+import { readFields } from '../storage/calls.ts';
+import { callOptions, olderLeader } from './control.ts';
+
+const explainOlderLeader = olderLeader('without records of deployments');
+
+function deploymentJson(record: Deployment) {
+  const State = deploymentStates[record.state] ?? 'interrupted';
+  return {
+    Number: record.number,
+    // The deployment to which a rollback returned.
+    ...ifSet('Restored', record.restored),
+    Actor: record.actor,
+    CreatedAt: rfc3339(record.startedAt),
+    ...ifSet('EndedAt', State === 'running' ? undefined : rfc3339(record.reportedAt)),
+    ...ifSet('Commit', record.commit),
+    ...ifSet('Message', record.message),
+    State,
+    ...ifSet('Error', record.error),
+    /** Those of networks, secrets and configs. The history of each service has its own. */
+    Changes: record.changes,
+    Removed: Object.entries(record.removed).map(([ID, Name]) => ({ ID, Name })),
+  };
+}
+
+function read(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+  wanted: Partial<ListDeploymentsRequest>,
+): Promise<ListDeploymentsResponse> {
+  const query = ListDeploymentsRequest.create({ stack: request.param('name'), ...wanted });
+  return backend.swarm
+    .control()
+    .listDeployments(query, callOptions(request))
+    .catch(explainOlderLeader);
+}
+
+export async function list(deps: RouteDeps, request: ApiRequest) {
+  const { deployments, tasks } = await read(deps, request, { withTasks: request.flag('tasks') });
+  return { Deployments: deployments.map(deploymentJson), Tasks: tasks };
+}
+
+export async function removed(deps: RouteDeps, request: ApiRequest) {
+  const { revisions } = await read(deps, request, { removedServiceId: request.param('id') });
+  return revisions.map((revision) => ({
+    ...revisionJson(revision, revisions),
+    ...(revision.spec && { Spec: specJson(revision.spec) }),
+    NetworkNames: revision.networkNames,
+  }));
+}
+
+function numberOf(field: string, value: string | number): number {
+  if (/^\d{1,9}$/.test(String(value))) return Number(value);
+  throw invalid(field, 'want a whole number of up to 9 digits');
+}
+
+async function begin({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const body = await readFields(request, ['Number', 'Restored', 'Commit', 'Message', 'Changes']);
+  const query = {
+    stack: request.param('name'),
+    number: numberOf('Number', body.number('Number')),
+    restored: numberOf('Restored', body.number('Restored')),
+    commit: body.text('Commit'),
+    message: body.text('Message'),
+    changes: body.texts('Changes'),
+  };
+  await control.beginDeployment(query, callOptions(request)).catch(explainOlderLeader);
+  return empty(201);
+}
+
+async function report({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const body = await readFields(request, ['State', 'Error']);
+  const names: readonly string[] = deploymentStates;
+  const state = names.indexOf(body.text('State'));
+  if (state < 0) throw invalid('State', `want one of ${names.join(', ')}`);
+  const query = {
+    stack: request.param('name'),
+    number: numberOf('number', request.param('number')),
+    state: state as DeploymentState,
+    error: body.text('Error'),
+  };
+  await control.reportDeployment(query, callOptions(request)).catch(explainOlderLeader);
+  return empty();
+}
+
+const stackPath = '/shoal/v1/stacks/{name}';
+
+export const deploymentRoutes: Routes = [
+  route(
+    'GET',
+    `${stackPath}/deployments`,
+    async (deps, request) => json(await list(deps, request)),
+    {
+      role: 'viewer',
+      description:
+        'Lists the deployments of a stack; with `tasks=1`, also which one each task runs.',
+    },
+  ),
+  route('POST', `${stackPath}/deployments`, begin, {
+    role: 'operator',
+    description: 'Records that deployment `Number` begins, unless another one runs.',
+  }),
+  route('POST', `${stackPath}/deployments/{number}`, report, {
+    role: 'operator',
+    description: 'Sets the `State` and `Error` of a deployment. `running` renews its lease.',
+  }),
+  route(
+    'GET',
+    `${stackPath}/removed/{id}`,
+    async (deps, request) => json(await removed(deps, request)),
+    {
+      role: 'viewer',
+      description:
+        'Lists the revisions of a service that a deployment has removed, with their specs.',
+    },
+  ),
+];
